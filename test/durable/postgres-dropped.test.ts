@@ -25,6 +25,47 @@ describe("a process", () => {
     })
   )
 
+  it.live("connects again, whichever statement of a new session gets no answer", () =>
+    Effect.forEach(
+      ["pg_try_advisory_lock", "idle_session_timeout", "LISTEN", "client_connection_check_interval", "pg_notify"],
+      (statement) =>
+        Effect.gen(function* () {
+          const { url } = server()
+          const schema = newSchema()
+          const network = yield* forgetfulNetwork(url)
+          const journal = yield* openIn(network.url, { schema })
+          let changes = 0
+          yield* journal.own(() => changes++)
+          const client = yield* connect(url)
+          yield* network.dropAt(statement)
+          yield* network.forget
+          // Both sessions work again if this process hears of another one, and watches it.
+          const other = yield* openIn(url, { schema })
+          yield* other.own(() => {})
+          const watching = client.unsafe(
+            `select from pg_locks where classid = $1::text::regclass and not granted
+              and pid <> all ($2::integer[])`,
+            [`${identifier(schema)}.sluice_process`, [yield* holderOf(client, schema, -2)]]
+          )
+          yield* until(watching, ({ length }) => length > 0 && changes > 0)
+        }),
+      { concurrency: "unbounded" }
+    )
+  )
+
+  it.live("can end while its request for notifications has no answer", () =>
+    Effect.gen(function* () {
+      const { url } = server()
+      const network = yield* forgetfulNetwork(url)
+      const journal = yield* openIn(network.url, { schema: newSchema() })
+      const { key } = yield* journal.create(newRun("o-1"))
+      yield* network.dropAt("LISTEN")
+      expect(yield* Effect.flip(journal.awaitEnd(key))).toMatchObject({
+        reason: "The server did not answer within 5000 ms"
+      })
+    })
+  )
+
   it.live("can end while it waits for a run, and listens on a connection that nobody knows to be gone", () =>
     Effect.gen(function* () {
       const { url } = server()

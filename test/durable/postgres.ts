@@ -81,6 +81,7 @@ export const forgetfulNetwork = (url: string) =>
     const sockets = new Set<Socket>()
     const clients = new Set<Socket>()
     let fatal = { text: "", left: 0 }
+    let unanswered: string | undefined
     const { hostname, port } = new URL(url)
     const network = createServer((client) => {
       const server = connectTo(Number(port), hostname)
@@ -93,6 +94,10 @@ export const forgetfulNetwork = (url: string) =>
       client.pipe(server, { end: false })
       server.pipe(client)
       client.on("data", (data) => {
+        if (unanswered !== undefined && data.includes(unanswered)) {
+          unanswered = undefined
+          for (const socket of [client, server]) socket.unpipe().pause()
+        }
         if (fatal.left === 0 || !data.includes(fatal.text)) return
         fatal.left--
         server.unpipe(client)
@@ -120,5 +125,10 @@ export const forgetfulNetwork = (url: string) =>
       Effect.sync(() => {
         fatal = { text, left: times }
       })
-    return { url: through.href, forget, drop, loseAnswerTo }
+    /** Drops the next connection that sends a text, before the answer. */
+    const dropAt = (text: string) =>
+      Effect.sync(() => {
+        unanswered = text
+      })
+    return { url: through.href, forget, drop, dropAt, loseAnswerTo }
   })

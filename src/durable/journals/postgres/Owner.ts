@@ -12,21 +12,11 @@
  * All these times are those of the machine, and not of the clock that the program provides.
  */
 import type { PgClient } from "@effect/sql-pg/PgClient"
-import type { PgConnection } from "@effect/sql-pg/PgConnection"
-import { Clock, Effect, Latch, Queue, type Scope } from "effect"
+import { Clock, Effect, Latch, Predicate, Queue, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import type { JournalUnavailable } from "../../contract/durableErrors.ts"
-import {
-  answered,
-  ask,
-  connect,
-  isForbidden,
-  keepSession,
-  listen,
-  longestAnswer,
-  pause,
-  withoutLimits
-} from "./connection.ts"
+import { ask, isForbidden, isUnanswered, longestAnswer, longestStatement, pause, withoutLimits } from "./connection.ts"
+import { keepSession, Session } from "./Session.ts"
 import type { Statements } from "./statements.ts"
 
 /** Number of heartbeats within a lease. */
@@ -136,31 +126,31 @@ export class Owner {
   /** Holds the first lock, and receives notifications, as long as the connection lasts. */
   private listen(joined: Effect.Effect<unknown>): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
-      const connection = yield* connect(this.client)
+      const session = yield* Session.open(this.client)
       // The lock comes first: without it, others declare this process dead.
-      yield* this.begin(connection)
-      yield* connection.query(withoutLimits("session"))
-      const notifications = yield* listen(connection, this.schema)
+      yield* this.begin(session)
+      yield* session.query(withoutLimits("session"))
+      const notifications = yield* session.listen(this.schema)
       yield* joined
       // This process got no notifications since the last session, neither of changes nor of new processes.
       this.told()
       this.company.openUnsafe()
       const hear = Effect.map(Queue.take(notifications), ({ payload }) => this.hear(payload))
-      return yield* Effect.raceFirst(Effect.forever(hear), this.beat(connection))
+      return yield* Effect.raceFirst(Effect.forever(hear), this.beat(session))
     }).pipe(Effect.scoped)
   }
 
   /** Takes the first lock, for the present row of this process. If the process was declared dead, it gets a new row. */
-  private begin(connection: PgConnection): Effect.Effect<void, SqlError> {
+  private begin(session: Session): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
       if (this.stay !== undefined) {
         const { n } = this.stay
-        const { rows } = yield* connection.query(this.sql.rejoin, [n])
-        if (rows[0]?.is_held === true || (rows.length > 0 && (yield* this.hold(connection, n)))) return
-        yield* connection.query(this.sql.leave, [n])
+        const { rows } = yield* session.query(this.sql.rejoin, [n])
+        if (rows[0]?.is_held === true || (rows.length > 0 && (yield* this.hold(session, n)))) return
+        yield* session.query(this.sql.leave, [n], { longest: longestStatement })
       }
       this.lose()
-      const { rows } = yield* connection.query(this.sql.join, [this.interval])
+      const { rows } = yield* session.query(this.sql.join, [this.interval])
       this.stay = { n: Number(rows[0]!.n), held: new Set() }
     })
   }
@@ -169,17 +159,17 @@ export class Owner {
    * Takes a lock of this process, and ends the session that still holds it. The server may not notice for hours that the connection of that
    * session is lost. Returns whether this succeeded, as some servers do not let any role end a session.
    */
-  private hold(connection: PgConnection, lock: number): Effect.Effect<boolean, SqlError> {
+  private hold(session: Session, lock: number): Effect.Effect<boolean, SqlError> {
     return Effect.gen({ self: this }, function* () {
-      const { rows } = yield* connection.query(this.sql.holder, [lock])
-      for (const { pid } of rows) yield* connection.query("select pg_terminate_backend($1)", [pid])
-      yield* connection.query(this.sql.hold, [lock])
+      const { rows } = yield* session.query(this.sql.holder, [lock])
+      for (const { pid } of rows) yield* session.query("select pg_terminate_backend($1)", [pid])
+      yield* session.query(this.sql.hold, [lock])
       return true
     }).pipe(
       Effect.catchIf(isForbidden, () =>
         // The session may be about to end.
         Effect.map(
-          Effect.delay(connection.query(this.sql.tryToHold, [lock]), grace),
+          Effect.delay(session.query(this.sql.tryToHold, [lock]), grace),
           ({ rows }) => rows[0]?.is_held === true
         )
       )
@@ -187,10 +177,10 @@ export class Owner {
   }
 
   /** Writes the heartbeats of this process, until it was declared dead. */
-  private beat(connection: PgConnection): Effect.Effect<void, SqlError> {
+  private beat(session: Session): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
       do yield* Effect.sleep(this.interval)
-      while ((yield* answered(connection.query(this.sql.beat, [this.n]))).rowCount === 1)
+      while ((yield* session.query(this.sql.beat, [this.n])).rowCount === 1)
       this.lose()
     })
   }
@@ -247,18 +237,18 @@ export class Owner {
     return Effect.gen({ self: this }, function* () {
       const { n } = this
       if (n === null) return yield* Effect.sleep(pause)
-      const connection = yield* connect(this.client)
-      yield* connection.query(withoutLimits("session"))
+      const session = yield* Session.open(this.client)
+      yield* session.query(withoutLimits("session"))
       // Servers on Windows refuse this setting, and notice the end of this process later.
-      yield* Effect.ignore(connection.query(this.sql.noticeEnd))
-      yield* this.hold(connection, -n)
+      yield* Effect.catchIf(session.query(this.sql.noticeEnd), Predicate.not(isUnanswered), () => Effect.void)
+      yield* this.hold(session, -n)
       // Other processes check both locks, and may be waiting for a further process.
-      yield* connection.query(this.sql.appear, [n])
+      yield* session.query(this.sql.appear, [n])
       yield* watching
       let peer: Watched | undefined
       while (this.n === n) {
         this.company.closeUnsafe()
-        const { rows } = yield* answered(connection.query(this.sql.peer, [n]))
+        const { rows } = yield* session.query(this.sql.peer, [n])
         if (rows.length === 0) {
           yield* this.company.await
           continue
@@ -266,16 +256,16 @@ export class Owner {
         // The statement returns the columns of a `Peer`.
         peer = lookAgain(rows[0] as unknown as Peer, peer)
         const wait = Math.min(peer.beats_every, longestWait)
-        yield* answered(connection.query(this.sql.awaitEnd(peer.n, wait), [], false))
-        if (peer.silent >= beats * peer.beats_every || (yield* this.hasDied(connection, peer)))
-          yield* connection.query(this.sql.leave, [peer.n])
+        yield* session.query(this.sql.awaitEnd(peer.n, wait), [], { prepare: false })
+        if (peer.silent >= beats * peer.beats_every || (yield* this.hasDied(session, peer)))
+          yield* session.query(this.sql.leave, [peer.n], { longest: longestStatement })
       }
     }).pipe(Effect.scoped)
   }
 
   /** Whether a process is dead. A process that has lost its connections gets some time to reconnect. */
-  private hasDied(connection: PgConnection, peer: Watched): Effect.Effect<boolean, SqlError> {
-    const look = Effect.map(answered(connection.query(this.sql.locks, [peer.n])), ({ rows }) => rows[0]!)
+  private hasDied(session: Session, peer: Watched): Effect.Effect<boolean, SqlError> {
+    const look = Effect.map(session.query(this.sql.locks, [peer.n]), ({ rows }) => rows[0]!)
     return Effect.gen(function* () {
       const { listens, watches } = yield* look
       if (listens) return false

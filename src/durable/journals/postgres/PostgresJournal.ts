@@ -34,7 +34,7 @@ import { EndWaiters } from "../../worker/EndWaiters.ts"
 import { type Codec, type Codecs, codecProblems, encoded } from "../encodedJournal.ts"
 import { Batches } from "./Batches.ts"
 import { ClockCheck } from "./ClockCheck.ts"
-import { ask, askOnce, askWithin, connect, keepSession, listen, ownPool, withoutLimits } from "./connection.ts"
+import { ask, askOnce, askWithin, ownPool, withoutLimits } from "./connection.ts"
 import { countQuery, listKeys } from "./list.ts"
 import { canBeKept, checkTexts, identifier, schemaProblems } from "./names.ts"
 import { Owner } from "./Owner.ts"
@@ -52,6 +52,7 @@ import {
   toRun,
   type WrittenRow
 } from "./rows.ts"
+import { keepSession, Session } from "./Session.ts"
 import { statementsOf } from "./statements.ts"
 import { newest, prepare } from "./tables.ts"
 
@@ -477,9 +478,9 @@ const hearEnds = (
 ): Effect.Effect<void, JournalUnavailable, Scope.Scope> =>
   keepSession((begun) =>
     Effect.gen(function* () {
-      const connection = yield* connect(client)
-      yield* connection.query(withoutLimits("session"))
-      const notifications = yield* listen(connection, schema)
+      const session = yield* Session.open(client)
+      yield* session.query(withoutLimits("session"))
+      const notifications = yield* session.listen(schema)
       yield* begun
       const hear = Effect.map(Queue.take(notifications), ({ payload }) => {
         const [what, run] = payload.split(" ")

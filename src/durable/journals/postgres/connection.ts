@@ -1,9 +1,8 @@
 /**
- * Connections to a PostgreSQL server, and the meaning of its errors.
+ * Pool of connections to a PostgreSQL server, statements on it, and the meaning of their errors.
  */
 import { make, type PgClient } from "@effect/sql-pg/PgClient"
-import * as PgConnection from "@effect/sql-pg/PgConnection"
-import { Clock, Deferred, Effect, Option, type Queue, Scope } from "effect"
+import { Clock, Effect, Option, type Scope } from "effect"
 import * as Reactivity from "effect/reactivity/Reactivity"
 import { ConnectionError, SqlError } from "effect/sql/SqlError"
 import { JournalUnavailable } from "../../contract/durableErrors.ts"
@@ -69,35 +68,14 @@ export const ownPool = (program: Client): Effect.Effect<Client, JournalUnavailab
 const noOwnPool = (reason: string): string =>
   `The journal could not open its own connections (${reason}). It shares those of the \`PgClient\`, and runs wait while your transactions use all of them: allow more connections in PostgreSQL`
 
-/** Opens a connection beside those of the pool. It lasts until the scope closes. */
-export const connect = (client: PgClient): Effect.Effect<PgConnection.PgConnection, SqlError, Scope.Scope> =>
-  Effect.flatMap(PgConnection.make(client.config), ({ pin }) => endingWithIt(pin))
-
-/** Receives the notifications of a channel, as long as the connection lasts. */
-export const listen = (
-  connection: PgConnection.PgConnection,
-  channel: string
-): Effect.Effect<Queue.Dequeue<PgConnection.Notification, SqlError>, SqlError> =>
-  endingWithIt(connection.listen(channel))
-
-/**
- * Keeps a resource until its connection ends. Its release would execute `UNLISTEN`. If the network has lost the connection without telling
- * either side, this would wait for an answer for ever.
- */
-const endingWithIt = <A, E>(effect: Effect.Effect<A, E, Scope.Scope>): Effect.Effect<A, E> =>
-  Effect.flatMap(Scope.make(), (neverClosed) => Scope.provide(effect, neverClosed))
-
 /** Longest time for which a process waits for the answer to a short query, in milliseconds. */
 export const longestAnswer = 5000
 
 /** Longest time that the server may take for a statement of the journal, in milliseconds. */
-const longestStatement = 30_000
+export const longestStatement = 30_000
 
-/** Fails if the server does not answer in time. The network may have lost the connection without telling either side. */
-export const answered = <A>(
-  query: Effect.Effect<A, SqlError>,
-  longest: number = longestAnswer
-): Effect.Effect<A, SqlError> =>
+/** Fails if the server does not answer within `longest` milliseconds. The network may have lost the connection without telling either side. */
+export const answered = <A>(query: Effect.Effect<A, SqlError>, longest: number): Effect.Effect<A, SqlError> =>
   Effect.timeoutOrElse(query, {
     duration: longest,
     orElse: () => {
@@ -108,30 +86,6 @@ export const answered = <A>(
 
 /** Delay before a process tries again to reach the server, in milliseconds. */
 export const pause = 100
-
-/**
- * Keeps a session with the server until the scope closes, and starts a new one whenever the connection was lost. Succeeds when the first
- * session has called `begun`, and fails if that session fails before. All times are those of the machine.
- */
-export const keepSession = (
-  session: (begun: Effect.Effect<unknown>) => Effect.Effect<void, SqlError>
-): Effect.Effect<void, JournalUnavailable, Scope.Scope> =>
-  Effect.gen(function* () {
-    const begun = Deferred.makeUnsafe<void, JournalUnavailable>()
-    let isUp = false
-    const begin = Effect.suspend(() => {
-      isUp = true
-      return Deferred.succeed(begun, undefined)
-    })
-    const sessions = Effect.catch(session(begin), (error) => {
-      // If only the connection was lost, the server can be reached at once.
-      const wait = isUp ? 0 : pause
-      isUp = false
-      return Effect.andThen(Deferred.completeWith(begun, failure(error)), Effect.sleep(wait))
-    })
-    yield* Effect.forkScoped(Effect.forever(sessions))
-    yield* Deferred.await(begun)
-  }).pipe(Effect.provideService(Clock.Clock, Clock.Clock.defaultValue()))
 
 /**
  * Executes a statement in its own transaction, even if the caller is in one. The changes of a journal are therefore on disk when its method
@@ -153,7 +107,7 @@ const longestRepeat = 10_000
 const stateOfServer = /^([0-9]|F0|HV|P0|XX)[0-9A-Z]+$/
 
 /** Whether a connection failed before the server could answer. */
-const isUnanswered = ({ reason: { cause } }: SqlError): boolean =>
+export const isUnanswered = ({ reason: { cause } }: SqlError): boolean =>
   !(cause instanceof Error && "code" in cause && stateOfServer.test(String(cause.code)))
 
 /**
