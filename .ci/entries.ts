@@ -1,4 +1,4 @@
-/** Entry points of the package, by the names that users import. `package.json` exports these, and nothing else. */
+/** Entry points of the package, by the names that users import. `package.json` exports only the names in this file, and itself. */
 
 /** The entry points, each with its source. */
 export const entries = {
@@ -20,10 +20,7 @@ export const entries = {
   "sluice/types": "src/types.ts"
 } as const
 
-/**
- * Names that compilers wrote into the declaration files of users, when these had no `sluice/types` to refer to. They are exported for
- * such files alone.
- */
+/** Names that compilers wrote into the declaration files of users before `sluice/types` existed. They are exported only for such files. */
 export const forOldDeclarations = [
   "sluice/definition/Definition",
   "sluice/handler/Context",

@@ -1,6 +1,6 @@
 /**
- * Packs the package as npm builds it for a Git URL: `node .ci/pack.ts FOLDER` writes the archive there. The repository has the present
- * files, and links to the tools that are installed: to download them again takes long.
+ * Packs the package as npm builds it for a Git URL: `node .ci/pack.ts FOLDER` writes the archive to that folder. A temporary repository has
+ * the present files. It links to the installed tools, because another download takes long.
  */
 import { execFileSync } from "node:child_process"
 import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"

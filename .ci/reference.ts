@@ -1,9 +1,9 @@
 /**
- * The pages of docs/reference, made from the doc comments of what the package exports: a page for each public module, with the
- * signature, the comment and the example of every name. `npm run reference` writes them; a test says when they are old.
+ * Generator of docs/reference, from the doc comments of the package's exports. Each public module has a page, with the signature, the
+ * comment and the example of every name. `npm run reference` writes the pages, and a test fails if they are out of date.
  *
- * It reads the sources with the compiler's own API. TypeDoc gives every type parameter, parameter and result of such types a
- * heading of its own, and copies what is inherited: three times the lines. As they are written, they are easier to read.
+ * It reads the sources with the compiler's own API. TypeDoc gives a heading to every type parameter, parameter and result, and copies
+ * inherited members. Its pages have three times the lines, and are harder to read than the declarations.
  */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs"
 import { basename, join } from "node:path"
@@ -49,23 +49,23 @@ interface Module {
   readonly exports: ReadonlyArray<Export>
 }
 
-/** What a module exports, under the name that it has there. */
+/** An export of a module, under its name in that module. */
 interface Export {
   readonly name: string
   readonly symbol: ts.Symbol
   /** The name or the form that replaces it; absent if it is not deprecated. */
   readonly replacement: string | undefined
-  /** Whether the module exports it by its name, and not with all others of a file. */
+  /** Whether the module exports it by its name, and not by `export *`. */
   readonly isNamed: boolean
 }
 
-/** A deprecated name, and what replaces it. */
+/** A deprecated name, with its replacement. */
 interface OldName {
   readonly name: string
   readonly replacement: string
 }
 
-/** Every public name, and every page of the reference. */
+/** Returns every public name, and every page of the reference. */
 export const readReference = (): { readonly names: ReadonlyArray<PublicName>; readonly pages: ReadonlyArray<Page> } => {
   const files = Object.values(entries).map((file) => join(root, file))
   const program = ts.createProgram(files, {
@@ -92,14 +92,14 @@ export const readReference = (): { readonly names: ReadonlyArray<PublicName>; re
     replacement: `\`"${present}"\``
   }))
   const declared = new Set<ts.Node>()
-  /** The members of a type that no type before it has. */
+  /** Returns the members of a type that no earlier type has. */
   const newMembers = (type: ts.Type): ReadonlyArray<ts.Symbol> =>
     type.getProperties().filter(({ declarations = [] }) => {
       const isNew = declarations.some((one) => !declared.has(one))
       for (const one of declarations) declared.add(one)
       return isNew
     })
-  /** The exports of a module that are not deprecated. The others, and deprecated members, go to the table of old names. */
+  /** Returns the exports of a module that are not deprecated. Adds deprecated exports and members to the table of old names. */
   const presentOf = (module: string, exports: ReadonlyArray<Export>): ReadonlyArray<Export> => {
     for (const { name, replacement, symbol } of exports) {
       if (replacement !== undefined) old.push({ name: `${module}${name}`, replacement })
@@ -115,7 +115,7 @@ export const readReference = (): { readonly names: ReadonlyArray<PublicName>; re
     const exported = presentOf(own === undefined ? "" : `${own}.`, exportsOf(checker.getSymbolAtLocation(source)!))
     const isModule = ({ symbol }: Export) => (symbol.flags & ts.SymbolFlags.ValueModule) !== 0
     if (specifier === "sluice/types") {
-      // Those that are exported by name are for users.
+      // Only the types that are exported by name are for users.
       const exports = exported.filter(({ isNamed }) => isNamed)
       const usage = `import type { ${exports[0]!.name} } from "${specifier}"`
       return [{ title: specifier, file: "types.md", usage, intro: introOf(source), exports }]
@@ -168,14 +168,14 @@ export const readReference = (): { readonly names: ReadonlyArray<PublicName>; re
   }
 }
 
-/** What the tag `@deprecated` says to write instead. Without that, the name is only there to say where a method belongs. */
+/** Returns the replacement that `@deprecated` names after "Write". A tag without a replacement only says where a method belongs. */
 const replacementOf = ({ declarations = [] }: ts.Symbol): string | undefined => {
   const tag = declarations.flatMap((one) => [...ts.getJSDocTags(one)]).find(ts.isJSDocDeprecatedTag)
   const text = (ts.getTextOfJSDocComment(tag?.comment) ?? "").replaceAll(/\s+/g, " ")
   return /^Write (?<replacement>.*?)\.?$/.exec(text)?.groups?.replacement
 }
 
-/** The old members of a type. */
+/** Returns the deprecated members of a type. */
 const oldMembersOf = (name: string, members: ReadonlyArray<ts.Symbol>): ReadonlyArray<OldName> =>
   members.flatMap((member) => {
     const replacement = replacementOf(member)
@@ -204,13 +204,13 @@ const isValue = ({ symbol }: Export) => (symbol.flags & ts.SymbolFlags.Value) !=
 const commentOf = (checker: ts.TypeChecker, symbol: ts.Symbol): string =>
   ts.displayPartsToString(symbol.getDocumentationComment(checker))
 
-/** The comment a file begins with. */
+/** Returns the comment at the beginning of a file. */
 const introOf = (source: ts.SourceFile): string => {
   const text = source.getFullText().trimStart()
   return text.startsWith("/**") ? textOf(text.slice(0, text.indexOf("*/") + 2)) : ""
 }
 
-/** A doc comment without its stars. */
+/** Returns a doc comment without its stars. */
 const textOf = (comment: string): string =>
   comment
     .replace(/^\s*\/\*\*\s?/, "")
@@ -259,7 +259,7 @@ class Writer {
   }
 
   entry(heading: string, { name: exported, symbol }: Export): ReadonlyArray<string> {
-    // A service has the name of its interface, which is between those who provide and those who use it.
+    // A service has the same name as its interface. The interface is only the contract between its providers and its users.
     const declaration = symbol.valueDeclaration ?? symbol.declarations![0]
     const comment = commentOf(this.checker, symbol)
     const members = ts.isInterfaceDeclaration(declaration!) ? this.members(declaration) : []
@@ -289,7 +289,7 @@ class Writer {
     ].filter((part) => part !== "")
   }
 
-  /** The members of an interface, and of those it extends that have no entry of their own. */
+  /** Returns the members of an interface, with those of its parents that have no entry of their own. */
   members(declaration: ts.InterfaceDeclaration): ReadonlyArray<ts.TypeElement> {
     const inherited = this.parents(declaration).flatMap(({ symbol }) =>
       this.isPublic.has(symbol) ? [] : this.members(symbol.declarations![0] as ts.InterfaceDeclaration)
@@ -297,7 +297,7 @@ class Writer {
     return [...inherited, ...declaration.members.filter(isForUsers)]
   }
 
-  /** What an interface extends, as far as it is an interface of the package. */
+  /** Returns the parents of an interface that are interfaces of this package. */
   parents(declaration: ts.InterfaceDeclaration) {
     return (declaration.heritageClauses ?? [])
       .flatMap(({ types }) => types)
@@ -341,7 +341,7 @@ class Writer {
       const type = parameter.type?.getText() ?? this.typeText(this.checker.getTypeAtLocation(parameter))
       return `${isRest ? "..." : ""}${given}${optional ? "?" : ""}: ${type}`
     })
-    // A function that gives one is written with the type of what it gives.
+    // For a function that returns a function, the result is written as a type.
     const result =
       node.type?.getText() ??
       this.typeText(this.checker.getReturnTypeOfSignature(this.checker.getSignatureFromDeclaration(node)!))
@@ -350,7 +350,7 @@ class Writer {
     return line.length <= 110 ? line : `${head}(\n  ${parameters.join(",\n  ")}\n): ${result}`
   }
 
-  /** An error class: its fields, however the class came by them. */
+  /** Returns the signature of an error class, with its own and its inherited fields. */
   error(symbol: ts.Symbol, declaration: ts.ClassDeclaration): string {
     const fields = this.checker
       .getDeclaredTypeOfSymbol(symbol)
@@ -374,7 +374,7 @@ class Writer {
   }
 }
 
-/** What every error has. */
+/** Fields that every error has. */
 const hiddenFields = new Set(["message", "name", "toJSON"])
 
 const isOurs = (node: ts.Node) => !node.getSourceFile().fileName.includes("/node_modules/")
@@ -383,7 +383,7 @@ const isFunction = (member: ts.TypeElement): boolean =>
   ts.isMethodSignature(member) ||
   (ts.isPropertySignature(member) && member.type !== undefined && ts.isFunctionTypeNode(member.type))
 
-/** Keys of types and their constructors are for the compiler. */
+/** Whether a member is for users. Computed keys and constructors are for the compiler, and deprecated members are left out. */
 const isForUsers = (member: ts.TypeElement): boolean =>
   !ts.isConstructSignatureDeclaration(member) &&
   ts.getJSDocDeprecatedTag(member) === undefined &&
@@ -396,7 +396,7 @@ const generics = ({ typeParameters = [] }: { readonly typeParameters?: Iterable<
   return line.length <= 90 ? `<${line}>` : `<\n  ${texts.join(",\n  ")}\n>`
 }
 
-/** The text of a node without the indentation that its place gives it. */
+/** Returns the text of a node without the indentation that it has in its file. */
 const outdented = (node: ts.Node): string => {
   const { character } = node.getSourceFile().getLineAndCharacterOfPosition(node.getStart())
   const indentation = " ".repeat(character)

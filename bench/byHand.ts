@@ -1,17 +1,17 @@
 /**
- * Code by hand for a program that needs no more than rows: a table of runs and one of their steps on Node's own SQLite, and all that is
- * written within one turn of the event loop in one transaction.
+ * Hand-written code for a program that needs only rows: a table of runs and a table of their steps, on Node's own SQLite. All writes of one
+ * turn of the event loop are one transaction.
  */
 import { DatabaseSync } from "node:sqlite"
 
-/** So many runs at once, each of which goes through so many states. */
+/** Load of a measurement: the number of concurrent runs, the number of states of each run, and their payload. */
 export interface Load {
   readonly runs: number
   readonly states: number
   readonly payload: string
 }
 
-/** Opens a file, and gives what writes a load into it. */
+/** Opens a file, and returns functions that write a run or a whole load into it. */
 export const openByHand = (filename: string) => {
   const db = new DatabaseSync(filename)
   db.exec(`pragma journal_mode = wal; pragma synchronous = full;
@@ -24,7 +24,7 @@ export const openByHand = (filename: string) => {
   const insertStep = db.prepare("insert into step (run, seq, place, payload, at) values (?, ?, ?, ?, ?)")
   let started = 0
 
-  /** What is to be written, each with what tells its caller. */
+  /** Pending writes. Each write returns a function that wakes its caller after the commit. */
   let queue: Array<() => () => void> = []
 
   const write = <A>(job: () => A): Promise<A> =>
@@ -46,7 +46,7 @@ export const openByHand = (filename: string) => {
     for (const tell of written) tell()
   }
 
-  /** Writes the row of a run, and gives its key. */
+  /** Writes the row of a run, and returns its key. */
   const start = (id: string, payload: string): Promise<number> =>
     write(() => Number(insertRun.run(id, payload).lastInsertRowid))
 

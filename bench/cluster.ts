@@ -1,9 +1,9 @@
 /**
- * Cost of durable runs on a server with 1, 2 and 4 processes, beside the same rows written by hand and beside other engines; how soon
- * others go on with the runs of a process that ends, and what becomes of runs while the server is away.
+ * Cost of durable runs in PostgreSQL with 1, 2 and 4 processes, beside the same rows written by hand and beside other engines. It also
+ * measures the time until runs continue, after their process has ended and after an outage of the server.
  *
- * `npm run bench:cluster` prints a table for each thing that is measured; words after it choose the tables. Server and processes share
- * this machine. Figures are medians, and the worst in brackets.
+ * `npm run bench:cluster` prints a table for each measurement. Words after the command choose the tables. The server and the processes
+ * share one machine. Figures are medians, with the worst figure in brackets.
  */
 import { fork } from "node:child_process"
 import { once } from "node:events"
@@ -24,7 +24,7 @@ const postgres = await startServer({ safe: true })
 
 type SaidOf<Tag extends Said["_tag"]> = Extract<Said, { readonly _tag: Tag }>
 
-/** A process that works on runs. */
+/** A process that executes runs. */
 class Worker {
   private readonly said: Array<Said> = []
   private readonly child
@@ -32,24 +32,24 @@ class Worker {
 
   constructor(settings: Settings) {
     this.child = fork(join(import.meta.dirname, "clusterProcess.ts"), [JSON.stringify(settings)], {
-      // The client of DBOS has some to tell.
+      // The client of DBOS causes deprecation warnings.
       execArgv: ["--expose-gc", "--no-deprecation"]
     })
     this.ended = once(this.child, "exit")
     this.child.on("message", (said: Said) => this.said.push(said))
   }
 
-  /** Waits until it says something, unless it has since it was asked last. */
+  /** Removes and returns the oldest message of the process with this tag. Waits until there is one. */
   async hear<Tag extends Said["_tag"]>(tag: Tag): Promise<SaidOf<Tag>> {
     while (true) {
       const at = this.said.findIndex(({ _tag }) => _tag === tag)
-      // It has been found by its tag.
+      // The cast is sound: the message was found by its tag.
       if (at >= 0) return this.said.splice(at, 1)[0] as SaidOf<Tag>
       await once(this.child, "message")
     }
   }
 
-  /** All that it has said of a kind. */
+  /** Returns the messages with this tag that `hear` has not removed. */
   all<Tag extends Said["_tag"]>(tag: Tag): ReadonlyArray<SaidOf<Tag>> {
     return this.said.filter((one): one is SaidOf<Tag> => one._tag === tag)
   }
@@ -59,7 +59,7 @@ class Worker {
     return this.hear("done")
   }
 
-  /** Sends it a signal, and gives the instant. */
+  /** Sends a signal to the process, and returns the time of sending. */
   strike(signal: NodeJS.Signals): number {
     const at = now()
     this.child.kill(signal)
@@ -74,7 +74,7 @@ class Worker {
 
 let schemas = 0
 
-/** Has something done by so many processes that share a schema of their own. */
+/** Calls `use` with `count` processes that share a new schema. Ends the processes afterwards. */
 const withWorkers = async <A>(
   { count, lease = 10_000 }: { readonly count: number; readonly lease?: number },
   use: (workers: ReadonlyArray<Worker>, schema: string) => Promise<A>
@@ -87,7 +87,7 @@ const withWorkers = async <A>(
       workers.push(worker)
       await worker.hear("ready")
     }
-    // Each has to find out who the others are.
+    // Each process needs time to discover the others.
     await sleep(500)
     return await use(workers, schema)
   } finally {
@@ -97,7 +97,7 @@ const withWorkers = async <A>(
 
 type Table = ReadonlyArray<Readonly<Record<string, string | number>>>
 
-/** Has the server do something. */
+/** Executes a statement in the server. */
 const query = (statement: string) =>
   Effect.runPromise(
     PgClient.PgClient.use((client) => client.unsafe<{ readonly pid: number }>(statement)).pipe(
@@ -105,24 +105,24 @@ const query = (statement: string) =>
     )
   )
 
-/** How long the processes of the server have had a processor so far, in milliseconds. */
+/** Returns the processor time that the processes of the server have used, in milliseconds. */
 const serverTime = async (): Promise<number> => {
   const ticks = (await query("select pid from pg_stat_activity")).map(({ pid }) => {
     try {
       const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ")
       return Number(fields[11]) + Number(fields[12])
     } catch {
-      // The one that has answered is gone.
+      // The process that answered the query has ended.
       return 0
     }
   })
   return ticks.reduce((sum, some) => sum + some, 0) * 10
 }
 
-/** What so many operations have cost that all did together. */
+/** Cost of the operations that all processes have done together. */
 interface Work {
   readonly perSecond: number
-  /** Microseconds of the processor, each, in the processes and in the server. */
+  /** Processor time of one operation, in microseconds: `here` in the workers, `there` in the server. */
   readonly here: number
   readonly there: number
 }
@@ -138,7 +138,7 @@ const measure = async (workers: ReadonlyArray<Worker>, task: Task, operations: n
   }
 }
 
-/** Who makes runs go from state to state, and how each is told to. */
+/** Engines to compare, each with a function that makes its task for a load. */
 type Subjects = Readonly<Record<string, (load: Load) => Task>>
 
 const ours: Subjects = {
@@ -146,7 +146,7 @@ const ours: Subjects = {
   "by hand": (load) => ({ do: "count by hand", load })
 }
 
-/** Runs that go from state to state, of each subject in turn. */
+/** Measures runs that go from state to state, for each subject in turn. */
 const compare = async (load: Load, perRun: boolean, subjects = ours, counts = [1, 2, 4]): Promise<Table> => {
   const rows: Array<Table[number]> = []
   for (const count of counts)
@@ -181,7 +181,7 @@ const transitions = async (): Promise<Table> => [
 
 const fiveStates = () => compare({ runs: 500, states: 5, payload: "x" }, true)
 
-/** The same beside other engines, in one process. */
+/** Measures the same runs beside other engines, in one process. */
 const besidePeers = async (): Promise<Table> => {
   const byPeer = (peer: keyof typeof peers) => (load: Load) => ({ do: "count by a peer", load, peer }) as const
   const all = { ...ours, "Effect's workflows": byPeer("Effect's workflows"), DBOS: byPeer("DBOS") }
@@ -192,7 +192,7 @@ const besidePeers = async (): Promise<Table> => {
   ]
 }
 
-/** Sends signals to runs that wait, from the first process; gives how soon each went on, whichever process has it then. */
+/** Sends signals from the first process to waiting runs. Returns the delays until the runs continue, in any process. */
 const signalDelays = async (workers: ReadonlyArray<Worker>, from: number): Promise<string> => {
   const { sent } = await workers[0]!.perform({ do: "signal", from, to: from + 200 })
   const delays = workers
@@ -201,7 +201,7 @@ const signalDelays = async (workers: ReadonlyArray<Worker>, from: number): Promi
   return `${spread(delays, "highest", 1)} of ${delays.length}`
 }
 
-/** Runs that wait for a signal. */
+/** Measures runs that wait for a signal. */
 const parked = async (): Promise<Table> => {
   const rows: Array<Table[number]> = []
   for (const [count, runs] of [
@@ -228,12 +228,12 @@ const parked = async (): Promise<Table> => {
   return rows
 }
 
-/** What runs cost beside others that wait. */
+/** Measures the cost of runs beside many waiting runs. */
 const growth = (): Promise<Table> =>
   withWorkers({ count: 1 }, async (workers, schema) => {
     const rows: Array<Table[number]> = []
     await workers[0]!.perform({ do: "park", from: 0, to: 1 })
-    // By then it waits, and can be copied.
+    // After this pause the run waits, and can be copied.
     await workers[0]!.perform({ do: "idle" })
     let waiting = 1
     for (const size of [10_000, 100_000, 1_000_000]) {
@@ -244,7 +244,7 @@ const growth = (): Promise<Table> =>
         where id = 'w-0' returning *
       ) insert into ${schema}.sluice_step select n, 0, place, input, started_at, version from copy`)
       await query("vacuum analyze")
-      // Otherwise the disk has still to do with the copies.
+      // Otherwise the disk is still busy with the copies.
       await query("checkpoint")
       const load = { runs: 100, states: 100, payload: "x" }
       const works: Array<Work> = []
@@ -267,7 +267,7 @@ const growth = (): Promise<Table> =>
     return rows
   })
 
-/** How soon another process begins the state again that one was in. */
+/** Measures the time until another process restarts the step of a process that was killed, stopped or frozen. */
 const takeover = async (): Promise<Table> => {
   const rows: Array<Table[number]> = []
   for (const [signal, lease] of [
@@ -280,7 +280,7 @@ const takeover = async (): Promise<Table> => {
     const interruptions: Array<number> = []
     for (let round = 0; round < rounds; round++)
       await withWorkers({ count: 2, lease }, async ([first, second]) => {
-        // Those that others count on have been at work for some time.
+        // Warms up the second process: in production, a process that takes over has already run for some time.
         await second!.perform({ do: "count", load: { runs: 100, states: 20, payload: "x" } })
         await first!.perform({ do: "stay" })
         await first!.hear("arrived")
@@ -300,7 +300,7 @@ const takeover = async (): Promise<Table> => {
   return rows
 }
 
-/** What becomes of a run that goes from state to state while the server is away. */
+/** Measures the effect of an outage of the server on runs that go from state to state. */
 const away = async (): Promise<Table> => {
   const rows: Array<Table[number]> = []
   for (const seconds of [1, 10, 60])

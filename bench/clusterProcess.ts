@@ -1,4 +1,4 @@
-/** One of the processes that `bench/cluster.ts` measures: it works on durable runs in a server, and does what it is told. */
+/** A process that `bench/cluster.ts` measures. It executes durable runs in PostgreSQL, and performs the tasks that it receives. */
 import { PgClient } from "@effect/sql-pg"
 import { Array, Effect, Layer, ManagedRuntime, Redacted, References } from "effect"
 import * as Durable from "sluice/durable"
@@ -8,16 +8,16 @@ import { all, type Cost, costOf } from "./cost.ts"
 import { peers } from "./peers.ts"
 import { Count, count, Stay, stay, told, Wait, Walk, wait, walk } from "./workflows.ts"
 
-/** Where a process works, and how long it may have stopped until others take its runs, in milliseconds. */
+/** Settings of a process: its server, its schema, and its lease in milliseconds. */
 export interface Settings {
   readonly url: string
   readonly schema: string
   readonly lease: number
-  /** Begins the names of its runs. */
+  /** Prefix of the ids of its runs. */
   readonly name: string
 }
 
-/** What it can be told, and does until it has an answer. */
+/** A task for the process, which replies when the task is done. */
 export type Task =
   | { readonly do: "count"; readonly load: Load }
   | { readonly do: "count by hand"; readonly load: Load }
@@ -27,7 +27,7 @@ export type Task =
   | { readonly do: "idle" }
   | { readonly do: "walk"; readonly steps: number }
 
-/** What it says: what a task has cost, when it has sent signals, and what its runs do. Instants are those that all processes have. */
+/** A message from the process: the cost of a task, the times of sent signals, or the progress of a run. Times are those of `now`. */
 export type Said =
   | { readonly _tag: "ready" }
   | { readonly _tag: "done"; readonly cost: Cost; readonly sent: ReadonlyArray<number>; readonly mebibytes: number }
@@ -36,7 +36,7 @@ export type Said =
   | { readonly _tag: "interrupted"; readonly at: number }
   | { readonly _tag: "stepped"; readonly at: number; readonly key: string }
 
-/** Milliseconds on a clock that all processes of a machine have. */
+/** Returns the time in milliseconds, on a clock that all processes of a machine share. */
 export const now = (): number => Number(process.hrtime.bigint()) / 1e6
 
 const say = (said: Said) => process.send!(said)
@@ -59,7 +59,7 @@ const work = ({ lease, name, schema, url }: Settings) => {
   )
   const runtime = ManagedRuntime.make(live)
 
-  /** Rows that are written by hand: what comes within one turn of the event loop is one statement. */
+  /** Writes rows by hand. All rows of one turn of the event loop are one statement. */
   const byHand = ({ payload, runs, states }: Load) =>
     Effect.gen(function* () {
       const sql = yield* PgClient.PgClient
@@ -91,7 +91,7 @@ const work = ({ lease, name, schema, url }: Settings) => {
     })
   let started = 0
 
-  /** Each is started when it is needed. */
+  /** Other engines, each started at its first use. */
   const running = new Map<keyof typeof peers, ReturnType<(typeof peers)["DBOS"]>>()
   const byPeer = async (peer: keyof typeof peers, load: Load) => {
     const run = running.get(peer) ?? peers[peer](url)
@@ -116,7 +116,7 @@ const work = ({ lease, name, schema, url }: Settings) => {
       for (let n = task.from; n < task.to; n++) {
         sent.push(now())
         yield* Wait.signal(`w-${n}`, "Go", n)
-        // One at a time: the state is told of it soon.
+        // One signal at a time: the pause lets the run take it.
         yield* Effect.sleep(20)
       }
   })

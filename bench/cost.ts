@@ -2,7 +2,7 @@
 import { Array, Effect } from "effect"
 import { median } from "./harness.ts"
 
-/** Milliseconds, and those of the processor. */
+/** Elapsed time and processor time, in milliseconds. */
 export interface Cost {
   readonly wall: number
   readonly processor: number
@@ -18,7 +18,7 @@ export const costOf = <A, E, R>(work: Effect.Effect<A, E, R>): Effect.Effect<Cos
     })
   })
 
-/** Does something so many times at once. */
+/** Runs `one` concurrently, `times` times. */
 export const all = <A, E, R>(times: number, one: (n: number) => Effect.Effect<A, E, R>) =>
   Effect.forEach(
     Array.makeBy(times, (n) => n),
@@ -26,7 +26,7 @@ export const all = <A, E, R>(times: number, one: (n: number) => Effect.Effect<A,
     { concurrency: "unbounded", discard: true }
   )
 
-/** The median of some figures, and in brackets the worst: the highest, or the lowest where more is better. */
+/** Formats the median of figures, with the worst figure in brackets: the highest, or the lowest where more is better. */
 export const spread = (figures: ReadonlyArray<number>, worst: "highest" | "lowest" = "highest", digits = 0): string => {
   const bad = worst === "highest" ? Math.max(...figures) : Math.min(...figures)
   const format = (figure: number) => figure.toLocaleString("en", { maximumFractionDigits: digits })

@@ -1,12 +1,12 @@
 /**
- * Cost of durable runs in a file, beside the same rows written by hand, beside OpenWorkflow over a file, and beside the workflow engine
- * that Effect has, which is measured in memory: it keeps nothing then.
+ * Cost of durable runs in a file, beside the same rows written by hand, OpenWorkflow over a file, and Effect's workflow engine. Effect's
+ * engine is measured in memory, where it stores nothing.
  *
- * `bench/cluster.ts` measures those on a server.
+ * `bench/cluster.ts` measures durable runs in PostgreSQL.
  *
- * `npm run bench:durable` prints a table for each thing that is measured; words after it choose the tables. Each has a process of its
- * own. Figures are the median of the rounds, and the worst of them in brackets. Of the times, that of the processor says more: the rest
- * is the disk, and whatever else the machine does.
+ * `npm run bench:durable` prints a table for each measurement. Words after the command choose the tables. Each table has its own process.
+ * Figures are the median of the rounds, with the worst round in brackets. Processor time says more than elapsed time, which includes the
+ * disk and all other work of the machine.
  */
 import { spawnSync } from "node:child_process"
 import { closeSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs"
@@ -33,14 +33,14 @@ const live = (filename: string) =>
 
 type Table = ReadonlyArray<Readonly<Record<string, string | number>>>
 
-/** What is measured in a folder of its own. */
+/** A measurement that has its own folder. */
 type Measure = (folder: string) => Effect.Effect<Table, unknown, Scope.Scope>
 
 const countFrom = (states: number, payload: string) => Count.run({ left: states, text: payload })
 
 let started = 0
 
-/** Writes what the journal is told of a load, and no more. */
+/** Writes the changes of a load to the journal, without running a workflow. */
 const writeOnly = ({ payload, runs, states }: Load) => {
   const first = { place: "State", payload, version: 1 }
   const run = Effect.gen(function* () {
@@ -65,7 +65,7 @@ const writeOnly = ({ payload, runs, states }: Load) => {
   return all(runs, () => run)
 }
 
-/** Runs that go from state to state, in turn with their journal alone, and with rows that are written by hand. */
+/** Measures three subjects in turn: runs that go from state to state, their journal alone, and rows written by hand. */
 const compare = (folder: string, loads: ReadonlyArray<Load>) =>
   Effect.gen(function* () {
     const byHand = openByHand(join(folder, "by-hand.db"))
@@ -75,7 +75,7 @@ const compare = (folder: string, loads: ReadonlyArray<Load>) =>
         const { payload, runs, states } = load
         const transitions = runs * states
         const costs: Array<readonly [ours: Cost, journal: Cost, byHand: Cost]> = []
-        // The first rounds are for the optimiser.
+        // The first rounds warm up the optimiser.
         for (let round = -2; round < rounds; round++) {
           const ours = yield* costOf(all(runs, () => countFrom(states, payload)))
           const journal = yield* costOf(writeOnly(load))
@@ -123,7 +123,7 @@ const transitions: Measure = (folder) => {
   return Effect.provide(compare(folder, loads), live(join(folder, "runs.db")))
 }
 
-/** The same among a million runs that have ended. */
+/** Measures transitions beside a million ended runs. */
 const amongMany: Measure = (folder) =>
   Effect.gen(function* () {
     const filename = join(folder, "runs.db")
@@ -150,7 +150,7 @@ const fiveSteps = FiveSteps.toLayer(() =>
   })
 ).pipe(Layer.provideMerge(WorkflowEngine.layerMemory))
 
-/** Whole runs of five states. */
+/** Measures whole runs of five states. */
 const fiveStates: Measure = (folder) =>
   Effect.gen(function* () {
     const byHand = openByHand(join(folder, "by-hand.db"))
@@ -200,7 +200,7 @@ const fiveStates: Measure = (folder) =>
     }))
   }).pipe(Effect.provide(Layer.merge(live(join(folder, "runs.db")), fiveSteps)))
 
-/** From opening the file to the first state that goes on, after a history of some length. */
+/** Measures the time from opening the file until a run continues, for histories of several lengths. */
 const resume: Measure = (folder) =>
   Effect.forEach([100, 1000, 5000], (visits) =>
     Effect.gen(function* () {
@@ -225,7 +225,7 @@ const mebibytes = () => {
   return { heap: heapUsed / 2 ** 20, resident: rss / 2 ** 20 }
 }
 
-/** Runs that wait for a signal, and how soon one of them goes on that is sent it. */
+/** Measures runs that wait for a signal, and the time from a signal until its run continues. */
 const parked: Measure = (folder) =>
   Effect.forEach([5000, 100_000], (runs) =>
     Effect.gen(function* () {
@@ -264,7 +264,7 @@ const parked: Measure = (folder) =>
 
 const tables = { transitions, "five states": fiveStates, resume, parked, "among a million": amongMany }
 
-/** How long the disk takes to confirm what was written, in milliseconds: no transaction is faster. */
+/** Measures the time in which the disk confirms a write, in milliseconds. No transaction is faster. */
 const confirming = (): string => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-bench-"))
   const file = openSync(join(folder, "disk"), "w")
@@ -279,7 +279,7 @@ const confirming = (): string => {
   return spread(times, "highest", 2)
 }
 
-/** Measures one thing in a folder that is gone afterwards. */
+/** Runs one measurement in a temporary folder. */
 const measure = (name: keyof typeof tables) =>
   Effect.gen(function* () {
     const folder = yield* Effect.acquireRelease(

@@ -1,8 +1,8 @@
 /**
- * Cost of a full journal: the same work beside a million runs that have ended, each with a signal that it has taken, and in turn in a
- * journal without them.
+ * Cost of a full journal. The same work runs in turn in two journals: with and without a million ended runs. Each of these runs has taken
+ * one signal.
  *
- * `npm run bench:growth` prints the processor time of both and its ratio, each the median of the rounds. `--rows 100000` takes fewer runs.
+ * `npm run bench:growth` prints both processor times and their ratio, each the median of the rounds. `--rows 100000` uses fewer runs.
  */
 import assert from "node:assert/strict"
 import { mkdtempSync, rmSync } from "node:fs"
@@ -23,7 +23,7 @@ const rounds = Number(process.env.BENCH_ROUNDS ?? 7)
 const { values } = parseArgs({ options: { rows: { type: "string", default: "1000000" } } })
 const rows = Number(values.rows)
 
-/** Is found by its customer. */
+/** A workflow whose runs have their customer as a tag. */
 class Order extends Workflow.define("Order")
   .tag("customer", Schema.String)
   .state("Pay", Schema.String, ["Paid"])
@@ -39,7 +39,7 @@ const live = (filename: string) =>
     )
   )
 
-/** Runs that wait for a signal: gives their ids as soon as they do. */
+/** Starts runs that wait for a signal, and returns their ids as soon as all of them wait. */
 const park = (runs: number) =>
   Effect.gen(function* () {
     const ids = yield* Effect.forEach(Array.from({ length: runs }), () => Durable.start(Wait, 0), {
@@ -51,7 +51,7 @@ const park = (runs: number) =>
 
 const startRuns = all(500, () => Order.run("new"))
 
-/** Counts for the metrics once. */
+/** Counts the runs for the metrics, once. */
 const measure = Effect.gen(function* () {
   const registry = new Map()
   yield* Layer.build(Durable.metrics(Order)).pipe(Effect.provideService(Metric.MetricRegistry, registry))
@@ -65,7 +65,7 @@ const listed = (status?: "failed") =>
     )
   )
 
-/** What each kind of work costs in a journal. */
+/** Measures each kind of work in a journal. */
 const work = (filename: string) =>
   Effect.gen(function* () {
     let services: Context.Context<Order | Wait> | undefined
@@ -95,10 +95,10 @@ const work = (filename: string) =>
     }).pipe(Effect.provide(services!))
   }).pipe(Effect.scoped)
 
-/** How many runs have failed: the oldest ones. */
+/** Number of failed runs, which are the oldest runs. */
 const failed = 40
 
-/** Fills a journal with copies of a run. Half of them are of one customer. */
+/** Fills a journal with copies of a run. Half of the copies belong to one customer. */
 const fill = (filename: string, rows: number) =>
   Effect.gen(function* () {
     yield* Effect.provide(Order.run("large"), live(filename))
@@ -120,7 +120,7 @@ try {
   await Effect.gen(function* () {
     const [full, empty] = [join(folder, "full.db"), join(folder, "empty.db")]
     yield* fill(full, rows)
-    // A list has as many runs in both.
+    // So a list has the same number of runs in both journals.
     yield* fill(empty, failed)
     const done: Array<{
       full: Effect.Success<ReturnType<typeof work>>
@@ -128,7 +128,7 @@ try {
     }> = []
     for (let round = -1; round < rounds; round++) {
       const costs = { empty: yield* work(empty), full: yield* work(full) }
-      // The first round is for the optimiser.
+      // The first round warms up the optimiser.
       if (round >= 0) done.push(costs)
     }
     const row = (name: string, most: number, pairs: ReadonlyArray<readonly [Cost, Cost]>) => ({

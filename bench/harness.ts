@@ -1,20 +1,20 @@
 /**
- * Measures two ways of doing the same thing in turn, so that a change in the machine's speed hits both alike. It is the
- * thread's processor time that is measured: what else the machine does is no part of it.
+ * Measures two implementations in turn, so that a change in the machine's speed affects both equally. It measures the processor time of the
+ * thread, which excludes all other work of the machine.
  */
 
-/** Does `operations` operations, all at once or with waiting. */
+/** Code to measure. One call of `run` does `operations` operations, and may return a Promise. */
 export interface Subject {
   readonly operations: number
   readonly run: () => unknown
 }
 
-/** One row of the table. Times are nanoseconds an operation, medians over the rounds. */
+/** One row of the table. Times are medians of the rounds, in nanoseconds for one operation. */
 export interface Comparison {
   readonly name: string
   readonly ours: number
   readonly theirs: number
-  /** The median of the ratios round by round. */
+  /** Median of the ratios of the single rounds. */
   readonly ratio: number
   readonly budget: number
 }
@@ -22,9 +22,9 @@ export interface Comparison {
 const rounds = Number(process.env.BENCH_ROUNDS ?? 15)
 const roundNanos = 60e6
 
-/** The processor time of the thread so far, in nanoseconds. */
+/** Returns the processor time that the thread has used, in nanoseconds. */
 const now = (): number => {
-  // Linux counts a thread's time up to its last tick, milliseconds ago, until somebody asks for the process's.
+  // Linux counts a thread's time only up to its last tick, milliseconds ago. Reading the time of the process updates the count.
   process.cpuUsage()
   const { system, user } = process.threadCpuUsage()
   return (system + user) * 1000
@@ -40,8 +40,7 @@ const time = async ({ operations, run }: Subject, repeat: number): Promise<numbe
 }
 
 /**
- * Runs a subject until the optimiser has made of it what it will, and gives how often it runs in a round, so that the round
- * is long enough to be timed.
+ * Runs a subject until the optimiser has finished with it. Returns the number of repetitions that makes a round long enough to be timed.
  */
 const warmUp = async (subject: Subject): Promise<number> => {
   let repeat = 1
@@ -58,11 +57,11 @@ export const median = (values: ReadonlyArray<number>): number => {
   return sorted[Math.floor(sorted.length / 2)]!
 }
 
-/** Compares ours with theirs; the ratio should be at most the budget. */
+/** Compares our subject with theirs. The ratio should be at most the budget. */
 export const compare = async (name: string, budget: number, ours: Subject, theirs: Subject): Promise<Comparison> => {
   const [ourRepeat, theirRepeat] = [await warmUp(ours), await warmUp(theirs)]
   const pairs: Array<readonly [number, number]> = []
-  // Each goes first in every other round: what the one leaves behind, such as garbage, the other may have to pay for.
+  // The order alternates, because one subject may pay for the garbage of the subject before it.
   for (let i = 0; i < rounds; i++) {
     if (i % 2 === 0) {
       const our = await time(ours, ourRepeat)

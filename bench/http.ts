@@ -1,8 +1,8 @@
 /**
- * Cost for a server to start runs, beside the same server that writes a row by hand, and to show a page of a million runs.
+ * Cost of starting runs over HTTP, beside the same server that writes a row by hand. Also the cost of showing the page for a million runs.
  *
- * `npm run bench:http` prints a table for each. The servers have processes of their own, and are asked in turn. Of the times, that of
- * the processor says more: the rest is the disk, and whatever else the machine does.
+ * `npm run bench:http` prints a table for each measurement. Each server has its own process, and the servers receive requests in turn.
+ * Processor time says more than elapsed time, which includes the disk and all other work of the machine.
  */
 import { type ChildProcess, fork } from "node:child_process"
 import { once } from "node:events"
@@ -75,11 +75,11 @@ const servers = {
 
 type Kind = keyof typeof servers
 
-/** Runs a program that says only what is wrong. */
+/** Runs a program, and logs only its warnings and errors. */
 const run = <A, E>(program: Effect.Effect<A, E>): Promise<A> =>
   Effect.runPromise(Effect.provideService(program, References.MinimumLogLevel, "Warn"))
 
-/** Serves one of them until the process is killed. It is asked for the time of its processor. */
+/** Runs a server until the process is killed. The process replies to each message with its processor time. */
 const serve = (kind: Kind, folder: string): Promise<never> => {
   const app = HttpRouter.serve(servers[kind](folder), { disableLogger: true, disableListenLog: true }).pipe(
     Layer.provideMerge(NodeHttpServer.layer(createServer, { port: 0 }))
@@ -104,7 +104,7 @@ const start = async (kind: Kind, folder: string): Promise<Server> => {
   return { child, port }
 }
 
-/** The time of the processor that a server has used, in milliseconds. */
+/** Returns the processor time that a server has used, in milliseconds. */
 const used = async ({ child }: Server): Promise<number> => {
   child.send("")
   const [{ system, user }] = await once(child, "message")
@@ -113,7 +113,7 @@ const used = async ({ child }: Server): Promise<number> => {
 
 const agent = new Agent({ keepAlive: true, maxSockets: connections })
 
-/** Sends a request, and gives how long the answer took in milliseconds. */
+/** Sends a request, and returns the time until the end of the response, in milliseconds. */
 const ask = ({ port }: Server, path: string, body?: object): Promise<number> =>
   new Promise((resolve, reject) => {
     const sent = performance.now()
@@ -127,7 +127,7 @@ const ask = ({ port }: Server, path: string, body?: object): Promise<number> =>
 
 let started = 0
 
-/** Starts as many runs as a round has, over all connections. */
+/** Starts the runs of one round, over all connections. */
 const startMany = async (server: Server) => {
   const times: Array<number> = []
   const before = await used(server)

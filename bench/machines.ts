@@ -1,13 +1,18 @@
 /**
- * Sources of workflows of any size, for measuring what they cost the compiler.
+ * Sources of workflows of any size, for measuring their cost for the compiler.
  *
- * Each is a chain of states with a branch back and an error edge, over ten payload types, as real machines are: every
- * state goes on, every third may go back, every second may fail.
+ * Like a real workflow, each is a chain of states with transitions back and to a failure, over ten payload types. Every state leads to the
+ * next one, every third state may go back, and every second state may fail.
  */
 
 /**
- * `plain`: handlers are functions. `record`: likewise, with the places declared as a record. `effects`: they are generators that use services, fail, and catch by tag. `versions`: as
- * `plain`, with the table of an older version. `durable`: as `versions`, with a migration from that, and a Layer over a journal.
+ * Kind of source.
+ *
+ * - `plain`: handlers are functions.
+ * - `record`: as `plain`, with the states and exits declared as a record.
+ * - `effects`: handlers are generators that use services, fail, and catch by tag.
+ * - `versions`: as `plain`, with the definition of an older version.
+ * - `durable`: as `versions`, with a migration from the older version, and a Layer over a journal.
  */
 export type Variant = "plain" | "record" | "effects" | "versions" | "durable"
 
@@ -28,7 +33,7 @@ const targetsOf = (i: number, states: number): ReadonlyArray<string> => [
   ...(i % 2 === 0 ? ["Failed"] : [])
 ]
 
-/** The payload of a place: states take turns through the ten types, exits have none. */
+/** Returns the source of a payload. States use the ten types in turn; "Failed" has a text, and "Done" has no payload. */
 const payloadOf = (target: string, next: string): string =>
   target === "Failed"
     ? '"no"'
@@ -64,8 +69,8 @@ const effectsHandler = (i: number, states: number): string => {
 }
 
 /**
- * The calls that declare the states, two hundred a part. TypeScript 5.9 and 6.0 exhaust their own stack on a single
- * chain of several hundred calls, whatever is called; a half-built table is a value, so a long one is cut.
+ * Returns the calls that declare the states, in parts of two hundred. TypeScript 5.9 and 6.0 overflow their stack on any single chain of
+ * several hundred calls. A definition under construction is a value, so a long chain can be cut.
  */
 const parts = (name: string, options: string, calls: ReadonlyArray<string>): string => {
   const chunks = Array.from({ length: Math.ceil(calls.length / 200) }, (_, i) => calls.slice(i * 200, (i + 1) * 200))
@@ -91,7 +96,7 @@ const table = (name: string, options: string, states: number, nameOf: (state: st
   .start("S0") {}
 `
 
-/** The places as a record. */
+/** Returns a definition whose states and exits are a record. */
 const record = (states: number): string => `export class Machine extends Workflow.define("Machine")
   .places({
 ${Array.from({ length: states }, (_, i) => {
@@ -104,7 +109,7 @@ ${Array.from({ length: states }, (_, i) => {
   .start("S0") {}
 `
 
-/** A tenth of the states had another name in the version before. */
+/** Returns the name of a state in the previous version. A tenth of the states had another name. */
 const olderName = (state: string): string => (/^S\d*5$/.test(state) ? `Old${state}` : state)
 
 const migration = (names: ReadonlyArray<string>): string => `import * as Durable from "sluice/durable"
@@ -116,7 +121,7 @@ ${names.map((name) => `    ${olderName(name)}: ({ payload, to }) => to.${name}(p
 export const live = Durable.layer(machine, { migrations: [migration] })
 `
 
-/** The source of a module that defines and implements a machine of so many states. */
+/** Returns the source of a module that defines and implements a workflow with this number of states. */
 export const machineSource = (states: number, variant: Variant): string => {
   const indices = Array.from({ length: states }, (_, i) => i)
   const handler = variant === "effects" ? effectsHandler : plainHandler

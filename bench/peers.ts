@@ -1,4 +1,4 @@
-/** Other engines that keep their runs, to go through as many steps as ours through states. */
+/** Other durable engines. Their runs have one step for each state of a run of Sluice. */
 import { DBOS } from "@dbos-inc/dbos-sdk"
 import * as NodeCrypto from "@effect/platform-node/NodeCrypto"
 import { PgClient } from "@effect/sql-pg"
@@ -9,7 +9,7 @@ import { OpenWorkflow } from "openworkflow"
 import { BackendSqlite } from "openworkflow/sqlite"
 import type { Load } from "./byHand.ts"
 
-/** Goes through the steps of a load in a run of this id. */
+/** A function that executes the steps of a load in a run with this id. */
 type Run = (id: string, load: Load) => Promise<unknown>
 
 const Steps = Workflow.make("Steps", {
@@ -30,7 +30,7 @@ const steps = Steps.toLayer(({ payload, states }) =>
   )
 )
 
-/** The workflows of Effect's cluster, which has no other process. */
+/** Starts the workflow engine of Effect's cluster, with this process as its only runner. */
 const startEffect = async (url: string): Promise<Run> => {
   const runtime = ManagedRuntime.make(
     steps.pipe(
@@ -56,10 +56,10 @@ const startDbos = async (url: string): Promise<Run> => {
   return async (id, load) => (await DBOS.startWorkflow(steps, { workflowID: id })(load)).getResult()
 }
 
-/** What starts each in this process, over a server. */
+/** Functions that start each engine in this process, over PostgreSQL. */
 export const peers = { "Effect's workflows": startEffect, DBOS: startDbos }
 
-/** OpenWorkflow over a file. Who asks it how a run has ended does so once a second: here, the last step says it. */
+/** Starts OpenWorkflow over a file. Its client polls for a result once a second, so here the workflow itself reports its end. */
 export const startOpenWorkflow = async (filename: string) => {
   const backend = BackendSqlite.connect(filename)
   const engine = new OpenWorkflow({ backend })

@@ -1,8 +1,8 @@
 /**
  * Cost of Sluice at run time, against the same steps written by hand with Effect, and against XState.
  *
- * Every row is measured in a process of its own, so that none inherits what the optimiser made of another; the two things
- * it compares run in turn within it. `npm run bench` prints the table; words after it choose the rows that contain them.
+ * Each row is measured in its own process, so that no row inherits the optimised code of another. The two subjects of a row run in turn.
+ * `npm run bench` prints the table. Words after the command choose the rows that contain them.
  */
 import { spawnSync } from "node:child_process"
 import { Data, Effect, Fiber, Schema, type Scope } from "effect"
@@ -59,7 +59,7 @@ type Place =
 
 type Handlers = Record<"A" | "B", (payload: number) => Effect.Effect<Place>>
 
-/** What a user of Effect would write instead. */
+/** The loop that a user of Effect would write without Sluice. */
 const byHand = (handlers: Handlers) =>
   Effect.gen(function* () {
     let place: Place = { _tag: "A", payload: 0 }
@@ -142,7 +142,7 @@ const transitions: Rows = {
   ...row("transition, plain function, against XState", 1, () => [sync(steps, ringOf.plain.run(0)), xstateRing])
 }
 
-/** How many steps of a run there are to undo where compensation is measured. */
+/** Number of steps of a run in the measurements of compensation. */
 const sagaSteps = 100
 
 const sagaTasks = {
@@ -165,7 +165,7 @@ const sagaTasks = {
   }
 }
 
-/** The same run with every step compensated, and with none. */
+/** Returns the same run twice: with a compensation for every step, and without compensations. */
 const saga = ({ A, B }: typeof sagaTasks.succeed | typeof sagaTasks.plain | typeof sagaTasks.waiting) => {
   const nothing = () => Effect.void
   const compensated = Ring.implement({
@@ -218,7 +218,7 @@ const losers = (count: number, join: "any" | "quorum") => {
 
 const counts = [3, 10, 100, 1000]
 
-/** Of a few branches, the start of the run is a good part. */
+/** With few branches, the start of the run is a large part of the cost. */
 const budgetOf = (count: number, budget: number) => (count < 10 ? 1.4 : budget)
 
 const splits: Rows = Object.assign(
@@ -286,7 +286,7 @@ const runs: Rows = {
     repeat(() => Effect.runFork(Effect.succeed(1)))
   ]),
   ...row("one-state run through Effect.runPromise", 2, () => [promise(1, one.run(1)), promise(1, Effect.succeed(1))]),
-  // Effect.runSync gives a finished Effect back without a fiber; a suspended one shows what starting costs.
+  // Effect.runSync returns the result of a finished Effect without a fiber. A suspended Effect shows the cost of a start.
   ...row("one-state run through Effect.runSync, suspended", 2, () => [
     repeat(() => Effect.runSync(one.run(1))),
     repeat(() => Effect.runSync(Effect.suspend(() => Effect.succeed(1))))
@@ -294,7 +294,7 @@ const runs: Rows = {
   ...row("10,000 concurrent runs of five states, a run", 1.3, () => [manyOf((n) => five.run(n)), manyOf(fiveByHand)])
 }
 
-/** Bytes of heap that so many parked fibers hold. */
+/** Measures the heap that one parked fiber uses, in bytes, as the mean of `count` fibers. */
 const parkedBytes = async (count: number, parked: Effect.Effect<unknown, unknown>): Promise<number> => {
   const collect = globalThis.gc ?? (() => {})
   collect()
@@ -319,7 +319,7 @@ const parkedByHand = (wait: Effect.Effect<never>) =>
     return place
   })
 
-/** A scope in which something is forked, and parked itself. */
+/** Forks an Effect in a scope, and then waits forever. */
 const parkedScope = <A>(fork: Effect.Effect<A, unknown, Scope.Scope>): Effect.Effect<unknown, unknown> =>
   Effect.scoped(Effect.flatMap(fork, (handle) => Effect.andThen(Effect.never, Effect.succeed(handle))))
 
@@ -344,7 +344,7 @@ const memory: Rows = {
   ...parked("memory of a run parked in Effect.never, bytes", parkedRun(Effect.never), Effect.never),
   ...parked("memory of a run parked in a sleep, bytes", parkedRun(hour), hour),
   ...parked("the same, against the loop by hand, bytes", parkedRun(hour), parkedByHand(hour)),
-  // It keeps its events, and the handle is held.
+  // The run keeps its events, and its handle stays in memory.
   ...parked(
     "memory of a parked run with a handle, bytes",
     parkedScope(parking(Effect.never).fork(0)),

@@ -1,8 +1,8 @@
 /**
  * Cost of a definition with all its handlers for the compiler, from 10 to 800 states, on every supported TypeScript.
  *
- * `npm run bench:types` prints a table and writes the counts, which are repeatable, to `type-cost.json` beside this file, so
- * that a change of the types shows its cost in a diff. Seconds depend on the machine and are printed only.
+ * `npm run bench:types` prints a table, and writes the counts to `type-cost.json` beside this file. The counts are repeatable, so a
+ * diff shows the cost of a change of the types. Seconds depend on the machine, and are only printed.
  */
 import { spawnSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
@@ -12,7 +12,7 @@ import { machineSource, type Variant } from "./machines.ts"
 
 const root = join(import.meta.dirname, "..")
 const sizes = [1, 10, 50, 100, 200, 400, 800]
-/** How many states are tried; what versions and a journal add is seen at one size, beside the least there is. */
+/** Numbers of states for each variant. Versions and a journal are measured at one size, beside the smallest workflow. */
 const variants: Readonly<Record<Variant, ReadonlyArray<number>>> = {
   plain: sizes,
   record: [1, 100, 400],

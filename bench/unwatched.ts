@@ -1,6 +1,6 @@
 /**
- * The library twice, from the same build and by the same bundler: as it is, and with everything taken out of the engine that
- * serves who watches a run. What the two differ in is what being watchable costs a run that nobody watches.
+ * Two bundles of the library, from the same build and by the same bundler. One is unchanged, and the other lacks the engine's code for
+ * observers. Their difference is the cost of that code for a run without observers.
  */
 import { mkdirSync } from "node:fs"
 import { join } from "node:path"
@@ -12,10 +12,10 @@ type Library = typeof sluice
 
 const root = join(import.meta.dirname, "..")
 
-/** Where the engine asks whether a run has hooks. */
+/** Pattern of the expressions by which the engine checks whether a run has hooks. */
 const asked = /\b(?:this|run|visit|origin)(?:\.\w+)*\.hooks\b(?! = )/g
 
-/** Makes constants of what is asked of a run: that nobody watches it, and that log lines say nothing of it. */
+/** A plugin that replaces checks by constants: a run has no observers, and log lines have no annotations about it. */
 const strip: Plugin = {
   name: "strip",
   transform: {
@@ -43,7 +43,7 @@ const load = async (name: string, plugins: ReadonlyArray<Plugin>): Promise<Libra
   return import(file)
 }
 
-/** What it is measured by: how many operations each run does, and the run. */
+/** Returns the subjects, each with its number of operations and its run. */
 const subjectsOf = ({ Join, Workflow }: Library) => {
   const steps = 100_000
   class Ring extends Workflow.define("Ring")
@@ -100,7 +100,7 @@ const subjectsOf = ({ Join, Workflow }: Library) => {
 /** The names of the subjects. */
 export const unwatched = Object.keys(subjectsOf(sluice)) as ReadonlyArray<keyof ReturnType<typeof subjectsOf>>
 
-/** One of them with the library as it is, and with the stripped one. */
+/** Returns a subject twice: with the unchanged library, and with the stripped one. */
 export const loadUnwatched = async (name: (typeof unwatched)[number]) => {
   const [watchable, stripped] = [await load("watchable", []), await load("stripped", [strip])]
   return [subjectsOf(watchable)[name], subjectsOf(stripped)[name]] as const

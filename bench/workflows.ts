@@ -4,7 +4,7 @@ import { Workflow } from "sluice"
 
 const Counted = Schema.Struct({ left: Schema.Int, text: Schema.String })
 
-/** Goes through as many states as its input says. */
+/** A workflow whose input is its number of steps. */
 export class Count extends Workflow.define("Count")
   .state("Next", Counted, ["Next", "Done"])
   .exit("Done", Counted)
@@ -15,14 +15,14 @@ export const count = Count.implement({
     left === 1 ? to.Done({ left: 0, text }) : to.Next({ left: left - 1, text })
 })
 
-/** Waits for somebody. */
+/** A workflow that waits for a signal. */
 export class Wait extends Workflow.define("Wait")
   .signal("Go", Schema.Int)
   .state("Park", Schema.Int, ["Done"])
   .exit("Done", Schema.Int)
   .start("Park") {}
 
-/** Is told of the runs of this process. */
+/** Callbacks by which the runs of this process report their progress. */
 export const told = {
   /** A signal has been taken. */
   taken: (_signal: number) => {},
@@ -30,7 +30,7 @@ export const told = {
   arrived: () => {},
   /** The last state was interrupted. */
   interrupted: () => {},
-  /** A state has begun, with the key of its visit. */
+  /** A step has begun, with this idempotency key. */
   stepped: (_key: string) => {}
 }
 
@@ -43,7 +43,7 @@ export const wait = Wait.implement({
   })
 })
 
-/** Comes to a state that does not end. */
+/** A workflow whose last state never ends. */
 export class Stay extends Workflow.define("Stay")
   .state("Next", Schema.Int, ["Next", "Last"])
   .state("Last", Schema.Int, ["Done"])
@@ -59,7 +59,7 @@ export const stay = Stay.implement({
   }
 })
 
-/** Goes from state to state, each of which takes 50 ms. */
+/** A workflow that goes from state to state. Each step takes 50 ms. */
 export class Walk extends Workflow.define("Walk")
   .state("Step", Schema.Int, ["Step", "Done"])
   .exit("Done", Schema.Void)
