@@ -27,6 +27,9 @@ export const forOldDeclarations = [
   "sluice/handler/Handler",
   "sluice/store/Store",
   "sluice/types/*",
+  "sluice/types/DurableOptions",
+  "sluice/types/DurableRun",
+  "sluice/types/HttpGroup",
   "sluice/workflow/Implementation",
   "sluice/workflow/RunHandle"
 ]

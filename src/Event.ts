@@ -4,7 +4,7 @@
  * `docs/observability.md` has the order of the events for each kind of handler.
  */
 import type { Cause, Exit } from "effect"
-import type { RuleName } from "./Join.ts"
+import type { RuleName } from "./types/JoinRule.ts"
 
 /** Properties of every event: its run, its time and its state. */
 export interface InRun<out State extends string = string> {

@@ -6,15 +6,14 @@ import type { HttpRouter } from "effect/http"
 import type { HttpApi, HttpApiEndpoint, HttpApiGroup, HttpApiMiddleware } from "effect/http-api"
 import type { HasGraph } from "./graph/Graph.ts"
 import { makeGroup } from "./http/endpoints.ts"
+import type { HttpGroup } from "./http/HttpGroup.ts"
 import { handlersOf } from "./http/handlers.ts"
 import { explainErrors, gate, type HttpOptions } from "./http/middleware.ts"
 import type { Served } from "./http/readRuns.ts"
-import type { HttpGroup } from "./types/HttpGroup.ts"
 import type { NoProblem } from "./types/Problem.ts"
 import type { Storable } from "./types/Storable.ts"
 import type { AnyDefinition, ServiceOf, WorkflowName } from "./types/Table.ts"
 
-export type { HttpOptions } from "./http/middleware.ts"
 export type {
   HistoryQuery,
   HttpEvent,
@@ -24,7 +23,8 @@ export type {
   ListQuery,
   RunPage,
   StartRequest
-} from "./types/HttpGroup.ts"
+} from "./http/HttpGroup.ts"
+export type { HttpOptions } from "./http/middleware.ts"
 
 /**
  * Makes the endpoints of a workflow from its definition alone, as a group of an `HttpApi`. `layer` serves them.

@@ -3,10 +3,34 @@
  */
 
 // Types for signatures of your own. The reference has them.
+
 export type { DiagramOptions, DiagramSvgOptions, Drawable } from "./diagram/options.ts"
 export type { OperatorAction, OperatorActionName } from "./durable/client/actions.ts"
+export type {
+  CancelOptions,
+  CompletedStep,
+  DurableStartOptions,
+  Reached,
+  RetryOptions,
+  RetryPoint,
+  Run,
+  RunAt,
+  RunEnded,
+  RunEndedIn,
+  RunFilter,
+  RunIn,
+  RunUnread,
+  SentSignal,
+  StateSummary,
+  Summary,
+  Visit,
+  VisitIn,
+  VisitUnread,
+  WaitOptions
+} from "./durable/client/DurableRun.ts"
 export type { Counts, EndedStatus, Journal, Priority, RunStatus } from "./durable/contract/Journal.ts"
 export type { Migration } from "./durable/versions/Migration.ts"
+export type { DurableOptions, TagOptions as DurableTagOptions } from "./durable/worker/DurableOptions.ts"
 export type {
   AttemptFailed,
   AttemptInterrupted,
@@ -75,46 +99,23 @@ export type {
 export type { CompletedRun, RunInProgress, TriggeredRun, TriggerOptions } from "./scheduler/Status.ts"
 export type { Trigger } from "./scheduler/Trigger.ts"
 export type { TimelineOptions, TimelineSvgOptions } from "./timeline/options.ts"
-export type { DurableOptions, TagOptions as DurableTagOptions } from "./types/DurableOptions.ts"
-export type {
-  CancelOptions,
-  CompletedStep,
-  DurableStartOptions,
-  Reached,
-  RetryOptions,
-  RetryPoint,
-  Run,
-  RunAt,
-  RunEnded,
-  RunEndedIn,
-  RunFilter,
-  RunIn,
-  RunUnread,
-  SentSignal,
-  StateSummary,
-  Summary,
-  Visit,
-  VisitIn,
-  VisitUnread,
-  WaitOptions
-} from "./types/DurableRun.ts"
 
 // Types that only declaration files need.
+
 export type * from "./definition/Builder.ts"
 // Two files have a type of this name.
 export type { RateOptions, TagOptions } from "./definition/Builder.ts"
+export type * from "./durable/client/DurableRun.ts"
+export type * from "./durable/worker/DurableOptions.ts"
 export type * from "./Event.ts"
 export type * from "./handler/Handler.ts"
 export type * from "./scheduler/Job.ts"
 export type * from "./scheduler/Scheduler.ts"
 export type * from "./scheduler/Status.ts"
 export type * from "./scheduler/Trigger.ts"
-export type * from "./store/Store.ts"
 export type * from "./types/Branches.ts"
 export type * from "./types/Cases.ts"
 export type * from "./types/Context.ts"
-export type * from "./types/DurableOptions.ts"
-export type * from "./types/DurableRun.ts"
 export type * from "./types/EventOf.ts"
 export type * from "./types/Handlers.ts"
 export type * from "./types/Journal.ts"
@@ -134,6 +135,7 @@ export type * from "./types/RunOptions.ts"
 export type * from "./types/Scenarios.ts"
 export type * from "./types/Soundness.ts"
 export type * from "./types/Storable.ts"
+export type * from "./types/Store.ts"
 export type * from "./types/Stubs.ts"
 export type * from "./types/Table.ts"
 export type * from "./types/Transition.ts"

@@ -1,7 +1,7 @@
 /** Graph as JSON: the same data, in the closest form that JSON has. */
 import { DateTime, Duration, Effect, Option, Predicate, Record, Schema } from "effect"
 import type { Graph } from "../graph/Graph.ts"
-import type { CellRecord, CellSchema } from "../store/Store.ts"
+import type { CellRecord, CellSchema } from "../types/Store.ts"
 import { refusal, type UserError } from "./userErrors.ts"
 
 /**

@@ -6,7 +6,7 @@ import { WorkflowDefinitionError } from "../Errors.ts"
 import type { Graph, GraphPlace, GraphTag } from "../graph/Graph.ts"
 import { toDuration } from "../graph/numbersAndTimes.ts"
 import type { HandlerConstructors } from "../handler/makeHandlers.ts"
-import { type Cell, type CellRecord, type CellSchema, schemaOf, type ValueIn } from "../store/Store.ts"
+import { schemaOf } from "../store/Store.ts"
 import type { AtLeastOne } from "../types/Literal.ts"
 import type { Literal, NewPlace, Twice } from "../types/Name.ts"
 import type {
@@ -38,6 +38,7 @@ import type {
 } from "../types/Places.ts"
 import type { Misnamed, NoProblem, Problem, Unchecked } from "../types/Problem.ts"
 import type { SoundnessProblem, Undeclared } from "../types/Soundness.ts"
+import type { Cell, CellRecord, CellSchema, ValueIn } from "../types/Store.ts"
 import { type Definition, makeDefinition, type NameOfExtra } from "./Definition.ts"
 import { extrasOf, namesOf, placesOf } from "./records.ts"
 

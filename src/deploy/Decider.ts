@@ -19,10 +19,11 @@ import type { Graph } from "../graph/Graph.ts"
 import { sharesPolicies } from "../graph/heardSignals.ts"
 import type { LimitInput } from "../graph/numbersAndTimes.ts"
 import type { AnyEffect, Cases, Policy, Spec, WaitLimit, Work } from "../handler/Spec.ts"
-import { type AnyStore, makeStore } from "../store/Store.ts"
+import { makeStore } from "../store/Store.ts"
 import { causeLine } from "../text/errorLine.ts"
 import type { JournalSchema } from "../types/Journal.ts"
 import type { AnyFunction } from "../types/Result.ts"
+import type { AnyStore } from "../types/Store.ts"
 import type { Deployed } from "./compareTable.ts"
 
 /** Workflow with its handlers. */

@@ -1,5 +1,5 @@
 /** Initial values of the store. `.store` accepts them itself. */
-import type { Cell, CellSchema } from "../store/Store.ts"
+import type { Cell, CellSchema } from "../types/Store.ts"
 
 /**
  * Makes a key of the store with an initial value.

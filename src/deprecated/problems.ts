@@ -3,8 +3,8 @@ import { Duration } from "effect"
 import { match, P } from "ts-pattern"
 import { countProblems, durationProblems, shareProblems } from "../graph/numbersAndTimes.ts"
 import { count } from "../text/words.ts"
+import type { DeprecatedStrategy } from "../types/deprecated.ts"
 import type { WithoutFunctions } from "../types/KnownStrategy.ts"
-import type { DeprecatedStrategy } from "./strategies.ts"
 
 /** Strategy whose numbers and times are known. */
 export type KnownDeprecated = WithoutFunctions<DeprecatedStrategy<never>>

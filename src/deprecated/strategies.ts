@@ -1,75 +1,19 @@
 /** Join strategies that the rules of `Join` have replaced. Their results and errors have not changed. */
 import type { DateTime, Duration } from "effect"
-import type { NoBranchCompleted, QuorumNotReached, ToleranceExceeded } from "../Errors.ts"
 import { toDuration } from "../graph/numbersAndTimes.ts"
+import type {
+  PartialResults,
+  PartialTimeout,
+  Percentage,
+  Quorum,
+  Settled,
+  Tolerance,
+  Tolerate
+} from "../types/deprecated.ts"
 import type { AtLeastOne, Count, Share } from "../types/Literal.ts"
 import type { Problem } from "../types/Problem.ts"
 
-type Computed<in Context, out A> = (context: Context) => A
-
-/** @deprecated Write `Join.AtLeast`. */
-export interface Quorum<out Required extends number, in Context = unknown> {
-  readonly _tag: "quorum"
-  readonly required: Required | Computed<Context, number>
-}
-
-/** @deprecated Write `Join.AtLeast`. */
-export interface Percentage<in Context = unknown> {
-  readonly _tag: "percentage"
-  readonly share: number | Computed<Context, number>
-}
-
-/** @deprecated Write `Join.AtLeast`. */
-export interface PartialResults<out Required extends number, in Context = unknown> {
-  readonly _tag: "partialResults"
-  readonly required: Required | Computed<Context, number>
-}
-
-/** @deprecated Write `Join.FewFailed`. */
-export interface Tolerate<in Context = unknown> {
-  readonly _tag: "tolerate"
-  readonly limit: Tolerance | Computed<Context, Tolerance>
-}
-
-/** @deprecated Write `Join.Amount`. */
-export type Tolerance = { readonly failures: number } | { readonly rate: number }
-
-/** @deprecated Write `Join.AllSettled`. */
-export interface Settled {
-  readonly _tag: "settled"
-}
-
-/** @deprecated Write `Join.AllSettled`. */
-export interface PartialTimeout<in Context = unknown> {
-  readonly _tag: "partialTimeout"
-  readonly duration: Duration.Duration | Computed<Context, Duration.Input | DateTime.DateTime>
-}
-
-export type DeprecatedStrategy<Context = unknown, Required extends number = number> =
-  | Quorum<Required, Context>
-  | Percentage<Context>
-  | PartialResults<Required, Context>
-  | Tolerate<Context>
-  | Settled
-  | PartialTimeout<Context>
-
-export interface DeprecatedResults<Success, Settled, Partial> {
-  readonly quorum: ReadonlyArray<Success>
-  readonly percentage: ReadonlyArray<Success>
-  readonly partialResults: Partial
-  readonly tolerate: Settled
-  readonly settled: Settled
-  readonly partialTimeout: Partial
-}
-
-export interface DeprecatedErrors<Success, Failure> {
-  readonly quorum: QuorumNotReached<Success, Failure>
-  readonly percentage: QuorumNotReached<Success, Failure>
-  readonly partialResults: QuorumNotReached<Success, Failure>
-  readonly tolerate: ToleranceExceeded<Failure>
-  readonly settled: never
-  readonly partialTimeout: NoBranchCompleted
-}
+export type { PartialResults, PartialTimeout, Percentage, Quorum, Settled, Tolerance, Tolerate }
 
 /**
  * Continues with `required` successes, and interrupts the other branches. `results` are the successes in the order of completion. Fails

@@ -33,12 +33,6 @@ export const rewind = <D extends AnyDefinition>(
   using(definition, (client) => operations.rewind(client, id, options.to))
 
 export type {
-  /** @deprecated Write `import type { DurableOptions } from "sluice/types"`. */
-  DurableOptions,
-  /** @deprecated Write `import type { DurableTagOptions } from "sluice/types"`. */
-  TagOptions
-} from "../types/DurableOptions.ts"
-export type {
   /** @deprecated Write `import type { CompletedStep } from "sluice/types"`. */
   CompletedStep,
   /** @deprecated Write `import type { DurableStartOptions } from "sluice/types"`. */
@@ -67,7 +61,7 @@ export type {
   VisitIn,
   /** @deprecated Write `import type { VisitUnread } from "sluice/types"`. */
   VisitUnread
-} from "../types/DurableRun.ts"
+} from "./client/DurableRun.ts"
 export type {
   /** @deprecated Write `import type { Counts } from "sluice/types"`. */
   Counts,
@@ -80,3 +74,9 @@ export type {
   /** @deprecated Write `import type { Migration } from "sluice/types"`. */
   Migration
 } from "./versions/Migration.ts"
+export type {
+  /** @deprecated Write `import type { DurableOptions } from "sluice/types"`. */
+  DurableOptions,
+  /** @deprecated Write `import type { DurableTagOptions } from "sluice/types"`. */
+  TagOptions
+} from "./worker/DurableOptions.ts"

@@ -5,8 +5,8 @@
  */
 import { Effect, Record } from "effect"
 import type { LimitInput } from "../graph/numbersAndTimes.ts"
-import type { AnyStore } from "../store/Store.ts"
 import type { Pending, RunInfo, Stay, StayFor } from "../types/Context.ts"
+import type { AnyStore } from "../types/Store.ts"
 import type { Emit, Node, Own, Run, Targets, Transition, Visit } from "./model.ts"
 import type { Frame } from "./run/frame.ts"
 import type { Named } from "./run/idempotencyKeys.ts"

@@ -2,7 +2,7 @@
 import { Record, Result } from "effect"
 import { match } from "ts-pattern"
 import type { BranchWork, PerRun, Policy, SharedPolicy, Spec } from "../handler/Spec.ts"
-import type { RuleName, Strategy } from "../Join.ts"
+import type { RuleName, Strategy } from "../types/JoinRule.ts"
 import type { ComputedStrategy, KnownStrategy } from "../types/KnownStrategy.ts"
 import type { AnyFunction } from "../types/Result.ts"
 import type { Graph, GraphPolicy, GraphWork } from "./Graph.ts"

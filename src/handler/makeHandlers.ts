@@ -12,10 +12,10 @@ import {
 import { type PollExhausted, WorkflowDefinitionError } from "../Errors.ts"
 import type { Graph } from "../graph/Graph.ts"
 import { type LimitInput, toDuration } from "../graph/numbersAndTimes.ts"
-import type * as Join from "../Join.ts"
 import type { BranchEffects } from "../types/Branches.ts"
 import type { CaseResult, CheckedSignalCases, SignalCases } from "../types/Cases.ts"
 import type { BranchContext, Context, ItemContext, PollContext } from "../types/Context.ts"
+import type { Strategy } from "../types/JoinRule.ts"
 import type { JournalSchema } from "../types/Journal.ts"
 import type { SignalKeys } from "../types/Keys.ts"
 import type { AtLeastOne, Count } from "../types/Literal.ts"
@@ -356,8 +356,8 @@ const makeValue = (definition: unknown, state: string, work: Work): HandlerValue
 
 type UnjoinedSplit = Omit<SplitWork, "strategy" | "join">
 /** Returns a join rule as data. `Join.allSettled` is a function, too. */
-const asData = (strategy: Join.Strategy<never>): Join.Strategy<never> =>
-  typeof (strategy as unknown) === "function" ? ({ _tag: strategy._tag } as Join.Strategy<never>) : strategy
+const asData = (strategy: Strategy<never>): Strategy<never> =>
+  typeof (strategy as unknown) === "function" ? ({ _tag: strategy._tag } as Strategy<never>) : strategy
 
 type UnjoinedForEach = Omit<ForEachWork, "strategy" | "join">
 
@@ -380,7 +380,7 @@ const makeSplit = (definition: unknown, state: string, work: UnjoinedSplit): obj
   },
   journal: (schemas: Readonly<Record<string, JournalSchema>>) =>
     makeSplit(definition, state, { ...work, journal: { ...work.journal, ...schemas } }),
-  join: (strategy: Join.Strategy<never>, join: AnyFunction) =>
+  join: (strategy: Strategy<never>, join: AnyFunction) =>
     new HandlerImpl(makeValue(definition, state, { ...work, strategy: asData(strategy), join }))
 })
 
@@ -394,7 +394,7 @@ const makeForEach = (definition: unknown, state: string, work: UnjoinedForEach):
     return makeForEach(definition, state, { ...work, compensation: compensation(undo, options) })
   },
   journal: (journal: JournalSchema) => makeForEach(definition, state, { ...work, journal }),
-  join: (strategy: Join.Strategy<never>, join: AnyFunction) =>
+  join: (strategy: Strategy<never>, join: AnyFunction) =>
     new HandlerImpl(makeValue(definition, state, { ...work, strategy: asData(strategy), join }))
 })
 

@@ -1,6 +1,7 @@
 /** Functions that read runs of any definition, for responses. */
 import { Effect, Struct } from "effect"
 import type { Client } from "../durable/client/Client.ts"
+import type { RunFilter, Visit } from "../durable/client/DurableRun.ts"
 import { longestListed, payloadWriter } from "../durable/client/redaction.ts"
 import { using } from "../durable/client/service.ts"
 import { RunNotReady } from "../durable/contract/durableErrors.ts"
@@ -8,10 +9,9 @@ import type { LoadedRun } from "../durable/contract/Journal.ts"
 import * as Durable from "../durable.ts"
 import { RunNotFound } from "../Errors.ts"
 import type { Graph } from "../graph/Graph.ts"
-import type { RunFilter, Visit } from "../types/DurableRun.ts"
-import type { ListedVisit } from "../types/HttpGroup.ts"
 import type { AnyDefinition } from "../types/Table.ts"
 import { reasonOf } from "./failureReasons.ts"
+import type { ListedVisit } from "./HttpGroup.ts"
 
 /** Definition whose runs are served. */
 export type Served = AnyDefinition & { readonly graph: Graph }

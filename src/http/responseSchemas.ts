@@ -2,8 +2,8 @@
 import { Function, Schema, SchemaTransformation } from "effect"
 import { runStatuses } from "../durable/contract/Journal.ts"
 import type { Graph, GraphPlace } from "../graph/Graph.ts"
-import type { HttpEvent } from "../types/HttpGroup.ts"
 import type { AnyDefinition } from "../types/Table.ts"
+import type { HttpEvent } from "./HttpGroup.ts"
 import { dataFields, named, shownPayloadOf, tagFields } from "./payloadSchemas.ts"
 
 const Time = Schema.String.annotate({ format: "date-time" }).pipe(

@@ -1,8 +1,8 @@
 /** Runs that an address selects, by workflow, status, state, tag or the beginning of their ids. */
 import { Array, Option, Schema } from "effect"
+import type { RunFilter } from "../durable/client/DurableRun.ts"
 import { runStatuses } from "../durable/contract/Journal.ts"
 import type { Served } from "../http/readRuns.ts"
-import type { RunFilter } from "../types/DurableRun.ts"
 import type { AnyDefinition } from "../types/Table.ts"
 import type { Site } from "./Site.ts"
 

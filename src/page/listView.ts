@@ -1,9 +1,9 @@
 /** List of runs: those that match a filter, the newest first, and the number of runs by status. */
 import { Clock, DateTime, Effect, Option } from "effect"
+import type { Run } from "../durable/client/DurableRun.ts"
 import { type Counts, type RunStatus, runStatuses } from "../durable/contract/Journal.ts"
 import * as Durable from "../durable.ts"
 import type { Served } from "../http/readRuns.ts"
-import type { Run } from "../types/DurableRun.ts"
 import type { AnyDefinition } from "../types/Table.ts"
 import { filterOf, workflowsOf } from "./filter.ts"
 import { type Html, html, table, typed } from "./html.ts"

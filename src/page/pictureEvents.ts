@@ -1,9 +1,9 @@
 /** Events of a stored run, for its pictures. A journal stores the states of a run and their times, but not the events within a visit. */
 import { Cause, DateTime, Exit } from "effect"
+import type { Run, Visit } from "../durable/client/DurableRun.ts"
 import type { CompletedStep } from "../durable.ts"
 import type { RunEvent } from "../Event.ts"
 import type { GraphWork } from "../graph/Graph.ts"
-import type { Run, Visit } from "../types/DurableRun.ts"
 import type { AnyDefinition } from "../types/Table.ts"
 import { awaitedBy, placeOf } from "./runTexts.ts"
 import type { Shown } from "./Site.ts"

@@ -1,7 +1,7 @@
 /** Texts and signs for runs. */
 import { String } from "effect"
+import type { Run } from "../durable/client/DurableRun.ts"
 import type { RunStatus } from "../durable/contract/Journal.ts"
-import type { Run } from "../types/DurableRun.ts"
 import type { AnyDefinition } from "../types/Table.ts"
 import { type Html, html, short } from "./html.ts"
 import type { Shown } from "./Site.ts"

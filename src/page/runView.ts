@@ -1,12 +1,12 @@
 /** View of one run: its status and possible actions, its path in the diagram, its visits, and its data. */
 import { Clock, DateTime, Effect } from "effect"
 import { describeAction, type OperatorAction } from "../durable/client/actions.ts"
+import type { Run, Visit } from "../durable/client/DurableRun.ts"
 import { eventWriter, longestListed, payloadWriter, storeWriter } from "../durable/client/redaction.ts"
 import { isEnded } from "../durable/contract/Journal.ts"
 import * as Durable from "../durable.ts"
 import { callerIdsOf } from "../engine/run/idempotencyKeys.ts"
 import { formatMillis } from "../history/pictureTexts.ts"
-import type { Run, Visit } from "../types/DurableRun.ts"
 import type { AnyDefinition } from "../types/Table.ts"
 import { type Content, type Html, html, short, table } from "./html.ts"
 import type { Filled } from "./payloadFields.ts"

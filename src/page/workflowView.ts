@@ -1,11 +1,11 @@
 /** View of one workflow: its runs at each state and exit, the durations of its steps, its failures, and its blocked runs. */
 import { Clock, Duration, Effect, Record } from "effect"
+import type { Summary } from "../durable/client/DurableRun.ts"
 import { type Counts, isEnded, runStatuses } from "../durable/contract/Journal.ts"
 import * as Durable from "../durable.ts"
 import type { GraphPlace } from "../graph/Graph.ts"
 import { formatMillis } from "../history/pictureTexts.ts"
 import { count } from "../text/words.ts"
-import type { Summary } from "../types/DurableRun.ts"
 import type { AnyDefinition } from "../types/Table.ts"
 import { type Html, html, short, table } from "./html.ts"
 import { drawDiagram } from "./pictures.ts"

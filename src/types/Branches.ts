@@ -1,7 +1,7 @@
 /** Results and failures of each join rule, for the branches of a split and the items of a forEach. */
 import type { Effect } from "effect"
-import type { DeprecatedErrors, DeprecatedResults } from "../deprecated/strategies.ts"
 import type { AllBranchesFailed, QuorumNotReached, ToleranceExceeded } from "../Errors.ts"
+import type { DeprecatedErrors, DeprecatedResults } from "./deprecated.ts"
 import type { TooMany } from "./Literal.ts"
 import type { OwnBranch } from "./Own.ts"
 import type { Result } from "./Result.ts"

@@ -1,8 +1,8 @@
 /** Contexts: the single argument of each function of a handler. */
 import type { Cause, DateTime, Duration, Effect } from "effect"
-import type { Store } from "../store/Store.ts"
 import type { EventKey } from "./Keys.ts"
 import type { Unchecked } from "./Problem.ts"
+import type { Store } from "./Store.ts"
 import type {
   AnyDefinition,
   Cells,

@@ -3,7 +3,7 @@
  */
 import type { UnionToIntersection } from "type-fest"
 import type { CompensationFailed } from "../Errors.ts"
-import type { Handler } from "../handler/Handler.ts"
+import type { Handler } from "./AnyHandler.ts"
 import type { Context } from "./Context.ts"
 import type { NameOf } from "./Name.ts"
 import type { IsUnchecked, Misnamed, MisnamedProblem, NoProblem, Problem, Unchecked } from "./Problem.ts"

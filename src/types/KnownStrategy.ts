@@ -1,5 +1,5 @@
 /** Join rules after the calls of their functions. */
-import type { Strategy } from "../Join.ts"
+import type { Strategy } from "./JoinRule.ts"
 import type { AnyFunction } from "./Result.ts"
 
 /** A join rule whose numbers and times are known. */

@@ -1,6 +1,5 @@
 /** Options for the start of a run, and their effects on its type. */
 import type { Duration } from "effect"
-import type { JournalUnavailable } from "../durable/contract/durableErrors.ts"
 import type { RunIdInUse, RunTimeout } from "../Errors.ts"
 import type { PlaceKey } from "./Keys.ts"
 import type { AnyDefinition, EntryName, Payload, StateName } from "./Table.ts"
@@ -76,6 +75,3 @@ export interface SendOptions<Id = string | undefined> {
    */
   readonly id?: Id | undefined
 }
-
-/** The failure that the option `id` adds to a signal. */
-export type JournalUnavailableOf<Id> = Uncalled extends Id ? never : Id extends undefined ? never : JournalUnavailable

@@ -4,7 +4,7 @@
  */
 import type { Effect } from "effect"
 import type { IsAny } from "type-fest"
-import type { AnyHandler, HandlerTypes } from "../handler/Handler.ts"
+import type { AnyHandler, HandlerTypes } from "./AnyHandler.ts"
 import type { BranchContext, Context, ItemContext } from "./Context.ts"
 import type { Inherited, NameOf } from "./Name.ts"
 import type { OwnBranch, OwnItems, OwnTypes, OwnWork } from "./Own.ts"

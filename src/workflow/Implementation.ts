@@ -1,6 +1,7 @@
 /** Workflow: a definition with a handler for every state. It is an immutable value that a program can run any number of times. */
 import { Array, type Cause, type DateTime, type Duration, Effect, Result, Schema, type Scope } from "effect"
 import { beginningElsewhere, type DeprecatedRuns } from "../deprecated/runs.ts"
+import type { JournalUnavailable } from "../durable/contract/durableErrors.ts"
 import { WorkflowDefinitionError } from "../Errors.ts"
 import { compile } from "../engine/compile.ts"
 import type { Node } from "../engine/model.ts"
@@ -20,14 +21,14 @@ import type { OnePlace, OneSignal } from "../types/OneName.ts"
 import type { Problem } from "../types/Problem.ts"
 import type { AnyFunction } from "../types/Result.ts"
 import type {
-  JournalUnavailableOf,
   RunIdInUseOf,
   RunOptions,
   RunTimeoutOf,
   SendOptions,
   StartOptions,
   StringId,
-  TimeLimit
+  TimeLimit,
+  Uncalled
 } from "../types/RunOptions.ts"
 import type {
   Answer,
@@ -47,6 +48,9 @@ import type {
 } from "../types/Table.ts"
 import { forkRun, type RunHandle } from "./RunHandle.ts"
 import { type From, startingPoint } from "./startingPoint.ts"
+
+/** The failure that the option `id` adds to a signal. */
+export type JournalUnavailableOf<Id> = Uncalled extends Id ? never : Id extends undefined ? never : JournalUnavailable
 
 /** Options for all handlers of a workflow, so that no handler has to repeat them. */
 export interface WorkflowOptions<

@@ -6,12 +6,12 @@ import type { NotesData } from "../../engine/run/visitNotes.ts"
 import type { Graph } from "../../graph/Graph.ts"
 import { isCell } from "../../store/Store.ts"
 import { causeLine } from "../../text/errorLine.ts"
-import type { Run, Visit } from "../../types/DurableRun.ts"
 import type { AnyDefinition } from "../../types/Table.ts"
 import { type Codecs, eventCell } from "../contract/codecs.ts"
 import type { LoadedRun, Visit as StoredVisit } from "../contract/Journal.ts"
 import { isEncoded } from "../journals/encodedJournal.ts"
 import type { Migrations } from "../versions/Migrations.ts"
+import type { Run, Visit } from "./DurableRun.ts"
 import type { WhyStill } from "./whyStalled.ts"
 
 /** Converts stored runs and visits with the definition of their workflow. */

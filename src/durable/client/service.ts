@@ -9,7 +9,6 @@ import { makeRunId } from "../../engine/run/runId.ts"
 import { EventLog } from "../../engine/watch/EventLog.ts"
 import type { Graph } from "../../graph/Graph.ts"
 import type { AnyEffect, CallOptions } from "../../handler/Spec.ts"
-import type { Snapshot } from "../../types/DurableRun.ts"
 import type { EventOf } from "../../types/EventOf.ts"
 import type { RunOptions, SendOptions } from "../../types/RunOptions.ts"
 import type { AnyDefinition, ServiceOf } from "../../types/Table.ts"
@@ -21,6 +20,7 @@ import { type JournalUnavailable, NotDurable } from "../contract/durableErrors.t
 import { isEnded } from "../contract/Journal.ts"
 import { whenAvailable } from "../worker/whenAvailable.ts"
 import type { Client } from "./Client.ts"
+import type { Snapshot } from "./DurableRun.ts"
 import * as operations from "./operations.ts"
 
 /** The key under which a durable workflow has its client. */

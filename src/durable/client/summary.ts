@@ -4,11 +4,11 @@
 import { Duration, Effect, Record } from "effect"
 import { tally } from "../../history/pictureTexts.ts"
 import { causeLine } from "../../text/errorLine.ts"
-import type { StateSummary, Summary } from "../../types/DurableRun.ts"
 import type { AnyDefinition } from "../../types/Table.ts"
 import type { JournalUnavailable } from "../contract/durableErrors.ts"
 import { type LoadedRun, openStatuses, type Visit } from "../contract/Journal.ts"
 import type { Client } from "./Client.ts"
+import type { StateSummary, Summary } from "./DurableRun.ts"
 
 /** Number of runs that are read. */
 const mostRuns = 200

@@ -3,9 +3,9 @@
  */
 import { Duration, Record } from "effect"
 import { countProblems, durationProblems } from "../../graph/numbersAndTimes.ts"
-import type { DurableOptions } from "../../types/DurableOptions.ts"
 import { usualPayloadLimit } from "../contract/payloadLimit.ts"
 import type { AnyMigration } from "../versions/Migration.ts"
+import type { DurableOptions } from "./DurableOptions.ts"
 import type { Keep } from "./retention.ts"
 
 /** Options of a driver. */

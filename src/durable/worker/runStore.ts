@@ -2,7 +2,7 @@
  * The store of a durable run: its values by key, and the keys that have changed since the last write.
  */
 import { Option, Record } from "effect"
-import type { CellRecord } from "../../store/Store.ts"
+import type { CellRecord } from "../../types/Store.ts"
 import type { TextCodec } from "../contract/codecs.ts"
 
 /** Name under which the journal keeps the `endings`. No key of a store has this name. */

@@ -1,10 +1,10 @@
 /** Options for all durable runs of a workflow. */
 import type { Duration } from "effect"
 import type { GreaterThan } from "type-fest"
-import type { EndedStatus } from "../durable/contract/Journal.ts"
-import type { AnyMigration, Migration } from "../durable/versions/Migration.ts"
-import type { NoProblem } from "./Problem.ts"
-import type { AnyDefinition, Input, Tags, VersionOf, WorkflowName } from "./Table.ts"
+import type { NoProblem } from "../../types/Problem.ts"
+import type { AnyDefinition, Input, Tags, VersionOf, WorkflowName } from "../../types/Table.ts"
+import type { EndedStatus } from "../contract/Journal.ts"
+import type { AnyMigration, Migration } from "../versions/Migration.ts"
 
 /** Options for the execution and the retention of durable runs. */
 export interface DurableOptions<M = ReadonlyArray<AnyMigration>> {

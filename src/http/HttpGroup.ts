@@ -6,10 +6,10 @@
 import type { Schema } from "effect"
 import type { HttpApiEndpoint, HttpApiGroup, HttpApiMiddleware, HttpApiSchema } from "effect/http-api"
 import type { IsEqual } from "type-fest"
+import type { AnyRun, AnyVisit, Entry, PlaceName, Run, Visit, VisitUnread } from "../durable/client/DurableRun.ts"
 import type { JournalUnavailable, RunNotReady, VisitNotFound } from "../durable/contract/durableErrors.ts"
 import type { Priority, RunStatus } from "../durable/contract/Journal.ts"
 import type { RunIdInUse, RunNotFound } from "../Errors.ts"
-import type { AnyRun, AnyVisit, Entry, PlaceName, Run, Visit, VisitUnread } from "./DurableRun.ts"
 import type {
   Answer,
   AnyDefinition,
@@ -20,7 +20,7 @@ import type {
   SignalPayload,
   Tags,
   WorkflowName
-} from "./Table.ts"
+} from "../types/Table.ts"
 
 /** The endpoints of a workflow, as a group of an `HttpApi`. */
 export interface HttpGroup<D extends AnyDefinition, Name extends string = WorkflowName<D>>
