@@ -6,8 +6,8 @@ import { existsSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { Diagram } from "sluice"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { trip } from "../../examples/travel-booking/trip.ts"
 import { readSvg } from "../diagram/read.ts"
+import { trip } from "../support/travel-booking/trip.ts"
 import { makeSourceProject, runHere } from "./project.ts"
 
 let project: string

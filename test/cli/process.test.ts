@@ -6,7 +6,7 @@ import { existsSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { Diagram } from "sluice"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { trip } from "../../examples/travel-booking/trip.ts"
+import { trip } from "../support/travel-booking/trip.ts"
 import { ask, makePackedProject, own, packedCommand, recent, run, runHere, withoutReader } from "./project.ts"
 
 let project: string

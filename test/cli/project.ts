@@ -32,7 +32,7 @@ const repository = fileURLToPath(new URL("../..", import.meta.url))
 const writeModules = (project: string) => {
   mkdirSync(join(project, "other"))
   for (const [name, source] of Object.entries(modules)) writeFileSync(join(project, name), source)
-  cpSync(join(repository, "examples/travel-booking"), join(project, "travel-booking"), { recursive: true })
+  cpSync(join(repository, "test/support/travel-booking"), join(project, "travel-booking"), { recursive: true })
 }
 
 /** Makes a project that has the sources of the package, and gives its path. Node loads it, by the name of its directory. */

@@ -1,17 +1,28 @@
 /**
- * Comparison of two schemas: if it says that all values fit, no value shows otherwise. All schemas of the examples are tried, in many
+ * Comparison of two schemas: if it says that all values fit, no value shows otherwise. All schemas of some workflows are tried, in many
  * changed forms.
  */
 import { Arbitrary, Array, Effect, Option, Result, Schema, SchemaAST } from "effect"
+import { Workflow } from "sluice"
 import { describe, expect, it } from "vitest"
 import { adExchange } from "../../examples/ad-exchange/handlers.ts"
 import { Order as DurableOrder } from "../../examples/durable-orders/order.ts"
-import { Negotiation } from "../../examples/negotiation/negotiation.ts"
 import { Onboarding } from "../../examples/onboarding/onboarding.ts"
-import { Order } from "../../examples/order-saga/order.ts"
-import { Trip } from "../../examples/travel-booking/trip.ts"
 import { doubtsOf } from "../../src/deploy/compareSchemas.ts"
 import { textCodec } from "../../src/durable/contract/codecs.ts"
+import { Order } from "../support/order-saga/order.ts"
+import { Trip } from "../support/travel-booking/trip.ts"
+
+const Party = Schema.Struct({ opening: Schema.Int, limit: Schema.Int, concession: Schema.Number })
+const Talks = Schema.Struct({ bids: Schema.NonEmptyArray(Schema.Int), asks: Schema.NonEmptyArray(Schema.Int) })
+
+/** Definition with the kinds of schemas that the others lack: literals, and arrays that are not empty. */
+class Negotiation extends Workflow.define("Negotiation")
+  .state("Open", Schema.Struct({ item: Schema.String, rounds: Schema.Int, buyer: Party, seller: Party }), ["Talk"])
+  .state("Talk", Talks, ["Agreed", "NoDeal"])
+  .exit("Agreed", Schema.Struct({ price: Schema.Int, talks: Talks }))
+  .exit("NoDeal", Schema.Struct({ reason: Schema.Literals(["buyer", "seller", "rounds"]), talks: Talks }))
+  .start("Open") {}
 
 const others = [DurableOrder, Negotiation, Onboarding, Order, Trip]
 

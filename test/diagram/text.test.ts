@@ -1,9 +1,9 @@
 /** The texts of diagrams: Mermaid for pages, and DOT. */
 import { Diagram, Join } from "sluice"
 import { describe, expect, it } from "vitest"
-import { Flight } from "../../examples/travel-booking/flight.ts"
-import { trip } from "../../examples/travel-booking/trip.ts"
 import { Fan } from "../support/fan.ts"
+import { Flight } from "../support/travel-booking/flight.ts"
+import { trip } from "../support/travel-booking/trip.ts"
 import { countdown, diamond, Everything, everything } from "./graphs.ts"
 
 describe("Mermaid", () => {

@@ -6,11 +6,9 @@ import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
 import { order } from "../../examples/durable-orders/order.ts"
 import { Suppliers, Unavailable } from "../../examples/durable-orders/suppliers.ts"
-import { negotiation } from "../../examples/negotiation/negotiation.ts"
 import { Neighbours, Refused } from "../../examples/onboarding/neighbours.ts"
 import { onboarding } from "../../examples/onboarding/onboarding.ts"
-import { Carriers, parcel } from "../../examples/poller/parcel.ts"
-import { breaker } from "../../examples/poller/program.ts"
+import { breaker, Carriers, parcel } from "../support/tracking.ts"
 
 class Bank extends Context.Service<
   Bank,
@@ -218,16 +216,6 @@ describe("the examples survive", () => {
         { world: Layer.merge(carriers, breaker) }
       )
       expect(report.run).toMatchObject({ status: "done", state: "Delivered" })
-      Testing.assertSurvives(report)
-    })
-  )
-
-  it.effect("a negotiation", () =>
-    Effect.gen(function* () {
-      const buyer = { opening: 50, limit: 90, concession: 0.5 }
-      const seller = { opening: 100, limit: 70, concession: 0.5 }
-      const report = yield* Testing.crashes(negotiation, { item: "a lamp", rounds: 9, buyer, seller })
-      expect(report.run).toMatchObject({ status: "done", state: "Agreed" })
       Testing.assertSurvives(report)
     })
   )

@@ -5,8 +5,8 @@ import * as fc from "fast-check"
 import { type Event, Workflow, WorkflowDefinitionError } from "sluice"
 import * as Testing from "sluice/testing"
 import { failing, type Scenario, scenarios } from "sluice/testing/fast-check"
-import * as OrderSaga from "../../examples/order-saga/order.ts"
-import * as Shop from "../../examples/order-saga/services.ts"
+import * as OrderSaga from "../support/order-saga/order.ts"
+import * as Shop from "../support/order-saga/services.ts"
 import * as Kit from "./checkout.ts"
 import { Delivery } from "./checkout.ts"
 
@@ -65,7 +65,7 @@ describe("a property of a workflow", () => {
       })
     ))
 
-  it("says so of an example", () => {
+  it("says so of a saga with signals and a shared policy", () => {
     const { Charge, Reserve, Ship, order } = OrderSaga
     const services = Layer.mergeAll(
       Layer.mock(Shop.Stock)({ release: () => Effect.void }),

@@ -1,7 +1,8 @@
 /**
  * Tracks a parcel until it is delivered. The run asks the carrier for an hour, waits until the next day, and gives up after some days.
  */
-import { Context, type Effect, Schedule, Schema } from "effect"
+import { Context, type Effect, Layer, Schedule, Schema } from "effect"
+import { CircuitBreaker } from "effect/persistence"
 import { Workflow } from "sluice"
 import * as Guard from "sluice/guard"
 import { match } from "ts-pattern"
@@ -52,3 +53,9 @@ export const Track = Parcel.poll(
   .catch(tomorrow)
 
 export const parcel = Parcel.implement({ Track })
+
+/** Breaker that gives a carrier no calls for twelve hours after two failures in a row. */
+export const breaker = CircuitBreaker.layer({
+  tripPolicy: CircuitBreaker.consecutive(2),
+  openDuration: "12 hours"
+}).pipe(Layer.provide(CircuitBreaker.layerStoreMemory({ idleTimeToLive: "1 week" })))

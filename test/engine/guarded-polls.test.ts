@@ -1,0 +1,58 @@
+/** A poll behind a circuit breaker: which of its ends count as failures. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Layer } from "effect"
+import { TestClock } from "effect/testing"
+import { breaker, Carriers, parcel, type Shipment, Unavailable, type Whereabouts } from "../support/tracking.ts"
+
+type Answer = Effect.Effect<Whereabouts, Unavailable>
+
+/** Returns carriers that give these answers in turn and repeat the last one, and the parcels that they were asked for. */
+const openCarriers = (first: Answer, ...others: ReadonlyArray<Answer>) => {
+  const answers = [first, ...others]
+  const asked: Array<string> = []
+  const carriers = Layer.succeed(Carriers)({
+    locate: (_, number) =>
+      Effect.suspend(() => {
+        asked.push(number)
+        return answers[Math.min(asked.length, answers.length) - 1] ?? first
+      })
+  })
+  return { asked, services: Layer.merge(carriers, breaker) }
+}
+
+const onItsWay = Effect.succeed("on its way" as const)
+const delivered = Effect.succeed("delivered" as const)
+const down = Effect.fail(new Unavailable({ carrier: "Heron" }))
+
+const shipment: Shipment = { number: "H-1", carrier: "Heron", daysLeft: 2 }
+
+describe("a circuit breaker around a poll", () => {
+  it.effect("counts each failed poll, and refuses later polls with that key only", () => {
+    const { asked, services } = openCarriers(down, down, down, down, delivered)
+    const ofGull = { ...shipment, carrier: "Gull" }
+    return Effect.gen(function* () {
+      yield* Effect.forkChild(parcel.run({ ...ofGull, number: "G-1" }))
+      yield* Effect.forkChild(parcel.run({ ...ofGull, number: "G-2" }))
+      yield* TestClock.adjust("1 hour")
+      yield* Effect.forkChild(parcel.run({ ...ofGull, number: "G-3" }))
+      yield* TestClock.adjust("20 minutes")
+      expect(asked).toEqual(["G-1", "G-2", "G-1", "G-2"])
+      expect(yield* parcel.run(shipment)).toMatchObject({ _tag: "Delivered" })
+      yield* TestClock.adjust("3 days")
+      // The first to come on the next day asks for all; the others follow when its answer closes the circuit.
+      expect(asked.slice(4)).toEqual(["H-1", "G-1", "G-2", "G-3"])
+    }).pipe(Effect.provide(services))
+  })
+
+  it.effect("does not count a `PollExhausted` that is caught before it", () => {
+    const { asked, services } = openCarriers(onItsWay)
+    return Effect.gen(function* () {
+      yield* Effect.forkChild(parcel.run(shipment))
+      yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-2" }))
+      yield* TestClock.adjust("2 hours")
+      yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-3" }))
+      yield* TestClock.adjust("1 minute")
+      expect(asked.at(-1)).toBe("H-3")
+    }).pipe(Effect.provide(services))
+  })
+})
