@@ -1,6 +1,6 @@
 /** Nothing that a run has started or acquired outlives it, or the visit that it belongs to. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Exit, Schema, Scope } from "effect"
+import { Cause, Effect, Exit, Fiber, Latch, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
 import { settle } from "../support/runs.ts"
 
@@ -51,6 +51,81 @@ describe("a fiber that a handler has forked", () => {
         })
       )
       expect(log).toEqual(["finished"])
+    })
+  )
+})
+
+describe("the fiber of a run that waits", () => {
+  class Count extends Workflow.define("Count")
+    .state("Next", Schema.Int, ["Next", "Done"])
+    .exit("Done", Schema.Int)
+    .start("Next") {}
+
+  class Nest extends Workflow.define("Nest")
+    .state("Next", Schema.Int, ["Done"])
+    .exit("Done", Schema.Int)
+    .start("Next") {}
+
+  /** Workflow that runs itself as many times as its input says, each run within the one before. The last one does `last`. */
+  const nesting = (last: Effect.Effect<unknown>) => {
+    const run = (n: number): Effect.Effect<number> => Effect.map(workflow.run(n), ({ payload }) => payload)
+    const workflow = Nest.implement({
+      Next: ({ payload, to }) =>
+        payload === 0 ? Effect.as(last, to.Done(0)) : Effect.map(run(payload - 1), (n) => to.Done(n + 1))
+    })
+    return run
+  }
+
+  it("ends within Effect.runSync, however long the run is", () => {
+    const workflow = Count.implement({
+      Next: ({ payload, to }) => Effect.sync(() => (payload < 20_000 ? to.Next(payload + 1) : to.Done(payload)))
+    })
+    expect(Effect.runSync(workflow.run(0))).toEqual({ _tag: "Done", payload: 20_000 })
+    expect(Effect.runSync(nesting(Effect.yieldNow)(5_000))).toBe(5_000)
+  })
+
+  it.live("needs no stack for runs within runs, to start, to end and to be interrupted", () =>
+    Effect.gen(function* () {
+      expect(yield* nesting(Effect.yieldNow)(5_000)).toBe(5_000)
+      const arrived = yield* Latch.make()
+      const fiber = yield* Effect.forkChild(nesting(Effect.andThen(arrived.open, Effect.never))(5_000))
+      yield* arrived.await
+      yield* Fiber.interrupt(fiber)
+      const exit = yield* Fiber.await(fiber)
+      expect(Exit.isFailure(exit) && [...Cause.interruptors(exit.cause)]).toEqual([yield* Effect.fiberId])
+    })
+  )
+
+  it.effect("is as interruptible as its caller, except where a handler says otherwise", () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const sleep = (state: string) => Effect.map(Effect.sleep(10), () => log.push(state))
+      const workflow = Stages.implement({
+        First: ({ to }) => Effect.as(sleep("First"), to.Second()),
+        Second: ({ to }) => Effect.as(Effect.interruptible(sleep("Second")), to.Done())
+      })
+      yield* settle(Effect.timeoutOption(Effect.uninterruptible(workflow.run()), 5))
+      expect(log).toEqual(["First"])
+    })
+  )
+
+  it.effect("has its steps undone if it interrupts its caller, and never waits again", () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const run = Effect.withFiber((caller) =>
+        Stages.implement({
+          First: Stages.task("First", ({ to }) => Effect.sync(() => to.Second())).compensate({
+            Second: () => Effect.sync(() => void log.push("undone"))
+          }),
+          Second: ({ to }) =>
+            Effect.as(
+              Effect.sync(() => caller.interruptUnsafe()),
+              to.Done()
+            )
+        }).run()
+      )
+      expect(Exit.hasInterrupts(yield* Fiber.await(yield* Effect.forkChild(run)))).toBe(true)
+      expect(log).toEqual(["undone"])
     })
   )
 })

@@ -1,15 +1,14 @@
-/** Lifetime of a run: its deadline, its scope, its log annotations, its forked fibers, its rollback, and the position of its failure. */
-import { Cause, Context, Duration, Effect, Exit, Fiber, Scope } from "effect"
+/** Lifetime of a run: its deadline, its scope, its log annotations, its rollback, and the position of its failure. */
+import { Cause, Context, Duration, Effect, Exit, Scope } from "effect"
 import { CompensationFailed, RunTimeout } from "../../Errors.ts"
 import type { AnyEffect } from "../../handler/Spec.ts"
 import { isExit } from "../result.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
+import { inOwnFiber } from "./ownFiber.ts"
 import type { Run } from "./Run.ts"
 import type { Rollback } from "./rollback.ts"
 import { undoAtExit, undoFailed } from "./rollbackTriggers.ts"
 import { reportNotUndone } from "./unhandledFailures.ts"
-
-type AnyFiber = Fiber.Fiber<unknown, unknown>
 
 /** Applies the timeout of a run, and ends the run at its exit. */
 export const bounded = (run: Run, advance: AnyEffect): AnyEffect => {
@@ -50,49 +49,53 @@ const limit = (run: Run, advance: AnyEffect, duration: Duration.Duration): AnyEf
     : Effect.timeoutOrElse(advance, { duration: left ?? duration, orElse })
 }
 
-/** Ends a run at an exit. Its completed steps are undone, passed to its caller, or left as they are. */
-const finish = (run: Run, outcome: unknown): AnyEffect =>
-  run.journal !== undefined && run.node.rollsBack
-    ? Effect.flatMap(run.journal.unwind(Cause.empty), () => settleSteps(run, outcome))
-    : settleSteps(run, outcome)
+/** Undoes the completed steps of a run at an exit that rolls back. */
+const rollBackAtExit = (run: Run, outcome: unknown): AnyEffect => {
+  if (!run.node.rollsBack) return Effect.succeed(outcome)
+  const undo = Effect.suspend(() => (run.rollback === undefined ? Effect.void : undoAtExit(run, run.rollback)))
+  return Effect.as(run.journal === undefined ? undo : Effect.andThen(run.journal.unwind(Cause.empty), undo), outcome)
+}
 
-const settleSteps = (run: Run, outcome: unknown): AnyEffect => {
-  const { node, rollback, settings } = run
-  if (rollback === undefined) return Effect.succeed(outcome)
-  if (node.rollsBack) return Effect.as(undoAtExit(run, rollback), outcome)
+/** Passes the completed steps of a run at an exit to its caller, or leaves them as they are. */
+const settleSteps = ({ node, rollback, settings }: Run, outcome: unknown): AnyEffect => {
+  if (rollback === undefined || node.rollsBack) return Effect.succeed(outcome)
   if (settings?.adopt === undefined) rollback.forget()
   else settings.adopt(rollback)
   return Effect.succeed(outcome)
 }
 
-/** Surrounds the rest of a run with its scope, its log annotations and its end. This happens once, as soon as the run has to wait. */
+/** Surrounds the rest of a run with its fiber, its scope, its log annotations and its end. This happens once, as soon as the run has to wait. */
 export const lasting = (run: Run, effect: AnyEffect): AnyEffect => {
   if (run.scope !== undefined) return effect
   const scope = Scope.makeUnsafe()
   run.scope = scope
-  const whole = run.machine.compensates ? Effect.flatMap(effect, (outcome) => finish(run, outcome)) : effect
-  return Effect.withFiber((fiber) => {
-    const { context } = fiber
-    const others = snapshot(childrenOf(fiber))
-    fiber.setContext(Context.add(annotateLogs(context, run), Scope.Scope, scope))
-    const end = (exit: Exit.Exit<unknown, unknown>) => {
-      fiber.setContext(context)
-      return ended(run, exit, startedSince(others, childrenOf(fiber)))
-    }
-    // The end cannot be interrupted. The failure of the run is created there, and nothing in the run follows it.
-    return Effect.uninterruptibleMask((restore) => Effect.flatMap(Effect.exit((run.restore ?? restore)(whole)), end))
+  const { compensates } = run.machine
+  // The end cannot be interrupted. The failure of the run is created there, and nothing in the run follows it.
+  return Effect.uninterruptibleMask((own) => {
+    const restore = run.restore ?? own
+    return inOwnFiber(
+      {
+        contextFrom: (caller) => Context.add(annotateLogs(caller, run), Scope.Scope, scope),
+        effect: compensates ? Effect.flatMap(effect, (outcome) => rollBackAtExit(run, outcome)) : effect,
+        end: (exit) => {
+          if (run.rollback === undefined || Exit.isFailure(exit)) return ended(run, exit)
+          // A run whose caller was interrupted meanwhile does not end at its exit, but is undone.
+          const settled = restore(Effect.suspend(() => settleSteps(run, exit.value)))
+          return Effect.flatMap(Effect.exit(settled), (exit) => ended(run, exit))
+        }
+      },
+      restore
+    )
   })
 }
 
-/** Interrupts the fibers that a run has forked, and releases its resources. If the run has failed, its completed steps are undone. */
-const ended = (run: Run, exit: Exit.Exit<unknown, unknown>, children: ReadonlyArray<AnyFiber>): AnyEffect => {
+/** Releases the resources of a run. If the run has failed, its completed steps are undone. */
+const ended = (run: Run, exit: Exit.Exit<unknown, unknown>): AnyEffect => {
   // The sender of a signal does not wait for the rollback.
   if (Exit.isFailure(exit)) run.answerNobody()
-  const scope = run.scope!
-  const released = Scope.closeUnsafe(scope, exit)
-  if (Exit.isSuccess(exit) && children.length === 0 && released === undefined) return exit
-  const stopped = children.length === 0 ? Effect.void : Fiber.interruptAll(children)
-  return Effect.flatMap(Effect.exit(Effect.andThen(stopped, released ?? Effect.void)), (released) => {
+  const released = Scope.closeUnsafe(run.scope!, exit)
+  if (Exit.isSuccess(exit) && released === undefined) return exit
+  return Effect.flatMap(Effect.exit(released ?? Effect.void), (released) => {
     if (Exit.isSuccess(exit)) return Exit.isSuccess(released) ? exit : Effect.failCause(run.annotate(released.cause))
     const cause = run.annotate(Exit.isSuccess(released) ? exit.cause : Cause.combine(exit.cause, released.cause))
     const { journal } = run
@@ -135,22 +138,3 @@ const notUndone = (run: Run, failure: CompensationFailed, cause: Cause.Cause<unk
 const isSaid = (reason: Cause.Reason<unknown>, { runId }: CompensationFailed): boolean =>
   Cause.isFailReason(reason) ||
   (Cause.isDieReason(reason) && reason.defect instanceof CompensationFailed && reason.defect.runId === runId)
-
-/**
- * Running fibers that a fiber has forked.
- *
- * Effect ends them together with the fiber that forked them. A run ends earlier than the fiber of its caller, and Effect has no public way
- * to read these fibers. The alternative would be a separate fiber for each run. A waiting run would then take a fifth longer and half as
- * much memory again, and `Effect.runSync` could not execute a long run. In a release of Effect without this field, the fibers end with the
- * fiber of the caller.
- */
-const childrenOf = (fiber: AnyFiber): Fibers =>
-  (fiber as AnyFiber & { readonly _children?: ReadonlySet<AnyFiber> })._children
-
-type Fibers = ReadonlySet<AnyFiber> | undefined
-
-// Few fibers have children, and many runs may wait at the same time. Fibers without children therefore need no set.
-const snapshot = (fibers: Fibers): Fibers => (fibers === undefined || fibers.size === 0 ? undefined : new Set(fibers))
-
-const startedSince = (before: Fibers, fibers: Fibers): ReadonlyArray<AnyFiber> =>
-  fibers === undefined || fibers.size === 0 ? [] : [...fibers].filter((fiber) => before?.has(fiber) !== true)
