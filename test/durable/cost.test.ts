@@ -1,6 +1,6 @@
 /** Number of calls that durable runs make to their journal: none while they wait, and the same for each step. */
-import { assert, it } from "@effect/vitest"
-import { Effect, Layer, Schema, Stream } from "effect"
+import { assert, describe, it } from "@effect/vitest"
+import { Array, Effect, Exit, Layer, Schema, Scope, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -41,19 +41,21 @@ const setUp = () => {
     Wait: Count.wait("Wait", { Go: ({ payload, to }) => to.Done(payload) })
   })
   const live = Layer.fresh(Layer.provide(Durable.layer(count), journal))
-  return { live, takeAsked: () => asked.splice(0), steps: () => steps }
+  return { journal, memory, live, takeAsked: () => asked.splice(0), steps: () => steps }
 }
 
 /** Waits for something that takes no time. */
 const until = <E, R>(isSo: Effect.Effect<boolean, E, R>) =>
-  Effect.repeat(Effect.andThen(Effect.yieldNow, isSo), { until: (isSo) => isSo })
+  Effect.repeat(Effect.andThen(Effect.yieldNow, isSo), { until: (isSo) => isSo, times: 100_000 }).pipe(
+    Effect.map((isSo) => assert.isTrue(isSo))
+  )
 
 const waits = Effect.map(Durable.get(Count, "c"), ({ status }) => status === "waiting")
 
 it.effect("a process whose runs all wait asks nothing", () => {
   const { live, takeAsked } = setUp()
   return Effect.gen(function* () {
-    yield* Effect.forEach(Array.from({ length: 1000 }), () => Durable.start(Count, 0), { concurrency: "unbounded" })
+    yield* Effect.forEach(Array.range(1, 1000), () => Durable.start(Count, 0), { concurrency: "unbounded" })
     yield* until(Effect.map(Durable.counts(Count), ({ waiting }) => waiting === 1000))
     yield* TestClock.adjust("1 minute")
     takeAsked()
@@ -97,5 +99,100 @@ it.effect.each([1, 2000])("a run goes on after %i steps without looking at them"
       assert.strictEqual((yield* Durable.get(Count, "c")).status, "done")
     }).pipe(Effect.provide(live))
     assert.strictEqual(steps(), before)
+  })
+})
+
+describe("with many workflows in one process", () => {
+  /** Workflows whose runs wait for a signal in the journal, and then for another one in their process. */
+  const many = Array.makeBy(21, (n) => {
+    const Many = Workflow.define(`Many${n}` as "Many")
+      .signal("Go")
+      .signal("Stop")
+      .state("Wait", Schema.Void, ["Work"])
+      .state("Work", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Wait")
+    const workflow = Many.implement({
+      Wait: Many.wait("Wait", { Go: ({ to }) => to.Work() }),
+      Work: Many.task("Work", () => Effect.never).on({ Stop: ({ to }) => to.Done() })
+    })
+    return { Many, workflow }
+  })
+
+  /** Returns the searches and reads of a process for a signal from another process, while a run of each workflow executes. */
+  const askedWith = (count: number) => {
+    const { journal, memory, takeAsked } = setUp()
+    const other = Layer.succeed(Durable.Journal, make(memory))
+    const some = many.slice(0, count)
+    const send = ({ Many }: (typeof many)[number], id: string, signal: "Go" | "Stop", state: string) =>
+      Effect.gen(function* () {
+        yield* Many.signal(id, signal)
+        yield* until(Effect.map(Durable.get(Many, id), (run) => run.state === state))
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Many), other)))
+    const workers = some.map(({ workflow }) => Durable.layer(workflow, { shutdownTimeout: 0 }))
+    return Effect.gen(function* () {
+      for (const one of some) {
+        for (const id of ["works", "waits"]) yield* Durable.start(one.Many, undefined, { id })
+        yield* send(one, "works", "Go", "Work")
+      }
+      yield* TestClock.adjust("1 second")
+      takeAsked()
+      yield* send(some.at(-1)!, "waits", "Go", "Work")
+      yield* send(some.at(-1)!, "works", "Stop", "Done")
+      yield* TestClock.adjust("1 second")
+      return takeAsked().filter((name) => ["take", "nextDue", "messagesSince"].includes(name))
+    }).pipe(Effect.provide(Layer.provide(Layer.mergeAll(workers[0]!, ...workers.slice(1)), journal)))
+  }
+
+  it.effect("a signal from another process costs as many calls as with one workflow", () =>
+    Effect.gen(function* () {
+      const alone = yield* askedWith(1)
+      assert.include(alone, "take")
+      assert.include(alone, "messagesSince")
+      assert.deepStrictEqual(yield* askedWith(21), alone)
+    })
+  )
+
+  it.effect("a workflow with little room takes no more runs than that, and does not slow down the others", () => {
+    const { journal, memory, takeAsked } = setUp()
+    const [narrow, wide] = [many[0]!, many[1]!]
+    const other = Layer.succeed(Durable.Journal, make(memory))
+    const send = ({ Many }: typeof wide, runs: number) =>
+      Effect.gen(function* () {
+        for (let n = 0; n < runs; n++) yield* Many.signal(yield* Durable.start(Many, undefined), "Go")
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Many), other)))
+    const working = ({ Many }: typeof wide) =>
+      Effect.map(Durable.list(Many, { state: "Work", limit: 999 }), Array.length)
+    const workers = Layer.merge(
+      Durable.layer(narrow.workflow, { concurrency: 2, shutdownTimeout: 0 }),
+      Durable.layer(wide.workflow, { shutdownTimeout: 0 })
+    )
+    return Effect.gen(function* () {
+      yield* send(wide, 300)
+      yield* send(narrow, 5)
+      yield* Effect.gen(function* () {
+        yield* until(Effect.zipWith(working(wide), working(narrow), (wide, narrow) => wide === 300 && narrow >= 2))
+        yield* TestClock.adjust("1 second")
+        assert.strictEqual(yield* working(narrow), 2)
+      }).pipe(Effect.provide(Layer.provide(workers, journal)))
+      assert.isAtMost(takeAsked().filter((name) => name === "take").length, 10)
+    })
+  })
+
+  it.effect("the others continue when the first one stops", () => {
+    const { journal } = setUp()
+    const [first, second] = [many[0]!, many[1]!]
+    return Effect.gen(function* () {
+      const scope = yield* Scope.fork(yield* Effect.scope)
+      yield* Layer.buildWithScope(Durable.layer(first.workflow), scope)
+      const services = yield* Layer.build(Durable.layer(second.workflow, { shutdownTimeout: 0 }))
+      yield* Effect.gen(function* () {
+        yield* Durable.start(second.Many, undefined, { id: "m" })
+        yield* TestClock.adjust("1 second")
+        yield* Scope.close(scope, Exit.void)
+        yield* second.Many.signal("m", "Go")
+        yield* until(Effect.map(Durable.get(second.Many, "m"), ({ state }) => state === "Work"))
+      }).pipe(Effect.provideContext(services))
+    }).pipe(Effect.provide(journal))
   })
 })

@@ -233,7 +233,7 @@ export class Client {
 
   /** Informs the driver of this process that a run is due at an instant. */
   wake(at: number): void {
-    this.driver?.due.wake(at)
+    this.driver?.wake(at)
   }
 
   /** Reads a run from the journal. */
@@ -368,7 +368,7 @@ export class Client {
     const { name: workflow } = this.graph
     const sending = this.journal.send({ workflow, id }, message)
     return Effect.flatMap(sending, (delivery): Effect.Effect<void, InboxFull | RunNotFound> => {
-      if (delivery._tag === "Sent") this.driver?.deliver(delivery.message)
+      if (delivery._tag === "Sent" && this.driver?.deliver(delivery.message) === false) this.driver.wake()
       const gone = { workflow, runId: id }
       if (delivery._tag === "NotFound") return Effect.fail(new RunNotFound(gone))
       if (delivery._tag === "Full") {

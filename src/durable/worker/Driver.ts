@@ -25,19 +25,19 @@ import {
   type Message,
   type NewRun,
   openStatuses,
-  type Served,
   type Standing
 } from "../contract/Journal.ts"
 import { limitName } from "../contract/payloadLimit.ts"
 import { blocked, hasToQueue, queued, terminated, unblocked, woken } from "../contract/runStatus.ts"
 import { Migrations } from "../versions/Migrations.ts"
 import { type Given, type ReadableRun, Reader } from "../versions/Reader.ts"
-import { DueRuns } from "./DueRuns.ts"
+import { Drivers } from "./Drivers.ts"
+import type { DueRuns, Taker } from "./DueRuns.ts"
 import { EventWriter } from "./EventWriter.ts"
 import { Listeners } from "./Listeners.ts"
 import { type Host, type Migrated, OwnedRun } from "./OwnedRun.ts"
 import type { DriverOptions } from "./options.ts"
-import { describePoison, PoisonRuns } from "./PoisonRuns.ts"
+import { describePoison } from "./PoisonRuns.ts"
 import { purge, trim } from "./retention.ts"
 import { storeChange } from "./runStore.ts"
 import { compare, publishLimits, report, unblock, wakeChanged, warnOfOlder } from "./startUp.ts"
@@ -47,20 +47,17 @@ import { backoff, whenAvailable } from "./whenAvailable.ts"
 /** Largest number of reasons for blocked runs that a process logs. One change of the code may block all runs. */
 const mostReasons = 20
 
-/** Drivers of this process that share a journal. A run of one driver may wait for a run of another. */
-const neighbours = new WeakMap<Journal, Set<Driver>>()
-
-/** Suspects of this process, by journal. */
-const suspectsOf = new WeakMap<Journal, PoisonRuns>()
+const driversOf = new WeakMap<Journal, Drivers<Driver>>()
 
 /** Time until a process checks again whether a delayed suspect may start, in milliseconds. */
 const pause = 2000
 
 /** Returns the driver of this process that executes the runs of a workflow in a journal, if there is one. */
 export const driverOf = (journal: Journal, workflow: string): Driver | undefined =>
-  [...(neighbours.get(journal) ?? [])].find(({ machine }) => machine.graph.name === workflow)
+  [...(driversOf.get(journal)?.all ?? [])].find((driver) => driver.workflow === workflow)
 
-export class Driver implements Host {
+export class Driver implements Host, Taker {
+  readonly workflow: string
   readonly machine: Machine
   readonly compensates: boolean
   /** The definition with the handlers of its states. */
@@ -83,7 +80,7 @@ export class Driver implements Host {
   readonly migrations: Migrations
   private readonly reader: Reader
   private readonly clock: Clock.Clock
-  private readonly suspects: PoisonRuns
+  private readonly drivers: Drivers<Driver>
   /** Runs effects with the services of the Layer, once it has started. */
   private fork = Effect.runForkWith(Context.empty())
   /** Runs that this process executes, by run key. */
@@ -96,7 +93,7 @@ export class Driver implements Host {
   readonly ended: Record<EndedStatus, number> = { done: 0, undone: 0, failed: 0, cancelled: 0 }
   /** Reasons for blocked runs that this process has logged. */
   private readonly blockedFor = new Set<string>()
-  readonly due = new DueRuns(this)
+  readonly due: DueRuns
   /** Runs with old visits to delete, by run key, with the number of their present visit. */
   private readonly long = new Map<number, number>()
   /** Keys of the runs that need all their signals when they are taken next. */
@@ -104,11 +101,6 @@ export class Driver implements Host {
   private readonly eventWriter = new EventWriter()
   /** Names of the events of which at least one could not be written. */
   private readonly refusedEvents = new Set<string>()
-  /**
-   * Number of the last message that was read from the journal. Messages that this process sends do not count. Before them, there may be
-   * unread ones from other processes.
-   */
-  private lastMessage = 0
   /** Number of transfers between the journal and this process that are in progress. Each has one run or several. */
   private underWay = 0
   /** Open while no transfer is in progress. */
@@ -125,8 +117,10 @@ export class Driver implements Host {
     clock: Clock.Clock
   ) {
     this.journal = journal
-    this.suspects = suspectsOf.get(journal) ?? new PoisonRuns()
-    suspectsOf.set(journal, this.suspects)
+    this.workflow = definition.name
+    this.drivers = driversOf.get(journal) ?? new Drivers(journal)
+    driversOf.set(journal, this.drivers)
+    this.due = this.drivers.searchBy(clock)
     this.options = options
     const machine = compile(definition, specs, shared)
     // An older version of the code may have had compensations. The journal has the steps to undo.
@@ -175,13 +169,10 @@ export class Driver implements Host {
 
   /** Lets the next suspect start, if this run was a suspect and has made progress. */
   private clear(key: number): void {
-    const next = this.suspects.clear(key)
+    const next = this.drivers.suspects.clear(key)
     if (next === undefined) return
-    const due = Effect.map(this.waitFor(this.journal.bringForward(next, this.now())), () => {
-      // The next suspect may be a run of any workflow.
-      for (const driver of neighbours.get(this.journal) ?? []) driver.due.wake()
-    })
-    this.fork(due)
+    // The next suspect may be a run of any workflow.
+    this.fork(Effect.map(this.waitFor(this.journal.bringForward(next, this.now())), () => this.drivers.wakeAll()))
   }
 
   inboxOf(run: number): Effect.Effect<ReadonlyArray<Message>> {
@@ -197,7 +188,7 @@ export class Driver implements Host {
   refuseEvent(event: string, run: string, reason: string): void {
     if (this.refusedEvents.has(event)) return
     this.refusedEvents.add(event)
-    const { name } = this.machine.graph
+    const { workflow: name } = this
     const problem = `Event '${event}' of run '${run}' (workflow '${name}') was not stored, and the run continues`
     this.fork(Effect.logWarning(`${problem}: ${reason}`))
   }
@@ -213,15 +204,14 @@ export class Driver implements Host {
   start(context: Context.Context<never>): Effect.Effect<void, never, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
       this.fork = Effect.runForkWith(context)
-      const { name } = this.machine.graph
-      const drivers = neighbours.get(this.journal) ?? new Set()
-      neighbours.set(this.journal, drivers.add(this))
+      const { drivers, workflow: name } = this
+      drivers.all.add(this)
       // The turn lasts until all runs in progress are written.
       const turn = yield* Effect.acquireRelease(Scope.make(), (scope, exit) => Scope.close(scope, exit))
       yield* Effect.addFinalizer(() =>
         Effect.ensuring(
           this.stop,
-          Effect.sync(() => drivers.delete(this))
+          Effect.sync(() => drivers.all.delete(this))
         )
       )
       const owning = Effect.gen({ self: this }, function* () {
@@ -234,19 +224,17 @@ export class Driver implements Host {
             turn
           )
         )
-        // Runs that are taken after this are loaded with their messages.
-        this.lastMessage = yield* this.waitFor(this.journal.lastMessage)
+        yield* this.waitFor(drivers.skipMessages)
         this.isOwner = true
         yield* this.waitFor(this.journal.note(limitName(name), String(this.options.payloadLimit)))
         yield* this.waitFor(publishLimits(this.journal, this.graph))
         yield* Effect.forkScoped(this.wakeStale, { startImmediately: true })
-        yield* this.waitFor(unblock(this.journal, name, this.migrations.versions, this.options.maxRecoveries))
-        yield* report(name, yield* this.waitFor(this.journal.counts(name, openStatuses)))
+        yield* Effect.forkScoped(this.review, { startImmediately: true })
         yield* Effect.forkScoped(this.waitFor(warnOfOlder(this.journal, this.graph, this.versionsHere)))
         yield* Effect.forkScoped(this.waitFor(purge(this.journal, this.graph, this.options.keep)))
         const { visits } = this.options
         if (visits !== undefined) yield* Effect.forkScoped(this.waitFor(trim(this.journal, visits, this.long)))
-        yield* this.due.begin
+        yield* this.due.serve(this)
       })
       yield* Effect.forkScoped(owning, { startImmediately: true })
       if (this.graph.events.some(({ keep }) => keep)) yield* Effect.forkScoped(this.eventWriter.write)
@@ -255,17 +243,25 @@ export class Driver implements Host {
 
   /** Versions of the workflow whose runs this process takes. Other versions may have drivers of their own in this process. */
   private get versionsHere(): ReadonlyArray<number> {
-    const drivers = [...(neighbours.get(this.journal) ?? [])]
-    return drivers.flatMap(({ machine, migrations }) =>
-      machine.graph.name === this.graph.name ? migrations.versions : []
-    )
+    return [...this.drivers.all].flatMap(({ versions, workflow }) => (workflow === this.workflow ? versions : []))
+  }
+
+  /** Continues the blocked runs that the present code can, and logs the open runs. There may be many, so other runs continue meanwhile. */
+  private get review(): Effect.Effect<void> {
+    const { journal, options, versions, workflow } = this
+    return Effect.gen({ self: this }, function* () {
+      yield* this.waitFor(unblock(journal, workflow, versions, options.maxRecoveries))
+      const counts = yield* this.waitFor(journal.counts(workflow, openStatuses))
+      this.wake()
+      yield* report(workflow, counts)
+    })
   }
 
   /** Wakes runs whose stored waits differ from those in the present code. There may be many, so other runs continue meanwhile. */
   private get wakeStale(): Effect.Effect<void> {
     const comparing = compare(this.journal, this.graph, this.options.migrations)
     const waking = Effect.andThen(comparing, wakeChanged(this.journal, this.graph))
-    return Effect.map(this.waitFor(waking), () => this.due.wake())
+    return Effect.map(this.waitFor(waking), () => this.wake())
   }
 
   /** Writes a new run, and starts it if it is due and there is room. Returns its key, and whether its id was free. */
@@ -274,7 +270,7 @@ export class Driver implements Host {
       const begins = this.isOwner && !this.isStopping && at <= this.now() && this.room > 0 && run.queue === undefined
       const created = Effect.map(this.journal.create({ ...run, wakeAt: begins ? undefined : at }), (created) => {
         if (created.isHeld) this.begin(asNew(created.key, run), given)
-        else if (created.isNew) this.due.wake(at)
+        else if (created.isNew) this.wake(at)
         return created
       })
       return begins ? this.handOver(created) : created
@@ -285,12 +281,12 @@ export class Driver implements Host {
    * Transfers runs from the journal to this process, or back. No other process would continue a run that is lost on the way. So a transfer
    * cannot be interrupted, and a process that stops waits for it. Messages that arrive for these runs meanwhile are read again afterwards.
    */
-  private handOver<A, E>(handing: Effect.Effect<A, E>): Effect.Effect<A, E> {
+  handOver<A, E>(handing: Effect.Effect<A, E>): Effect.Effect<A, E> {
     const over = () => {
       if (--this.underWay === 0) this.settled.openUnsafe()
       const first = this.missed
       this.missed = Number.POSITIVE_INFINITY
-      if (Number.isFinite(first)) this.hearFrom(first)
+      if (Number.isFinite(first)) this.fork(this.waitFor(this.drivers.readMessages(first)))
       return undefined
     }
     return Effect.uninterruptible(
@@ -302,17 +298,16 @@ export class Driver implements Host {
     )
   }
 
-  /** Delivers a message that is in the journal to its run. */
-  deliver(sent: Message): void {
-    const message = this.migrations.message(sent)
-    if (message === undefined) return
-    const run = this.active.get(message.run)
-    if (run !== undefined) {
-      if (!run.receive(message)) this.refuse(run, message.n)
-      return
+  /** Delivers a message that is in the journal to its run. Returns `false` if the run does not execute here: it may be due then. */
+  deliver(sent: Message): boolean {
+    const run = this.active.get(sent.run)
+    if (run === undefined) {
+      if (this.underWay > 0) this.missed = Math.min(this.missed, sent.n)
+      return false
     }
-    if (this.underWay > 0) this.missed = Math.min(this.missed, message.n)
-    this.due.wake()
+    const message = this.migrations.message(sent)
+    if (message !== undefined && !run.receive(message)) this.refuse(run, message.n)
+    return true
   }
 
   /** Writes that a run does not take a signal. Otherwise, a sender that expects a reply would wait until the state ends. */
@@ -355,51 +350,42 @@ export class Driver implements Host {
 
   /** Handles a notification: another process has written a change, or has blocked the run with the key `blocked`. */
   private hear(blocked?: number): void {
-    if (blocked !== undefined) this.due.addBlocked(blocked)
-    this.due.wake()
-    if (this.active.size + this.underWay > 0) this.hearFrom(this.lastMessage + 1)
+    const { drivers } = this
+    if (blocked !== undefined) this.due.addBlocked(this, blocked)
+    if (drivers.listener !== this) return
+    drivers.wakeAll()
+    if (drivers.isBusy) this.fork(this.waitFor(drivers.readMessages()))
   }
 
-  /** Delivers messages to the runs of this process, from the `n`th message on. */
-  private hearFrom(n: number): void {
-    this.fork(
-      Effect.gen({ self: this }, function* () {
-        const last = yield* this.waitFor(this.journal.lastMessage)
-        const messages = yield* this.waitFor(this.journal.messagesSince(n - 1))
-        for (const message of messages) this.deliver(message)
-        this.lastMessage = Math.max(this.lastMessage, last, messages.at(-1)?.n ?? 0)
-      })
-    )
+  /** Starts a search for due runs of this workflow at `at`, or earlier. Default: now. */
+  wake(at?: number): void {
+    this.due.wake(this, at)
   }
 
-  private get served(): Served {
-    return { [this.machine.graph.name]: this.migrations.versions }
+  get versions(): ReadonlyArray<number> {
+    return this.migrations.versions
   }
 
-  get nextDue(): Effect.Effect<number | undefined> {
-    return this.waitFor(this.journal.nextDue(this.served))
+  get isBusy(): boolean {
+    return this.active.size + this.underWay > 0
   }
 
-  take(now: number, limit: number): Effect.Effect<number> {
-    const taking = Effect.flatMap(this.journal.take(this.served, now, limit), (runs) => {
-      const [begin, wait] = this.suspects.admit(runs, this.now(), this.options.maxRecoveries)
-      for (const run of begin) this.begin(run)
-      const taken = Effect.succeed(runs.length)
-      if (wait.length === 0) return taken
-      const keys = wait.map(({ key }) => key)
-      return Effect.andThen(this.waitFor(this.journal.putOff(keys, this.now() + pause)), taken)
-    })
-    return this.waitFor(this.handOver(taking))
+  accept(runs: ReadonlyArray<LoadedRun>): Effect.Effect<void> {
+    const [begin, wait] = this.drivers.suspects.admit(runs, this.now(), this.options.maxRecoveries)
+    for (const run of begin) this.begin(run)
+    if (wait.length === 0) return Effect.void
+    const keys = wait.map(({ key }) => key)
+    return this.waitFor(this.journal.putOff(keys, this.now() + pause))
   }
 
   unblock(key: number): Effect.Effect<void> {
-    const { name: workflow } = this.machine.graph
+    const { workflow } = this
     const unblocking = Effect.gen({ self: this }, function* () {
       const [run] = yield* this.journal.list({ workflow, statuses: ["blocked"] }, key + 1, 1)
       if (run?.key !== key || run.recoveries > this.options.maxRecoveries) return
       if (Result.isFailure(this.reader.read({ ...run, inbox: yield* this.journal.inbox([key]) }))) return
       const standing = unblocked(run, this.now())
-      if (yield* this.journal.revise({ run: key, seq: run.visit.seq, standing }, ["blocked"])) this.due.wake()
+      if (yield* this.journal.revise({ run: key, seq: run.visit.seq, standing }, ["blocked"])) this.wake()
     })
     return this.waitFor(unblocking)
   }
@@ -475,7 +461,7 @@ export class Driver implements Host {
         this.clear(key)
         if (owned.outcome !== undefined) this.tell(read.run, owned.outcome)
         // Other runs of its queue may have waited for this run, and may be due.
-        this.due.wake(read.run.queue === undefined ? owned.wakeAt : this.now())
+        this.wake(read.run.queue === undefined ? owned.wakeAt : this.now())
         if (this.room === 1) this.due.lookAgain()
       })
     )
@@ -484,7 +470,7 @@ export class Driver implements Host {
   /** Passes the result of a run to its waiters. If the run has a caller, it wakes all drivers, because the caller may be due. */
   private tell({ caller, id }: LoadedRun, exit: Exit.Exit<unknown, unknown>): void {
     for (const waiter of this.waiters.of(id) ?? []) waiter(exit)
-    if (caller !== undefined) for (const driver of neighbours.get(this.journal) ?? []) driver.due.wake()
+    if (caller !== undefined) this.drivers.wakeAll()
   }
 
   /** Blocks a run that the present code cannot continue. A terminated run ends instead: nothing is undone, so it needs no code. */
@@ -498,7 +484,7 @@ export class Driver implements Host {
     this.leave(run, blocked(run, since, reason))
     if (this.blockedFor.has(reason) || this.blockedFor.size === mostReasons) return
     this.blockedFor.add(reason)
-    const { name } = this.machine.graph
+    const { workflow: name } = this
     this.fork(
       Effect.logWarning(
         `Run '${run.id}' of workflow '${name}' is blocked: ${reason}. It will not continue until this is fixed. Other runs may be blocked, too`
@@ -511,7 +497,7 @@ export class Driver implements Host {
     const taken = messages.map(({ n }) => n)
     const cells = Object.fromEntries(messages.flatMap((message) => Object.entries(cellOfMessage(message))))
     const left = this.commit({ run: key, seq: visit.seq, standing, taken, cells })
-    this.fork(this.handOver(Effect.map(left, () => this.due.wake())))
+    this.fork(this.handOver(Effect.map(left, () => this.wake())))
   }
 
   private get stop(): Effect.Effect<void> {
@@ -522,7 +508,7 @@ export class Driver implements Host {
       this.isClosed = true
       const { size } = this.active
       this.interruptAll("suspended")
-      const { name } = this.machine.graph
+      const { workflow: name } = this
       if (size > 0)
         yield* Effect.logInfo(
           `Workflow '${name}' stopped with ${count(size, "run")} in progress. The next process restarts the current step of each`
@@ -545,7 +531,7 @@ export class Driver implements Host {
   /** Waits until this process executes no run, and no transfer is in progress. */
   private get whenQuiet(): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
-      while (this.active.size + this.underWay > 0) {
+      while (this.isBusy) {
         yield* this.settled.await
         yield* Fiber.awaitAll([...this.active.values()].flatMap(({ fiber }) => fiber ?? []))
       }
@@ -560,7 +546,7 @@ export class Driver implements Host {
     effect: Effect.Effect<A, E | JournalUnavailable, R>,
     watching?: Pick<Hooks, "stalled">
   ): Effect.Effect<A, Exclude<E, JournalUnavailable>, R> {
-    return whenAvailable(this.journal, this.machine.graph.name, effect, { watching, isClosed: () => this.isClosed })
+    return whenAvailable(this.journal, this.workflow, effect, { watching, isClosed: () => this.isClosed })
   }
 }
 

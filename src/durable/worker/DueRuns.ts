@@ -1,19 +1,37 @@
-/** Due runs. A process looks for them as soon as there may be some and it has room. */
-import { Effect, Latch } from "effect"
+/**
+ * Search for due runs. A process searches as soon as there may be some and it has room. All its workflows in one journal share the search,
+ * so that its cost does not grow with their number.
+ */
+import { Array, Cause, Effect, Latch, Record, Semaphore } from "effect"
 import { sleepTowards } from "../../engine/time.ts"
+import type { JournalUnavailable } from "../contract/durableErrors.ts"
+import type { Journal, LoadedRun, Served } from "../contract/Journal.ts"
 
-/** The process that executes due runs. */
-interface Host {
+/** Driver of one workflow, as the search needs it. */
+export interface Taker {
+  readonly workflow: string
+  /** Versions of the runs that the driver can continue. */
+  readonly versions: ReadonlyArray<number>
   readonly isStopping: boolean
-  /** Number of runs that the process can start now. */
+  /** Number of runs that the driver can start now. */
   readonly room: number
   now(): number
-  /** Starts runs that are due at `now`, at most `limit`. Returns how many it has taken. */
-  take(now: number, limit: number): Effect.Effect<number>
-  /** Time at which the next run is due, if any. */
-  readonly nextDue: Effect.Effect<number | undefined>
-  /** Makes a run due that another process has blocked, if the code of this process can continue it. */
+  /** Executes a transfer of runs from the journal to the driver. */
+  handOver<A, E>(transfer: Effect.Effect<A, E>): Effect.Effect<A, E>
+  /** Starts runs that were taken for the driver. */
+  accept(runs: ReadonlyArray<LoadedRun>): Effect.Effect<void>
+  /** Makes a run due that another process has blocked, if the code of the driver can continue it. */
   unblock(key: number): Effect.Effect<void>
+  waitFor<A>(effect: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A>
+}
+
+/** A driver that takes part in the search. */
+interface Member {
+  readonly taker: Taker
+  /** Earliest time at which one of its runs may be due. */
+  next: number
+  /** Runs that other processes have blocked. The driver may have the code to continue them. */
+  readonly blocked: Set<number>
 }
 
 /** Largest number of runs that a process takes from the journal at once. */
@@ -26,67 +44,142 @@ const longestIdle = 30_000
 const [shortestPause, longestPause] = [10, 1000]
 
 export class DueRuns {
-  private readonly host: Host
-  /** Time at which the next run may be due. */
-  private next = 0
-  /** Runs that other processes have blocked. This process may have the code to continue them. */
-  private readonly blocked = new Set<number>()
+  private readonly journal: Journal
+  private readonly members = new Map<Taker, Member>()
+  /** Held by the driver whose fiber executes the search. */
+  private readonly lead = Semaphore.makeUnsafe(1)
   private readonly woken = Latch.makeUnsafe()
+  private retryAfter = shortestPause
 
-  constructor(host: Host) {
-    this.host = host
+  constructor(journal: Journal) {
+    this.journal = journal
   }
 
-  /** Starts a search for due runs at `at`, or earlier. Default: now. */
-  wake(at: number = this.host.now()): void {
-    if (at >= this.next) return
-    this.next = at
+  /** Starts a search for the due runs of a driver at `at`, or earlier. Default: now. */
+  wake(taker: Taker, at: number = taker.now()): void {
+    const member = this.members.get(taker)
+    if (member === undefined || at >= member.next) return
+    member.next = at
+    this.woken.openUnsafe()
+  }
+
+  /** Starts a search for the due runs of all drivers. */
+  wakeAll(): void {
+    for (const member of this.members.values()) member.next = Number.NEGATIVE_INFINITY
     this.woken.openUnsafe()
   }
 
   /** Records that another process has blocked a run. */
-  addBlocked(key: number): void {
-    this.blocked.add(key)
+  addBlocked(taker: Taker, key: number): void {
+    this.members.get(taker)?.blocked.add(key)
   }
 
-  /** Wakes the search, because there is room again or the process stops. */
+  /** Wakes the search, because a driver has room again or stops. */
   lookAgain(): void {
     this.woken.openUnsafe()
   }
 
-  /** Starts runs when they are due, until the process stops. */
-  get begin(): Effect.Effect<void> {
-    const { blocked, host, woken } = this
+  /** Starts the runs of a driver when they are due, until the driver stops. */
+  serve(taker: Taker): Effect.Effect<void> {
+    const join = Effect.sync(() => {
+      this.members.set(taker, { taker, next: Number.NEGATIVE_INFINITY, blocked: new Set() })
+      this.woken.openUnsafe()
+    })
+    const leave = Effect.sync(() => this.members.delete(taker))
+    return Effect.acquireUseRelease(
+      join,
+      () => this.lead.withPermit(this.search(taker)),
+      () => leave
+    )
+  }
+
+  /** Drivers that can start runs now. */
+  private get ready(): ReadonlyArray<Member> {
+    return [...this.members.values()].filter(({ taker }) => taker.room > 0 && !taker.isStopping)
+  }
+
+  /** Executes the search for all drivers in the fiber of one of them, until that one stops. */
+  private search(leader: Taker): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
-      let retryAfter = shortestPause
-      while (!host.isStopping) {
-        woken.closeUnsafe()
-        const { room } = host
-        for (const run of room > 0 ? blocked : []) {
-          blocked.delete(run)
-          yield* host.unblock(run)
-        }
-        const now = host.now()
-        if (room > 0 && this.next <= now) {
-          const limit = Math.min(room, batch)
-          const taken = yield* host.take(now, limit)
-          if (taken === limit) continue
-          // A run that parks meanwhile sets its own time.
-          this.next = Number.POSITIVE_INFINITY
-          const next = (yield* host.nextDue) ?? Number.POSITIVE_INFINITY
-          // Another process has locked the runs that are due, or owns the journal.
-          const isRefused = taken === 0 && next <= now
-          this.next = Math.min(this.next, isRefused ? host.now() + retryAfter : next)
-          retryAfter = isRefused ? Math.min(2 * retryAfter, longestPause) : shortestPause
+      // The last leader may have stopped in the middle of a search.
+      this.wakeAll()
+      while (!leader.isStopping) {
+        this.woken.closeUnsafe()
+        for (const { blocked, taker } of this.ready)
+          for (const run of blocked) {
+            blocked.delete(run)
+            yield* unlessClosed(taker.unblock(run))
+          }
+        const until = Math.min(...this.ready.map(({ next }) => next))
+        if (until <= leader.now()) {
+          yield* leader.waitFor(Effect.suspend(() => this.takeDue(leader)))
           continue
         }
-        const until = room > 0 ? this.next : Number.POSITIVE_INFINITY
-        const isTold = yield* Effect.raceFirst(
-          Effect.as(woken.await, true),
+        const isWoken = yield* Effect.raceFirst(
+          Effect.as(this.woken.await, true),
           Effect.as(sleepTowards(until, longestIdle), false)
         )
-        if (!isTold) this.next = Math.min(this.next, host.now())
+        if (!isWoken) this.wakeAll()
       }
     })
   }
+
+  /** Takes the runs that may be due. If there are no more of them, it notes when the next one is due. */
+  private takeDue(leader: Taker): Effect.Effect<void, JournalUnavailable> {
+    return Effect.gen({ self: this }, function* () {
+      const now = leader.now()
+      const members = this.ready.filter(({ next }) => next <= now)
+      const takers = members.map(({ taker }) => taker)
+      if (takers.length === 0) return
+      const limit = limitOf(takers)
+      const taken = yield* this.take(takers, now, limit)
+      if (taken.length === limit) {
+        // A driver with little room must not slow down the others.
+        for (const taker of new Set(taken))
+          if (limit < batch && taker.room > limit && !taker.isStopping) yield* this.take([taker], now, limitOf([taker]))
+        return
+      }
+      // A run that parks meanwhile sets its own time.
+      for (const member of members) member.next = Number.POSITIVE_INFINITY
+      const asked = Effect.tapError(this.journal.nextDue(servedBy(takers)), () => Effect.sync(() => this.wakeAll()))
+      const next = (yield* asked) ?? Number.POSITIVE_INFINITY
+      // Another process has locked the runs that are due, or owns the journal.
+      const isRefused = taken.length === 0 && next <= now
+      for (const member of members)
+        member.next = Math.min(member.next, isRefused ? leader.now() + this.retryAfter : next)
+      this.retryAfter = isRefused ? Math.min(2 * this.retryAfter, longestPause) : shortestPause
+    })
+  }
+
+  /** Takes due runs, and passes them to their drivers. Returns the driver of each run. */
+  private take(
+    takers: ReadonlyArray<Taker>,
+    now: number,
+    limit: number
+  ): Effect.Effect<ReadonlyArray<Taker>, JournalUnavailable> {
+    const taking = Effect.flatMap(this.journal.take(servedBy(takers), now, limit), (runs) => {
+      const chosen = runs.map((run) => takers.find((taker) => serves(taker, run))!)
+      const accepted = Effect.forEach(new Set(chosen), (taker) =>
+        unlessClosed(taker.accept(runs.filter((_, at) => chosen[at] === taker)))
+      )
+      return Effect.as(accepted, chosen)
+    })
+    return takers.reduce((transfer, taker) => taker.handOver(transfer), taking)
+  }
 }
+
+/** Executes an operation of a driver. A driver that has stopped interrupts its operations, but the search continues for the others. */
+const unlessClosed = (operation: Effect.Effect<void>): Effect.Effect<void> =>
+  Effect.catchCauseIf(operation, Cause.hasInterruptsOnly, () => Effect.void)
+
+/** Returns the number of runs for which each of the drivers has room. */
+const limitOf = (takers: ReadonlyArray<Taker>): number => Math.min(batch, ...takers.map(({ room }) => room))
+
+const serves = ({ versions, workflow }: Taker, run: LoadedRun): boolean =>
+  workflow === run.workflow && versions.includes(run.version)
+
+const servedBy = (takers: ReadonlyArray<Taker>): Served =>
+  Record.map(
+    Array.groupBy(takers, ({ workflow }) => workflow),
+    (same) => Array.dedupe(same.flatMap(({ versions }) => versions))
+  )
