@@ -26,6 +26,7 @@ class LongestFirst extends BaseSequencer {
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
+    setupFiles: "test/support/seeds.ts",
     // Node loads everything itself, which is faster by a quarter than what Vite makes of it.
     experimental: { viteModuleRunner: false },
     execArgv: [

@@ -1,16 +1,10 @@
 /**
- * Checks a property on random cases: `SLUICE_CASES` says on how many, of each of `SLUICE_SEEDS` seeds; each time they are others. A
- * failure prints the smallest case found, what differs, and the seed, which given as `SLUICE_SEED` repeats it.
+ * Checks a property on random cases: `SLUICE_CASES` says on how many, for each seed. A failure prints the smallest case found, what
+ * differs, and the seed.
  */
 import * as fc from "fast-check"
 import { expect } from "vitest"
-
-const numberOf = (name: string) => (process.env[name] === undefined ? undefined : Number(process.env[name]))
-
-const given = numberOf("SLUICE_SEED")
-const randomSeed = () => Math.floor(Math.random() * 2 ** 31)
-
-export const seeds = given === undefined ? Array.from({ length: numberOf("SLUICE_SEEDS") ?? 1 }, randomSeed) : [given]
+import { numberOf } from "../support/seeds.ts"
 
 interface Property<A> {
   readonly seed: number
