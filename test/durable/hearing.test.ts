@@ -489,6 +489,25 @@ describe("in a durable wait, each function", () => {
     })
   )
 
+  it.effect.each([
+    { first: "the deadline", refusals: 0, expected: ["fee /0", "fee /0", "pay /signal"] },
+    { first: "a signal", refusals: 1, expected: ["pay /0", "fee /0/after/wait", "fee /0/after/wait", "pay /signal"] }
+  ])("is finished after a crash before a signal that has come meanwhile, with $first first", ({ expected, refusals }) =>
+    Effect.gen(function* () {
+      const keys = yield* keysOf((_, kill) =>
+        Effect.gen(function* () {
+          // The function for this signal ends after the deadline.
+          yield* Effect.sleep("23.75 hours")
+          if (refusals > 0) yield* pay(false)
+          yield* Effect.sleep("1.1 hours")
+          yield* pay(true)
+          kill()
+        })
+      )
+      assert.deepStrictEqual(keys, expected)
+    })
+  )
+
   it.effect("keeps the key that an earlier release has given it", () =>
     Effect.gen(function* () {
       const keys = yield* keysOf((memory) =>
@@ -496,7 +515,7 @@ describe("in a durable wait, each function", () => {
           yield* pay(false)
           yield* Effect.sleep("2 hours")
           const [run] = memory.runs.values()
-          const { keyHolder, ...notes } = JSON.parse(run!.standing.notes!)
+          const { firstCall: _, keyHolder, ...notes } = JSON.parse(run!.standing.notes!)
           assert.strictEqual(keyHolder, "signal")
           run!.standing = { ...run!.standing, notes: JSON.stringify(notes) }
           yield* Effect.sleep("2 days")
@@ -505,5 +524,60 @@ describe("in a durable wait, each function", () => {
       )
       assert.deepStrictEqual(keys, ["pay /0", "fee /0", "pay /signal"])
     })
+  )
+})
+
+describe.each(["in memory", "in a journal"])("a wait that is retried %s", (where) => {
+  class Bill extends Workflow.define("Bill")
+    .signal("Pay")
+    .state("Ask", Schema.Void, ["Paid"])
+    .exit("Paid")
+    .start("Ask") {}
+
+  /** Returns the calls of a wait whose deadline function gives these results, and which is paid after five days and an hour. */
+  const callsOf = (results: ReadonlyArray<"stays" | "fails">) => {
+    const calls: Array<string> = []
+    const call = (what: string, key: string) =>
+      Effect.map(DateTime.now, (now) =>
+        calls.push(`day ${DateTime.getPartUtc(now, "day") - 1}: ${what} ${key.replace(/^b\/\w+|(?<=signal).*/g, "")}`)
+      )
+    const bill = Bill.implement({
+      Ask: Bill.wait("Ask", { Pay: ({ run, to }) => Effect.as(call("pay", run.idempotencyKey), to.Paid()) })
+        .after("2 days", ({ run, stay }) =>
+          Effect.flatMap(call("fee", run.idempotencyKey), (count) =>
+            results[count - 1] === "stays" ? Effect.succeed(stay.after("1 hour")) : Effect.fail("busy")
+          )
+        )
+        .retry({ times: 9 })
+        .orDie()
+    })
+    const layer =
+      where === "in memory"
+        ? Workflow.layer(bill)
+        : Layer.provide(Durable.layer(bill), Layer.succeed(Durable.Journal, make(new Memory())))
+    const paid = Effect.gen(function* () {
+      const run = yield* Bill.fork(undefined, { id: "b" })
+      yield* Effect.delay(run.signal("Pay"), "121 hours")
+      yield* run.await
+      return calls
+    })
+    return passing(Effect.provide(paid, layer))
+  }
+
+  it.effect("gives a signal another key than the function for the deadline, which has failed", () =>
+    Effect.map(callsOf([]), (calls) =>
+      assert.deepStrictEqual(calls, ["day 2: fee /0", "day 4: fee /0", "day 5: pay /signal"])
+    )
+  )
+
+  it.effect("begins with its first deadline again", () =>
+    Effect.map(callsOf(["stays"]), (calls) =>
+      assert.deepStrictEqual(calls, [
+        "day 2: fee /0",
+        "day 2: fee /0/after/wait.2",
+        "day 4: fee /0",
+        "day 5: pay /signal"
+      ])
+    )
   )
 })

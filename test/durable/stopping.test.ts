@@ -2,7 +2,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Option, Schedule, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
-import { Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Errors from "sluice/Errors"
 import { Memory, make } from "../../src/durable/journals/MemoryJournal.ts"
@@ -56,6 +56,50 @@ describe("a process that stops", () => {
       yield* TestClock.adjust("1 minute")
       yield* Fiber.join(next)
       assert.deepStrictEqual(log, ["write r/0", ...later])
+    })
+  )
+})
+
+describe("a change of the store counts once after a stop", () => {
+  class Sum extends Workflow.define("Sum")
+    .store({ total: Schema.Int }, { total: 0 })
+    .state("Add", Schema.Void, ["Done"])
+    .exit("Done", Schema.Int)
+    .start("Add") {}
+
+  const task = Sum.implement({
+    *Add({ store, to }) {
+      const total = yield* store.update("total", (total) => total + 1)
+      yield* Effect.sleep("1 minute")
+      return to.Done(total)
+    }
+  })
+  const split = Sum.implement({
+    Add: Sum.split("Add", {
+      add: ({ store }) => store.update("total", (total) => total + 1),
+      wait: () => Effect.sleep("1 minute")
+    })
+      .journal({ add: Schema.Int })
+      .join(Join.all, ({ store, to }) => Effect.map(store.get("total"), to.Done))
+  })
+
+  it.effect.each([
+    { by: "work that is repeated", layer: Durable.layer(task, { shutdownTimeout: 0 }) },
+    { by: "a branch that is not repeated", layer: Durable.layer(split, { shutdownTimeout: 0 }) }
+  ])("by $by", ({ layer }) =>
+    Effect.gen(function* () {
+      const memory = new Memory()
+      const live = Layer.fresh(
+        Layer.provide(
+          layer,
+          Layer.sync(Durable.Journal, () => make(memory))
+        )
+      )
+      const first = Effect.andThen(Durable.start(Sum, undefined, { id: "s" }), Effect.sleep("1 second"))
+      const outcome = yield* passing(
+        Effect.andThen(Effect.provide(first, live), Effect.provide(Durable.wait(Sum, "s"), live))
+      )
+      assert.deepStrictEqual(outcome, { _tag: "Done", payload: 1 })
     })
   )
 })

@@ -93,6 +93,8 @@ export class OwnedRun implements RunJournal {
   private began: number
   /** The notes of the present visit, once there is something to remember. */
   private ownNotes: Notes | undefined
+  /** Notes of the present visit as the journal has them. */
+  private writtenNotes: string | undefined
   /** Layers of the policies of the present state. */
   private layers: Layers
   /** False if the run was loaded in a visit that waits for its start time. */
@@ -141,6 +143,7 @@ export class OwnedRun implements RunJournal {
     this.seq = visit.seq
     const node = machine.nodes.get(visit.place)!
     this.layers = node.layers
+    this.writtenNotes = loaded.notes
     this.ownNotes = loaded.notes === undefined ? undefined : new Notes(JSON.parse(loaded.notes), node.layers)
     this.hasBegun = this.ownNotes === undefined || this.ownNotes.begun > 0 || !this.ownNotes.isPutOff
     this.began = (this.hasBegun ? undefined : this.ownNotes?.begins) ?? visit.at
@@ -235,9 +238,12 @@ export class OwnedRun implements RunJournal {
     const { isReleased, stopped } = this
     if (isReleased || stopped === "lost") return Effect.void
     if (stopped === "suspended") {
-      const { held, notesOfRestart: notes, reason } = this
+      const { held, reason } = this
       if (held !== undefined) return this.write({ standing: held })
       const status = this.status === "undoing" ? "undoing" : "running"
+      // The next process repeats the work, and with it the changes of the store. It does not repeat the branches that the journal has.
+      if (status === "running" && !this.parts.hasKept) this.cells.settle()
+      const notes = this.notesOfRestart()
       return this.write({ standing: this.standing(status, { wakeAt: this.host.now(), notes, reason }) })
     }
     if (Exit.isSuccess(exit)) {
@@ -354,6 +360,7 @@ export class OwnedRun implements RunJournal {
       this.began = at
       parts.clear()
       this.ownNotes = undefined
+      this.writtenNotes = undefined
       this.layers = node.layers
       this.changed = undefined
       run.commit()
@@ -470,6 +477,7 @@ export class OwnedRun implements RunJournal {
       if (hasBranches === undefined) notes.parts = this.parts.count
     }
     notes.keyHolder = run.keyHolder
+    notes.firstCall = run.firstCall
     const waitsFor = [...signals, ...(callee === undefined ? [] : [callee])]
     return this.waiting({ notes: JSON.stringify(notes.data), waitsFor })
   }
@@ -517,22 +525,26 @@ export class OwnedRun implements RunJournal {
         const parts = this.writeReply(answered)
         return this.write({ taken: [answered.signal.place], parts, cells: stored })
       }
-      return this.write({
-        standing: { ...this.standing("running", { notes: this.notesOfRestart }), since: this.loaded.since },
-        cells: stored
-      })
+      return this.writeNotes({}, stored)
     })
   }
 
-  /**
-   * Notes for a visit that another process has to restart: those that it had when this process took it, and the times that it has heard
-   * since.
-   */
-  private get notesOfRestart(): string {
-    const { loaded, notes, seq } = this
-    const before: NotesData =
-      seq === loaded.visit.seq && loaded.notes !== undefined ? JSON.parse(loaded.notes) : noNotes
-    return JSON.stringify({ ...before, heard: notes.heard } satisfies NotesData)
+  get expiring(): Effect.Effect<void> {
+    return Effect.suspend(() => this.writeNotes({ isExpiring: true, firstCall: this.run.firstCall }, {}))
+  }
+
+  /** Adds to the notes in the journal while the run continues. */
+  private writeNotes(added: Partial<NotesData>, cells: Change["cells"]): Effect.Effect<void> {
+    const notes = this.notesOfRestart(added)
+    this.writtenNotes = notes
+    return this.write({ standing: { ...this.standing("running", { notes }), since: this.loaded.since }, cells })
+  }
+
+  /** Returns the notes for a visit that another process has to restart: those in the journal, and the times that it has heard since. */
+  private notesOfRestart(added?: Partial<NotesData>): string {
+    const { notes, writtenNotes } = this
+    const before: NotesData = writtenNotes === undefined ? noNotes : JSON.parse(writtenNotes)
+    return JSON.stringify({ ...before, heard: notes.heard, ...added } satisfies NotesData)
   }
 
   unwind(cause: Cause.Cause<unknown>): Effect.Effect<boolean> {

@@ -30,6 +30,8 @@ export class VisitParts implements PartJournal {
   private readonly host: UndoHost
   private readonly owner: Owner
   count: number
+  /** Whether this process has written the value of a branch in the present visit. */
+  hasKept = false
   /** Parts that earlier processes have left, if any. */
   private recovered: RecoveredParts | undefined
   /** The part `over` of the visit, as it is written: what was undone, or is about to be. `undefined` while there is none. */
@@ -85,6 +87,7 @@ export class VisitParts implements PartJournal {
   /** Removes the parts of the ended visit, because the next one has started. */
   clear(): void {
     this.count = 0
+    this.hasKept = false
     this.recovered = undefined
     this.over = undefined
     this.failedLives = none
@@ -123,6 +126,7 @@ export class VisitParts implements PartJournal {
       const { host, owner } = this
       const key = this.newKey()
       const parts = [host.parts.writeBranch(state, branch, life, key, owner.run)]
+      this.hasKept = true
       return Effect.as(owner.write({ parts, taken: signal && [signal.place] }), key)
     })
   }

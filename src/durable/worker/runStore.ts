@@ -119,7 +119,7 @@ export class Cells extends Map<string, unknown> {
     return Object.fromEntries(texts)
   }
 
-  /** Records that the journal has all values. */
+  /** Forgets all changes: the journal has the values, or must not get them. */
   settle(): void {
     this.written.clear()
   }

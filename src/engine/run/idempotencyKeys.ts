@@ -72,6 +72,13 @@ export const callerIdsOf = (id: string): ReadonlyArray<string> => {
  */
 export type KeyHolder = "signal" | "time" | "both"
 
+/** First function of a wait that was called in a life. It has the idempotency key of that life, even if it has failed. */
+export interface FirstCall {
+  readonly life: number
+  /** Number of its signal; absent for the function of the deadline. */
+  readonly signal?: number | undefined
+}
+
 /** Idempotency key of a compensation. `n` is the number of the step within its visit. */
 export const keyOfUndo = (origin: string, seq: number, n: number): string => `${origin}/${seq}/undo/${n}`
 

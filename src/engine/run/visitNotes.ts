@@ -9,7 +9,7 @@ import type { Waiting } from "../../Event.ts"
 import type { AnyEffect, RetryOptions } from "../../handler/Spec.ts"
 import type { Frame } from "./frame.ts"
 import { Left } from "./frame.ts"
-import type { KeyHolder } from "./idempotencyKeys.ts"
+import type { FirstCall, KeyHolder } from "./idempotencyKeys.ts"
 
 /** Reason why a run waits, and its deadline in milliseconds since the epoch. */
 export interface Park extends Pick<Waiting<string>, "for" | "signals" | "cause" | "until"> {
@@ -81,6 +81,9 @@ export interface NotesData {
   /** Present if a function has the idempotency key of the visit. Earlier releases read and write this without `keyHolder`. */
   readonly hasRefused?: true
   readonly keyHolder?: KeyHolder
+  readonly firstCall?: FirstCall | undefined
+  /** Present if a wait may have called the function for its deadline, and the journal has no result of that call. */
+  readonly isExpiring?: true
   /** Present if the run was being undone when it was blocked, with the reason of the rollback. */
   readonly undoing?: { readonly reason?: string | undefined }
 }
@@ -125,6 +128,10 @@ export class Notes {
   heard: HeardNotes | undefined
   alarm: Alarm | undefined
   keyHolder: KeyHolder | undefined
+  firstCall: FirstCall | undefined
+  isExpiring: boolean
+  /** Whether a wait has called a function since the notes were read. The journal has no result of that call yet. */
+  hasCalled = false
   /** Whether timeouts start again, because they cannot be matched to the timeouts that had started. */
   readonly restartsTimeouts: boolean
   private readonly layers: Layers
@@ -136,8 +143,10 @@ export class Notes {
       alarm,
       attempt,
       begun,
+      firstCall,
       hasRefused,
       heard,
+      isExpiring,
       keyHolder,
       layers: noted,
       limits,
@@ -153,6 +162,8 @@ export class Notes {
     this.heard = heard
     this.alarm = alarm
     this.keyHolder = keyHolder ?? (hasRefused ? "both" : undefined)
+    this.firstCall = firstCall
+    this.isExpiring = isExpiring === true
     this.attempt = attempt
     this.begun = begun
     this.parts = parts
@@ -175,6 +186,8 @@ export class Notes {
       ...(this.heard && { heard: this.heard }),
       ...(this.alarm && { alarm: this.alarm }),
       ...(this.keyHolder && { hasRefused: true, keyHolder: this.keyHolder }),
+      ...(this.firstCall && { firstCall: this.firstCall }),
+      ...(this.isExpiring && { isExpiring: true }),
       ...(this.layers.size === 0 ? {} : { layers: Object.fromEntries(this.layers) })
     }
   }
@@ -309,6 +322,7 @@ export class Notes {
   /** Deletes the notes of a layer and of all layers within it, so that they start again. */
   private forget(layer: number): void {
     this.alarm = undefined
+    this.isExpiring = false
     for (const notes of [this.limits, this.tries]) {
       for (const inner of notes.keys()) if (inner <= layer) notes.delete(inner)
     }
