@@ -1,7 +1,10 @@
-/** Runs that an address selects, by workflow, status, state, tag or the beginning of their ids. */
-import { Array, Option, Schema } from "effect"
+/** Runs that an address selects, by workflow, status, state, reason, tag or the beginning of their ids. */
+import { Array, Effect, Option, Schema } from "effect"
+import type { Client } from "../durable/client/Client.ts"
 import type { RunFilter } from "../durable/client/DurableRun.ts"
-import { runStatuses } from "../durable/contract/Journal.ts"
+import type { JournalUnavailable } from "../durable/contract/durableErrors.ts"
+import { type LoadedRun, type RunStatus, runStatuses } from "../durable/contract/Journal.ts"
+import type { RunNotFound } from "../Errors.ts"
 import type { Served } from "../http/readRuns.ts"
 import type { AnyDefinition } from "../types/Table.ts"
 import type { Site } from "./Site.ts"
@@ -28,5 +31,35 @@ export const filterOf = ({ graph }: Served, query: URLSearchParams): Option.Opti
   return Option.map(Schema.decodeUnknownOption(codec)(text), (value) => ({
     ...filter,
     tags: { [tag.name]: value } as never
+  }))
+}
+
+/** Returns the words that the reason of a selected run has; an empty text selects all runs. */
+export const reasonIn = (query: URLSearchParams): string => query.get("reason")?.trim() ?? ""
+
+/** Statuses of the runs whose reason the page shows. */
+const withReason: ReadonlyArray<RunStatus> = ["undoing", "undone", "failed", "blocked"]
+
+/** Selected runs among those that were read at once. */
+export interface Found {
+  readonly runs: ReadonlyArray<LoadedRun>
+  /** Id of the last run that was read, if there may be older ones. */
+  readonly last: string | undefined
+}
+
+/** Reads `limit` runs of a filter, and keeps those with the selected reason. The journal cannot search reasons, which may be encoded. */
+export const findRuns = (
+  client: Client,
+  filter: RunFilter<AnyDefinition> & { readonly limit: number },
+  query: URLSearchParams
+): Effect.Effect<Found, JournalUnavailable | RunNotFound> => {
+  const words = reasonIn(query)
+  const status =
+    words === "" ? filter.status : Array.intersection(withReason, Array.ensure(filter.status ?? withReason))
+  if (status?.length === 0) return Effect.succeed({ runs: [], last: undefined })
+  return Effect.map(client.list({ ...filter, status }), (runs) => ({
+    // Only the text that the page shows is searched. The stored text has the `Redacted` values of a failure.
+    runs: words === "" ? runs : runs.filter((run) => client.views.run(run).reason?.includes(words) === true),
+    last: runs.length < filter.limit ? undefined : runs.at(-1)?.id
   }))
 }

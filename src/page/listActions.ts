@@ -14,7 +14,7 @@ import { using } from "../durable/client/service.ts"
 import { endedStatuses, type LoadedRun, openStatuses, type RunStatus } from "../durable/contract/Journal.ts"
 import type { Served } from "../http/readRuns.ts"
 import { count } from "../text/words.ts"
-import { filterOf, workflowsOf } from "./filter.ts"
+import { type Found, filterOf, findRuns, reasonIn, workflowsOf } from "./filter.ts"
 import { type Html, html } from "./html.ts"
 import { type Asking, addressOf, type Site } from "./Site.ts"
 
@@ -53,7 +53,7 @@ const actions: Readonly<Record<string, Action>> = {
     statuses: openStatuses,
     // An open run changes its status and its state by itself. That matters only if the list has a filter for it.
     listedSince: ({ since, startedAt, visit }, query) =>
-      Math.max(startedAt, query.get("status") ? since : 0, query.get("state") ? visit.at : 0),
+      Math.max(startedAt, query.get("status") || reasonIn(query) ? since : 0, query.get("state") ? visit.at : 0),
     steer: (client, runs) => steerAll(runs, ({ id }) => operations.tell(client, id, "cancel")),
     describe: describeSteered
   },
@@ -92,7 +92,7 @@ const statusesOf = ({ except, statuses }: Action, chosen: string | null): Readon
 
 /** Returns whether a list has a filter. Actions need a filter, so that no form changes all existing runs. */
 const isFiltered = (query: URLSearchParams): boolean =>
-  ["status", "state", "search"].some((name) => (query.get(name) ?? "").trim() !== "")
+  ["status", "state", "reason", "search"].some((name) => (query.get(name) ?? "").trim() !== "")
 
 /** Links to the actions for the runs of a list. */
 export const drawActions = (site: Site, query: URLSearchParams): Html | false => {
@@ -160,14 +160,14 @@ const choose = (
       if (filter === undefined || status.length === 0) continue
       const runs: Array<Chosen> = []
       for (let after: string | undefined, rest = true; rest && room > 0; ) {
-        const found: ReadonlyArray<LoadedRun> = yield* using(workflow, (client) =>
-          client.list({ ...filter, status, after, limit: page })
+        const found: Found = yield* using(workflow, (client) =>
+          findRuns(client, { ...filter, status, after, limit: page }, query)
         )
-        const old = found.filter((run) => action.listedSince(run, query) <= until).slice(0, room)
+        const old = found.runs.filter((run) => action.listedSince(run, query) <= until).slice(0, room)
         runs.push(...old.map((run) => Struct.pick(run, ["id", "key", "since", "status", "workflow"])))
         room -= old.length
-        after = found.at(-1)?.id
-        rest = found.length === page
+        after = found.last
+        rest = after !== undefined
       }
       chosen.push({ workflow, runs })
     }

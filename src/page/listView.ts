@@ -1,11 +1,12 @@
 /** List of runs: those that match a filter, the newest first, and the number of runs by status. */
 import { Clock, DateTime, Effect, Option } from "effect"
 import type { Run } from "../durable/client/DurableRun.ts"
+import { using } from "../durable/client/service.ts"
 import { type Counts, type RunStatus, runStatuses } from "../durable/contract/Journal.ts"
 import * as Durable from "../durable.ts"
 import type { Served } from "../http/readRuns.ts"
 import type { AnyDefinition } from "../types/Table.ts"
-import { filterOf, workflowsOf } from "./filter.ts"
+import { filterOf, findRuns, reasonIn, workflowsOf } from "./filter.ts"
 import { type Html, html, table, typed } from "./html.ts"
 import { drawActions } from "./listActions.ts"
 import { countOf, placeOf, statusOf, tagsOf, whyOf } from "./runTexts.ts"
@@ -17,20 +18,33 @@ const pageSize = 50
 /** Largest number of runs that are counted for each status, so that the count is always fast. */
 const mostCounted = 10_000
 
+/** Number of runs of each workflow whose reasons are searched for one page. An open page repeats its search every second. */
+const mostSearched = 1000
+
 /** Run in a list with runs of several workflows. */
 interface Listed {
   readonly workflow: string
   readonly run: Run<AnyDefinition>
 }
 
+/** Runs of one workflow for a page. */
+interface OfWorkflow {
+  readonly workflow: string
+  readonly listed: ReadonlyArray<Listed>
+  /** Id of the run at which a search by reason has stopped before the page was full. */
+  readonly searchedTo?: string | undefined
+}
+
 export const listView = (site: Site, query: URLSearchParams): Asking<View> =>
   Effect.gen(function* () {
     const workflows = workflowsOf(site, query)
-    const found = newest(yield* Effect.forEach(workflows, (workflow) => runsOf(workflow, query)))
+    const lists = yield* Effect.forEach(workflows, (workflow) => runsOf(workflow, query))
+    const found = newest(lists.map(({ listed }) => listed))
     const counts = yield* Effect.forEach(workflows, (workflow) => Durable.counts(workflow, { limit: mostCounted }))
     const now = yield* Clock.currentTimeMillis
     const runs = found.slice(0, pageSize)
-    const next = found.length > pageSize ? addressOf(site, [], nextPage(query, runs)) : undefined
+    const hasOlder = found.length > pageSize || lists.some(({ searchedTo }) => searchedTo !== undefined)
+    const next = hasOlder ? addressOf(site, [], nextPage(query, runs, lists)) : undefined
     const stands = runs.map(({ run }) => [run.id, run.status, run.seq, DateTime.toEpochMillis(run.since)])
     return {
       title: "Runs",
@@ -39,9 +53,9 @@ export const listView = (site: Site, query: URLSearchParams): Asking<View> =>
         html`<h1>Runs</h1>
 ${drawCounts(site, query, counts)}
 ${drawSearch(site, query, workflows)}
-${!site.isReadOnly && runs.length > 0 && drawActions(site, query)}
+${!site.isReadOnly && (runs.length > 0 || hasOlder) && drawActions(site, query)}
 <section class="card" id="runs" data-live>
-${runs.length === 0 ? nothingFound(site, query) : drawRuns(site, runs, now)}
+${runs.length === 0 ? nothingFound(site, query, hasOlder) : drawRuns(site, runs, now)}
 ${next !== undefined && html`<nav class="pager" aria-label="Pages"><a class="button" rel="next" href="${next}">Older</a></nav>`}
 </section>`
       )
@@ -49,15 +63,22 @@ ${next !== undefined && html`<nav class="pager" aria-label="Pages"><a class="but
   })
 
 /** Returns the runs of one workflow for a page, and one more if there are more. */
-const runsOf = (workflow: Served, query: URLSearchParams): Asking<ReadonlyArray<Listed>> => {
-  const { name } = workflow.graph
-  const filter = Option.getOrUndefined(filterOf(workflow, query))
-  if (filter === undefined) return Effect.succeed([])
-  const after = query.get(cursorOf(name)) ?? undefined
-  return Durable.list(workflow, { ...filter, after, limit: pageSize + 1 }).pipe(
-    // The last run of the previous page may have been deleted in the meantime.
-    Effect.catchTag("RunNotFound", () => Durable.list(workflow, { ...filter, limit: pageSize + 1 })),
-    Effect.map((runs) => runs.map((run) => ({ workflow: name, run })))
+const runsOf = (definition: Served, query: URLSearchParams): Asking<OfWorkflow> => {
+  const { name: workflow } = definition.graph
+  const filter = Option.getOrUndefined(filterOf(definition, query))
+  if (filter === undefined) return Effect.succeed({ workflow, listed: [] })
+  const after = query.get(cursorOf(workflow)) ?? undefined
+  const limit = reasonIn(query) === "" ? pageSize + 1 : mostSearched
+  return using(definition, (client) =>
+    Effect.gen(function* () {
+      const { last, runs } = yield* findRuns(client, { ...filter, after, limit }, query).pipe(
+        // The last run of the previous page may have been deleted in the meantime.
+        Effect.catchTag("RunNotFound", () => findRuns(client, { ...filter, limit }, query))
+      )
+      const views = yield* client.view<AnyDefinition>(runs.slice(0, pageSize + 1))
+      const searchedTo = runs.length > pageSize ? undefined : last
+      return { workflow, listed: views.map((run) => ({ workflow, run })), searchedTo }
+    })
   )
 }
 
@@ -82,9 +103,15 @@ const newest = (lists: ReadonlyArray<ReadonlyArray<Listed>>): ReadonlyArray<List
 /** Returns the name of the parameter with the last shown run of a workflow. */
 const cursorOf = (workflow: string): string => `after.${workflow}`
 
-const nextPage = (query: URLSearchParams, shown: ReadonlyArray<Listed>): URLSearchParams => {
+const nextPage = (
+  query: URLSearchParams,
+  shown: ReadonlyArray<Listed>,
+  lists: ReadonlyArray<OfWorkflow>
+): URLSearchParams => {
   const next = new URLSearchParams(query)
   for (const { run, workflow } of shown) next.set(cursorOf(workflow), run.id)
+  for (const { listed, searchedTo, workflow } of lists)
+    if (searchedTo !== undefined && listed.every((one) => shown.includes(one))) next.set(cursorOf(workflow), searchedTo)
   return next
 }
 
@@ -114,6 +141,7 @@ const drawSearch = (site: Site, query: URLSearchParams, workflows: ReadonlyArray
   return html`<form class="search" role="search" action="${site.path}">
 ${status !== null && html`<input type="hidden" name="status" value="${typed(status)}">`}
 <label><span>Id, or a tag as customer:c-7</span><input type="search" name="search" value="${typed(query.get("search") ?? "")}"></label>
+<label><span>Words of the reason</span><input type="search" name="reason" value="${typed(reasonIn(query))}"></label>
 ${site.workflows.size > 1 && drawChoice("Workflow", "workflow", [...site.workflows.keys()], query)}
 ${drawChoice("State", "state", [...places], query)}
 <button>Find</button>
@@ -125,10 +153,10 @@ const drawChoice = (label: string, name: string, values: ReadonlyArray<string>, 
     (value) => html`<option value="${typed(value)}"${query.get(name) === value && html` selected`}>${value}</option>`
   )}</select></label>`
 
-const nothingFound = (site: Site, query: URLSearchParams): Html =>
+const nothingFound = (site: Site, query: URLSearchParams, hasOlder: boolean): Html =>
   query.size === 0
     ? html`<p class="empty">There are no runs yet.</p>`
-    : html`<p class="empty">No runs match this filter. <a href="${site.path}">Show all</a></p>`
+    : html`<p class="empty">${hasOlder ? "No runs match this filter so far: older ones may." : "No runs match this filter."} <a href="${site.path}">Show all</a></p>`
 
 const drawRuns = (site: Site, runs: ReadonlyArray<Listed>, now: number): Html =>
   table(

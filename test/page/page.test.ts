@@ -124,6 +124,27 @@ layer(shop(), { excludeTestServices: true })("all runs of a list", (it) => {
     })
   )
 
+  it.effect("are selected by words of their reason, behind more runs than one page searches", () =>
+    Effect.gen(function* () {
+      for (const item of ["harp", "flute"]) soldOut.add(item)
+      const fail = (id: string, item: string) => Effect.andThen(start(id, item), Effect.exit(Durable.wait(Order, id)))
+      yield* fail("harp-1", "harp")
+      for (let n = 0; n < 999; n++) yield* fail(`flute-${n}`, "flute")
+      yield* fail("harp-2", "harp")
+      const { document } = yield* get("/runs?reason=no+harp")
+      assert.deepStrictEqual(idsIn(document), ["harp-2"])
+      assert.strictEqual(document.querySelector<HTMLInputElement>("[name=reason]")!.value, "no harp")
+      const older = yield* get(document.querySelector("[rel=next]")!.getAttribute("href")!)
+      assert.deepStrictEqual(idsIn(older.document), ["harp-1"])
+      assert.deepStrictEqual(idsIn((yield* get("/runs?reason=no+harp&status=waiting")).document), [])
+
+      assert.include((yield* get("/runs?reason=no+harp&do=retry")).words, "Retry 2 runs?")
+      const form = { do: "delete", until: String(Number.MAX_SAFE_INTEGER) }
+      assert.include((yield* post("/runs?reason=no+harp", form)).words, "2 runs deleted.")
+      assert.include((yield* post("/runs?reason=flute", form)).words, "999 runs deleted.")
+    })
+  )
+
   it.effect("stay as they are without a filter, a known action or the time of the form", () =>
     Effect.gen(function* () {
       yield* start("o-1")
