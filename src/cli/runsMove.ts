@@ -13,7 +13,7 @@ import { constant, identifier } from "../durable/journals/postgres/names.ts"
 import { prepare } from "../durable/journals/postgres/tables.ts"
 import { attempt, connect, failure as failureOfFile, whileLocked } from "../durable/journals/sqlite/connection.ts"
 import * as SqliteJournal from "../durable/journals/sqlite/SqliteJournal.ts"
-import { onceTable } from "../durable/worker/once.ts"
+import { onceTable, rowNameOf } from "../durable/worker/onceRows.ts"
 import { refusal, type UserError } from "./userErrors.ts"
 
 type Row = Readonly<Record<string, SQLOutputValue>>
@@ -83,8 +83,10 @@ export const moveRuns = (
 /** Copies the results of `Durable.once`. They are stored beside the tables of the program, which the user may move as well. */
 const copyOnce = (db: DatabaseSync, sql: PgClient.PgClient) =>
   Effect.gen(function* () {
-    for (const row of db.prepare("select * from sluice_once").iterate())
-      yield* sql`insert into sluice_once ${sql.insert(row)} on conflict do nothing`
+    for (const row of db.prepare("select * from sluice_once").iterate()) {
+      const run = yield* rowNameOf(sql, String(row.run))
+      yield* sql`insert into sluice_once ${sql.insert({ ...row, run })} on conflict do nothing`
+    }
   })
 
 const copy = (db: DatabaseSync, sql: PgClient.PgClient, schema: string, hasOnce: boolean) =>

@@ -3,16 +3,19 @@
  */
 import { Clock, DateTime, Effect } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
-import type { Targets, Transition } from "../../engine/model.ts"
+import type { RunJournal, Targets, Transition } from "../../engine/model.ts"
 import { toEffect } from "../../engine/result.ts"
-import { runOf } from "../../engine/run/Run.ts"
+import { type Run, runOf } from "../../engine/run/Run.ts"
 import { instantOf } from "../../engine/time.ts"
 import { valuesOf } from "../../store/Store.ts"
 import type { RunInfo } from "../../types/Context.ts"
 import type { Result } from "../../types/Result.ts"
 import type { AnyStore } from "../../types/Store.ts"
 import { codecsOf } from "../contract/codecs.ts"
+import type { Journal } from "../contract/Journal.ts"
 import { withTransaction } from "../journals/transaction.ts"
+import { deleteEnded, deleteLater, onceTable, rowNameOf } from "./onceRows.ts"
+import { whenAvailable } from "./whenAvailable.ts"
 
 /** Parts of a task's context that `once` reads. */
 interface Given {
@@ -31,19 +34,29 @@ interface Chosen {
   readonly cells: string
 }
 
-/** Creates the table of stored transitions in the database of the program, unless it exists. Only the creation needs a right to create. */
-export const onceTable: Effect.Effect<unknown, SqlError.SqlError, SqlClient.SqlClient> = SqlClient.SqlClient.use(
-  (sql) => {
-    // After a failed statement, PostgreSQL accepts no other one in the same transaction. So this statement has its own.
-    const looking = withTransaction(sql, sql`select run from sluice_once where run = ''`)
-    const creating = sql`create table if not exists sluice_once (
-      run varchar(500) primary key, visit text not null, target text not null, payload text not null, later double precision,
-      cells text not null
-    )`
-    // If several processes create the table at the same time, PostgreSQL rejects all but one. The others retry once.
-    return Effect.catch(looking, () => Effect.retry(creating, { times: 1 }))
+/** Failure of a transaction that has to be repeated, after `wait`. */
+class Repeat {
+  readonly wait: Effect.Effect<unknown>
+
+  constructor(wait: Effect.Effect<unknown> = Effect.void) {
+    this.wait = wait
   }
-)
+}
+
+/**
+ * Interrupts a step that the journal has ended. A process that was frozen beyond its lease may still execute such a step, whose row the
+ * next owner has deleted. The check follows the insert: until the commit, the new row keeps other processes from writing theirs.
+ */
+const checkStep = ({ id, workflow }: Run, { address }: RunJournal, seq: number): Effect.Effect<void, Repeat> => {
+  // The engine does not know the type of the journal in an address.
+  const journal = address.journal as Journal
+  const finding = Effect.suspend(() => journal.find(workflow, id))
+  return Effect.matchEffect(finding, {
+    // No transaction stays open while the run waits for the journal.
+    onFailure: () => Effect.fail(new Repeat(whenAvailable(journal, workflow, finding))),
+    onSuccess: (found) => (found?.key === address.run && found.visit.seq === seq ? Effect.void : Effect.interrupt)
+  })
+}
 
 /**
  * Executes the function of a task in one transaction of the `SqlClient`, which may belong to any database. The same transaction stores the
@@ -51,7 +64,8 @@ export const onceTable: Effect.Effect<unknown, SqlError.SqlError, SqlClient.SqlC
  * the function. So the SQL of the function is written exactly once.
  *
  * If the function fails, nothing is written, and the task fails with the same error. The task can also fail with `SqlError`. The table
- * `sluice_once` is created if it is missing, and has one row for each run.
+ * `sluice_once` is created if it is missing, and has at most one row for each run. When the transition of a durable run is in the journal,
+ * a later `once` of the same process deletes the row.
  *
  * ```ts
  * import { Effect, Schema } from "effect"
@@ -89,13 +103,18 @@ export const once =
     const { run, store, to } = context as unknown as Given
     const { key } = run
     // The id alone is not unique: another workflow may have a run with it, and a deleted run may have had it.
-    const { machine, origin } = runOf({ store })
+    const running = runOf({ store })
+    const { journal, machine, origin, seq } = running
     const codecs = codecsOf(machine.graph)
     let hasRead = false
-    const working = Effect.gen(function* () {
-      const sql = yield* SqlClient.SqlClient
+    let conflicts = 0
+    const working = Effect.fnUntraced(function* (
+      sql: SqlClient.SqlClient,
+      row: string,
+      before: ReadonlyMap<string, unknown>
+    ) {
       const [known] =
-        yield* sql<Chosen>`select target, payload, later, cells from sluice_once where run = ${origin} and visit = ${key}`
+        yield* sql<Chosen>`select target, payload, later, cells from sluice_once where run in (${row}, ${origin}) and visit = ${key}`
       hasRead = true
       if (known !== undefined) {
         const { cells, later, payload, target } = known
@@ -104,25 +123,56 @@ export const once =
         const transition = to[target]!(codecs.payload(target).decode(payload))
         return later === null ? transition : { ...transition, after: DateTime.makeUnsafe(later) }
       }
-      const before = yield* valuesOf(store)
       const chosen = (yield* toEffect(work(context))) as Transition
       const values = yield* valuesOf(store)
       const written = Object.keys(machine.graph.cells).filter((name) => before.get(name) !== values.get(name))
       const cells = written.map((name) => [name, values.has(name) ? codecs.cell(name).encode(values.get(name)) : null])
       const { _tag, after, payload } = chosen
       const later = after === undefined ? null : instantOf(after, yield* Clock.currentTimeMillis)
-      yield* sql`delete from sluice_once where run = ${origin}`
-      yield* sql`insert into sluice_once ${sql.insert({
-        run: origin,
+      // If another process has written the row of this step meanwhile, that row stays, and the insert fails.
+      yield* sql`delete from sluice_once where run = ${row} and visit <> ${key}`
+      const inserting = sql`insert into sluice_once ${sql.insert({
+        run: row,
         visit: key,
         target: _tag,
         payload: codecs.payload(_tag).encode(payload),
         later,
         cells: JSON.stringify(Object.fromEntries(cells))
       })}`
+      // The next transaction finds the row of the other process.
+      yield* Effect.mapError(inserting, (error) =>
+        error.reason._tag === "UniqueViolation" && ++conflicts === 1 ? new Repeat() : error
+      )
+      if (journal !== undefined) yield* checkStep(running, journal, seq)
       return chosen
     })
-    const done = SqlClient.SqlClient.use((sql) => withTransaction(sql, working))
-    // If the first statement fails, the table may be missing. The function was not called then.
-    return Effect.catch(done, (error) => (hasRead ? Effect.fail(error) : Effect.andThen(onceTable, done))) as never
+    return Effect.gen(function* () {
+      const sql = yield* SqlClient.SqlClient
+      const row = yield* rowNameOf(sql, origin)
+      yield* deleteEnded(sql)
+      const before = yield* valuesOf(store)
+      const done: Effect.Effect<Transition, unknown, unknown> = Effect.catch(
+        withTransaction(sql, working(sql, row, before)),
+        (error) =>
+          error instanceof Repeat
+            ? error.wait.pipe(Effect.andThen(restore(store, before)), Effect.andThen(done))
+            : Effect.fail(error)
+      )
+      // If the first statement fails, the table may be missing. The function was not called then.
+      const chosen = yield* Effect.catch(done, (error) =>
+        hasRead ? Effect.fail(error) : Effect.andThen(onceTable, done)
+      )
+      // A signal that is put back has the same key in a later step.
+      if (journal !== undefined && !key.startsWith(`${origin}/signal/`))
+        deleteLater(sql, { name: row, key, journal, seq })
+      return chosen
+    }) as never
   }
+
+/** Takes back the changes of a function to the store, after its transaction was rolled back. */
+const restore = (store: AnyStore, before: ReadonlyMap<string, unknown>): Effect.Effect<void> =>
+  Effect.gen(function* () {
+    const values = yield* valuesOf(store)
+    for (const name of values.keys()) if (!before.has(name)) yield* store.remove(name)
+    for (const [name, value] of before) if (values.get(name) !== value) yield* store.set(name, value)
+  })

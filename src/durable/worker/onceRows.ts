@@ -1,0 +1,77 @@
+/**
+ * Rows of `Durable.once` in the database of the program: their table, their names and their deletion.
+ */
+import { Array, Clock, Effect } from "effect"
+import { SqlClient, type SqlError } from "effect/sql"
+import type { RunJournal } from "../../engine/model.ts"
+import { withTransaction } from "../journals/transaction.ts"
+
+/** Creates the table of stored transitions in the database of the program, unless it exists. Only the creation needs a right to create. */
+export const onceTable: Effect.Effect<unknown, SqlError.SqlError, SqlClient.SqlClient> = SqlClient.SqlClient.use(
+  (sql) => {
+    // After a failed statement, PostgreSQL accepts no other one in the same transaction. So this statement has its own.
+    const looking = withTransaction(sql, sql`select run from sluice_once where run = ''`)
+    const creating = sql`create table if not exists sluice_once (
+      run varchar(500) primary key, visit text not null, target text not null, payload text not null, later double precision,
+      cells text not null
+    )`
+    // If several processes create the table at the same time, PostgreSQL rejects all but one. The others retry once.
+    return Effect.catch(looking, () => Effect.retry(creating, { times: 1 }))
+  }
+)
+
+/** Length of the column `run`, in characters. */
+const longestName = 500
+
+/** Returns the name of the row of a run: its origin, or a hash if that does not fit. SQLite ignores the length of a column. */
+export const rowNameOf = (sql: SqlClient.SqlClient, origin: string): Effect.Effect<string> => {
+  const fits = sql.onDialectOrElse({ sqlite: () => true, orElse: () => [...origin].length <= longestName })
+  if (fits) return Effect.succeed(origin)
+  return Effect.map(
+    Effect.promise(() => globalThis.crypto.subtle.digest("SHA-256", new TextEncoder().encode(origin))),
+    (hash) => `sha256:${[...new Uint8Array(hash)].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`
+  )
+}
+
+/** Row that this process has written or read, with the step that needs it. */
+interface UsedRow {
+  readonly name: string
+  readonly key: string
+  readonly journal: RunJournal
+  readonly seq: number
+}
+
+/** Rows of each client that are not deleted yet, and the time of the last deletion. */
+const used = new WeakMap<SqlClient.SqlClient, { rows: Array<UsedRow>; deletedAt: number }>()
+
+/** Shortest time between two deletions, in milliseconds. Each deletion is a transaction. */
+const deleteEvery = 1000
+
+/** Number of rows that one statement deletes. */
+const batch = 200
+
+/** Notes a row for deletion after the end of its step. */
+export const deleteLater = (sql: SqlClient.SqlClient, row: UsedRow): void => {
+  if (!used.has(sql)) used.set(sql, { rows: [], deletedAt: Number.NEGATIVE_INFINITY })
+  used.get(sql)!.rows.push(row)
+}
+
+/**
+ * Deletes the rows whose steps have a transition in the journal. This is a transaction of its own, because locks on the rows of other runs
+ * could cause deadlocks with the SQL of the program. A row that stays does no harm, so failures are ignored.
+ */
+export const deleteEnded = (sql: SqlClient.SqlClient): Effect.Effect<void> =>
+  Effect.flatMap(Clock.currentTimeMillis, (now) => {
+    const known = used.get(sql)
+    if (known === undefined || Math.abs(now - known.deletedAt) < deleteEvery) return Effect.void
+    const ended = known.rows.filter(({ journal, seq }) => journal.seq > seq)
+    // The step of a run that was left may restart. The process that restarts it reads the row, and notes it again.
+    known.rows = known.rows.filter(({ journal, seq }) => journal.seq === seq && !journal.isLeft)
+    if (ended.length === 0) return Effect.void
+    known.deletedAt = now
+    const deleting = Effect.forEach(Array.chunksOf(ended, batch), (rows) => {
+      const [names, keys] = Array.unzip(rows.map(({ key, name }) => [name, key] as const))
+      return sql`delete from sluice_once where run in ${sql.in(names)} and visit in ${sql.in(keys)}`
+    })
+    return Effect.ignore(withTransaction(sql, deleting))
+  })
