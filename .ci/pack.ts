@@ -1,11 +1,22 @@
 /**
- * Packs the package as npm builds it for a Git URL: `node .ci/pack.ts FOLDER` writes the archive to that folder. A temporary repository has
- * the present files. It links to the installed tools, because another download takes long.
+ * Installs the package from a Git URL, and packs the installed files: `node .ci/pack.ts FOLDER` writes the archive to that folder. So one
+ * build serves both ways to install. A temporary repository has the present files. It links to the installed tools, because another
+ * download takes long.
  */
-import { execFileSync } from "node:child_process"
-import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync
+} from "node:fs"
 import { tmpdir } from "node:os"
-import { basename, join, resolve } from "node:path"
+import { basename, join, relative, resolve } from "node:path"
+import { executeSync } from "../test/support/children.ts"
 
 const root = join(import.meta.dirname, "..")
 const others = [".git", ".programs", "coverage", "dist", "node_modules", "package-lock.json", "test"]
@@ -21,12 +32,24 @@ try {
     join(repository, "package.json"),
     JSON.stringify({ ...manifest, devDependencies: Object.fromEntries(links) }, undefined, 2)
   )
-  const git = (...args: ReadonlyArray<string>) => execFileSync("git", args, { cwd: repository })
+  const git = (...args: ReadonlyArray<string>) => executeSync("git", args, { cwd: repository })
   git("init", "--quiet")
   git("add", "--all")
   git("-c", "user.name=Ada", "-c", "user.email=ada@example.com", "commit", "--quiet", "--message", "All")
-  const options = ["--loglevel=error", "--pack-destination", resolve(process.argv[2] ?? ".")]
-  execFileSync("npm", ["pack", `git+file://${repository}`, ...options], { cwd: folder, stdio: "inherit" })
+  const project = join(folder, "project")
+  mkdirSync(project)
+  writeFileSync(join(project, "package.json"), "{}")
+  // `test/install` installs the peers.
+  const options = ["--legacy-peer-deps", "--prefer-offline", "--no-audit", "--no-fund", "--loglevel=error"]
+  executeSync("npm", ["install", `git+file://${repository}`, ...options], { cwd: project, stdio: "inherit" })
+  // `npm pack` would build again: older versions ignore `--ignore-scripts` for `prepare`.
+  renameSync(join(project, "node_modules/sluice"), join(folder, "package"))
+  const files = readdirSync(join(folder, "package"), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ name, parentPath }) => relative(folder, join(parentPath, name)))
+  const archive = resolve(process.argv[2] ?? ".", `${manifest.name}-${manifest.version}.tgz`)
+  // Without this variable, the tar of macOS adds files of its own.
+  executeSync("tar", ["czf", archive, ...files], { cwd: folder, env: { ...process.env, COPYFILE_DISABLE: "1" } })
 } finally {
   rmSync(folder, { recursive: true })
 }

@@ -1,14 +1,14 @@
 /** Published package: only files that belong in the tarball, and a bundle can leave out what it does not use. */
-import { execFileSync } from "node:child_process"
 import { globSync, readFileSync } from "node:fs"
 import { dirname, join, normalize } from "node:path"
 import { describe, expect, inject, it } from "vitest"
 import { entries, forOldDeclarations, oldNames } from "../.ci/entries.ts"
+import { executeSync } from "./support/children.ts"
 
 const root = join(import.meta.dirname, "..")
 
 /** The files in the archive. */
-const packed = execFileSync("tar", ["tzf", inject("packed")], { encoding: "utf8" })
+const packed = executeSync("tar", ["tzf", inject("packed")])
   .trimEnd()
   .split("\n")
   .map((path) => path.replace(/^package\//, ""))

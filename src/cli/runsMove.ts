@@ -12,6 +12,8 @@ import { failure } from "../durable/journals/postgres/connection.ts"
 import { constant, identifier } from "../durable/journals/postgres/names.ts"
 import { prepare } from "../durable/journals/postgres/tables.ts"
 import { attempt, connect, failure as failureOfFile, whileLocked } from "../durable/journals/sqlite/connection.ts"
+import { realPath } from "../durable/journals/sqlite/fileProblems.ts"
+import { OwnerFile } from "../durable/journals/sqlite/OwnerFile.ts"
 import * as SqliteJournal from "../durable/journals/sqlite/SqliteJournal.ts"
 import { onceTable, rowNameOf } from "../durable/worker/onceRows.ts"
 import { refusal, type UserError } from "./userErrors.ts"
@@ -43,6 +45,19 @@ const tables: ReadonlyArray<readonly [name: string, toServer: (row: Row) => obje
 /** Number of rows that are sent to the server at once. */
 const batch = 500
 
+/** Returns whether a process has locked one of the two files of owners. Unlike a heartbeat, the lock ends with its process. */
+const hasOwner = (filename: string): Effect.Effect<boolean, JournalUnavailable> =>
+  attempt(filename, () =>
+    [0, 1].some((n) => {
+      const file = new OwnerFile(`${realPath(filename)}-owner${n}`)
+      try {
+        return !file.lock()
+      } finally {
+        file.close()
+      }
+    })
+  )
+
 /** Moves all runs, and returns their number. No service may execute the runs at the same time. */
 export const moveRuns = (
   filename: string,
@@ -51,10 +66,12 @@ export const moveRuns = (
 ): Effect.Effect<number, JournalUnavailable | UserError> =>
   Effect.gen(function* () {
     const journal = Context.get(yield* Layer.build(SqliteJournal.layer({ filename })), Journal)
+    if (yield* hasOwner(filename)) return yield* refusal.stillWorkedOn(filename)
     // This process becomes the owner. So runs that were in progress when the last process died become due, and no service can start.
+    // The limit is for a service that has started since the check.
     const turn = yield* Effect.timeoutOption(
       journal.own(() => {}),
-      "3 seconds"
+      "1 minute"
     )
     if (Option.isNone(turn)) return yield* refusal.stillWorkedOn(filename)
     const db = yield* connect(filename)

@@ -2,7 +2,7 @@
  * Projects whose user runs the command: modules to load, and either the sources of the package, for a command within this
  * process, or the packed package with its command linked by npm.
  */
-import { execFile, execFileSync } from "node:child_process"
+import { execFile } from "node:child_process"
 import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { delimiter, dirname, join } from "node:path"
@@ -12,6 +12,7 @@ import { Console, Effect, Layer, Path, Runtime } from "effect"
 import { CliOutput } from "effect/cli"
 import { sluice } from "../../src/cli/command.ts"
 import * as platform from "../../src/cli/platform.ts"
+import { executeSync, limited } from "../support/children.ts"
 import { installed, makeProject } from "../types/project.ts"
 import { modules } from "./modules.ts"
 
@@ -24,8 +25,7 @@ export const own = path.map((directory) => join(directory, "node")).find((file) 
 export const recent = process.execPath
 
 /** Asks a Node for the value of an expression. */
-export const ask = (node: string, expression: string): string =>
-  execFileSync(node, ["-p", expression], { encoding: "utf8" }).trim()
+export const ask = (node: string, expression: string): string => executeSync(node, ["-p", expression]).trim()
 
 const repository = fileURLToPath(new URL("../..", import.meta.url))
 
@@ -58,7 +58,7 @@ export const makeSourceProject = (): string => {
 export const makePackedProject = (): string => {
   const project = makeProject()
   writeModules(project)
-  execFileSync("npm", ["rebuild", "--ignore-scripts", "sluice"], { cwd: project, stdio: "pipe" })
+  executeSync("npm", ["rebuild", "--ignore-scripts", "sluice"], { cwd: project, stdio: "pipe" })
   const [own, other] = [join(project, "node_modules"), join(project, "other", "node_modules")]
   cpSync(own, other, { recursive: true, verbatimSymlinks: true })
   return project
@@ -82,7 +82,7 @@ export const run = (
   new Promise((resolve) => {
     const PATH = [join(cwd, "node_modules", ".bin"), dirname(node), ...path].join(delimiter)
     const { NODE_COMPILE_CACHE } = process.env
-    const options = { cwd, env: { PATH, NO_COLOR: "1", NODE_COMPILE_CACHE, ...env }, maxBuffer: 10_000_000 }
+    const options = { ...limited, cwd, env: { PATH, NO_COLOR: "1", NODE_COMPILE_CACHE, ...env }, maxBuffer: 10_000_000 }
     const child = execFile(program, args, options, (_, stdout, stderr) =>
       resolve({ code: child.exitCode, stdout, stderr })
     )

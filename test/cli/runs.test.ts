@@ -1,5 +1,5 @@
 /** `sluice runs` as a user has it: of the packed package, on the file and the server whose runs a service is working on. */
-import { type ChildProcess, execFileSync, fork, spawn } from "node:child_process"
+import { type ChildProcess, fork, spawn } from "node:child_process"
 import { once } from "node:events"
 import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { userInfo } from "node:os"
@@ -7,9 +7,10 @@ import { join } from "node:path"
 import { Effect, Layer, Redacted } from "effect"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { serverOfTests } from "../durable/postgres.ts"
 import { lost, Order, ordersIn, stuck } from "../page/shop.ts"
+import { executeSync, hasEnded, kill, whileAlive } from "../support/children.ts"
 import { installed } from "../types/project.ts"
 import { durableModules } from "./durable.ts"
 import { ask, makePackedProject, own, packedCommand, recent, run, runHere, withoutReader } from "./project.ts"
@@ -26,11 +27,10 @@ beforeAll(async () => {
   command = await packedCommand(project)
   const module = join(project, "service.mjs")
   service = fork(module, [server().url], { cwd: project, execPath: recent, execArgv: [], stdio: "ignore" })
-  await once(service, "message")
+  await whileAlive(service, once(service, "message"))
 })
 afterAll(async () => {
-  service.kill("SIGKILL")
-  await once(service, "exit")
+  await kill(service)
   rmSync(project, { recursive: true })
 })
 
@@ -240,7 +240,8 @@ Order, version 1, at Approve: No migration from version 1 to 2: add one to \`mig
     // It knows what the service has left in the journal, or what a module says.
     const source = kind === "file" ? ["orders.mjs"] : []
     const page = spawn(recent, [main, "runs", "serve", ...source, ...place().args], { cwd: project })
-    const [said] = await once(page.stdout, "data")
+    onTestFinished(() => kill(page))
+    const [said] = await whileAlive(page, once(page.stdout, "data"))
     const runsOfOrder = `${String(said).trim()}/Order`
     const text = await (await fetch(`${runsOfOrder}/p-1`)).text()
     expect(text).toContain("&#60;b&#62;lamp&#60;/b&#62; is paid")
@@ -251,7 +252,7 @@ Order, version 1, at Approve: No migration from version 1 to 2: add one to \`mig
     const showsForm = async () => (await (await fetch(`${runsOfOrder}/p-2`)).text()).includes('name="payload.by"')
     await vi.waitUntil(showsForm, { timeout: 600_000 })
     page.kill()
-    await once(page, "exit")
+    await vi.waitUntil(() => hasEnded(page), { timeout: 600_000 })
   })
 })
 
@@ -288,7 +289,7 @@ it("upgrades the tables when it is asked to, and not when it only looks", async 
   expect(await inServer("list")).toEqual(success(""))
   const env = { ...process.env, SLUICE_URL: `${server().url}?schema=made` }
   expect(
-    execFileSync(recent, [join(project, "node_modules/sluice/dist/cli/main.js"), "runs", "list"], { env }).length
+    executeSync(recent, [join(project, "node_modules/sluice/dist/cli/main.js"), "runs", "list"], { env }).length
   ).toBe(0)
 })
 

@@ -1,9 +1,9 @@
 /** Repositories of a shop whose order workflow is changed: each version is a folder of its own, as Node loads a file only once. */
-import { execFileSync } from "node:child_process"
 import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { runHere } from "../cli/project.ts"
+import { executeSync } from "../support/children.ts"
 import { installed } from "../types/project.ts"
 
 const published = `
@@ -52,7 +52,7 @@ export interface Shop {
 }
 
 const shopIn = (folder: string, module: string): Shop => {
-  const git = (...args: ReadonlyArray<string>) => execFileSync("git", args, { cwd: folder, stdio: "pipe" })
+  const git = (...args: ReadonlyArray<string>) => executeSync("git", args, { cwd: folder, stdio: "pipe" })
   writeFileSync(join(folder, "order.ts"), module)
   return {
     file: join(folder, "order.ts"),
@@ -78,7 +78,7 @@ const makeFolder = (): string => {
 /** Makes a repository with a first version of the module. */
 export const makeShop = (module: string): Shop => {
   const folder = makeFolder()
-  execFileSync("git", ["init", "--quiet"], { cwd: folder })
+  executeSync("git", ["init", "--quiet"], { cwd: folder })
   mkdirSync(join(folder, "node_modules"))
   symlinkSync(installed("effect"), join(folder, "node_modules/effect"), "dir")
   writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "shop", private: true, type: "module" }))

@@ -1,6 +1,5 @@
 /** Limits by key, over several processes that are killed while they start runs and work on them. */
 import { type ChildProcess, fork } from "node:child_process"
-import { once } from "node:events"
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { DatabaseSync } from "node:sqlite"
 import { tmpdir } from "node:os"
@@ -8,6 +7,7 @@ import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Effect } from "effect"
 import { expect, it } from "vitest"
+import { hasEnded, kill } from "../support/children.ts"
 import type { Share } from "./limits/share.ts"
 import { connect, serverOfTests } from "./postgres.ts"
 
@@ -18,7 +18,7 @@ const starts = 112
 const names = ["a", "b", "c"]
 
 /** Has three processes do all that is to be done, and kills them. Returns what they have written. */
-const work = async (storage: Pick<Share, "file" | "url">, folder: string) => {
+const work = async (storage: Pick<Share, "file" | "url">, folder: string, signal: AbortSignal) => {
   const log = join(folder, "log")
   writeFileSync(log, "")
   const lines = () => readFileSync(log, "utf8").split("\n").slice(0, -1)
@@ -26,10 +26,13 @@ const work = async (storage: Pick<Share, "file" | "url">, folder: string) => {
     fork(join(import.meta.dirname, "limits/program.ts"), [JSON.stringify({ name, starts, log, ...storage })], {
       execArgv: []
     })
-  const until = async (holds: (lines: ReadonlyArray<string>) => boolean) => {
-    while (!holds(lines())) await sleep(10)
-  }
   const processes = new Map<string, ChildProcess>()
+  const until = async (holds: (lines: ReadonlyArray<string>) => boolean) => {
+    while (!holds(lines())) {
+      for (const [name, process] of processes) if (hasEnded(process)) throw new Error(`Process '${name}' has died`)
+      await sleep(10, undefined, { signal })
+    }
+  }
   try {
     for (const name of names) processes.set(name, begin(name))
     for (const [i, name] of names.entries()) {
@@ -37,16 +40,13 @@ const work = async (storage: Pick<Share, "file" | "url">, folder: string) => {
         (lines) =>
           lines.length > 80 * (i + 1) && lines.filter((line) => line === `ready ${name}`).length > i / names.length
       )
-      const killed = processes.get(name)!
-      const exited = once(killed, "exit")
-      killed.kill("SIGKILL")
-      await exited
+      await kill(processes.get(name)!)
       processes.set(name, begin(name))
     }
     await until((lines) => names.every((name) => lines.includes(`finished ${name}`)))
     return lines().map((line) => line.split(" "))
   } finally {
-    for (const process of processes.values()) process.kill("SIGKILL")
+    await Promise.all([...processes.values()].map(kill))
   }
 }
 
@@ -88,23 +88,21 @@ const query = `select queue, began from sluice_run where workflow = 'Call' order
 const byQueue = (rows: ReadonlyArray<Readonly<Record<string, unknown>>>) =>
   ["b-0", "b-1"].map((bank) => rows.flatMap(({ began, queue }) => (String(queue).includes(bank) ? Number(began) : [])))
 
-it("holds in a file, whichever process is killed", { timeout: 600_000 }, () =>
+it("holds in a file, whichever process is killed", ({ signal }) =>
   inFolder(async (folder) => {
     const file = join(folder, "runs.db")
-    const lines = await work({ file }, folder)
+    const lines = await work({ file }, folder, signal)
     const db = new DatabaseSync(file)
     check(lines, byQueue(db.prepare(query).all()))
     db.close()
-  })
-)
+  }))
 
-it("holds in a server, whichever process is killed", { timeout: 600_000 }, () =>
+it("holds in a server, whichever process is killed", ({ signal }) =>
   inFolder(async (folder) => {
     const { url } = server()
-    const lines = await work({ url }, folder)
+    const lines = await work({ url }, folder, signal)
     const rows = Effect.flatMap(connect(url), (client) =>
       client.unsafe<Record<string, unknown>>(query.replace("sluice_run", "sluice.sluice_run"))
     )
     check(lines, byQueue(await Effect.runPromise(Effect.scoped(rows))))
-  })
-)
+  }))

@@ -1,18 +1,16 @@
 /** A server of PostgreSQL on this machine. */
-import { execFile, execFileSync, spawn } from "node:child_process"
+import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { chownSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { createInterface } from "node:readline"
-import { promisify } from "node:util"
+import { execute, executeSync } from "../support/children.ts"
 import { freePort } from "../support/ports.ts"
 import { findProgram } from "../support/programs.ts"
 
 /** Starts a server, and stops it when the input ends: it does not outlive this process, not even one that is killed. */
 export const script = `"$@" & exec 2>&-; read -r _; kill -INT $!; wait $!`
-
-const execute = promisify(execFile)
 
 /** Where the files of new servers are kept. */
 const cache = join(import.meta.dirname, "../../node_modules/.cache/sluice")
@@ -20,7 +18,7 @@ const cache = join(import.meta.dirname, "../../node_modules/.cache/sluice")
 /** As whom the server runs, if not as we do: it refuses to be root. */
 const findUser = () => {
   if (process.getuid?.() !== 0) return undefined
-  const idOf = (kind: "-u" | "-g") => Number(execFileSync("id", [kind, "nobody"]))
+  const idOf = (kind: "-u" | "-g") => Number(executeSync("id", [kind, "nobody"]))
   return { uid: idOf("-u"), gid: idOf("-g") }
 }
 
@@ -37,7 +35,7 @@ export const startServer = async ({ safe = false } = {}) => {
   if (user) chownSync(folder, user.uid, user.gid)
   const options = { cwd: folder, ...user }
   const settings = ["--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C", "--no-sync"]
-  const { stdout: version } = await execute(postgres, ["--version"])
+  const version = await execute(postgres, ["--version"])
   // Made once for each version and user, it is copied in a tenth of the time.
   const template = join(cache, `${version.trim()} of ${process.getuid?.()}`.replace(/[^\w.]+/g, "-"))
   if (existsSync(template)) await execute("cp", ["-a", template, data])

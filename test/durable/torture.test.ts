@@ -1,16 +1,16 @@
 /** Durable runs in real processes, which are killed and stopped, share a file or a server, and lose a part of it. */
-import { execFileSync } from "node:child_process"
 import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
 import { Effect } from "effect"
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest"
+import { executeSync } from "../support/children.ts"
 import { check } from "./torture/check.ts"
 import { tortureCluster } from "./torture/cluster.ts"
 import { readLedger } from "./torture/ledger.ts"
 import { filesOf, type Orders } from "./torture/orders.ts"
-import { bundle, type Program, start, torture } from "./torture/torture.ts"
+import { bundle, killAll, type Program, start, torture } from "./torture/torture.ts"
 
 const newFolder = () => mkdtempSync(join(tmpdir(), "sluice-torture-"))
 
@@ -27,8 +27,10 @@ it("go through kills at any moment and at every boundary", async ({ signal }) =>
   for await (const { faults } of torture(program, 8, parcels, signal)) expect(faults).toEqual([])
 })
 
-it("go on in other programs on the same server when theirs is killed, stopped, frozen or cut off", async () => {
-  for await (const { faults } of tortureCluster(program, 0, parcels, 2)) expect(faults).toEqual([])
+it("go on in other programs on the same server when theirs is killed, stopped, frozen or cut off", async ({
+  signal
+}) => {
+  for await (const { faults } of tortureCluster(program, 0, parcels, 2, undefined, signal)) expect(faults).toEqual([])
 })
 
 describe("a program", () => {
@@ -37,9 +39,9 @@ describe("a program", () => {
   beforeEach(() => {
     folder = newFolder()
   })
-  afterEach(() => {
+  afterEach(async () => {
     // A test that has failed may have left some.
-    for (const { kill } of begun.splice(0)) kill("SIGKILL")
+    await killAll(begun.splice(0))
     rmSync(folder, { recursive: true })
   })
 
@@ -65,7 +67,7 @@ describe("a program", () => {
 
   it("waits while its disk is full", async () => {
     const { ended, goOn, pid, says } = await beginAndHalt()
-    const limit = (bytes: string) => execFileSync("prlimit", [`--fsize=${bytes}:`, "--pid", String(pid)])
+    const limit = (bytes: string) => executeSync("prlimit", [`--fsize=${bytes}:`, "--pid", String(pid)])
     limit("200000")
     goOn()
     await says("runs wait for it")

@@ -1,5 +1,4 @@
 /** Orders in a file: what a shop that is killed leaves to the next one, approval and its limit, and suppliers that are away. */
-import { execFileSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "@effect/vitest"
@@ -7,6 +6,7 @@ import { Effect, Layer } from "effect"
 import * as Testing from "sluice/testing"
 import { order } from "../../examples/durable-orders/order.ts"
 import { Suppliers, Unavailable } from "../../examples/durable-orders/suppliers.ts"
+import { executeSync } from "../support/children.ts"
 
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 
@@ -33,7 +33,7 @@ describe("the program", () => {
   it("goes on with orders whose shop was killed, as its page says", () => {
     const register = fileOf("../support/register.mjs")
     const main = fileOf("../../examples/durable-orders/main.ts")
-    const output = execFileSync(process.execPath, ["--import", register, main], { encoding: "utf8" })
+    const output = executeSync(process.execPath, ["--import", register, main])
     expect(readFileSync(fileOf("../../examples/durable-orders/README.md"), "utf8")).toContain(`\n${output}\`\`\``)
   })
 })

@@ -8,9 +8,10 @@ import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Redacted } from "effect"
 import * as Testing from "sluice/testing"
-import { onTestFinished } from "vitest"
+import { onTestFinished, vi } from "vitest"
 import { type Neighbour, Neighbours, Refused } from "../../examples/onboarding/neighbours.ts"
 import { onboarding } from "../../examples/onboarding/onboarding.ts"
+import { kill, whileAlive } from "../support/children.ts"
 import { freePort } from "../support/ports.ts"
 
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
@@ -80,7 +81,7 @@ class Program {
     this.process.stdout!.on("data", (chunk) => {
       this.output += chunk
     })
-    onTestFinished(() => void this.process.kill("SIGKILL"))
+    onTestFinished(() => kill(this.process))
   }
 
   /** Waits until it has said something. */
@@ -88,19 +89,14 @@ class Program {
     for (;;) {
       const [found] = pattern.exec(this.output) ?? []
       if (found !== undefined) return found
-      const ended = once(this.process, "exit").then(() => Promise.reject(new Error(`It has ended: ${this.output}`)))
-      await Promise.race([once(this.process.stdout!, "data"), ended])
+      await whileAlive(this.process, once(this.process.stdout!, "data"))
     }
-  }
-
-  async kill(): Promise<void> {
-    this.process.kill("SIGKILL")
-    await once(this.process, "exit")
   }
 }
 
 it("the service goes on after it was killed, as its page says", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-onboarding-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
   const port = await freePort()
   const url = `http://localhost:${port}`
   const post = async (path: string, body?: unknown) => {
@@ -116,12 +112,12 @@ it("the service goes on after it was killed, as its page says", async () => {
   expect(await post("/registrations", { id: "ada", input: ada })).toBe(202)
   expect((await fetch(`${url}/registrations/ada`)).status).toBe(401)
   const link = await first.says(/http:\S+\/confirm\/ada\/[\w-]{36}/)
-  await first.kill()
+  await kill(first.process)
 
   const second = new Program(join(folder, "onboarding.db"), port)
   await second.says(/the registration continues\.\n/)
   // The first may have been killed before it had written down that the mail was sent: then that is done again.
-  while ((await post("/confirm/ada/guessed")) !== 403) {}
+  await vi.waitUntil(async () => (await post("/confirm/ada/guessed")) === 403, { timeout: 300_000 })
   expect(await post("/confirm/eve/guessed")).toBe(404)
   expect(await (await fetch(link)).text()).toContain("<button>")
   expect(await post(link)).toBe(200)
@@ -130,6 +126,4 @@ it("the service goes on after it was killed, as its page says", async () => {
   expect((await fetch(`${url}/runs`)).status).toBe(401)
   const headers = { authorization: `Basic ${btoa(":open-sesame")}` }
   expect(await (await fetch(`${url}/runs`, { headers })).text()).toContain("ada")
-  await second.kill()
-  rmSync(folder, { recursive: true })
 })

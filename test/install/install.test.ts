@@ -1,16 +1,15 @@
 /**
  * The package as its users install it, outside of the repository: with the newest version of each peer, by the npm and the Node of the
- * machine. It was built by npm for a Git URL, as `.ci/pack.ts` says.
+ * machine. Its files are those that npm has installed from a Git URL, as `.ci/pack.ts` says.
  */
-import { execFile } from "node:child_process"
 import { cpSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { delimiter, dirname, join } from "node:path"
-import { promisify } from "node:util"
 import { afterAll, beforeAll, expect, inject, it } from "vitest"
 import manifest from "../../package.json" with { type: "json" }
 import { own, recent } from "../cli/project.ts"
 import { serverOfTests } from "../durable/postgres.ts"
+import { execute } from "../support/children.ts"
 import { compile } from "../types/project.ts"
 
 const server = serverOfTests()
@@ -24,7 +23,7 @@ afterAll(() => rmSync(project, { recursive: true }))
 /** Runs a program in the project, with a Node before all others, and gives what it prints without the lines of logs. */
 const run = async (node: string, program: string, ...args: ReadonlyArray<string>) => {
   const PATH = [dirname(node), process.env.PATH].join(delimiter)
-  const { stdout } = await promisify(execFile)(program, args, { cwd: project, env: { ...process.env, PATH } })
+  const stdout = await execute(program, args, { cwd: project, env: { ...process.env, PATH } })
   return stdout.replace(/^\[\d\d:\d\d.*\n/gm, "")
 }
 

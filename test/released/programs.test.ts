@@ -2,10 +2,10 @@
  * Programs keep working: what was written against a release compiles with the present package, and runs as it did. So do the
  * declaration files that a compiler wrote with it. Each archive here is the snapshot of a release, which `take.ts` makes.
  */
-import { execFileSync } from "node:child_process"
 import { globSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, assert, beforeAll, describe, it } from "@effect/vitest"
+import { execute, executeSync } from "../support/children.ts"
 import { compile, installed, makeProject, newest } from "../types/project.ts"
 import { differences } from "./differences.ts"
 import { run } from "./run.ts"
@@ -19,7 +19,7 @@ describe.each(releases)("what was written against %s", (release) => {
     for (const name of ["@effect", "@types", "tsd", "type-fest", "vitest"]) {
       symlinkSync(installed(name), join(project, "node_modules", name), "dir")
     }
-    execFileSync("tar", ["xzf", join(import.meta.dirname, `${release}.tar.gz`), "-C", project])
+    executeSync("tar", ["xzf", join(import.meta.dirname, `${release}.tar.gz`), "-C", project])
     for (const { file, from, to } of differences[release] ?? []) {
       const text = readFileSync(join(project, file), "utf8")
       assert.include(text, from)
@@ -38,5 +38,11 @@ describe.each(releases)("what was written against %s", (release) => {
 
   it("prints what it printed", async () => {
     assert.strictEqual(await run(project), readFileSync(join(project, "output.txt"), "utf8"))
+  })
+
+  it("runs the ad exchange", async () => {
+    // How often it sells depends on the speed of the machine.
+    const auctions = await execute(process.execPath, ["examples/ad-exchange/main.ts"], { cwd: project })
+    assert.lengthOf(auctions.match(/'6\.3\.\d\w+\.json' *│ '(Filled|NoFill)'/g) ?? [], 6, auctions)
   })
 })

@@ -1,7 +1,7 @@
 /** Runs the examples of a snapshot. */
-import { execFile } from "node:child_process"
 import { globSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { execute } from "../support/children.ts"
 
 /** Examples that need the internet, that do not end by themselves, or whose output depends on the speed of the machine. */
 const others = ["link-checker", "observability", "onboarding", "ad-exchange"]
@@ -28,10 +28,6 @@ export const run = async (directory: string): Promise<string> => {
     exclude: others.map((name) => `examples/${name}/*`)
   })
   writeFileSync(join(directory, "run.mjs"), runner([...definitions.sort(), ...examples.sort()]))
-  const output = await new Promise<string>((resolve, reject) =>
-    execFile(process.execPath, ["run.mjs"], { cwd: directory, timeout: 300_000 }, (error, stdout) =>
-      error === null ? resolve(stdout) : reject(error)
-    )
-  )
+  const output = await execute(process.execPath, ["run.mjs"], { cwd: directory })
   return output.replace(/^\[\d\d:\d\d.*\n/gm, "")
 }

@@ -2,7 +2,6 @@
  * Makes the snapshot of a release: programs as its users have them, and what its examples print. Run it at the commit of the
  * release: `npm run build && node test/released/take.ts`.
  */
-import { execFileSync } from "node:child_process"
 import {
   cpSync,
   globSync,
@@ -18,6 +17,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import ts from "typescript59"
 import { blocksIn, fileOf } from "../support/blocks.ts"
+import { executeSync } from "../support/children.ts"
 import { run } from "./run.ts"
 
 const root = join(import.meta.dirname, "../..")
@@ -65,7 +65,7 @@ put("output.txt", await run(directory))
 
 // As sources, since a compiler leaves out what is wrong in declaration files.
 put("package.json", JSON.stringify({ type: "module" }))
-execFileSync(
+executeSync(
   join(root, "node_modules/.bin/tsc"),
   [
     ...globSync("right/*.ts", { cwd: directory }),
@@ -79,9 +79,9 @@ for (const file of globSync("declarations/*.d.ts", { cwd: directory })) {
   renameSync(join(directory, file), join(directory, file.replace(".d.ts", ".ts")))
 }
 
-const commit = execFileSync("git", ["rev-parse", "--short=7", "HEAD"], { cwd: root, encoding: "utf8" }).trim()
+const commit = executeSync("git", ["rev-parse", "--short=7", "HEAD"], { cwd: root }).trim()
 const archive = join(import.meta.dirname, `${commit}.tar.gz`)
-execFileSync("tar", [
+executeSync("tar", [
   "czf",
   archive,
   "-C",

@@ -59,6 +59,20 @@ describe("queue", () => {
     more: Scheduler.entry(Work, Scheduler.manual, { input: "x", overlap: "queue" })
   }) {}
 
+  class Limited extends Scheduler.define("Limited", {
+    job: Scheduler.entry(Work, every10, { input: dueAt, overlap: "queue", timeout: "26 minutes" })
+  }) {}
+
+  it.effect("does not count toward the timeout of a run", () =>
+    Effect.gen(function* () {
+      yield* TestClock.adjust("61 minutes")
+      expect(briefly(yield* Limited.history("job"))).toEqual([
+        "00:10:00: 00:10:00 to 00:35:00, done",
+        "00:20:00: 00:35:00 to 01:00:00, done"
+      ])
+    }).pipe(running(Limited.layer(), working(workFor("25 minutes"))))
+  )
+
   it.effect("keeps what is due for later, in order, each with the time it was due", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("44 minutes")

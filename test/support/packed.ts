@@ -1,9 +1,9 @@
 /** Packs the package, once for all tests that need it, unless `SLUICE_PACKAGE` names the archive already. */
-import { execFileSync } from "node:child_process"
 import { mkdtempSync, readdirSync, realpathSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import type { TestProject } from "vitest/node"
+import { executeSync } from "./children.ts"
 
 declare module "vitest" {
   export interface ProvidedContext {
@@ -14,7 +14,7 @@ declare module "vitest" {
 
 /** Packs a copy, so that the build of the project itself stays what it is. */
 const pack = (directory: string): string => {
-  execFileSync(process.execPath, [join(import.meta.dirname, "../../.ci/pack.ts"), directory], { stdio: "pipe" })
+  executeSync(process.execPath, [join(import.meta.dirname, "../../.ci/pack.ts"), directory], { stdio: "pipe" })
   return join(directory, readdirSync(directory)[0]!)
 }
 

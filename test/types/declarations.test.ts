@@ -2,11 +2,11 @@
  * Declaration files of modules that export workflows and their parts: they are emitted without an error, can be read, and
  * promise and refuse exactly what the sources do.
  */
-import { execFileSync } from "node:child_process"
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, assert, beforeAll, describe, expect, it } from "@effect/vitest"
 import { entries } from "../../.ci/entries.ts"
+import { executeSync } from "../support/children.ts"
 import { compile, type Diagnostic, filesIn, here, installed, makeProject, newest, problemsOf } from "./project.ts"
 
 const cases = filesIn("cases").map((name) => `cases/${name}`)
@@ -39,7 +39,7 @@ describe("with the packed library", () => {
     writeFileSync(join(project, "index.ts"), 'export { Workflow } from "sluice"\n')
     const tsc = installed("typescript/bin/tsc")
     const options = ["--ignoreConfig", "--module", "nodenext", "--types", "", "--listFilesOnly"]
-    const files = execFileSync(process.execPath, [tsc, "index.ts", ...options], { cwd: project, encoding: "utf8" })
+    const files = executeSync(process.execPath, [tsc, "index.ts", ...options], { cwd: project })
     assert.include(files, "/sluice/dist/types.d.ts")
     assert.notMatch(files, /\/effect\/dist\/http-api\//)
   })

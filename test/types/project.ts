@@ -2,12 +2,13 @@
  * A project as a user of the library has it: the packed library in `node_modules`, and the compilers to check it
  * with.
  */
-import { execFile, execFileSync } from "node:child_process"
+import { execFile } from "node:child_process"
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { inject } from "vitest"
+import { executeSync, limited } from "../support/children.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
 
@@ -31,7 +32,7 @@ export const makeProject = (): string => {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), "sluice-types-")))
   const library = join(directory, "node_modules", "sluice")
   mkdirSync(join(library, "node_modules"), { recursive: true })
-  execFileSync("tar", ["xzf", inject("packed"), "--strip-components=1", "-C", library])
+  executeSync("tar", ["xzf", inject("packed"), "--strip-components=1", "-C", library])
   // What the library depends on is its own: a user's declarations cannot refer to it.
   symlinkSync(installed("type-fest"), join(library, "node_modules", "type-fest"), "dir")
   for (const name of ["effect", "fast-check", "ts-pattern"]) {
@@ -80,8 +81,8 @@ export const compile = async (
   const flags = ["--pretty", "false", ...(compiler === "7.0" ? ["--singleThreaded"] : [])]
   const output = await new Promise<string>((resolve, reject) =>
     // The exit code says no more than the output does, unless there is none.
-    execFile(process.execPath, [tsc, "-p", config, ...flags], { cwd: project }, (error, stdout) =>
-      error !== null && stdout === "" ? reject(error) : resolve(stdout)
+    execFile(process.execPath, [tsc, "-p", config, ...flags], { ...limited, cwd: project }, (error, stdout) =>
+      error !== null && (stdout === "" || error.killed) ? reject(error) : resolve(stdout)
     )
   )
   return parse(output)

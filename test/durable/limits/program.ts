@@ -21,16 +21,28 @@ class Serve extends Workflow.define("Serve")
   .exit("Done")
   .start("Work") {}
 
+const readLog = () =>
+  readFileSync(log, "utf8")
+    .split("\n")
+    .map((line) => line.split(" "))
+
+/** Customers of whom three runs have begun. The first runs wait for that, so that they reach the limit on a machine of any speed. */
+const filled = new Set<string>()
+
+const isFilled = (customer: string): boolean => {
+  if (filled.has(customer)) return true
+  const begun = readLog().flatMap(([what, of, id]) => (what === "begin" && of === customer ? [id] : []))
+  if (new Set(begun).size >= 3) filled.add(customer)
+  return filled.has(customer)
+}
+
 const serve = Serve.implement({
-  Work: ({ payload, run, to }) => {
-    write("begin", payload.customer, run.id)
-    return Effect.delay(
-      Effect.sync(() => {
-        write("end", payload.customer, run.id)
-        return to.Done()
-      }),
-      5
-    )
+  *Work({ payload: { customer }, run, to }) {
+    write("begin", customer, run.id)
+    do yield* Effect.sleep(5)
+    while (!isFilled(customer))
+    write("end", customer, run.id)
+    return to.Done()
   }
 })
 
@@ -70,13 +82,7 @@ const live = Layer.mergeAll(
 ).pipe(Layer.provide(journal))
 
 /** The number of the last change that the process before this one has started. */
-const last = Math.max(
-  -1,
-  ...readFileSync(log, "utf8")
-    .split("\n")
-    .map((line) => line.split(" "))
-    .flatMap(([what, by, n]) => (what === "started" && by === name ? Number(n) : []))
-)
+const last = Math.max(-1, ...readLog().flatMap(([what, by, n]) => (what === "started" && by === name ? Number(n) : [])))
 const own = Array.from({ length: starts }, (_, n) => n)
 
 const program = Effect.gen(function* () {

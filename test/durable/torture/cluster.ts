@@ -13,7 +13,7 @@ import { startServer } from "../server.ts"
 import { check, type Findings } from "./check.ts"
 import { filesOf, type Share } from "./orders.ts"
 import { lease, nameOf } from "./storage.ts"
-import { type Program, random, start } from "./torture.ts"
+import { killAll, type Program, random, start } from "./torture.ts"
 
 /** What can happen to a program. */
 const strikes = ["killed", "stopped", "frozen", "cut off", "without server"] as const
@@ -55,7 +55,8 @@ const deliver = async (
   database: string,
   parcels: number,
   times: number,
-  earlier: string | undefined
+  earlier: string | undefined,
+  signal: AbortSignal | undefined
 ): Promise<Report> => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-torture-"))
   await tell(server.url, `create database ${database}`)
@@ -66,15 +67,17 @@ const deliver = async (
   /** All kinds of strikes have their turns, whichever program it is. */
   const toCome = Array.from({ length: Math.ceil((times * size) / strikes.length) }, () => shuffled(strikes)).flat()
   let struck = 0
+  let isOver = false
   let busy: Promise<unknown> = Promise.resolve()
 
   /** Does something with the server when it is there. */
   const whenThere = (work: () => Promise<unknown>) => {
-    busy = busy.then(work)
+    busy = busy.then(() => isOver || work())
     return busy
   }
 
   const begin = (first: number, release = program) => {
+    if (isOver) throw new Error("The torture has ended")
     const life = started.length
     const share: Share = { ...shared, first, isWorker: first < size - 1 }
     // From the middle on, whoever begins is of the next version.
@@ -113,7 +116,7 @@ const deliver = async (
     for (const mark of marks.sort((one, other) => one - other)) {
       const how = toCome.pop()!
       await one.says("ready")
-      while (statSync(ledger).size < mark) await sleep(10)
+      await one.until(() => statSync(ledger).size >= mark)
       await strike(one, how)
       counts[how]++
       struck++
@@ -132,6 +135,13 @@ const deliver = async (
     return one
   }
 
+  /** Ends all programs. Every wait for one of them then fails. */
+  const end = () => {
+    isOver = true
+    return killAll(started)
+  }
+
+  signal?.addEventListener("abort", end)
   try {
     const last = await Promise.all(Array.from({ length: size }, (_, first) => torment(first)))
     // The ledger says nothing of this: whoever is still there has had the time to hear of all that happened to it.
@@ -140,23 +150,28 @@ const deliver = async (
     const share = { ...shared, first: 0, isWorker: false }
     return { ...(await Effect.runPromise(check(folder, parcels, share))), strikes: counts }
   } finally {
+    signal?.removeEventListener("abort", end)
+    await end()
+    // The server may be in the middle of a restart.
+    await Promise.allSettled([busy])
     rmSync(folder, { recursive: true })
   }
 }
 
-/** Goes on with new parcels until the time is up, in milliseconds; gives what was found each time. */
+/** Goes on with new parcels until the time is up, in milliseconds; gives what was found each time. An abort leaves no program. */
 export async function* tortureCluster(
   program: string,
   duration: number,
   parcels: number,
   times: number,
-  earlier?: string
+  earlier?: string,
+  signal?: AbortSignal
 ): AsyncGenerator<Report> {
   const end = Date.now() + duration
   const server = await startServer()
   try {
     let round = 0
-    do yield await deliver(program, server, `round_${++round}`, parcels, times, earlier)
+    do yield await deliver(program, server, `round_${++round}`, parcels, times, earlier, signal)
     while (Date.now() < end)
   } finally {
     await server.end()

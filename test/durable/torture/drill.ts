@@ -2,22 +2,25 @@
  * Programs that share a server, to which one thing after the other happens that happens to servers and networks: how soon they are as fast
  * as before, and what has come of their runs.
  */
-import { execFileSync } from "node:child_process"
 import { mkdtempSync, rmSync, statSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { PgClient } from "@effect/sql-pg"
 import { Effect, Redacted } from "effect"
+import { executeSync } from "../../support/children.ts"
 import { startServer } from "../server.ts"
-import { check } from "./check.ts"
+import { check, type Fault } from "./check.ts"
 import { type Report, size } from "./cluster.ts"
 import { filesOf } from "./orders.ts"
 import { lease } from "./storage.ts"
-import { start } from "./torture.ts"
+import { killAll, start } from "./torture.ts"
 
 /** How long connections are cut, in milliseconds, and how often. */
 const cutting = { time: 60_000, every: 100 }
+
+/** Number of leases after a disturbance in which the programs may be slower than before. Any more is a fault. */
+const mostSlowLeases = 2
 
 /** The largest file that a server needs for its log, in bytes. */
 const segment = 16 * 1024 * 1024
@@ -55,7 +58,7 @@ export async function* drill(
     const others = await ask<{ pid: number }>("select pid from pg_stat_activity where backend_type = 'client backend'")
     for (const { pid } of [postmaster!, ...others]) {
       try {
-        execFileSync("prlimit", [`--fsize=${bytes}:`, "--pid", String(pid)], { stdio: "ignore" })
+        executeSync("prlimit", [`--fsize=${bytes}:`, "--pid", String(pid)], { stdio: "ignore" })
       } catch {
         // That one has ended.
       }
@@ -98,7 +101,8 @@ export async function* drill(
 
   try {
     await Promise.all(begun.map(({ says }) => says("ready")))
-    while (statSync(ledger).size < 20_000) await sleep(100)
+    await begun[0]!.until(() => statSync(ledger).size >= 20_000)
+    const late: Array<Fault> = []
     const strikes: Record<string, number> = {}
     for (const [what, disturb] of Object.entries(disturbances)) {
       const before: Array<number> = []
@@ -106,20 +110,27 @@ export async function* drill(
       await disturb()
       const over = Date.now()
       const usual = before.sort((one, other) => one - other)[2]!
+      let slowLeases = 0
       while ((await speed()) < usual) {
+        slowLeases++
         if (Date.now() - over > 60_000) throw new Error(`A minute after ${what}, they are slower than before`)
       }
       // They were as fast in the lease that has ended.
       strikes[what] = Date.now() - over - lease
+      if (slowLeases > mostSlowLeases)
+        late.push({
+          kind: "speed",
+          what: `After ${what}, the programs were slower than before for ${slowLeases} leases`
+        })
       console.log(`${what}: ${strikes[what]} ms (${usual} bytes a lease before)`)
     }
     await Promise.all(begun.map(({ says }) => says("delivered")))
     for (const { kill } of begun) kill("SIGINT")
     await Promise.all(begun.map(({ ended }) => ended))
     const found = await Effect.runPromise(check(folder, parcels, { ...share, first: 0, isWorker: false }))
-    yield { ...found, strikes }
+    yield { ...found, faults: [...found.faults, ...late], strikes }
   } finally {
-    for (const { kill } of begun) kill("SIGKILL")
+    await killAll(begun)
     await server.end()
     rmSync(folder, { recursive: true })
   }

@@ -1,6 +1,7 @@
 /**
  * `npm run torture:cluster -- --minutes 10`: disturbs programs that share a server for so long, and prints what has come of their runs. With
- * `--beside 447b08d`, the programs of that commit begin, and are replaced one after the other. With `--drill`, it prints how soon they are as fast as before.
+ * `--beside 447b08d`, the programs of that commit begin, and are replaced one after the other. With `--drill`, it prints how soon they are as
+ * fast as before, and fails if that takes more than two leases.
  */
 import { parseArgs } from "node:util"
 import { tortureCluster } from "./cluster.ts"

@@ -2,13 +2,14 @@
  * Kills a program that works on durable runs, starts it again until all of them have ended, and checks what has come of that.
  * When it is killed is random, and so are the answers that its runs are given.
  */
-import { execFileSync, spawn } from "node:child_process"
+import { spawn } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Effect } from "effect"
 import { rolldown } from "rolldown"
+import { executeSync, hasEnded, limited } from "../../support/children.ts"
 import { check, type Findings } from "./check.ts"
 import { fileLedger } from "./ledger.ts"
 import { boundaries, filesOf, type Orders } from "./orders.ts"
@@ -23,6 +24,8 @@ export interface Program {
   readonly goOn: () => void
   /** The signal that has ended it; `undefined` when it had dealt with all parcels. */
   readonly ended: Promise<NodeJS.Signals | undefined>
+  /** Waits until a condition holds. Fails if the program ends first, or after a long time. */
+  readonly until: (holds: () => boolean) => Promise<void>
   /** Waits until it has said something. */
   readonly says: (what: string) => Promise<void>
 }
@@ -39,8 +42,8 @@ export const bundle = async (commit?: string): Promise<{ readonly program: strin
   if (commit !== undefined) {
     mkdirSync(sources)
     const archive = join(folder, "sources.tar")
-    execFileSync("git", ["archive", "--output", archive, commit, "src", "test", "tsconfig.json"], { cwd: root })
-    execFileSync("tar", ["xf", archive, "-C", sources])
+    executeSync("git", ["archive", "--output", archive, commit, "src", "test", "tsconfig.json"], { cwd: root })
+    executeSync("tar", ["xf", archive, "-C", sources])
     symlinkSync(join(root, "node_modules"), join(sources, "node_modules"))
   }
   const input = join(sources, "test/durable/torture/worker.ts")
@@ -77,6 +80,12 @@ export const start = (file: string, orders: Orders, version = 1): Program => {
     await Promise.race([said, ended])
     if (!output.includes(what)) throw new Error(`A program has ended without saying '${what}': ${output}`)
   }
+  const until = async (holds: () => boolean) => {
+    for (const end = Date.now() + limited.timeout; !holds(); await sleep(10)) {
+      if (hasEnded(child)) throw new Error(`A program has ended too early: ${output}`)
+      if (Date.now() > end) throw new Error(`The runs make no progress: ${output}`)
+    }
+  }
   return {
     pid: child.pid!,
     kill: (signal) => {
@@ -88,8 +97,15 @@ export const start = (file: string, orders: Orders, version = 1): Program => {
     cutOff: () => ledger.tell("struck"),
     goOn: () => void child.stdin.write("\n"),
     ended,
+    until,
     says
   }
+}
+
+/** Kills programs, and waits for their ends. */
+export const killAll = async (programs: ReadonlyArray<Program>): Promise<void> => {
+  for (const { kill } of programs) kill("SIGKILL")
+  await Promise.allSettled(programs.map(({ ended }) => ended))
 }
 
 export const random = (below: number) => Math.floor(Math.random() * below)
