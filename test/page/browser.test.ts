@@ -120,7 +120,7 @@ layer(browsed, { excludeTestServices: true })("people", (it) => {
       copyRun(filename, "o-2", 20_000)
       yield* Effect.promise(async () => {
         await page.goto("/runs")
-        await page.getByRole("searchbox").fill("customer:lamp-17777")
+        await page.getByRole("searchbox", { name: "Id" }).fill("customer:lamp-17777")
         await press(page, "Find")
         assert.deepStrictEqual(await page.locator(".runs .id").allTextContents(), ["o-2-17777"])
         await page.getByRole("link", { name: "o-2-17777" }).click()
