@@ -229,28 +229,54 @@ describe("the tables of format 1", () => {
 })
 
 it.live(
-  "an upgrade that waits for an open transaction holds up other processes for seconds, and is made afterwards",
+  "of several processes, one tries an upgrade that waits for an open transaction, and lets others work in its pauses",
   () =>
     Effect.gen(function* () {
       const before = yield* Layer.build(yield* inServer(formats[3]!, age, server().url, "open"))
       const url = server().url.replace(/[^/]+$/, "open")
       const program = yield* connect(url)
       const web = yield* openWith(program, {})
-      const [other, upgrading] = [yield* openIn(url, {}), yield* openIn(url, {})]
+      const other = yield* openIn(url, {})
+      const upgrading = yield* Effect.replicateEffect(openIn(url, {}), 3)
       const admin = yield* connect(url)
-      const waiting = admin`select from pg_stat_activity where wait_event_type = 'Lock' and query like 'alter table%'`
-      const upgrade = yield* program.withTransaction(
+      const waitingFor = (lock: "relation" | "advisory") =>
+        admin`select pid from pg_stat_activity where datname = 'open' and wait_event = ${lock} order by pid`
+      const upgrades = yield* program.withTransaction(
         Effect.gen(function* () {
           yield* web.create(newRun("o-open"))
-          const upgrade = yield* Effect.forkScoped(upgrading.own(() => {}))
-          yield* until(waiting, ({ length }) => length > 0)
-          expect(yield* Effect.timeout(other.create(newRun("o-other")), "10 seconds")).toMatchObject({ isNew: true })
-          return upgrade
+          const upgrades = yield* Effect.forEach(upgrading, (journal) => Effect.forkScoped(journal.own(() => {})))
+          const others = yield* until(waitingFor("advisory"), ({ length }) => length === 2)
+          yield* until(waitingFor("relation"), ({ length }) => length > 0)
+          // This start waits for the end of the attempt.
+          expect(yield* other.create(newRun("o-other"))).toMatchObject({ isNew: true })
+          expect(yield* waitingFor("advisory")).toEqual(others)
+          // A process can open the journal meanwhile.
+          yield* openIn(url, {})
+          return upgrades
         })
       )
-      yield* Fiber.join(upgrade)
+      yield* Fiber.joinAll(upgrades)
       expect(yield* Effect.provide(formatIn("a server"), before)).toBeGreaterThan(3)
     }).pipe(Effect.scoped)
+)
+
+it.live("a process of the first release cannot become the owner of a file that this one has upgraded", () =>
+  Effect.gen(function* () {
+    const filename = yield* copyOf(formats[0]!, age)
+    const { journal, sql } = yield* Effect.provide(
+      Effect.all({ journal: Journal, sql: SqlClient.SqlClient }),
+      yield* Layer.build(Layer.merge(SqliteJournal.layer({ filename }), SqliteJournal.sqlClient({ filename })))
+    )
+    // These statements are those of that release.
+    const becomeOwner = Effect.flatMap(
+      sql<{ epoch: number }>`select epoch from sluice_journal`,
+      ([row]) => sql`update sluice_journal set epoch = epoch + 1 where epoch = ${row!.epoch}`
+    )
+    yield* becomeOwner
+    yield* Effect.scoped(journal.own(() => {}))
+    expect(String((yield* Effect.flip(becomeOwner)).reason.cause)).toContain("A newer release works on the runs")
+    yield* journal.own(() => {})
+  }).pipe(Effect.scoped)
 )
 
 it.live("all runs of a file go on in a server that they were moved to", () =>

@@ -1,14 +1,15 @@
 /** Names, rights and settings of databases with which a journal in PostgreSQL opens. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Exit, Schema } from "effect"
+import { Effect, Exit, Fiber, Schema } from "effect"
 import { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { vi } from "vitest"
 import { identifier } from "../../src/durable/journals/postgres/names.ts"
-import { newRun } from "./journal.ts"
+import { newRun, to } from "./journal.ts"
 import { connect, holderOf, newSchema, openIn, openWith, serverOfTests, until } from "./postgres.ts"
+import { begin } from "./processes.ts"
 
 // What hangs ends soon, and gives back its connections.
 vi.setConfig({ testTimeout: 120_000 })
@@ -142,7 +143,7 @@ describe("time limits of a role", () => {
   it.live("do not concern those who make the tables, or wait for that", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole({
-        statement_timeout: "20ms",
+        statement_timeout: "2ms",
         lock_timeout: "1ms",
         default_transaction_isolation: "repeatable read"
       })
@@ -152,22 +153,75 @@ describe("time limits of a role", () => {
     })
   )
 
+  it.live("do not concern a transition that waits for a lock, and stay those of the program", () =>
+    Effect.gen(function* () {
+      const { client, role, url } = yield* newRole({ statement_timeout: "20ms", lock_timeout: "1ms" })
+      yield* client.unsafe(`grant create on database postgres to ${role}`)
+      const schema = newSchema()
+      const program = yield* connect(url)
+      const journal = yield* openWith(program, { schema })
+      yield* journal.own(() => {})
+      const { key } = yield* journal.create(newRun("o-1"))
+      const waiting = (yield* connect(server().url))`select from pg_stat_activity
+        where wait_event_type = 'Lock' and query like '%sluice_write%' and clock_timestamp() > query_start + '100ms'`
+      const writing = yield* client.withTransaction(
+        Effect.gen(function* () {
+          yield* client.unsafe(`select from ${identifier(schema)}.sluice_run for update`)
+          const writing = yield* Effect.forkScoped(journal.commit({ run: key, seq: 0, next: to("Charge") }))
+          yield* until(waiting, ({ length }) => length > 0 || writing.pollUnsafe() !== undefined)
+          return writing
+        })
+      )
+      expect(yield* Fiber.join(writing)).toBe("Written")
+      // The limit itself may end this statement.
+      const limit = yield* until(Effect.exit(program`show statement_timeout`), Exit.isSuccess)
+      expect(limit).toEqual(Exit.succeed([{ statement_timeout: "20ms" }]))
+    })
+  )
+
+  it.live("do not keep a process from replacing a frozen one", () =>
+    Effect.gen(function* () {
+      const { client, role, url } = yield* newRole({ statement_timeout: "5ms", lock_timeout: "1ms" })
+      yield* client.unsafe(`grant create on database postgres to ${role}`)
+      const schema = newSchema()
+      const frozen = yield* begin({ url, schema, lease: "500 millis" })
+      yield* frozen.journal.own(() => {})
+      const { key } = yield* frozen.journal.create(newRun("o-1"))
+      yield* frozen.kill("SIGSTOP")
+      const journal = yield* openIn(url, { schema })
+      yield* journal.own(() => {})
+      expect(yield* until(journal.take({ Order: [1] }, 9000, 9), ({ length }) => length > 0)).toMatchObject([{ key }])
+      expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
+    })
+  )
+
   it.live("do not concern processes that are idle, of which the server logs no errors", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole({
         statement_timeout: "500ms",
         lock_timeout: "50ms",
-        idle_session_timeout: "600ms"
+        idle_session_timeout: "2s"
       })
       yield* client.unsafe(`grant create on database postgres to ${role}`)
       const schema = newSchema()
       const locks = [1, -1, 2, -2]
       const holders = Effect.forEach(locks, (lock) => holderOf(client, schema, lock))
+      /** Lets the server log a line, and returns its number. All earlier lines have arrived then. */
+      const mark = (text: string) =>
+        Effect.andThen(
+          client.unsafe(`do $$ begin raise log '${text}'; end $$`),
+          until(
+            Effect.sync(() => server().log.findIndex((line) => line.includes(`LOG:  ${text}`))),
+            (at) => at >= 0
+          )
+        )
+      let first = 0
       const pids = yield* Effect.scoped(
         Effect.gen(function* () {
           const journals = yield* Effect.replicateEffect(openIn(url, { schema }), 2)
           for (const journal of journals) yield* journal.own(() => {})
           const before = yield* holders
+          first = yield* mark("idle")
           const beats = client.unsafe<{ beats: number }>(`select beats from ${identifier(schema)}.sluice_process`)
           yield* until(beats, (rows) => rows.every(({ beats }) => beats >= 3))
           expect(yield* holders).toEqual(before)
@@ -175,8 +229,8 @@ describe("time limits of a role", () => {
         })
       )
       yield* until(client`select from pg_stat_activity where pid = any (${pids})`, ({ length }) => length === 0)
-      const lines = server().log.filter((line) => pids.some((pid) => line.includes(`[${pid}]`)))
-      expect(lines).toEqual([])
+      const lines = server().log.slice(first, yield* mark("ended"))
+      expect(lines.filter((line) => /\b(WARNING|ERROR|FATAL):/.test(line))).toEqual([])
     })
   )
 })

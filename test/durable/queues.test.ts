@@ -170,6 +170,31 @@ it.effect("a changed limit holds for the runs that wait, also in another version
   })
 )
 
+it.effect("a run of a customer waits for one from before a deploy that has reordered the limited tags", () =>
+  Effect.gen(function* () {
+    const memory = new Memory()
+    const deploy = (first: "shop" | "customer", id: string) => {
+      // Both orders have the same tags, and so the same type.
+      class Refund extends Workflow.define("Refund")
+        .tag(first as "shop", Schema.String, { concurrency: 1 })
+        .tag((first === "shop" ? "customer" : "shop") as "customer", Schema.String, { concurrency: 1 })
+        .signal("Approval", Schema.Void)
+        .state("Approve", Schema.Void, ["Refunded"])
+        .exit("Refunded", Schema.Void)
+        .start("Approve") {}
+      const refund = Refund.implement({ Approve: Refund.wait("Approve", { Approval: ({ to }) => to.Refunded() }) })
+      const live = Durable.layer(refund, { tags: () => ({ shop: "s-1", customer: "Ada" }) })
+      return Durable.start(Refund, undefined, { id }).pipe(
+        Effect.andThen(minutes(1)),
+        Effect.andThen(Durable.counts(Refund)),
+        Effect.provide(Layer.provide(live, Layer.succeed(Durable.Journal, make(memory))))
+      )
+    }
+    expect(yield* deploy("shop", "r-1")).toEqual({ waiting: 1 })
+    expect(yield* deploy("customer", "r-2")).toEqual({ waiting: 1, queued: 1 })
+  })
+)
+
 it.effect("as many runs begin in any window as the tag says", () =>
   Effect.gen(function* () {
     log.length = 0

@@ -349,6 +349,14 @@ export interface Waiting {
   readonly states: ReadonlyArray<string>
 }
 
+/** Move of an open run to another queue. */
+export interface Move {
+  readonly run: number
+  readonly queue: string
+  /** Whether the run has begun without a queue. It then gets a slot, whatever the limits. A run that has a slot keeps it. */
+  readonly hasBegun: boolean
+}
+
 export interface Journal {
   /** Stores a run and returns its key. If the workflow already has a run with this id, returns the key of that run. */
   readonly create: (run: NewRun) => Effect.Effect<Created, JournalUnavailable>
@@ -361,7 +369,8 @@ export interface Journal {
 
   /**
    * Takes due runs, ordered by priority, then by the time since which they are due, then by their start. No other process gets these runs
-   * until they park, or this process has died.
+   * until they park, or this process has died. A run that waits for a slot moves to the queue that the note `limitsName` gives it, as a
+   * process with other limited tags may have started it.
    */
   readonly take: (
     served: Served,
@@ -385,6 +394,12 @@ export interface Journal {
     after: number,
     limit: number
   ) => Effect.Effect<number | undefined, JournalUnavailable>
+
+  /**
+   * Moves runs to other queues, unless they have ended. It lets no run begin. In a journal without this method, a run stays in the queue in
+   * which it was started.
+   */
+  readonly requeue?: (moves: ReadonlyArray<Move>) => Effect.Effect<void, JournalUnavailable>
 
   /** Returns the time at which the next run is due that a process could take; `undefined` if there is none. */
   readonly nextDue: (served: Served) => Effect.Effect<number | undefined, JournalUnavailable>

@@ -8,6 +8,7 @@ import { schemaOf } from "../../store/Store.ts"
 import { Anything } from "../../text/causeJson.ts"
 import { causeLine, errorLine } from "../../text/errorLine.ts"
 import type { PayloadSchema } from "../../types/Place.ts"
+import { queueOf } from "./tagLimits.ts"
 
 /**
  * Codec that writes values of one type as texts, and reads them. If a value or a text does not match, both methods throw an error that says
@@ -96,7 +97,7 @@ export class TagCodec {
 
   /** Returns the queue of a run with these tags; `undefined` if the definition has no limited tags. */
   queueOf(texts: Readonly<Record<string, string>>): string | undefined {
-    return this.queues.length === 0 ? undefined : JSON.stringify(this.queues.map((name) => texts[name]))
+    return this.queues.length === 0 ? undefined : queueOf(this.queues, texts)
   }
 
   encode(tags: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {

@@ -14,8 +14,10 @@ export const oldestWriterName = "oldest format that may write"
  * note.
  */
 export const refusalOf = (format: number, newest: number, oldest: unknown): JournalUnavailable | undefined =>
-  format <= newest || (oldest !== undefined && Number(oldest) <= newest)
-    ? undefined
-    : new JournalUnavailable({
-        reason: `The journal has table format ${format}, and this release of Sluice supports up to ${newest}: upgrade Sluice`
-      })
+  format <= newest || (oldest !== undefined && Number(oldest) <= newest) ? undefined : newerTables(format, newest)
+
+/** Returns the error for tables of a format that this release may not write. */
+export const newerTables = (format: number, newest: number): JournalUnavailable =>
+  new JournalUnavailable({
+    reason: `The journal has table format ${format}, and this release of Sluice supports up to ${newest}: upgrade Sluice`
+  })

@@ -51,6 +51,13 @@ export const hasToQueue = ({ deadline, inbox, isFirst, queue, status }: LoadedRu
   (deadline === undefined || deadline > now) &&
   inbox.every(({ kind }) => kind === "signal" || kind === "ended")
 
+/** Whether a process has executed any part of a run, as far as the journal shows it. */
+export const hasBegun = (run: LoadedRun): boolean =>
+  run.visit.seq > 0 ||
+  run.recoveries > 0 ||
+  isWorkedOn(run) ||
+  (run.status === "waiting" && (run.wakeAt === undefined || run.notes !== beginningAt(run.wakeAt)))
+
 /** Whether a change ends its run at an exit. A run that was cancelled before does not, as the cancellation was confirmed. */
 export const endsAtExit = ({ standing }: Change): boolean => standing?.status === "done"
 

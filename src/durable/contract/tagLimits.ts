@@ -4,6 +4,8 @@
 import { Duration } from "effect"
 import { type GraphTag, isLimited } from "../../graph/Graph.ts"
 import { count } from "../../text/words.ts"
+import type { LoadedRun, Move } from "./Journal.ts"
+import { hasBegun } from "./runStatus.ts"
 
 /** Limits for each queue of a workflow. A note in the journal stores them. */
 export interface QueueLimits {
@@ -40,6 +42,24 @@ export const limitsOf = (tags: ReadonlyArray<GraphTag>): QueueLimits | undefined
     concurrency,
     rate: rate && { limit: rate.limit, window: Duration.toMillis(rate.window) }
   }
+}
+
+/** Returns the queue of a run with these stored tags. `names` are the limited tags, in the order of their declaration. */
+export const queueOf = (names: ReadonlyArray<string>, tags: Readonly<Record<string, string>>): string =>
+  JSON.stringify(names.map((name) => tags[name]))
+
+/** Whether a run has a queue, and no slot of it. */
+export const waitsForSlot = ({ isFirst, queue }: LoadedRun): boolean => queue !== undefined && !isFirst
+
+/**
+ * Returns the move of a run to the queue that these limits give it; `undefined` if it is there. A run without any of the limited tags stays
+ * where it is. Otherwise all runs from before a new tag would wait for each other.
+ */
+export const moveOf = ({ tags: names }: QueueLimits, run: LoadedRun): Move | undefined => {
+  const queue = queueOf(names, run.tags)
+  return queue === run.queue || !names.some((name) => Object.hasOwn(run.tags, name))
+    ? undefined
+    : { run: run.key, queue, hasBegun: run.queue === undefined && hasBegun(run) }
 }
 
 /** Access to a queue within a transaction of a journal. */

@@ -16,6 +16,7 @@ import {
   type LoadedRun,
   longestBacklog,
   type Message,
+  type Move,
   mostSignals,
   type NamedSignal,
   type NewRun,
@@ -39,7 +40,7 @@ import {
   mayBeTrimmed,
   standingOf
 } from "../contract/runStatus.ts"
-import { admit, limitsName, type Queue, readLimits } from "../contract/tagLimits.ts"
+import { admit, limitsName, moveOf, type Queue, readLimits, waitsForSlot } from "../contract/tagLimits.ts"
 import { EndWaiters } from "../worker/EndWaiters.ts"
 
 /** Run in the memory. */
@@ -137,7 +138,7 @@ interface Written {
 }
 
 /** Makes a journal on a memory. Default: a memory of its own. */
-export const make = (memory = new Memory()): Journal => {
+export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "requeue">> => {
   const { keys, notes, runs } = memory
   let own: Turn | undefined
 
@@ -198,6 +199,13 @@ export const make = (memory = new Memory()): Journal => {
       }
     }
     admit(limits, access, since)
+  }
+
+  const requeue = ({ hasBegun, queue, run: key }: Move): void => {
+    const run = runs.get(key)
+    if (run === undefined || isEnded(run.standing.status)) return
+    run.record = { ...run.record, queue }
+    run.isFirst ||= hasBegun
   }
 
   /** Replaces the run of the same queue that waits to begin by a new run. Returns the replaced run; `undefined` if there is none. */
@@ -304,7 +312,10 @@ export const make = (memory = new Memory()): Journal => {
           if (run.isFirst && standing.status === "queued") run.began = now
           const hasWaited = standing.status === "waiting" || standing.status === "queued"
           run.standing = hasWaited ? { ...standing, status: "running", since: now } : standing
-          return { ...load(run), inbox: firstOf(run.inbox) }
+          const taken = load(run)
+          const move = waitsForSlot(taken) && moveOf(readLimits(notes.get(limitsName(taken.workflow))), taken)
+          if (move) requeue(move)
+          return { ...taken, queue: run.record.queue, inbox: firstOf(run.inbox) }
         })
       }),
 
@@ -339,6 +350,8 @@ export const make = (memory = new Memory()): Journal => {
         }
         return page.length < limit ? undefined : page.at(-1)?.key
       }),
+
+    requeue: (moves) => Effect.sync(() => moves.forEach(requeue)),
 
     nextDue: (served) => Effect.sync(() => dueRuns(runs, served)[0]?.standing.wakeAt),
 

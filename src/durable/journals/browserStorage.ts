@@ -88,6 +88,7 @@ export const openStored = (
       putOff: writing(journal.putOff),
       bringForward: writing(journal.bringForward),
       wakeWaiting: writing(journal.wakeWaiting),
+      requeue: writing(journal.requeue),
       send: writing(journal.send),
       withdraw: writing(journal.withdraw),
       revise: writing(journal.revise),

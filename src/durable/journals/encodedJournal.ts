@@ -47,6 +47,22 @@ export const codecProblems = (codecs: Codecs | undefined): ReadonlyArray<string>
   ]
 }
 
+/** Whether two lists of codecs have the same effect: their keys are equal, and each codec reads what its counterpart writes. */
+export const areAlike = (one: Codecs | undefined, other: Codecs | undefined): boolean => {
+  const [ones, others] = [Array.ensure(one ?? []), Array.ensure(other ?? [])]
+  const isAlike = (a: Codec, b: Codec): boolean => a === b || (a.key === b.key && reads(a, b) && reads(b, a))
+  return ones.length === others.length && ones.every((codec, i) => isAlike(codec, others[i]!))
+}
+
+const reads = (reader: Codec, writer: Codec): boolean => {
+  const sample = JSON.stringify({ sample: "The quick brown fox jumps over 13 lazy dogs" })
+  try {
+    return reader.decode(writer.encode(sample)) === sample
+  } catch {
+    return false
+  }
+}
+
 /** Prefix of each encoded text. No schema reads a text with this prefix. */
 const mark = "encoded:"
 

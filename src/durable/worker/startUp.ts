@@ -11,7 +11,7 @@ import { forEachPage } from "../client/forEachPage.ts"
 import type { JournalUnavailable } from "../contract/durableErrors.ts"
 import { type Counts, type Journal, openStatuses, type VersionCount, type Waiting } from "../contract/Journal.ts"
 import { queued, unblocked } from "../contract/runStatus.ts"
-import { limitsName, limitsOf } from "../contract/tagLimits.ts"
+import { limitsName, limitsOf, moveOf, type QueueLimits } from "../contract/tagLimits.ts"
 import { changes, type Fingerprint, fingerprint, fingerprintName } from "../versions/fingerprint.ts"
 import type { AnyMigration } from "../versions/Migration.ts"
 
@@ -69,13 +69,42 @@ export const compare = (
           changed
         )
       )
-    const signals = [
-      ...Object.keys(before.signals),
-      ...migrations.flatMap(({ from }) => from.signals.map(({ name }) => name))
-    ]
-    const gone = signals.filter((signal) => !Object.hasOwn(now.signals, signal))
+    const isGone = (signal: string): boolean => !Object.hasOwn(now.signals, signal)
+    const gone = Object.keys(before.signals).filter(isGone)
     if (gone.length > 0) yield* wakeAll(journal, { workflow: name, signals: gone, states: [] })
+    const older = migrations.flatMap(({ from }) => from.signals.map(({ name }) => name))
+    yield* wakeMigrated(journal, name, older.filter(isGone))
     yield* journal.note(note, text)
+  })
+
+/** Searches for the runs that wait for signals of older versions, as a journal keeps them. Times are those of the first and the last one. */
+interface Searches {
+  readonly signals: string
+  readonly first: number
+  readonly last: number
+}
+
+/** Time for which a deploy may leave processes of an older version running, in milliseconds. */
+const longestDeploy = 24 * 3600 * 1000
+
+/**
+ * Wakes the runs that wait for signals that only older versions have. Processes of these versions may park further runs during a deploy.
+ * So each start searches again, until one has done so after the deploy. A start with other signals begins the next deploy.
+ */
+const wakeMigrated = (
+  journal: Journal,
+  workflow: string,
+  signals: ReadonlyArray<string>
+): Effect.Effect<void, JournalUnavailable> =>
+  Effect.gen(function* () {
+    const note = `removed signals of ${workflow}`
+    const now = yield* Clock.currentTimeMillis
+    const kept: Searches = JSON.parse((yield* journal.note(note)) ?? '{ "signals": "", "first": 0, "last": 0 }')
+    const isSame = kept.signals === signals.join()
+    if (isSame && (signals.length === 0 || kept.last - kept.first >= longestDeploy)) return
+    if (signals.length > 0) yield* wakeAll(journal, { workflow, signals, states: [] })
+    const searches: Searches = { signals: signals.join(), first: isSame ? kept.first : now, last: now }
+    yield* journal.note(note, JSON.stringify(searches))
   })
 
 /** Returns the name under which a journal keeps the handlers of a workflow. */
@@ -124,17 +153,43 @@ export const wakeChanged = (journal: Journal, graph: Graph): Effect.Effect<void,
     yield* journal.note(note, text)
   })
 
+/** Returns the name of the note that says whether open runs may be in other queues than the limits of their workflow give them. */
+const queuesName = (workflow: string): string => `queues of ${workflow}`
+
 /**
- * Writes the limits of a workflow to the journal, for all processes. If they have changed, one run of each queue checks again whether it
- * may start.
+ * Writes the limits of a workflow to the journal, for all processes. If they have changed, open runs move to the queues of their tags. The
+ * process must not take runs of the workflow before this has ended.
  */
-export const publishLimits = (journal: Journal, { name, tags }: Graph): Effect.Effect<void, JournalUnavailable> =>
+export const publishLimits = (journal: Journal, graph: Graph): Effect.Effect<void, JournalUnavailable> =>
   Effect.gen(function* () {
+    const { name, tags } = graph
     const limits = limitsOf(tags)
-    if (limits === undefined) return
-    const text = JSON.stringify(limits)
-    const before = yield* journal.note(limitsName(name), text)
-    if (before === text) return
+    const text = limits && JSON.stringify(limits)
+    // The note comes first, so that the next process finishes the moves if this one dies. Without limits, new runs have no queue. They have
+    // to move if the limits return.
+    if ((yield* journal.note(limitsName(name))) !== text) yield* journal.note(queuesName(name), "stale")
+    if (limits === undefined || (yield* journal.note(queuesName(name))) !== "stale") return
+    yield* journal.note(limitsName(name), text)
+    yield* requeue(journal, graph, limits)
+    yield* admitAgain(journal, name)
+    yield* journal.note(queuesName(name), "present")
+  })
+
+/** Moves the open runs of a workflow to the queues of their tags. A later version may have no limits: its runs stay without a queue. */
+const requeue = (
+  journal: Journal,
+  { name, version }: Graph,
+  limits: QueueLimits
+): Effect.Effect<void, JournalUnavailable> =>
+  forEachPage(journal, { workflow: name, statuses: openStatuses }, (runs) => {
+    const limited = runs.filter((run) => run.queue !== undefined || run.version <= version)
+    const moves = limited.flatMap((run) => moveOf(limits, run) ?? [])
+    return (moves.length > 0 && journal.requeue?.(moves)) || Effect.void
+  })
+
+/** Lets one run of each queue check again whether it may start. */
+const admitAgain = (journal: Journal, name: string): Effect.Effect<void, JournalUnavailable> =>
+  Effect.gen(function* () {
     const seen = new Set<string | undefined>()
     yield* forEachPage(journal, { workflow: name, statuses: ["queued"] }, (runs) =>
       Effect.gen(function* () {

@@ -9,11 +9,15 @@ import { measureCommit } from "../journalMetrics.ts"
 /** Job to be written, with the callback of its caller. */
 interface Entry<Job, Result> {
   readonly job: Job
+  readonly bytes: number
   readonly resume: (result: Effect.Effect<Result, JournalUnavailable>) => void
 }
 
 /** Largest number of jobs in a batch. All other jobs wait for the batch. */
 const largestBatch = 256
+
+/** Largest size of the data in a batch, in bytes. A larger job is a batch of its own. */
+const mostBytes = 8 * 2 ** 20
 
 export class Batches<Job, Result> {
   private readonly write: (jobs: ReadonlyArray<Job>) => Effect.Effect<ReadonlyArray<Result>, JournalUnavailable>
@@ -33,10 +37,10 @@ export class Batches<Job, Result> {
     this.keyOf = keyOf
   }
 
-  /** Adds a job to the next batch, and waits for its result. */
-  add(job: Job): Effect.Effect<Result, JournalUnavailable> {
+  /** Adds a job to the next batch, and waits for its result. `bytes` is the size of its data. */
+  add(job: Job, bytes = 0): Effect.Effect<Result, JournalUnavailable> {
     return Effect.callback((resume) => {
-      this.queue.push({ job, resume })
+      this.queue.push({ job, bytes, resume })
       if (this.isBusy) return
       this.isBusy = true
       // All jobs of this turn of the event loop are in the batch.
@@ -53,10 +57,13 @@ export class Batches<Job, Result> {
     const keys = new Set<unknown>()
     const batch: Array<Entry<Job, Result>> = []
     const rest: Array<Entry<Job, Result>> = []
+    let bytes = 0
     for (const entry of this.queue) {
       const key = this.keyOf(entry.job)
-      const isIn = batch.length < largestBatch && (key === undefined || !keys.has(key))
-      if (isIn) batch.push(entry)
+      const isFree = key === undefined || !keys.has(key)
+      if (isFree) bytes += entry.bytes
+      const hasRoom = batch.length === 0 || (batch.length < largestBatch && bytes <= mostBytes)
+      if (isFree && hasRoom) batch.push(entry)
       else rest.push(entry)
       keys.add(key)
     }

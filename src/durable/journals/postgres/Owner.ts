@@ -11,11 +11,10 @@
  *
  * All these times are those of the machine, and not of the clock that the program provides.
  */
-import type { PgClient } from "@effect/sql-pg/PgClient"
 import { Clock, Effect, Latch, Predicate, Queue, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import type { JournalUnavailable } from "../../contract/durableErrors.ts"
-import { ask, isForbidden, isUnanswered, longestAnswer, longestStatement, pause, withoutLimits } from "./connection.ts"
+import { ask, isForbidden, isUnanswered, longestAnswer, longestStatement, type Pool, pause } from "./connection.ts"
 import { keepSession, Session } from "./Session.ts"
 import type { Statements } from "./statements.ts"
 
@@ -79,7 +78,7 @@ const lookAgain = (peer: Peer, last: Watched | undefined): Watched => {
 }
 
 export class Owner {
-  private readonly client: PgClient
+  private readonly client: Pool
   private readonly sql: Statements
   private readonly schema: string
   private readonly interval: number
@@ -98,7 +97,7 @@ export class Owner {
    * `lease` is the time without a heartbeat after which a process is declared dead, in milliseconds. `told` is called when another process
    * has written something. `lost` is called when this process was declared dead.
    */
-  constructor(client: PgClient, sql: Statements, schema: string, lease: number, told: Owner["told"], lost: () => void) {
+  constructor(client: Pool, sql: Statements, schema: string, lease: number, told: Owner["told"], lost: () => void) {
     this.client = client
     this.sql = sql
     this.schema = schema
@@ -129,7 +128,6 @@ export class Owner {
       const session = yield* Session.open(this.client)
       // The lock comes first: without it, others declare this process dead.
       yield* this.begin(session)
-      yield* session.query(withoutLimits("session"))
       const notifications = yield* session.listen(this.schema)
       yield* joined
       // This process got no notifications since the last session, neither of changes nor of new processes.
@@ -238,7 +236,6 @@ export class Owner {
       const { n } = this
       if (n === null) return yield* Effect.sleep(pause)
       const session = yield* Session.open(this.client)
-      yield* session.query(withoutLimits("session"))
       // Servers on Windows refuse this setting, and notice the end of this process later.
       yield* Effect.catchIf(session.query(this.sql.noticeEnd), Predicate.not(isUnanswered), () => Effect.void)
       yield* this.hold(session, -n)

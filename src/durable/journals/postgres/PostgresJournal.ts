@@ -20,6 +20,7 @@ import {
   Journal,
   type LoadedRun,
   type Message,
+  type Move,
   type NamedSignal,
   type NewRun,
   type Part,
@@ -30,13 +31,14 @@ import {
   type Visit
 } from "../../contract/Journal.ts"
 import { isWorkedOn, trimmedStatuses } from "../../contract/runStatus.ts"
+import { limitsName, moveOf, readLimits, waitsForSlot } from "../../contract/tagLimits.ts"
 import { EndWaiters } from "../../worker/EndWaiters.ts"
 import { type Codec, type Codecs, codecProblems, encoded } from "../encodedJournal.ts"
 import { Batches } from "./Batches.ts"
 import { ClockCheck } from "./ClockCheck.ts"
-import { ask, askOnce, askWithin, ownPool, withoutLimits } from "./connection.ts"
+import { ask, askOnce, askWithin, isTooLong, ownPool, type Pool } from "./connection.ts"
 import { countQuery, listKeys } from "./list.ts"
-import { canBeKept, checkTexts, identifier, schemaProblems } from "./names.ts"
+import { canBeKept, checkTexts, explainLong, identifier, schemaProblems } from "./names.ts"
 import { Owner } from "./Owner.ts"
 import {
   type CreatedRow,
@@ -46,6 +48,8 @@ import {
   type PartRow,
   type RunRow,
   type SentRow,
+  sizeOfChange,
+  sizeOfRun,
   toCommitted,
   toCreated,
   toPart,
@@ -166,7 +170,10 @@ const make = (
     )
     /** Creations that wait for the end of a transaction execute two at a time, so that other operations have connections. */
     const twoAtATime = Semaphore.makeUnsafe(2).withPermits(1)
-    const create = (run: NewRun, starting = creations.add(run)): Effect.Effect<Created, JournalUnavailable> =>
+    const create = (
+      run: NewRun,
+      starting = creations.add(run, sizeOfRun(run))
+    ): Effect.Effect<Created, JournalUnavailable> =>
       Effect.catchDefect(starting, (defect) => {
         if (defect !== isBeingStarted) return Effect.die(defect)
         const alone = Effect.map(start([run], { held: undefined, n: null }), ([created]) => created!)
@@ -221,6 +228,32 @@ const make = (
         return keys.flatMap((key) => runs.get(key) ?? [])
       })
 
+    /** Moves runs to other queues. A run stays where it is if its new queue is too long for an index. */
+    const requeue = (moves: ReadonlyArray<Move>): Effect.Effect<void, JournalUnavailable> =>
+      Effect.catchDefect(Effect.asVoid(ask(client, sql.requeue, JSON.stringify(moves))), (defect) => {
+        if (!isTooLong(defect)) return Effect.die(defect)
+        return moves.length === 1 ? Effect.void : Effect.forEach(moves, (move) => requeue([move]), { discard: true })
+      })
+
+    /** Moves taken runs that wait for a slot to the queues of the present limits. */
+    const inPresentQueues = (
+      runs: ReadonlyArray<LoadedRun>
+    ): Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable> =>
+      Effect.gen(function* () {
+        const moves: Array<Move> = []
+        const waiting = runs.filter(waitsForSlot)
+        for (const workflow of new Set(waiting.map((run) => run.workflow))) {
+          const limits = readLimits(yield* journal.note(limitsName(workflow)))
+          moves.push(...waiting.flatMap((run) => (run.workflow === workflow && moveOf(limits, run)) || []))
+        }
+        if (moves.length === 0) return runs
+        yield* requeue(moves)
+        return yield* load(
+          runs.map(({ key }) => key),
+          true
+        )
+      })
+
     const ends = new EndWaiters()
     /** Opened when this journal closes. This ends a query for ended runs whose answer the network may have lost. */
     const closing = Latch.makeUnsafe()
@@ -252,20 +285,22 @@ const make = (
     })
 
     const journal: Journal = {
-      create: (run) =>
-        Effect.gen(function* () {
-          const tags = Object.entries(run.tags).map(([name, text]) => [`tag '${name}'`, text] as const)
-          checkTexts("a run", [["id", run.id], ...tags])
+      create: (run) => {
+        const tags = Object.entries(run.tags).map(([name, text]) => [`tag '${name}'`, text] as const)
+        const texts = [["id", run.id] as const, ...tags]
+        return Effect.gen(function* () {
+          checkTexts("a run", texts)
           const given = numbered([fromNewRun(run, false)])
           const created = yield* askWithin<CreatedRow>(program, sql.create, null, given)
           if (created !== undefined) return toCreated(created)[0]!
           if (run.latest === true) yield* upgraded(false)
           return yield* run.latest === true && format >= 4 ? startLatest(run) : create(run)
-        }),
+        }).pipe(explainLong("a run", texts, run.queue))
+      },
 
       commit: (change) => {
         const { held } = member
-        return changes.add({ change, held, mark: isAddition(change) ? undefined : newMark() })
+        return changes.add({ change, held, mark: isAddition(change) ? undefined : newMark() }, sizeOfChange(change))
       },
 
       take: (served, now, limit) =>
@@ -290,7 +325,7 @@ const make = (
           const keys = taken
             .toSorted((one, other) => one.priority - other.priority || one.wake_at - other.wake_at || one.n - other.n)
             .map(({ n }) => n)
-          const runs = yield* gives(load(keys, true))
+          const runs = yield* gives(Effect.flatMap(load(keys, true), inPresentQueues))
           for (const key of keys) held.add(key)
           return held === member.held ? runs : []
         }).pipe(oneAtATime, Effect.uninterruptible),
@@ -309,6 +344,8 @@ const make = (
           ask<{ count: number; last: number }>(client, sql.wakeWaiting, workflow, signals, states, at, after, limit),
           ([page]) => (page!.count < limit ? undefined : page!.last)
         ),
+
+      requeue,
 
       nextDue: (served) =>
         Clock.clockWith((clock) => {
@@ -331,7 +368,8 @@ const make = (
         const given = [workflow, id, messageId, kind, name, payload, at, ...(by === undefined ? [] : [by])]
         const send = by === undefined ? sql.send : sql.sendNamed
         return Effect.gen(function* () {
-          checkTexts("a signal", [["id", messageId]])
+          const texts = [["id", messageId]] as const
+          checkTexts("a signal", texts)
           if (!canBeKept(id)) return { _tag: "NotFound" }
           const sending = Effect.gen(function* () {
             const within = yield* askWithin<SentRow>(program, send, null, ...given)
@@ -339,7 +377,7 @@ const make = (
             // has to ask for it.
             const [sent] = within ?? (yield* askOnce<SentRow>(client, tellOwners, send, member.n, ...given))
             return { ...sent!, isWithin: within !== undefined }
-          })
+          }).pipe(explainLong("a signal", texts))
           const first = yield* sending
           // Another signal with the same id may have come in the same moment. The second attempt finds it, and compares the names.
           const { isWithin, n, run, tag } = first.tag === "Known" ? yield* sending : first
@@ -471,7 +509,7 @@ const lookEvery = "30 seconds"
 
 /** Receives the notifications of ended runs until the scope closes. */
 const hearEnds = (
-  client: PgClient,
+  client: Pool,
   schema: string,
   ends: EndWaiters,
   look: Effect.Effect<void, JournalUnavailable>
@@ -479,7 +517,6 @@ const hearEnds = (
   keepSession((begun) =>
     Effect.gen(function* () {
       const session = yield* Session.open(client)
-      yield* session.query(withoutLimits("session"))
       const notifications = yield* session.listen(schema)
       yield* begun
       const hear = Effect.map(Queue.take(notifications), ({ payload }) => {
@@ -513,8 +550,8 @@ const pairs = (served: Served): readonly [ReadonlyArray<string>, ReadonlyArray<n
  * Journal in a PostgreSQL server.
  *
  * Fails with `JournalUnavailable` if the server cannot be reached, or if the role has no right to create missing tables. It also fails if a
- * newer release has upgraded the tables so that this release cannot write them. Throws `InvalidOptions` for an invalid `schema`, `lease` or
- * `codec`.
+ * newer release has upgraded the tables so that this release cannot write them. If that happens later, each write fails in the same way.
+ * Throws `InvalidOptions` for an invalid `schema`, `lease` or `codec`.
  *
  * ```ts
  * import { PgClient } from "@effect/sql-pg"

@@ -1,10 +1,9 @@
 /** Connections beside those of the pool. They hold locks or receive notifications, and each of their statements has a time limit. */
-import type { PgClient } from "@effect/sql-pg/PgClient"
 import * as PgConnection from "@effect/sql-pg/PgConnection"
 import { Clock, Deferred, Effect, Exit, Fiber, type Queue, Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import type { JournalUnavailable } from "../../contract/durableErrors.ts"
-import { answered, failure, longestAnswer, pause } from "./connection.ts"
+import { answered, despiteLimits, failure, longestAnswer, type Pool, pause, withoutLimits } from "./connection.ts"
 
 export class Session {
   private readonly connection: PgConnection.PgConnection
@@ -15,8 +14,8 @@ export class Session {
     this.connection = connection
   }
 
-  /** Opens a session until the scope closes. */
-  static open(client: PgClient): Effect.Effect<Session, SqlError, Scope.Scope> {
+  /** Opens a session until the scope closes. The time limits of the role do not apply to it. */
+  static open(client: Pool): Effect.Effect<Session, SqlError, Scope.Scope> {
     return Effect.gen(function* () {
       let session: Session | undefined
       const scope = yield* Effect.acquireRelease(Scope.make(), (scope, exit) => {
@@ -26,6 +25,7 @@ export class Session {
       })
       const { pin } = yield* Scope.provide(PgConnection.make(client.config), scope)
       session = new Session(yield* endingWithConnection(pin))
+      yield* despiteLimits(session.query(withoutLimits("session"), [], { prepare: false }))
       return session
     })
   }

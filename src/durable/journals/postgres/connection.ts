@@ -1,17 +1,30 @@
 /**
  * Pool of connections to a PostgreSQL server, statements on it, and the meaning of their errors.
  */
-import { make, type PgClient } from "@effect/sql-pg/PgClient"
+import type { PgClient } from "@effect/sql-pg/PgClient"
+import type { PgConnection } from "@effect/sql-pg/PgConnection"
+import * as PgPool from "@effect/sql-pg/PgPool"
 import { Clock, Effect, Option, type Scope } from "effect"
-import * as Reactivity from "effect/reactivity/Reactivity"
+import type { Connection } from "effect/sql/SqlConnection"
 import { ConnectionError, SqlError } from "effect/sql/SqlError"
 import { JournalUnavailable } from "../../contract/durableErrors.ts"
+import { newerTables } from "../../contract/oldestWriter.ts"
+
+/** Source of connections: the pool of a journal, or the client of the program. */
+export interface Pool extends Pick<PgClient, "config"> {
+  readonly reserve: Effect.Effect<Pick<Connection, "execute">, SqlError, Scope.Scope>
+}
 
 /** Error codes for mistakes in a statement: in its data (22), by constraints (23), or too long for an index (54). */
 const mistakes = /^(22|23|54)/
 
 /** Error codes that occur if a newer release has changed the tables or functions. */
 const changes = /^42(?!501)/
+
+/** Text in the error of a write that newer tables refuse. Their format and that of this release follow it. */
+export const refused = "Sluice must be upgraded for the table formats"
+
+const refusedFormats = new RegExp(`${refused} (\\d+) (\\d+)`)
 
 /**
  * Returns the failure for the caller of a failed statement. Errors that do not come from a mistake in the statement mean that the server is
@@ -23,6 +36,8 @@ export const failure = (error: unknown): Effect.Effect<never, JournalUnavailable
   const { cause } = error.reason
   if (!(cause instanceof Error)) return Effect.fail(new JournalUnavailable({ reason: error.message }))
   const code = "code" in cause ? String(cause.code) : ""
+  const formats = refusedFormats.exec(cause.message)
+  if (formats !== null) return Effect.fail(newerTables(Number(formats[1]), Number(formats[2])))
   if (mistakes.test(code)) return Effect.die(cause)
   const remedy = ". If a newer release of Sluice has upgraded the tables, upgrade Sluice in this process, too"
   return Effect.fail(new JournalUnavailable({ reason: cause.message + (changes.test(code) ? remedy : "") }))
@@ -36,34 +51,57 @@ export const isForbidden = (error: unknown): error is SqlError =>
 export const isLocked = (error: unknown): boolean =>
   error instanceof SqlError && error.reason._tag === "LockTimeoutError"
 
+/** Whether a defect says that a text is too long for the server. */
+export const isTooLong = (defect: unknown): boolean =>
+  defect instanceof Error && "code" in defect && defect.code === "54000"
+
 /**
  * Removes the time limits that a role or a database may set for a session, or for its present transaction. The journal waits longer than
- * most programs for locks and notifications.
+ * most programs for locks and notifications. This is a statement, as a pooler may refuse such settings at the start of a connection.
  */
 export const withoutLimits = (scope: "session" | "transaction"): string =>
-  `select set_config(name, '0', ${scope === "transaction"}) from pg_settings where name in (
+  `select set_config(name, '0', ${scope === "transaction"}) from unnest(array[
     'statement_timeout', 'lock_timeout', 'transaction_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout'
-  )`
+  ]) as name where current_setting(name, true) <> '0'`
 
-/** Service of the program. It is a `SqlClient` in all versions of the package. */
-type Client = typeof PgClient.Service
+/** Repeats the removal of the time limits while these limits end it. On a busy server, they can end the shortest statement. */
+export const despiteLimits = <A>(removal: Effect.Effect<A, SqlError>): Effect.Effect<A, SqlError> =>
+  Effect.retry(removal, {
+    while: (error) => error.reason._tag === "StatementTimeoutError" || isLocked(error),
+    times: 100
+  })
 
 /** Largest number of connections in the pool of a journal. */
 const mostConnections = 4
 
 /**
- * Makes a pool for the journal alone. All connections of the program may belong to transactions that wait for the journal. If the server
- * accepts no further connections, the journal uses those of the program.
+ * Makes a pool for the journal alone, without the time limits of the role. All connections of the program may belong to transactions that
+ * wait for the journal. If the server accepts no further connections, the journal uses those of the program, and keeps their settings.
  */
-export const ownPool = (program: Client): Effect.Effect<Client, JournalUnavailable, Scope.Scope> =>
-  make({ ...program.config, minConnections: 0, maxConnections: mostConnections }).pipe(
-    Effect.provide(Reactivity.layer),
+export const ownPool = (program: PgClient): Effect.Effect<Pool, JournalUnavailable, Scope.Scope> =>
+  PgPool.make({ ...program.config, minConnections: 0, maxConnections: mostConnections }).pipe(
+    Effect.map((pool): Pool => ({ config: program.config, reserve: Effect.flatMap(pool.get, reserveUnlimited) })),
     Effect.tap(({ reserve }) => Effect.scoped(reserve)),
     Effect.catch(({ message }) =>
       Effect.scoped(program.reserve).pipe(Effect.andThen(Effect.logWarning(noOwnPool(message))), Effect.as(program))
     ),
     Effect.catch(failure)
   )
+
+/** Connections of pools whose time limits are removed. */
+const unlimited = new WeakSet<PgConnection>()
+
+/** Reserves a connection until the scope closes. Removes its time limits before its first use. */
+const reserveUnlimited = (connection: PgConnection): Pool["reserve"] =>
+  Effect.gen(function* () {
+    const pinned = yield* connection.pin
+    if (!unlimited.has(connection)) {
+      const removal = answered(pinned.query(withoutLimits("session"), [], false), longestStatement)
+      yield* Effect.provideService(despiteLimits(removal), Clock.Clock, Clock.Clock.defaultValue())
+      unlimited.add(connection)
+    }
+    return { execute: (sql, parameters) => Effect.map(pinned.query(sql, parameters), ({ rows }) => rows) }
+  })
 
 const noOwnPool = (reason: string): string =>
   `The journal could not open its own connections (${reason}). It shares those of the \`PgClient\`, and runs wait while your transactions use all of them: allow more connections in PostgreSQL`
@@ -92,7 +130,7 @@ export const pause = 100
  * returns. `Row` describes the columns, and the statement has to return them.
  */
 export const ask = <Row>(
-  client: PgClient,
+  client: Pool,
   sql: string,
   ...parameters: ReadonlyArray<unknown>
 ): Effect.Effect<ReadonlyArray<Row>, JournalUnavailable> =>
@@ -115,7 +153,7 @@ export const isUnanswered = ({ reason: { cause } }: SqlError): boolean =>
  * repeated statement has succeeded. A statement that could not be sent fails at once.
  */
 export const askOnce = <Row>(
-  client: PgClient,
+  client: Pool,
   repeated: () => void,
   sql: string,
   ...parameters: ReadonlyArray<unknown>

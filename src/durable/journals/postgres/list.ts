@@ -1,7 +1,6 @@
 /**
  * Finds the runs of a list on a server, and counts runs.
  */
-import type { PgClient } from "@effect/sql-pg/PgClient"
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../contract/durableErrors.ts"
 import type { RunFilter, RunStatus } from "../../contract/Journal.ts"
@@ -17,7 +16,7 @@ import {
   waysTo,
   workflowsQuery
 } from "../list.ts"
-import { ask } from "./connection.ts"
+import { ask, type Pool } from "./connection.ts"
 
 /** Query with its parameters. */
 type Query = readonly [sql: string, ...parameters: ReadonlyArray<unknown>]
@@ -34,7 +33,7 @@ const tablesIn = (schema: string): Tables => ({
 
 /** Returns the keys of the runs that match a filter, the newest `limit` before the key `before`. */
 export const listKeys = (
-  client: PgClient,
+  client: Pool,
   schema: string,
   filter: RunFilter,
   before = Number.MAX_SAFE_INTEGER,

@@ -147,3 +147,14 @@ export const fromChange = (whole: Change, mark: string | undefined) => {
 /** Whether a change only adds data to a run or removes some. Such a change can be written twice, and together with others. */
 export const isAddition = ({ cells, deadline, input, next, standing }: Change): boolean =>
   [cells, deadline, input, next, standing].every((part) => part === undefined)
+
+const bytesOf = (texts: ReadonlyArray<string | null | undefined>): number =>
+  texts.reduce((sum: number, text) => sum + Buffer.byteLength(text ?? ""), 0)
+
+/** Returns the size of the data of a new run, in bytes. */
+export const sizeOfRun = ({ cells = {}, input, payload }: NewRun): number =>
+  bytesOf([input, payload, ...Object.values(cells)])
+
+/** Returns the size of the data of a change, in bytes. */
+export const sizeOfChange = ({ cells = {}, input, next, parts = [], standing }: Change): number =>
+  bytesOf([input, next?.payload, standing?.reason, ...Object.values(cells), ...parts.map(({ value }) => value)])

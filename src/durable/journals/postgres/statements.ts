@@ -1,7 +1,11 @@
-/** Statements for the server, except those for lists. Each one finds its rows by an index, however many there are. */
+/**
+ * Statements for the server, except those for lists. Each one finds its rows by an index, however many there are. Each one that writes runs
+ * or notes has the condition `mayWrite`.
+ */
 
 import { elsewhere, firstSignals, longestBacklog, mostSignals, priorities } from "../../contract/Journal.ts"
 import { constant, identifier } from "./names.ts"
+import { mayWrite } from "./tables.ts"
 
 /** Format of runs that this release supports. */
 const known = 2
@@ -38,7 +42,7 @@ const visit = "seq, place, payload, at, version"
 /** Returns the statement that deletes ended runs and returns a row for each. A callee stays as long as its caller. */
 const deleting = (schema: string, which: string, first = "") => `with old as (
       select n, tags from ${schema}.sluice_run as old
-      where ${which} and status in ${ended}
+      where ${which} and status in ${ended} and ${mayWrite(schema)}
         and not exists (select from ${schema}.sluice_run as caller where caller.n = old.caller)
         and caller is distinct from ${elsewhere}
       ${first} for update skip locked
@@ -57,12 +61,12 @@ const namedId = "concat($6::text, '/', $4::text)"
 
 /** Returns the statements for the tables in a schema. Processes are notified of changes on a channel with the name of the schema. */
 const statementsIn = (schema: string, channel: string, { life, origin }: ReturnType<typeof later>) => ({
-  create: `select * from ${schema}.sluice_create($1, $2)`,
-  startLatest: `select key, is_new, replaced from ${schema}.sluice_start_latest($1, $2)`,
-  write: `select written, woken from ${schema}.sluice_write($1, $2)`,
+  create: `select * from ${schema}.sluice_create($1, $2) where ${mayWrite(schema)}`,
+  startLatest: `select key, is_new, replaced from ${schema}.sluice_start_latest($1, $2) where ${mayWrite(schema)}`,
+  write: `select written, woken from ${schema}.sluice_write($1, $2) where ${mayWrite(schema)}`,
   // The processes are notified, as one of them may have to take the run now.
   revise: `select written, woken, (select pg_notify(${channel}, concat($1::integer)) where cardinality(written) > 0)
-    from ${schema}.sluice_write($1, $2)`,
+    from ${schema}.sluice_write($1, $2) where ${mayWrite(schema)}`,
   // The function is called only if the inbox is not full. Processes of earlier releases do not know a full inbox, so the function itself
   // cannot return this result. If another signal has the same id, this one is stored with its name before the id.
   send: `select sent->>'tag' as tag, (sent->>'message')::float8 as n, (sent->>'run')::float8 as run from (
@@ -86,11 +90,12 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
         ) then ${namedId} else $4::text end as id offset 0
       ) as stored
       offset 0
-    ) as sending`,
+    ) as sending where ${mayWrite(schema)}`,
 
   // The clocks of two machines differ. A wait for a time may therefore end late, but never early.
   take: `select run as n, level as priority, due as wake_at
-    from ${schema}.sluice_take($1, $2, $3, case when $6 then $4::float8 else least($4, ${serverTime}) end, $5, ${known})`,
+    from ${schema}.sluice_take($1, $2, $3, case when $6 then $4::float8 else least($4, ${serverTime}) end, $5, ${known})
+    where ${mayWrite(schema)}`,
   nextDue: `select min(run.wake_at) as wake_at, ${serverTime} as server_time
     from unnest($1::text[], $2::integer[]) as served (workflow, version)
     cross join unnest(${levels}) as level (priority) cross join lateral (
@@ -115,13 +120,13 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
     ) as due`,
   release: `update ${schema}.sluice_run as run set owner = null, wake_at = since,
       place = (select place from ${schema}.sluice_step as visit where visit.run = run.n and visit.seq = run.seq)
-    where owner = $1 and n <> all ($2::bigint[])`,
+    where owner = $1 and n <> all ($2::bigint[]) and ${mayWrite(schema)}`,
 
   putOff: `update ${schema}.sluice_run as run set owner = null, wake_at = $3,
       place = (select place from ${schema}.sluice_step as visit where visit.run = run.n and visit.seq = run.seq)
-    where n = any ($2::bigint[]) and owner = $1`,
+    where n = any ($2::bigint[]) and owner = $1 and ${mayWrite(schema)}`,
   bringForward: `update ${schema}.sluice_run set wake_at = $2
-    where n = $1 and owner is null and wake_at is not null and recoveries > 0`,
+    where n = $1 and owner is null and wake_at is not null and recoveries > 0 and ${mayWrite(schema)}`,
 
   wakeWaiting: `with page as (
       select n, place, waits_for from ${schema}.sluice_run where status = 'waiting' and workflow = $1 and n > $5 order by n limit $6
@@ -130,7 +135,15 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
       update ${schema}.sluice_run as run set wake_at = $4 from page
       where run.n = page.n and run.status = 'waiting' and owner is null and (page.place = any ($3::text[]) or page.waits_for && $2::text[])
     )
-    select count(*)::float8 as count, max(n)::float8 as last from page`,
+    select count(*)::float8 as count, max(n)::float8 as last from page where ${mayWrite(schema)}`,
+  // The runs are locked in the order in which `sluice_write` locks them.
+  requeue: `with moved as materialized (
+      select n, move.queue, "hasBegun" from jsonb_to_recordset($1) as move (run bigint, queue text, "hasBegun" boolean)
+      join ${schema}.sluice_run as run on n = move.run
+      where status not in ${ended} order by n for no key update of run
+    )
+    update ${schema}.sluice_run as run set queue = moved.queue, is_first = is_first or "hasBegun" from moved
+    where run.n = moved.n and ${mayWrite(schema)}`,
 
   key: `select n::float8 as n from ${schema}.sluice_run where workflow = $1 and id = $2`,
   load: `select run.n::float8 as key, workflow, run.version, id, input, started_at, deadline, compensation_timeout,
@@ -155,7 +168,7 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
   // Runs that are already marked as awaited are not written again.
   awaitRuns: `with told as (
       update ${schema}.sluice_run set is_awaited = true
-      where n = any ($1::bigint[]) and not is_awaited and status not in ${ended} returning n
+      where n = any ($1::bigint[]) and not is_awaited and status not in ${ended} and ${mayWrite(schema)} returning n
     )
     select n::float8 as n from told union all
     select n::float8 from ${schema}.sluice_run where n = any ($1::bigint[]) and is_awaited and status not in ${ended}`,
@@ -172,7 +185,7 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
       select n from ${schema}.sluice_run where n = $1 and (owner is null or status = 'undoing') for no key update
     )
     update ${schema}.sluice_message as message set taken = true, kind = 'withdrawn' from run
-    where message.n = $2 and message.run = run.n and not taken returning 1`,
+    where message.n = $2 and message.run = run.n and not taken and ${mayWrite(schema)} returning 1`,
   messagesSince: `select message.n::float8 as n, run::float8 as run, kind, name, payload, at
     from ${schema}.sluice_run as run join ${schema}.sluice_message as message on message.run = run.n
     where run.owner = $1 and not taken and (message.n > $2 or message.n = any ($3::bigint[])) order by message.n`,
@@ -218,15 +231,16 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
           select name from ${schema}.sluice_part where run = $1 and kind = 'reply' and seq not in (select seq from old)
         )
     )
-    select count(*)::float8 as count from old`,
+    select count(*)::float8 as count from old where ${mayWrite(schema)}`,
 
   note: `select text from ${schema}.sluice_note where name = $1`,
   writeNote: `with before as (select text from ${schema}.sluice_note where name = $1),
     written as (
-      insert into ${schema}.sluice_note (name, text) values ($1, $2) on conflict (name) do update set text = excluded.text
+      insert into ${schema}.sluice_note (name, text) select $1, $2 where ${mayWrite(schema)}
+      on conflict (name) do update set text = excluded.text
     )
     select text from before`,
-  replaceNote: `insert into ${schema}.sluice_note as note (name, text) values ($1, $2)
+  replaceNote: `insert into ${schema}.sluice_note as note (name, text) select $1, $2 where ${mayWrite(schema)}
     on conflict (name) do update set text = excluded.text where note.text = $3 returning 1`,
 
   join: `with me as (
@@ -263,7 +277,7 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
     end`)}`,
   locks: `select not pg_try_advisory_xact_lock_shared(${lock(schema, "$1")}) as listens,
     not pg_try_advisory_xact_lock_shared(${lock(schema, "-$1::integer")}) as watches`,
-  look: `select ${schema}.sluice_look() as is_left`,
+  look: `select ${schema}.sluice_look() as is_left where ${mayWrite(schema)}`,
   leave: `select ${schema}.sluice_leave($1)`
 })
 

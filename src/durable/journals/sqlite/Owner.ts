@@ -4,7 +4,8 @@
  * The owner has locked a file beside the database. When the owner dies, the system unlocks this file, and the next owner need not wait. An
  * owner that is suspended keeps the lock, but does not touch the file any more. It loses its turn after its lease. A new epoch has then
  * begun, with the other one of two files. The former owner notices its loss by the number of the epoch. While it is suspended, the next
- * epochs all have the file that it has not locked: every second number is left out.
+ * epochs all have the file that it has not locked: every second number is left out. If suspended processes have locked both files, the next
+ * owner replaces one of them by a new file.
  *
  * All these times are those of the machine, and not of the clock that the program provides.
  */
@@ -93,7 +94,8 @@ export class Owner {
       const epoch = yield* this.database.read(() => this.runs.epoch())
       yield* this.withFile(epoch, (file) => this.endOf(file))
       const hasBegun = (yield* this.begin(epoch, epoch + 1)) || (yield* this.begin(epoch, epoch + 2))
-      if (!hasBegun) yield* pause
+      if (!hasBegun) yield* this.beginWithNewFile(epoch)
+      if (!hasBegun && this.turn === undefined) yield* pause
     }
   })
 
@@ -121,6 +123,18 @@ export class Owner {
             if (this.runs.changeOwner(ended, epoch)) this.database.afterCommit(() => this.start(epoch, file))
           })
         return isLocked
+      })
+    )
+    return Effect.uninterruptible(beginning)
+  }
+
+  /** Begins the next epoch with a new file, unless another process has begun one. The transaction lets one process replace the file. */
+  private beginWithNewFile(ended: number): Effect.Effect<void, JournalUnavailable> {
+    const epoch = ended + 1
+    const beginning = this.withFile(epoch, (file) =>
+      this.database.write(() => {
+        if (this.runs.epoch() === ended && file.replace() && this.runs.changeOwner(ended, epoch))
+          this.database.afterCommit(() => this.start(epoch, file))
       })
     )
     return Effect.uninterruptible(beginning)

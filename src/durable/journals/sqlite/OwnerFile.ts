@@ -2,13 +2,13 @@
  * File beside a database that the owner of the runs has locked. Only SQLite opens it. If any code in a process closes a file, the process
  * loses all its locks on this file.
  */
-import { statSync, utimes } from "node:fs"
+import { statSync, unlinkSync, utimes } from "node:fs"
 import type { DatabaseSync } from "node:sqlite"
 import { isLocked, open } from "./connection.ts"
 
 export class OwnerFile {
   readonly filename: string
-  private readonly db: DatabaseSync
+  private db: DatabaseSync
 
   constructor(filename: string) {
     this.filename = filename
@@ -24,6 +24,22 @@ export class OwnerFile {
       if (isLocked(error)) return false
       throw error
     }
+  }
+
+  /**
+   * Replaces the file by a new one, and locks that. A process that has locked the old file keeps a lock that no other process finds. Returns
+   * `false` if that fails: Windows deletes no open file.
+   */
+  replace(): boolean {
+    try {
+      unlinkSync(this.filename)
+    } catch {
+      return false
+    }
+    const old = this.db
+    this.db = open(this.filename)
+    old.close()
+    return this.lock()
   }
 
   /** Writes a heartbeat of the owner. */

@@ -13,6 +13,7 @@ import {
   isEnded,
   type LoadedRun,
   type Message,
+  type Move,
   type NamedSignal,
   type NewMessage,
   type NewRun,
@@ -41,7 +42,15 @@ import {
   standingOf,
   type Waking
 } from "../../contract/runStatus.ts"
-import { admit, limitsName, type Queue, readLimits } from "../../contract/tagLimits.ts"
+import {
+  admit,
+  limitsName,
+  moveOf,
+  type Queue,
+  type QueueLimits,
+  readLimits,
+  waitsForSlot
+} from "../../contract/tagLimits.ts"
 import { listKeys } from "./list.ts"
 import { prepare, type Statements } from "./statements.ts"
 import { checkFormat, formatOf, upgrade } from "./tables.ts"
@@ -281,8 +290,16 @@ export class Runs {
   take(served: Served, now: number, limit: number): ReadonlyArray<LoadedRun> {
     return this.due(served, now, limit).map(({ n }) => {
       this.sql.take.run(now, n)
-      return { ...this.load(this.row(n)!), inbox: all<Message>(this.sql.firstMessages, n) }
+      const run = { ...this.load(this.row(n)!), inbox: all<Message>(this.sql.firstMessages, n) }
+      const move = waitsForSlot(run) && moveOf(this.limitsOf(run.workflow), run)
+      if (!move) return run
+      this.requeue([move])
+      return { ...run, queue: move.queue }
     })
+  }
+
+  requeue(moves: ReadonlyArray<Move>): void {
+    for (const { hasBegun, queue, run } of moves) this.sql.requeue.run(queue, hasBegun ? 1 : 0, run)
   }
 
   putOff(keys: ReadonlyArray<number>, until: number): void {
@@ -537,9 +554,13 @@ export class Runs {
     this.deliver(caller, { kind: "ended", name: id, payload: "null", at })
   }
 
+  private limitsOf(workflow: string): QueueLimits {
+    return readLimits(this.note(limitsName(workflow), undefined))
+  }
+
   /** Lets the next runs of a queue begin. */
   private admit(workflow: string, queue: string, now: number): void {
-    const limits = readLimits(this.note(limitsName(workflow), undefined))
+    const limits = this.limitsOf(workflow)
     const status = limits.rate === undefined ? "running" : "queued"
     const access: Queue = {
       places: () => one<{ count: number }>(this.sql.places, workflow, queue)!.count,

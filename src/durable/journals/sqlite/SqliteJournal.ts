@@ -18,7 +18,7 @@ import type { JournalUnavailable } from "../../contract/durableErrors.ts"
 import { type Counts, isEnded, Journal } from "../../contract/Journal.ts"
 import { isWorkedOn } from "../../contract/runStatus.ts"
 import { EndWaiters } from "../../worker/EndWaiters.ts"
-import { type Codec, type Codecs, codecProblems, encoded } from "../encodedJournal.ts"
+import { areAlike, type Codec, type Codecs, codecProblems, encoded } from "../encodedJournal.ts"
 import { attempt } from "./connection.ts"
 import { Database } from "./Database.ts"
 import { filenameProblems, realPath } from "./fileProblems.ts"
@@ -172,6 +172,8 @@ const make = (
 
       wakeWaiting: (which, at, after, limit) => database.write(() => runs.wakeWaiting(which, at, after, limit)),
 
+      requeue: (moves) => database.write(() => runs.requeue(moves)),
+
       nextDue: (served) => database.read(() => runs.nextDue(served)),
       backlog: (workflow, now) => database.read(() => runs.backlog(workflow, now)),
       send: ({ id, workflow }, message) =>
@@ -283,15 +285,46 @@ const listen = (bell: string, rung: () => void): Effect.Effect<void, JournalUnav
     )
   })
 
+/** Layers of one file in this process. */
+interface Shared {
+  /** One Layer for each codec, the oldest first. */
+  readonly layers: Array<{ readonly codec: Codecs | undefined; readonly layer: JournalLayer }>
+  /** The Layer of each open journal. All of them are the same one. */
+  readonly open: Array<JournalLayer>
+}
+
+type JournalLayer = Layer.Layer<Journal, JournalUnavailable>
+
 /**
  * Layers by their files. Layers of workflows with the same file share its journal. Otherwise, a second journal in the same process could
  * only execute runs after the first one has closed.
  */
-const layers = new Map<string, Layer.Layer<Journal, JournalUnavailable>>()
+const files = new Map<string, Shared>()
+
+/** Returns the Layer of a file for a codec. Without a codec, it is the Layer that is open, or else the one with the latest codec. */
+const sharedLayer = (path: string, lease: number, codec: Codecs | undefined): JournalLayer => {
+  const { layers, open } = files.get(path) ?? { layers: [], open: [] }
+  files.set(path, { layers, open })
+  const known = codec === undefined ? layers.at(-1) : layers.find((known) => areAlike(known.codec, codec))
+  if (known !== undefined)
+    return codec === undefined && layers.length > 1 ? Layer.suspend(() => open[0] ?? known.layer) : known.layer
+  const opening = Effect.acquireRelease(
+    Effect.sync(() => {
+      if (open.every((other) => other === layer)) return open.push(layer)
+      const problem = `'${path}' is open in this process with another \`codec\`, or without one: give all its Layers the same \`codec\`, or close the other Layer first`
+      throw new InvalidOptions({ of: "SqliteJournal.layer", problems: [problem] })
+    }),
+    () => Effect.sync(() => open.pop())
+  )
+  const layer: JournalLayer = Layer.effect(Journal, Effect.andThen(opening, make(path, lease, codec)))
+  layers.push({ codec, layer })
+  return layer
+}
 
 /**
  * Journal in a file. Workflows of one program may share the file, with the same Layer or with one Layer each. The options of the first
- * Layer for a file apply to all of them.
+ * Layer for a file apply to all later ones that have no `codec`, or one with the same effect. A Layer with another `codec` has its own
+ * options. It dies with `InvalidOptions` if it is built while the file is open with the earlier `codec`, or without one.
  *
  * Fails with `JournalUnavailable` if the file cannot be opened or is not a SQLite database, and on a Node without SQLite. It also fails if
  * a newer release has upgraded the file so that this release cannot write it. Throws `InvalidOptions` for a `filename` that is not a path,
@@ -315,10 +348,5 @@ const layers = new Map<string, Layer.Layer<Journal, JournalUnavailable>>()
 export const layer = ({ codec, filename, lease = "10 seconds" }: Options): Layer.Layer<Journal, JournalUnavailable> => {
   const problems = [...filenameProblems(filename), ...periodProblems("lease", lease), ...codecProblems(codec)]
   if (problems.length > 0) throw new InvalidOptions({ of: "SqliteJournal.layer", problems })
-  const path = realPath(filename)
-  const known = layers.get(path)
-  if (known !== undefined) return known
-  const made = Layer.effect(Journal, make(path, Duration.toMillis(Duration.fromInputUnsafe(lease)), codec))
-  layers.set(path, made)
-  return made
+  return sharedLayer(realPath(filename), Duration.toMillis(Duration.fromInputUnsafe(lease)), codec)
 }
