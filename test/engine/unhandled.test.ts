@@ -263,3 +263,24 @@ describe("a run that is interrupted", () => {
     expect(output.match(/could not be rolled back/g)).toHaveLength(1)
   })
 })
+
+describe("a run with compensations that has reached its exit", () => {
+  class Shop extends Workflow.define("Shop").state("Sell", Schema.Void, ["Sold"]).exit("Sold").start("Sell") {}
+
+  it.effect.each([0, 10])("is warned of once if a handler has started it, and it takes %i ms", (millis) =>
+    Effect.gen(function* () {
+      const workflow = booking(Effect.succeed("box"))
+      const shop = Shop.implement({ Sell: ({ to }) => Effect.as(workflow.run(millis), to.Sold()) })
+      expect(yield* logged(settle(workflow.run(millis)))).toEqual([])
+      const lines = yield* logged(settle(Effect.andThen(shop.run(), shop.run())))
+      expect(lines).toMatchObject([
+        {
+          level: "Warn",
+          message: [
+            "A handler of workflow 'Shop' has started a run of 'Booking', whose completed steps are not undone if 'Shop' fails. To undo them, use `Workflow.call`"
+          ]
+        }
+      ])
+    })
+  )
+})

@@ -8,7 +8,7 @@ import { inOwnFiber } from "./ownFiber.ts"
 import type { Run } from "./Run.ts"
 import type { Rollback } from "./rollback.ts"
 import { undoAtExit, undoFailed } from "./rollbackTriggers.ts"
-import { reportNotUndone } from "./unhandledFailures.ts"
+import { reportNotUndone, warnOfLeftSteps } from "./unhandledFailures.ts"
 
 /** Applies the timeout of a run, and ends the run at its exit. */
 export const bounded = (run: Run, advance: AnyEffect): AnyEffect => {
@@ -57,11 +57,17 @@ const rollBackAtExit = (run: Run, outcome: unknown): AnyEffect => {
 }
 
 /** Passes the completed steps of a run at an exit to its caller, or leaves them as they are. */
-const settleSteps = ({ node, rollback, settings }: Run, outcome: unknown): AnyEffect => {
-  if (rollback === undefined || node.rollsBack) return Effect.succeed(outcome)
-  if (settings?.adopt === undefined) rollback.forget()
-  else settings.adopt(rollback)
-  return Effect.succeed(outcome)
+const settleSteps = (run: Run, outcome: unknown): AnyEffect => {
+  const { journal, node, rollback, settings } = run
+  const result = Effect.succeed(outcome)
+  if (rollback === undefined || node.rollsBack) return result
+  if (settings?.adopt !== undefined) {
+    settings.adopt(rollback)
+    return result
+  }
+  const isLeft = rollback.size > 0 && journal === undefined
+  rollback.forget()
+  return isLeft ? warnOfLeftSteps(run, result) : result
 }
 
 /** Surrounds the rest of a run with its fiber, its scope, its log annotations and its end. This happens once, as soon as the run has to wait. */

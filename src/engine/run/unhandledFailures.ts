@@ -6,6 +6,7 @@ import { Cause, Effect, Exit, References } from "effect"
 import { CompensationFailed } from "../../Errors.ts"
 import type { AnyEffect } from "../../handler/Spec.ts"
 import { isInstance } from "../../text/errorLine.ts"
+import type { Machine } from "../model.ts"
 import { attribute } from "../watch/attributeNames.ts"
 
 /** Run, as the log names it. */
@@ -30,18 +31,18 @@ const log = ({ id, workflow }: Logged, message: string, cause: Cause.Cause<unkno
  */
 export const reportNotUndone = (run: Logged, { reasons }: Cause.Cause<unknown>): Effect.Effect<void> => {
   if (!reasons.some(Cause.isInterruptReason)) return Effect.void
-  const untold = reasons.filter(isUntold)
-  for (const { defect } of untold) told.add(defect)
-  return untold.length === 0
+  const failures = reasons.filter(isNew)
+  for (const { defect } of failures) logged.add(defect)
+  return failures.length === 0
     ? Effect.void
-    : log(run, "Compensations of an interrupted run failed", Cause.fromReasons(untold))
+    : log(run, "Compensations of an interrupted run failed", Cause.fromReasons(failures))
 }
 
-// Errors that are logged already. A caller fails with the same error as its callee.
-const told = new WeakSet<CompensationFailed>()
+/** Errors that are logged already. A caller fails with the same error as its callee. */
+const logged = new WeakSet<CompensationFailed>()
 
-const isUntold = (reason: Cause.Reason<unknown>): reason is Cause.Die & { readonly defect: CompensationFailed } =>
-  Cause.isDieReason(reason) && isInstance(reason.defect, CompensationFailed) && !told.has(reason.defect)
+const isNew = (reason: Cause.Reason<unknown>): reason is Cause.Die & { readonly defect: CompensationFailed } =>
+  Cause.isDieReason(reason) && isInstance(reason.defect, CompensationFailed) && !logged.has(reason.defect)
 
 /** Logs the failure of a run whose result no fiber awaits. */
 export const reportUnawaited = (run: Logged, effect: AnyEffect, isAwaited: () => boolean): AnyEffect =>
@@ -55,4 +56,21 @@ export const reportUnawaited = (run: Logged, effect: AnyEffect, isAwaited: () =>
         isAwaited() ? Effect.void : log(run, "Forked run failed, and no fiber awaits its result", cause)
       )
     )
+  })
+
+/** Workflows for which `warnOfLeftSteps` has logged its warning. */
+const warned = new WeakSet<Machine>()
+
+/**
+ * Warns once for each workflow if a handler has started one of its runs, and that run has completed steps with compensations. The run of
+ * the handler cannot undo them. Continues with `next`.
+ */
+export const warnOfLeftSteps = ({ machine }: { readonly machine: Machine }, next: AnyEffect): AnyEffect =>
+  Effect.withFiber((fiber) => {
+    const caller = fiber.getRef(References.CurrentLogAnnotations)[attribute.workflow]
+    if (caller === undefined || warned.has(machine)) return next
+    warned.add(machine)
+    const { name } = machine.graph
+    const warning = `A handler of workflow '${caller}' has started a run of '${name}', whose completed steps are not undone if '${caller}' fails. To undo them, use \`Workflow.call\``
+    return Effect.andThen(Effect.logWarning(warning), next)
   })
