@@ -293,7 +293,7 @@ const takeover = async (): Promise<Table> => {
     rows.push({
       signal,
       "lease in s": lease / 1000,
-      "ms until another one goes on": spread(delays),
+      "ms until another one continues": spread(delays),
       "ms from SIGCONT until it stops": interruptions.length === 0 ? "" : spread(interruptions)
     })
   }
@@ -317,7 +317,7 @@ const away = async (): Promise<Table> => {
       const keys = steps.flat().map(({ key }) => key)
       rows.push({
         "seconds away": seconds,
-        "ms until runs go on": Math.max(...first.map((at) => at - back)).toFixed(0),
+        "ms until runs continue": Math.max(...first.map((at) => at - back)).toFixed(0),
         "states begun again": keys.length - new Set(keys).size
       })
     })

@@ -50,7 +50,7 @@ const work = ({ lease, name, schema, url }: Settings) => {
   const live = Layer.mergeAll(
     Durable.layer(count, { concurrency: 10_000 }),
     Durable.layer(wait),
-    Durable.layer(stay, { stopWithin: 0 }),
+    Durable.layer(stay, { shutdownTimeout: 0 }),
     Durable.layer(walk)
   ).pipe(
     Layer.provideMerge(PostgresJournal.layer({ schema, lease })),

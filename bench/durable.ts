@@ -205,7 +205,7 @@ const resume: Measure = (folder) =>
   Effect.forEach([100, 1000, 5000], (visits) =>
     Effect.gen(function* () {
       const filename = join(folder, `${visits}.db`)
-      const process = Durable.layer(stay, { stopWithin: 0 }).pipe(Layer.provide(SqliteJournal.layer({ filename })))
+      const process = Durable.layer(stay, { shutdownTimeout: 0 }).pipe(Layer.provide(SqliteJournal.layer({ filename })))
       const times: Array<number> = []
       for (let round = -1; round < rounds; round++) {
         const begun = Deferred.makeUnsafe<void>()
@@ -215,7 +215,7 @@ const resume: Measure = (folder) =>
         yield* Effect.provide(Effect.andThen(first, Deferred.await(begun)), Layer.fresh(process))
         if (round >= 0) times.push(performance.now() - start)
       }
-      return { "visits so far": visits, "ms until it goes on": spread(times, "highest", 1) }
+      return { "visits so far": visits, "ms until it continues": spread(times, "highest", 1) }
     })
   )
 

@@ -67,7 +67,7 @@ export class Walk extends Workflow.define("Walk")
 
 export const walk = Walk.implement({
   Step: ({ payload, run, to }) => {
-    told.stepped(run.key)
+    told.stepped(run.idempotencyKey)
     return Effect.delay(Effect.succeed(payload === 0 ? to.Done() : to.Step(payload - 1)), 50)
   }
 })

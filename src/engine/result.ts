@@ -65,13 +65,13 @@ export const toEffectThen = (result: unknown, then: Continue): AnyEffect => {
   return isExit(effect) ? effect : Effect.flatMap(effect, then)
 }
 
-/** Same as `toEffect`, but calls `tell` with the value as soon as it is available. */
-export const tapEffect = (result: unknown, tell: (value: unknown) => void): AnyEffect => {
+/** Same as `toEffect`, but calls `receive` with the value as soon as it is available. */
+export const tapEffect = (result: unknown, receive: (value: unknown) => void): AnyEffect => {
   const effect = toEffectThen(result, (value) => {
-    tell(value)
+    receive(value)
     return Effect.succeed(value)
   })
-  if (isExit(effect) && Exit.isSuccess(effect)) tell(effect.value)
+  if (isExit(effect) && Exit.isSuccess(effect)) receive(effect.value)
   return effect
 }
 

@@ -448,8 +448,8 @@ export class Client {
     started?: Latch.Latch
   ): Effect.Effect<unknown, unknown> {
     const starting = this.start(entry, payload, input, { ...options, id })
-    const told = started === undefined ? starting : Effect.ensuring(starting, started.open)
-    return Effect.flatten(Effect.catchIf(this.ended(id, told), (error) => !isInUse(error), Effect.die))
+    const announced = started === undefined ? starting : Effect.ensuring(starting, started.open)
+    return Effect.flatten(Effect.catchIf(this.ended(id, announced), (error) => !isInUse(error), Effect.die))
   }
 
   /** Waits for the end of a run, and returns its result. */
@@ -518,10 +518,10 @@ export class Client {
 
   /** Terminates a run for its caller, unless the run has ended. */
   terminate(id: string): Effect.Effect<void> {
-    const telling = Effect.flatMap(Clock.currentTimeMillis, (at) =>
+    const sending = Effect.flatMap(Clock.currentTimeMillis, (at) =>
       this.send(id, { kind: "terminate", name: "", payload: "null", at })
     )
-    return Effect.ignore(this.waitFor(telling))
+    return Effect.ignore(this.waitFor(sending))
   }
 
   /** Executes an operation for a caller, and repeats it while the journal is not available. */

@@ -66,13 +66,13 @@ export const actionsOf = (
       ...Object.entries(cells).flatMap(([name, by]) => {
         const [, at, action] = pattern.exec(name) ?? []
         // Only actions have such names.
-        return action === undefined ? [] : [{ action: action as OperatorActionName, ...said(by, Number(at)) }]
+        return action === undefined ? [] : [{ action: action as OperatorActionName, ...byAndAt(by, Number(at)) }]
       }),
-      ...signals.map(({ at, by, name }) => ({ action: "signal" as const, signal: name, ...said(by, at) }))
+      ...signals.map(({ at, by, name }) => ({ action: "signal" as const, signal: name, ...byAndAt(by, at) }))
     ].sort((one, other) => DateTime.Order(one.at, other.at))
   )
 
-const said = (by: string, at: number): Pick<OperatorAction, "by" | "at"> => ({
+const byAndAt = (by: string, at: number): Pick<OperatorAction, "by" | "at"> => ({
   by: isEncoded(by) ? undefined : JSON.parse(by),
   at: DateTime.makeUnsafe(at)
 })

@@ -459,7 +459,7 @@ export class Driver implements Host, Taker {
         // This process may have taken the run again already.
         if (this.active.get(key) === owned) this.active.delete(key)
         this.clear(key)
-        if (owned.outcome !== undefined) this.tell(read.run, owned.outcome)
+        if (owned.outcome !== undefined) this.passResult(read.run, owned.outcome)
         // Other runs of its queue may have waited for this run, and may be due.
         this.wake(read.run.queue === undefined ? owned.wakeAt : this.now())
         if (this.room === 1) this.due.lookAgain()
@@ -468,7 +468,7 @@ export class Driver implements Host, Taker {
   }
 
   /** Passes the result of a run to its waiters. If the run has a caller, it wakes all drivers, because the caller may be due. */
-  private tell({ caller, id }: LoadedRun, exit: Exit.Exit<unknown, unknown>): void {
+  private passResult({ caller, id }: LoadedRun, exit: Exit.Exit<unknown, unknown>): void {
     for (const waiter of this.waiters.of(id) ?? []) waiter(exit)
     if (caller !== undefined) this.drivers.wakeAll()
   }

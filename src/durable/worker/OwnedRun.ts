@@ -118,7 +118,7 @@ export class OwnedRun implements RunJournal {
   /** Reason for the rollback, as it is stored. */
   private reason: string | undefined
   /** Numbers of the messages that have arrived and are not signals. */
-  private readonly told: Array<number> = []
+  private readonly commands: Array<number> = []
   /** Numbers of the messages that have arrived. The same message may arrive twice: with the inbox, and by a delivery. */
   private received: Set<number> | undefined
   /** Whether the journal may have signals that the run has not received here. New signals are behind them, and wait in the journal. */
@@ -228,7 +228,7 @@ export class OwnedRun implements RunJournal {
     const kept = { notes: loaded.notes, waitsFor: [...run.node.ears] }
     const written =
       stopped === undefined
-        ? this.write({ standing: this.waiting(kept), ...this.withSignals(undefined, this.told) })
+        ? this.write({ standing: this.waiting(kept), ...this.withSignals(undefined, this.commands) })
         : this.pause(kept)
     return Effect.as(written, new Parked({ for: "time" }))
   }
@@ -259,7 +259,7 @@ export class OwnedRun implements RunJournal {
     const isCancelled = this.isToEnd && Cause.hasInterrupts(exit.cause) && !Cause.hasFails(exit.cause)
     const status = isNotUndone ? "failed" : isCancelled ? "cancelled" : undone
     const reason = this.host.codecs.cause.encode(exit.cause)
-    return this.write({ standing: this.standing(status, { reason }), taken: this.told })
+    return this.write({ standing: this.standing(status, { reason }), taken: this.commands })
   }
 
   /** Time at which the parked run is due again. If messages have arrived here meanwhile, it may be due at once. */
@@ -296,7 +296,7 @@ export class OwnedRun implements RunJournal {
       } else run.dropSignal(signal)
       return isWanted
     }
-    this.told.push(n)
+    this.commands.push(n)
     this.cells.addAction(cellOfMessage(message))
     // The process that continues the run gets this message, too. A run that has to end does not pause first.
     if (kind === "ended" || this.isLeft || (kind === "pause" && this.isToEnd)) return true
@@ -330,7 +330,7 @@ export class OwnedRun implements RunJournal {
     return deadline === undefined || this.status === "undoing" ? undefined : Duration.millis(deadline - this.host.now())
   }
 
-  goOn(transition: Transition): Effect.Effect<Transition | Parked> {
+  writeTransition(transition: Transition): Effect.Effect<Transition | Parked> {
     return Effect.suspend(() => {
       const undone = this.parts.undoAbandoned()
       return undone === undefined ? this.moveOn(transition) : Effect.flatMap(undone, () => this.moveOn(transition))
@@ -350,12 +350,12 @@ export class OwnedRun implements RunJournal {
     const callee = run.rollback?.adopted
     if (callee !== undefined) throw new StepsNotKept({ workflow: run.workflow, callee })
     // A cancellation or termination is taken only when the run has ended. Until then, it applies to every process.
-    const told = this.isToEnd ? [] : this.told.splice(0)
+    const commands = this.isToEnd ? [] : this.commands.splice(0)
     const isNext = transition.after === undefined && this.stopped !== "paused"
     const heard = isNext ? node.hears : node.ears
     run.forget(node, heard)
     // A cancellation between the write and this code would undo the previous visit. The journal would reject that.
-    return this.write({ next, standing, ...this.withSignals(parts.takeCompleted(), told) }, () => {
+    return this.write({ next, standing, ...this.withSignals(parts.takeCompleted(), commands) }, () => {
       this.seq++
       this.began = at
       parts.clear()
@@ -397,11 +397,11 @@ export class OwnedRun implements RunJournal {
   /** Returns the changes for the taken signals, with their replies. Replies are written with the next change of the run, or never. */
   private withSignals(
     parts: ReadonlyArray<Part> | undefined,
-    told: ReadonlyArray<number>
+    commands: ReadonlyArray<number>
   ): Pick<Change, "taken" | "parts"> {
     const { takenSignals } = this.run
     const replies = takenSignals.flatMap((taken) => this.writeReply(taken))
-    return { taken: [...takenSignals.map(({ signal }) => signal.place), ...told], parts: joined(parts, replies) }
+    return { taken: [...takenSignals.map(({ signal }) => signal.place), ...commands], parts: joined(parts, replies) }
   }
 
   private writeReply({ reply, signal }: Reply): ReadonlyArray<Part> {
@@ -501,7 +501,7 @@ export class OwnedRun implements RunJournal {
   /** Writes that the run is paused. Signals get no replies until it continues. */
   private pause(kept: Pick<Standing, "notes">): Effect.Effect<void> {
     this.run.forget(this.run.node, new Set())
-    return this.write({ standing: this.standing("paused", kept), ...this.withSignals(undefined, this.told) })
+    return this.write({ standing: this.standing("paused", kept), ...this.withSignals(undefined, this.commands) })
   }
 
   /** Standing of a run that waits until its own deadline, or the first deadline of its visit. */

@@ -49,13 +49,13 @@ export const whenAvailable = <A, E, R>(
     const begin = Effect.suspend(() => {
       watching?.stalled(error.reason)
       const isFirst = count(journal, 1)
-      const told = Effect.logWarning(`The journal is not available, and runs wait for it: ${error.reason}`)
-      return Effect.andThen(Metric.modify(stalled, 1), Effect.when(told, Effect.succeed(isFirst)))
+      const log = Effect.logWarning(`The journal is not available, and runs wait for it: ${error.reason}`)
+      return Effect.andThen(Metric.modify(stalled, 1), Effect.when(log, Effect.succeed(isFirst)))
     })
     const over = (exit: Exit.Exit<unknown, unknown>) => {
       const isAvailable = count(journal, -1) && Exit.isSuccess(exit)
-      const told = Effect.logInfo("The journal is available again")
-      return Effect.andThen(Metric.modify(stalled, -1), Effect.when(told, Effect.succeed(isAvailable)))
+      const log = Effect.logInfo("The journal is available again")
+      return Effect.andThen(Metric.modify(stalled, -1), Effect.when(log, Effect.succeed(isAvailable)))
     }
     return Effect.catch(
       Effect.acquireUseRelease(

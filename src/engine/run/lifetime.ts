@@ -98,7 +98,7 @@ export const lasting = (run: Run, effect: AnyEffect): AnyEffect => {
 /** Releases the resources of a run. If the run has failed, its completed steps are undone. */
 const ended = (run: Run, exit: Exit.Exit<unknown, unknown>): AnyEffect => {
   // The sender of a signal does not wait for the rollback.
-  if (Exit.isFailure(exit)) run.answerNobody()
+  if (Exit.isFailure(exit)) run.endSignals()
   const released = Scope.closeUnsafe(run.scope!, exit)
   if (Exit.isSuccess(exit) && released === undefined) return exit
   return Effect.flatMap(Effect.exit(released ?? Effect.void), (released) => {
@@ -136,11 +136,11 @@ const failed = (run: Run, cause: Cause.Cause<unknown>): AnyEffect => {
 const notUndone = (run: Run, failure: CompensationFailed, cause: Cause.Cause<unknown>): AnyEffect =>
   Effect.flatMap(Effect.exit(Effect.interruptible(Effect.void)), (pending) => {
     if (Exit.isSuccess(pending)) return Effect.failCause(run.annotate(Cause.fail(failure)))
-    const others = Cause.combine(cause, pending.cause).reasons.filter((reason) => !isSaid(reason, failure))
+    const others = Cause.combine(cause, pending.cause).reasons.filter((reason) => !isIncluded(reason, failure))
     return failed(run, Cause.combine(Cause.fromReasons(others), run.annotate(Cause.die(failure))))
   })
 
 /** Whether a `CompensationFailed` includes a reason already: the failure of the run, or its first failed compensations. */
-const isSaid = (reason: Cause.Reason<unknown>, { runId }: CompensationFailed): boolean =>
+const isIncluded = (reason: Cause.Reason<unknown>, { runId }: CompensationFailed): boolean =>
   Cause.isFailReason(reason) ||
   (Cause.isDieReason(reason) && reason.defect instanceof CompensationFailed && reason.defect.runId === runId)

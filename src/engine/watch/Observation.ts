@@ -78,7 +78,7 @@ export class Observation implements Hooks {
   }
 
   /** Emits an event of an attempt of the present visit. A guard may run several attempts at once. */
-  private tell(attempt: number, happening: VisitHappening): void {
+  private emit(attempt: number, happening: VisitHappening): void {
     this.sign({ ...happening, attempt })
   }
 
@@ -127,7 +127,7 @@ export class Observation implements Hooks {
   }
 
   left({ _tag, payload }: Transition): void {
-    this.tell(this.lastAttempt, {
+    this.emit(this.lastAttempt, {
       _tag: "TransitionTaken",
       target: _tag,
       payload,
@@ -142,15 +142,15 @@ export class Observation implements Hooks {
     const traced = this.span(`attempt ${state}`, { [attribute.state]: state, [attribute.attempt]: nth }, attempt)
     return Effect.suspend(() => {
       const started = this.now()
-      this.tell(nth, { _tag: "AttemptStarted" })
+      this.emit(nth, { _tag: "AttemptStarted" })
       return Effect.onExitPrimitive(traced, (exit) => {
         this.woken(nth)
         if (Exit.isSuccess(exit)) return undefined
         const duration = this.now() - started
         // After an interruption, only a defect of the attempt is reported as its failure.
         const isInterrupted = Cause.hasInterrupts(exit.cause) && !Cause.hasDies(exit.cause)
-        if (isInterrupted) this.tell(nth, { _tag: "AttemptInterrupted", duration })
-        else this.tell(nth, { _tag: "AttemptFailed", cause: exit.cause, duration })
+        if (isInterrupted) this.emit(nth, { _tag: "AttemptInterrupted", duration })
+        else this.emit(nth, { _tag: "AttemptFailed", cause: exit.cause, duration })
         return undefined
       })
     })
@@ -162,7 +162,7 @@ export class Observation implements Hooks {
       return attempts
     })
     const retried = this.retrying(again, retry, (why) =>
-      this.tell(this.watched.attempt + 1, { _tag: "Retried", ...why })
+      this.emit(this.watched.attempt + 1, { _tag: "Retried", ...why })
     )
     return Effect.onExitPrimitive(retried, () => {
       this.woken()
@@ -176,19 +176,19 @@ export class Observation implements Hooks {
     attempts: AnyEffect,
     retry: (attempts: AnyEffect) => AnyEffect
   ): AnyEffect {
-    return this.retrying(attempts, retry, (why) => this.tell(attempt, { _tag: "BranchRetried", ...branch, ...why }))
+    return this.retrying(attempts, retry, (why) => this.emit(attempt, { _tag: "BranchRetried", ...branch, ...why }))
   }
 
   /** Reports the reason for each attempt except the first, and the wait before it. */
   private retrying(
     attempts: AnyEffect,
     retry: (attempts: AnyEffect) => AnyEffect,
-    tell: (why: Pick<Retried, "cause" | "duration">) => void
+    emit: (why: Pick<Retried, "cause" | "duration">) => void
   ): AnyEffect {
     return Effect.suspend(() => {
       let last: { readonly cause: Cause.Cause<unknown>; readonly time: number } | undefined
       const watched = Effect.suspend(() => {
-        if (last !== undefined) tell({ cause: last.cause, duration: this.now() - last.time })
+        if (last !== undefined) emit({ cause: last.cause, duration: this.now() - last.time })
         return Effect.onExitPrimitive(attempts, (exit) => {
           if (Exit.isFailure(exit)) last = { cause: exit.cause, time: this.now() }
           return undefined
@@ -199,23 +199,23 @@ export class Observation implements Hooks {
   }
 
   branchStarted(attempt: number, branch: BranchOfEvent): number {
-    this.tell(attempt, { _tag: "BranchStarted", ...branch })
+    this.emit(attempt, { _tag: "BranchStarted", ...branch })
     return this.now()
   }
 
   branchRecovered(attempt: number, branch: BranchOfEvent, error: unknown): void {
-    this.tell(attempt, { _tag: "BranchRecovered", ...branch, cause: Cause.fail(error) })
+    this.emit(attempt, { _tag: "BranchRecovered", ...branch, cause: Cause.fail(error) })
   }
 
   branchEnded(attempt: number, branch: BranchOfEvent, began: number, exit: Exit.Exit<unknown, unknown>): void {
     const what = { ...branch, duration: this.now() - began }
-    if (Exit.isSuccess(exit)) this.tell(attempt, { _tag: "BranchSucceeded", ...what })
-    else if (Cause.hasInterruptsOnly(exit.cause)) this.tell(attempt, { _tag: "BranchInterrupted", ...what })
-    else this.tell(attempt, { _tag: "BranchFailed", ...what, cause: exit.cause })
+    if (Exit.isSuccess(exit)) this.emit(attempt, { _tag: "BranchSucceeded", ...what })
+    else if (Cause.hasInterruptsOnly(exit.cause)) this.emit(attempt, { _tag: "BranchInterrupted", ...what })
+    else this.emit(attempt, { _tag: "BranchFailed", ...what, cause: exit.cause })
   }
 
   joined(attempt: number, began: number | undefined, decided: Decided): void {
-    this.tell(attempt, { _tag: "Joined", ...decided, duration: began === undefined ? 0 : this.now() - began })
+    this.emit(attempt, { _tag: "Joined", ...decided, duration: began === undefined ? 0 : this.now() - began })
   }
 
   /** Returns a finished Effect unchanged, unless there is a tracer. */
@@ -258,7 +258,7 @@ export class Observation implements Hooks {
   /** Emits an event of the definition. Work that outlives its state emits no more events. */
   emitted(state: string, attempt: number, event: string, payload: unknown): void {
     if (!this.isUnderWay || state !== this.watched.state) return
-    this.tell(Math.max(1, attempt), { _tag: "Emitted", event, payload })
+    this.emit(Math.max(1, attempt), { _tag: "Emitted", event, payload })
   }
 
   stalled(reason: string): void {
@@ -270,7 +270,7 @@ export class Observation implements Hooks {
     if (until !== undefined && until <= since) return
     const wait = { ...what, ...(Number.isFinite(until) ? { until } : {}) }
     this.waits.set(attempt, { ...wait, since })
-    this.tell(attempt, { _tag: "Waiting", ...wait })
+    this.emit(attempt, { _tag: "Waiting", ...wait })
   }
 
   retriesAt(until: number): void {
