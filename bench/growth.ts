@@ -3,6 +3,7 @@
  * one signal.
  *
  * `npm run bench:growth` prints both processor times and their ratio, each the median of the rounds. `--rows 100000` uses fewer runs.
+ * `--postgres` measures in PostgreSQL. It prints the times that have passed, because the server does most of the work.
  */
 import assert from "node:assert/strict"
 import { mkdtempSync, rmSync } from "node:fs"
@@ -10,21 +11,26 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
 import { parseArgs } from "node:util"
-import { type Context, Effect, Layer, Metric, References, Schema, Stream } from "effect"
+import { PgClient } from "@effect/sql-pg"
+import { type Context, Effect, Layer, Metric, Redacted, References, Schema, Stream } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
+import { startServer } from "../test/durable/server.ts"
 import { copyRows } from "../test/support/copies.ts"
 import { all, type Cost, costOf } from "./cost.ts"
 import { median } from "./harness.ts"
 import { Wait, wait } from "./workflows.ts"
 
 const rounds = Number(process.env.BENCH_ROUNDS ?? 7)
-const { values } = parseArgs({ options: { rows: { type: "string", default: "1000000" } } })
+const { values } = parseArgs({
+  options: { rows: { type: "string", default: "1000000" }, postgres: { type: "boolean" } }
+})
 const rows = Number(values.rows)
 
 /** A workflow whose runs have their customer as a tag. */
-class Order extends Workflow.define("Order")
+class Order extends Workflow.define("Order", { version: 2 })
   .tag("customer", Schema.String)
   .state("Pay", Schema.String, ["Paid"])
   .exit("Paid", Schema.String)
@@ -32,12 +38,27 @@ class Order extends Workflow.define("Order")
 
 const order = Order.implement({ Pay: ({ payload, to }) => to.Paid(payload) })
 
-const live = (filename: string) =>
-  Layer.fresh(
-    Layer.merge(Durable.layer(order, { tags: ({ input }) => ({ customer: input }) }), Durable.layer(wait)).pipe(
-      Layer.provideMerge(SqliteJournal.layer({ filename }))
-    )
-  )
+/** Its first version had a signal, for which each process that starts has to look. */
+class FirstOrder extends Workflow.define("Order")
+  .tag("customer", Schema.String)
+  .signal("Confirm")
+  .state("Pay", Schema.String, ["Paid"])
+  .exit("Paid", Schema.String)
+  .start("Pay") {}
+
+const orders = Durable.layer(order, {
+  tags: ({ input }) => ({ customer: input }),
+  migrations: [Durable.migrate(FirstOrder, Order)]
+})
+
+/** A journal, and the way to fill it with copies of its first run. Half of the copies belong to one customer. */
+interface Storage {
+  readonly journal: Layer.Layer<Durable.Journal, unknown>
+  readonly copy: (rows: number) => Effect.Effect<unknown, unknown>
+}
+
+const live = ({ journal }: Storage) =>
+  Layer.fresh(Layer.provideMerge(Layer.merge(orders, Durable.layer(wait)), journal))
 
 /** Starts runs that wait for a signal, and returns their ids as soon as all of them wait. */
 const park = (runs: number) =>
@@ -66,11 +87,11 @@ const listed = (status?: "failed") =>
   )
 
 /** Measures each kind of work in a journal. */
-const work = (filename: string) =>
+const work = (storage: Storage) =>
   Effect.gen(function* () {
     let services: Context.Context<Order | Wait> | undefined
     const opening = Effect.gen(function* () {
-      services = yield* Layer.build(live(filename))
+      services = yield* Layer.build(live(storage))
       yield* Effect.provide(Order.run("first"), services)
     })
     const start = yield* costOf(opening)
@@ -78,7 +99,7 @@ const work = (filename: string) =>
       const ids = yield* park(500)
       const [watched] = yield* park(1)
       const costs = {
-        "start of a process": start,
+        "start of a process with an old migration": start,
         "500 runs, from start to end": yield* costOf(startRuns),
         "500 signals": yield* costOf(
           all(ids.length, (n) => Effect.andThen(Wait.signal(ids[n]!, "Go", n), Durable.wait(Wait, ids[n]!)))
@@ -98,27 +119,58 @@ const work = (filename: string) =>
 /** Number of failed runs, which are the oldest runs. */
 const failed = 40
 
-/** Fills a journal with copies of a run. Half of the copies belong to one customer. */
-const fill = (filename: string, rows: number) =>
-  Effect.gen(function* () {
-    yield* Effect.provide(Order.run("large"), live(filename))
-    const db = new DatabaseSync(filename)
-    // The value of a tag is JSON.
-    const customer = `iif(i % 2 = 0, '"large"', '"c-' || (i % 10000) || '"')`
-    const status = `iif(i <= ${failed}, 'failed', 'done')`
-    const tags = `json_object('customer', ${customer})`
-    copyRows(db, "sluice_run", 1, rows, { n: "n + i", id: "'old-' || i", status, tags })
-    copyRows(db, "sluice_step", 1, rows, { n: "null", run: "run + i" })
-    copyRows(db, "sluice_tag", 1, rows, { run: "run + i", value: customer })
-    db.exec(`insert into sluice_message (run, kind, name, payload, at, taken)
-      select n, 'signal', 'Go', '0', since, 1 from sluice_run where n <= ${rows}`)
-    db.close()
-  })
+// The value of a tag is JSON.
+const customer = `case when i % 2 = 0 then '"large"' else '"c-' || (i % 10000) || '"' end`
+const status = `case when i <= ${failed} then 'failed' else 'done' end`
+
+const inFile = (filename: string): Storage => ({
+  journal: SqliteJournal.layer({ filename }),
+  copy: (rows) =>
+    Effect.sync(() => {
+      const db = new DatabaseSync(filename)
+      const tags = `json_object('customer', ${customer})`
+      copyRows(db, "sluice_run", 1, rows, { n: "n + i", id: "'old-' || i", status, tags })
+      copyRows(db, "sluice_step", 1, rows, { n: "null", run: "run + i" })
+      copyRows(db, "sluice_tag", 1, rows, { run: "run + i", value: customer })
+      db.exec(`insert into sluice_message (run, kind, name, payload, at, taken)
+        select n, 'signal', 'Go', '0', since, 1 from sluice_run where n <= ${rows}`)
+      db.close()
+    })
+})
+
+const inSchema = (url: string, schema: string): Storage => {
+  const client = PgClient.layer({ url: Redacted.make(url) })
+  const copy = (rows: number) =>
+    Effect.gen(function* () {
+      const sql = yield* PgClient.PgClient
+      const copyTable = (table: string, changed: string) =>
+        sql.unsafe(`insert into ${schema}.${table} overriding system value
+          select copy.* from ${schema}.${table} as first, generate_series(1, ${rows}) as i,
+            jsonb_populate_record(first, jsonb_build_object(${changed})) as copy`)
+      const tags = `jsonb_build_object('customer', ${customer})`
+      yield* copyTable("sluice_run", `'n', 1 + i, 'id', 'old-' || i, 'status', ${status}, 'tags', ${tags}`)
+      yield* copyTable("sluice_step", "'run', 1 + i")
+      yield* copyTable("sluice_tag", `'run', 1 + i, 'value', ${customer}`)
+      yield* sql.unsafe(`insert into ${schema}.sluice_message (run, kind, name, payload, at, taken)
+        select n, 'signal', 'Go', '0', since, true from ${schema}.sluice_run`)
+      yield* sql.unsafe(`alter table ${schema}.sluice_run alter n restart with ${rows + 2}`)
+      yield* sql.unsafe("vacuum analyze")
+      yield* sql.unsafe("checkpoint")
+    }).pipe(Effect.provide(client))
+  return { journal: Layer.provide(PostgresJournal.layer({ schema }), client), copy }
+}
+
+const fill = (storage: Storage, rows: number) =>
+  Effect.andThen(Effect.provide(Order.run("large"), live(storage)), storage.copy(rows))
 
 const folder = mkdtempSync(join(tmpdir(), "sluice-bench-"))
+const server = values.postgres ? await startServer() : undefined
+const storage = (name: string) =>
+  server ? inSchema(server.url, `${name}_journal`) : inFile(join(folder, `${name}.db`))
+const time = (cost: Cost) => (server ? cost.wall : cost.processor)
 try {
   await Effect.gen(function* () {
-    const [full, empty] = [join(folder, "full.db"), join(folder, "empty.db")]
+    const [full, empty] = [storage("full"), storage("empty")]
     yield* fill(full, rows)
     // So a list has the same number of runs in both journals.
     yield* fill(empty, failed)
@@ -133,9 +185,9 @@ try {
     }
     const row = (name: string, most: number, pairs: ReadonlyArray<readonly [Cost, Cost]>) => ({
       name,
-      "ms without": median(pairs.map(([one]) => one.processor)).toFixed(1),
-      "ms with": median(pairs.map(([, other]) => other.processor)).toFixed(1),
-      ratio: median(pairs.map(([one, other]) => other.processor / one.processor)).toFixed(2),
+      "ms without": median(pairs.map(([one]) => time(one))).toFixed(1),
+      "ms with": median(pairs.map(([, other]) => time(other))).toFixed(1),
+      ratio: median(pairs.map(([one, other]) => time(other) / time(one))).toFixed(2),
       "at most": most
     })
     const names = Object.keys(done[0]!.full.costs) as ReadonlyArray<keyof (typeof done)[0]["full"]["costs"]>
@@ -159,5 +211,6 @@ try {
     ])
   }).pipe(Effect.provideService(References.MinimumLogLevel, "Warn"), Effect.runPromise)
 } finally {
+  await server?.end()
   rmSync(folder, { recursive: true })
 }
