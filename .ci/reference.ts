@@ -189,7 +189,7 @@ const isMoved = ({ name, replacement }: OldName): boolean =>
 const tableOf = (names: ReadonlyArray<OldName>): string =>
   [
     "# Old names",
-    "These work as they did, until 1.0. Editors strike them out.",
+    "These work as they did, until 1.0. Editors mark them as deprecated.",
     [
       "| old name | new name |",
       "| --- | --- |",

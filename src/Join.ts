@@ -15,8 +15,8 @@ import { toDuration } from "./graph/numbersAndTimes.ts"
 import type { All, AllSettledRule, Amount, Any, AtLeast, SettledOptions, Tolerated } from "./types/JoinRule.ts"
 import type { AtLeastOne, Percent } from "./types/Literal.ts"
 
+export type * from "./deprecated/joinTypes.ts"
 export * from "./deprecated/strategies.ts"
-export type * from "./types/JoinRule.ts"
 
 /**
  * Continues when all branches have succeeded. `results` has the value of each branch under its name. For a forEach, it has the values in

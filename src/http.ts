@@ -14,16 +14,8 @@ import type { NoProblem } from "./types/Problem.ts"
 import type { Storable } from "./types/Storable.ts"
 import type { AnyDefinition, ServiceOf, WorkflowName } from "./types/Table.ts"
 
-export type {
-  HistoryQuery,
-  HttpEvent,
-  HttpGroup,
-  ListedRun,
-  ListedVisit,
-  ListQuery,
-  RunPage,
-  StartRequest
-} from "./http/HttpGroup.ts"
+export type * from "./http/deprecated.ts"
+export type { HttpGroup } from "./http/HttpGroup.ts"
 export type { HttpOptions } from "./http/middleware.ts"
 
 /**

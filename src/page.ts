@@ -9,7 +9,10 @@ import { namingOperator } from "./http/operator.ts"
 import { answer } from "./page/router.ts"
 import type { Shown, Site } from "./page/Site.ts"
 import type { AnyDefinition, ServiceOf } from "./types/Table.ts"
-import { type AnyWorkflow, PartsKey, type Workflow } from "./workflow/Implementation.ts"
+import type { RunsOf } from "./workflow/errorsAndServices.ts"
+import { type AnyWorkflow, PartsKey } from "./workflow/Implementation.ts"
+
+export type * from "./page/deprecated.ts"
 
 /** Options of the page. */
 export interface PageOptions<W extends Drawable> {
@@ -31,13 +34,6 @@ export interface PageOptions<W extends Drawable> {
    */
   readonly operator?: ((request: HttpServerRequest.HttpServerRequest) => string | undefined) | undefined
 }
-
-/** Services with the runs of a definition, or of a workflow. */
-export type RunsOf<W> = W extends AnyDefinition
-  ? ServiceOf<W>
-  : W extends Workflow<infer D, infer _E, infer _R>
-    ? ServiceOf<D>
-    : never
 
 /**
  * Adds the page to a router. The runs come from the Layers that provide the definitions. These are `Durable.layer`, or `Durable.client` in

@@ -3,42 +3,13 @@
  */
 
 export { AssertionError } from "./testing/AssertionError.ts"
-export { assertReport, type EventPattern, type Expected } from "./testing/assertReport.ts"
-export {
-  assertCovered,
-  type BranchEnd,
-  type Coverage,
-  type CoverageData,
-  type CoverageFigures,
-  type CoverageKind,
-  type CoverageOptions,
-  type CoveragePart,
-  coverage,
-  type Observed
-} from "./testing/coverage.ts"
-export {
-  assertSurvives,
-  type Crash,
-  type CrashOptions,
-  type CrashReport,
-  crashes,
-  type Replies
-} from "./testing/crashes.ts"
+export { assertReport } from "./testing/assertReport.ts"
+export { assertCovered, coverage } from "./testing/coverage.ts"
+export { assertSurvives, crashes } from "./testing/crashes.ts"
 export * from "./testing/deprecated.ts"
-export {
-  type Answers,
-  type End,
-  type Explored,
-  type ExploreOptions,
-  explore,
-  type SentSignal,
-  type World,
-  world
-} from "./testing/explore.ts"
-export { type Path, type PathOptions, paths } from "./testing/paths.ts"
-export type { Compensation, Report, Stuck } from "./testing/Report.ts"
-export type { Step } from "./testing/recordSteps.ts"
-export { type EntryPoint, type RunOptions, run, type TimedSignal } from "./testing/run.ts"
-export { type CalleeContext, layer } from "./testing/stubLayer.ts"
+export { explore, world } from "./testing/explore.ts"
+export { type Path, paths } from "./testing/paths.ts"
+export type { Report } from "./testing/Report.ts"
+export { run } from "./testing/run.ts"
+export { layer } from "./testing/stubLayer.ts"
 export { branches, items, stub } from "./testing/stubs.ts"
-export type { AnyStub, StateOutcome, Stub, Stubbable, Stubs } from "./types/Stubs.ts"

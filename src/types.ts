@@ -4,6 +4,8 @@
 
 // Types for signatures of your own. The reference has them.
 
+export type { Builder, DefinitionOptions, ExitOptions } from "./definition/Builder.ts"
+export type { Definition } from "./definition/Definition.ts"
 export type { DiagramOptions, DiagramSvgOptions, Drawable } from "./diagram/options.ts"
 export type { OperatorAction, OperatorActionName } from "./durable/client/actions.ts"
 export type {
@@ -29,6 +31,7 @@ export type {
   WaitOptions
 } from "./durable/client/DurableRun.ts"
 export type { Counts, EndedStatus, Journal, Priority, RunStatus } from "./durable/contract/Journal.ts"
+export type { PostgresOptions, SqliteOptions } from "./durable/journals/journalOptions.ts"
 export type { Migration } from "./durable/versions/Migration.ts"
 export type { DurableOptions, TagOptions as DurableTagOptions } from "./durable/worker/DurableOptions.ts"
 export type {
@@ -83,6 +86,15 @@ export type {
   UnfinishedOptions,
   Wait
 } from "./handler/Handler.ts"
+export type {
+  HistoryQuery,
+  HttpEvent,
+  ListedRun,
+  ListedVisit,
+  ListQuery,
+  RunPage,
+  StartRequest
+} from "./http/HttpData.ts"
 export type { ObserverOptions } from "./observer/options.ts"
 export type { CronOptions } from "./scheduler/cron.ts"
 export type { InputOptions, Job, JobOptions, JobRecord, Overlap, TimeOptions } from "./scheduler/Job.ts"
@@ -98,7 +110,75 @@ export type {
 } from "./scheduler/Scheduler.ts"
 export type { CompletedRun, RunInProgress, TriggeredRun, TriggerOptions } from "./scheduler/Status.ts"
 export type { Trigger } from "./scheduler/Trigger.ts"
+export type { EventPattern, Expected } from "./testing/assertReport.ts"
+export type {
+  BranchEnd,
+  Coverage,
+  CoverageData,
+  CoverageFigures,
+  CoverageKind,
+  CoverageOptions,
+  CoveragePart,
+  Observed
+} from "./testing/coverage.ts"
+export type { Crash, CrashOptions, CrashReport, Replies } from "./testing/crashes.ts"
+export type { Answers, End, Explored, ExploredSignal, ExploreOptions, World } from "./testing/explore.ts"
+export type { PathOptions } from "./testing/paths.ts"
+export type { Compensation, Stuck } from "./testing/Report.ts"
+export type { RecordedStep } from "./testing/recordSteps.ts"
+export type { EntryPoint, TestRunOptions, TimedSignal } from "./testing/run.ts"
+export type { CalleeContext } from "./testing/stubLayer.ts"
 export type { TimelineOptions, TimelineSvgOptions } from "./timeline/options.ts"
+export type {
+  BranchCompensationContext,
+  BranchContext,
+  CallContext,
+  CatchContext,
+  CompensationContext,
+  Emit,
+  ItemCompensationContext,
+  ItemContext,
+  JoinContext,
+  Pending,
+  PollContext,
+  RunInfo,
+  Stay,
+  StayFor,
+  TimeContext,
+  UndoRunInfo,
+  UnfinishedContext,
+  UnfinishedItemContext
+} from "./types/Context.ts"
+export type {
+  All,
+  AllSettled,
+  AllSettledRule,
+  Amount,
+  Any,
+  AtLeast,
+  Computed,
+  FewFailed,
+  RuleName,
+  SettledOptions,
+  Strategy,
+  Tolerated
+} from "./types/JoinRule.ts"
+export type { Exit, Fallback, InMemory, OwnEvent, Signal, State, Tag, Version, Written } from "./types/Place.ts"
+export type { RunOptions, SendOptions, StartingPoint, StartOptions } from "./types/RunOptions.ts"
+export type { Cell, Store } from "./types/Store.ts"
+export type { AnyStub, StateOutcome, Stub, Stubbable, Stubs } from "./types/Stubs.ts"
+export type {
+  EntryName,
+  ExitName,
+  SignalName,
+  SignalPayload,
+  SignalReply,
+  StateName,
+  TargetName
+} from "./types/Table.ts"
+export type { Targets, To, Transition, Transitions } from "./types/Transition.ts"
+export type { RunsOf } from "./workflow/errorsAndServices.ts"
+export type { Step, StepOptions, WorkflowOptions } from "./workflow/Implementation.ts"
 
 // Types that only declaration files need.
 

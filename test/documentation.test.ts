@@ -4,8 +4,20 @@
  */
 import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { isIdentifier, isObjectLiteralExpression, type Node, type SourceFile } from "typescript/unstable/ast"
-import { API, type Diagnostic as ApiDiagnostic, type Project } from "typescript/unstable/sync"
+import {
+  isIdentifier,
+  isObjectLiteralExpression,
+  isQualifiedName,
+  type Node,
+  type SourceFile
+} from "typescript/unstable/ast"
+import {
+  API,
+  type Diagnostic as ApiDiagnostic,
+  type Symbol as ApiSymbol,
+  type Project,
+  SymbolFlags
+} from "typescript/unstable/sync"
 import { beforeAll, describe, expect, it } from "vitest"
 import { entries } from "../.ci/entries.ts"
 import { readReference } from "../.ci/reference.ts"
@@ -17,7 +29,7 @@ const reference = readReference()
 
 const read = (path: string) => readFileSync(join(root, path), "utf8")
 
-/** Shows that the compiler sees the blocks, and where: a line of the first is wrong, and two of the second have deprecated names. */
+/** Shows that the compiler sees the blocks, and where: a line of the first is wrong, and four of the second have deprecated names. */
 const probe = blocksOf(
   "probe.md",
   `
@@ -31,6 +43,8 @@ import { Workflow } from "sluice"
 import type { DurableOptions } from "sluice/types"
 Workflow.cell
 const options: Partial<DurableOptions> = { stopWithin: "1 second" }
+type Declared = Workflow.RunInfo
+type Exported = Workflow.StateName<Workflow.AnyDefinition>
 \`\`\`
 `
 )
@@ -103,7 +117,7 @@ const findingsOf = (project: Project, path: string): Findings => {
         .getSuggestionDiagnostics(path)
         .filter(({ code }) => deprecations.includes(code))
         .map(({ pos, text }) => ({ line: lineOf(pos), message: text })),
-      ...deprecatedOptionsIn(project, file).map((name) => ({
+      ...unreportedIn(project, file).map((name) => ({
         line: lineOf(name.getStart()),
         message: `'${name.getText()}' is deprecated.`
       }))
@@ -115,17 +129,22 @@ const findingsOf = (project: Project, path: string): Findings => {
 const textOf = ({ messageChain = [], text }: Pick<ApiDiagnostic, "messageChain" | "text">, depth = 1): string =>
   [text, ...messageChain.map((next) => "  ".repeat(depth) + textOf(next, depth + 1))].join("\n")
 
-/** Deprecated options, which the compiler does not report. */
-const deprecatedOptionsIn = ({ checker }: Project, file: SourceFile): ReadonlyArray<Node> => {
+/** Deprecated names that the compiler does not report: options, and types that a namespace only exports again. */
+const unreportedIn = ({ checker }: Project, file: SourceFile): ReadonlyArray<Node> => {
   const found: Array<Node> = []
+  const isDeprecated = (symbol: ApiSymbol | undefined) =>
+    symbol?.getJsDocTags(checker).some((tag) => tag.name === "deprecated") ?? false
   const visit = (node: Node): void => {
+    if (isQualifiedName(node)) {
+      const symbol = checker.getSymbolAtLocation(node.right)
+      if (symbol !== undefined && symbol.flags & SymbolFlags.Alias && isDeprecated(symbol)) found.push(node.right)
+    }
     if (isObjectLiteralExpression(node)) {
       const type = checker.getContextualType(node)
       for (const property of node.properties) {
         const name = "name" in property ? property.name : undefined
         if (type === undefined || name === undefined || !isIdentifier(name)) continue
-        const tags = checker.getPropertyOfType(type, name.text)?.getJsDocTags(checker) ?? []
-        if (tags.some((tag) => tag.name === "deprecated")) found.push(name)
+        if (isDeprecated(checker.getPropertyOfType(type, name.text))) found.push(name)
       }
     }
     node.forEachChild(visit)
@@ -145,7 +164,7 @@ describe("an example", () => {
     expect(errorsOf(probe[0]!)).toEqual([
       { line: 4, message: "error TS2322: Type 'string' is not assignable to type 'number'." }
     ])
-    expect(findings.get(pathOf(probe[1]!))!.deprecated.map(({ line }) => line)).toEqual([10, 11])
+    expect(findings.get(pathOf(probe[1]!))!.deprecated.map(({ line }) => line)).toEqual([10, 12, 11, 13])
   })
 
   it("is of every kind, and says what the compiler says", () => {

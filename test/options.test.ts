@@ -26,7 +26,7 @@ const narrowOptionsIn = (path: string): ReadonlyArray<string> => {
 
 it("every option takes undefined", () => {
   // What is sent over HTTP is JSON, which has no `undefined`.
-  const files = globSync("**/*.ts", { cwd: root, exclude: ["http/HttpGroup.ts"] })
+  const files = globSync("**/*.ts", { cwd: root, exclude: ["http/HttpData.ts"] })
   expect(files.length).toBeGreaterThan(200)
   // Its type parameter has `undefined` in its constraint.
   expect(files.flatMap(narrowOptionsIn)).toEqual(["types/JoinRule.ts: readonly failures?: Failures"])

@@ -1,11 +1,11 @@
 /**
  * Older names of `sluice/diagram`.
  */
-export type {
-  /** @deprecated Write `import type { DiagramOptions } from "sluice/types"`. */
-  DiagramOptions,
-  /** @deprecated Write `import type { DiagramSvgOptions } from "sluice/types"`. */
-  DiagramSvgOptions as SvgOptions,
-  /** @deprecated Write `import type { Drawable } from "sluice/types"`. */
-  Drawable
-} from "./options.ts"
+import type * as Types from "../types.ts"
+
+/** @deprecated Write `import type { DiagramOptions } from "sluice/types"`. */
+export type DiagramOptions = Types.DiagramOptions
+/** @deprecated Write `import type { Drawable } from "sluice/types"`. */
+export type Drawable = Types.Drawable
+/** @deprecated Write `import type { DiagramSvgOptions } from "sluice/types"`. */
+export type SvgOptions = Types.DiagramSvgOptions

@@ -4,10 +4,14 @@
 import type { Effect } from "effect"
 import type { RunNotFound } from "../Errors.ts"
 import type { HasGraph } from "../graph/Graph.ts"
-import type { AnyDefinition, ServiceOf } from "../types/Table.ts"
+import type { AnyDefinition, ExitName, ServiceOf } from "../types/Table.ts"
+import type * as Runs from "./client/DurableRun.ts"
 import * as operations from "./client/operations.ts"
 import { using } from "./client/service.ts"
 import type { JournalUnavailable, RunNotReady, VisitNotFound } from "./contract/durableErrors.ts"
+import type * as Contract from "./contract/Journal.ts"
+import type * as Versions from "./versions/Migration.ts"
+import type * as Options from "./worker/DurableOptions.ts"
 
 /**
  * Ends a run without undoing its steps.
@@ -32,51 +36,51 @@ export const rewind = <D extends AnyDefinition>(
 ): Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady | VisitNotFound, ServiceOf<D>> =>
   using(definition, (client) => operations.rewind(client, id, options.to))
 
+/** @deprecated Write `import type { CompletedStep } from "sluice/types"`. */
+export type CompletedStep = Runs.CompletedStep
+/** @deprecated Write `import type { Counts } from "sluice/types"`. */
+export type Counts = Contract.Counts
+/** @deprecated Write `import type { DurableOptions } from "sluice/types"`. */
+export type DurableOptions<M = ReadonlyArray<Versions.AnyMigration>> = Options.DurableOptions<M>
+/** @deprecated Write `import type { EndedStatus } from "sluice/types"`. */
+export type EndedStatus = Contract.EndedStatus
+/** @deprecated Write `import type { Migration } from "sluice/types"`. */
+export type Migration<Name extends string, From extends number, To extends number, R> = Versions.Migration<
+  Name,
+  From,
+  To,
+  R
+>
+/** @deprecated Write `import type { Priority } from "sluice/types"`. */
+export type Priority = Contract.Priority
+/** @deprecated Write `import type { RunEndedIn } from "sluice/types"`. */
+export type RunEndedIn<D extends AnyDefinition, X extends ExitName<D>> = Runs.RunEndedIn<D, X>
+/** @deprecated Write `import type { RunFilter } from "sluice/types"`. */
+export type RunFilter<D extends AnyDefinition> = Runs.RunFilter<D>
+/** @deprecated Write `import type { RunIn } from "sluice/types"`. */
+export type RunIn<D extends AnyDefinition, N extends Runs.PlaceName<D>> = Runs.RunIn<D, N>
+/** @deprecated Write `import type { RunUnread } from "sluice/types"`. */
+export type RunUnread<D extends AnyDefinition> = Runs.RunUnread<D>
+/** @deprecated Write `import type { DurableStartOptions } from "sluice/types"`. */
+export type StartOptions = Runs.DurableStartOptions
+/** @deprecated Write `import type { StateSummary } from "sluice/types"`. */
+export type StateSummary<Name extends string> = Runs.StateSummary<Name>
+/** @deprecated Write `import type { Summary } from "sluice/types"`. */
+export type Summary<D extends AnyDefinition> = Runs.Summary<D>
+/** @deprecated Write `import type { DurableTagOptions } from "sluice/types"`. */
+export type TagOptions<D extends AnyDefinition> = Options.TagOptions<D>
+/** @deprecated Write `import type { VisitIn } from "sluice/types"`. */
+export type VisitIn<D extends AnyDefinition, N extends Runs.PlaceName<D>> = Runs.VisitIn<D, N>
+/** @deprecated Write `import type { VisitUnread } from "sluice/types"`. */
+export type VisitUnread = Runs.VisitUnread
+
 export type {
-  /** @deprecated Write `import type { CompletedStep } from "sluice/types"`. */
-  CompletedStep,
-  /** @deprecated Write `import type { DurableStartOptions } from "sluice/types"`. */
-  DurableStartOptions as StartOptions,
   /** @deprecated Write `import type { Entry } from "sluice/types"`. */
   Entry,
   /** @deprecated Write `import type { RunAt } from "sluice/types"`. */
   RunAt,
   /** @deprecated Write `import type { RunEnded } from "sluice/types"`. */
   RunEnded,
-  /** @deprecated Write `import type { RunEndedIn } from "sluice/types"`. */
-  RunEndedIn,
-  /** @deprecated Write `import type { RunFilter } from "sluice/types"`. */
-  RunFilter,
-  /** @deprecated Write `import type { RunIn } from "sluice/types"`. */
-  RunIn,
-  /** @deprecated Write `import type { RunUnread } from "sluice/types"`. */
-  RunUnread,
   /** @deprecated Write `import type { SentSignal } from "sluice/types"`. */
-  SentSignal as Signal,
-  /** @deprecated Write `import type { StateSummary } from "sluice/types"`. */
-  StateSummary,
-  /** @deprecated Write `import type { Summary } from "sluice/types"`. */
-  Summary,
-  /** @deprecated Write `import type { VisitIn } from "sluice/types"`. */
-  VisitIn,
-  /** @deprecated Write `import type { VisitUnread } from "sluice/types"`. */
-  VisitUnread
+  SentSignal as Signal
 } from "./client/DurableRun.ts"
-export type {
-  /** @deprecated Write `import type { Counts } from "sluice/types"`. */
-  Counts,
-  /** @deprecated Write `import type { EndedStatus } from "sluice/types"`. */
-  EndedStatus,
-  /** @deprecated Write `import type { Priority } from "sluice/types"`. */
-  Priority
-} from "./contract/Journal.ts"
-export type {
-  /** @deprecated Write `import type { Migration } from "sluice/types"`. */
-  Migration
-} from "./versions/Migration.ts"
-export type {
-  /** @deprecated Write `import type { DurableOptions } from "sluice/types"`. */
-  DurableOptions,
-  /** @deprecated Write `import type { DurableTagOptions } from "sluice/types"`. */
-  TagOptions
-} from "./worker/DurableOptions.ts"

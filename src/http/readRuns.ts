@@ -11,7 +11,7 @@ import { RunNotFound } from "../Errors.ts"
 import type { Graph } from "../graph/Graph.ts"
 import type { AnyDefinition } from "../types/Table.ts"
 import { reasonOf } from "./failureReasons.ts"
-import type { ListedVisit } from "./HttpGroup.ts"
+import type { ListedVisit } from "./HttpData.ts"
 
 /** Definition whose runs are served. */
 export type Served = AnyDefinition & { readonly graph: Graph }

@@ -3,7 +3,7 @@ import { Function, Schema, SchemaTransformation } from "effect"
 import { runStatuses } from "../durable/contract/Journal.ts"
 import type { Graph, GraphPlace } from "../graph/Graph.ts"
 import type { AnyDefinition } from "../types/Table.ts"
-import type { HttpEvent } from "./HttpGroup.ts"
+import type { HttpEvent } from "./HttpData.ts"
 import { dataFields, named, shownPayloadOf, tagFields } from "./payloadSchemas.ts"
 
 const Time = Schema.String.annotate({ format: "date-time" }).pipe(

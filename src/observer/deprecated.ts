@@ -1,7 +1,7 @@
 /**
  * Older names of `sluice/observer`.
  */
-export type {
-  /** @deprecated Write `import type { ObserverOptions } from "sluice/types"`. */
-  ObserverOptions
-} from "./options.ts"
+import type * as Types from "../types.ts"
+
+/** @deprecated Write `import type { ObserverOptions } from "sluice/types"`. */
+export type ObserverOptions = Types.ObserverOptions

@@ -5,10 +5,8 @@ import type { Duration } from "effect"
 import type { IsEqual } from "type-fest"
 import type { CronText } from "../types/CronText.ts"
 import type { AnyDefinition, Input } from "../types/Table.ts"
-import type { CronOptions } from "./cron.ts"
-import type { InputOptions, Job, JobOptions, JobRecord, JobValue } from "./Job.ts"
-import type * as Types from "./Scheduler.ts"
-import type { Trigger } from "./Trigger.ts"
+import type * as Types from "../types.ts"
+import type { Job, JobOptions, JobRecord, JobValue } from "./Job.ts"
 
 /**
  * Makes a job for `Scheduler.define`.
@@ -22,7 +20,7 @@ export const entry = <
   const Queue extends number = number
 >(
   definition: D,
-  trigger: Trigger,
+  trigger: Types.Trigger,
   ...[options]: EntryArguments<D, Trip, Queue, Given>
 ): Job<D> => {
   // The definition determines which options a job needs.
@@ -38,8 +36,8 @@ export const entry = <
 export const cron = <const Text extends string>(
   text: CronText<Text>,
   zone = "UTC",
-  options: CronOptions = {}
-): Trigger => ({
+  options: Types.CronOptions = {}
+): Types.Trigger => ({
   _tag: "cron",
   // Wherever the call compiles, the type of `text` is `Text` itself.
   text: text as string,
@@ -52,74 +50,68 @@ export const cron = <const Text extends string>(
  *
  * @deprecated Write `Scheduler.job(Report, { every })`.
  */
-export const interval = (every: Duration.Input): Trigger => ({ _tag: "interval", every })
+export const interval = (every: Duration.Input): Types.Trigger => ({ _tag: "interval", every })
 
 /**
  * Starts a run only when `trigger` is called.
  *
  * @deprecated Write `Scheduler.job(Report, {})`.
  */
-export const manual: Trigger = { _tag: "manual" }
+export const manual: Types.Trigger = { _tag: "manual" }
 
 /** @deprecated Write `Parameters<typeof Scheduler.job>`. */
 export type EntryArguments<D extends AnyDefinition, Trip extends number, Queue extends number, Given = unknown> =
   IsEqual<Input<D>, void> extends true
     ? readonly [options?: JobOptions<D, Trip, Queue>]
-    : readonly [options: JobOptions<D, Trip, Queue> & InputOptions<Input<D>, Given>]
-
-// Declared again here, so that compilers do not write the old names into declaration files.
+    : readonly [options: JobOptions<D, Trip, Queue> & Types.InputOptions<Input<D>, Given>]
 
 /** @deprecated Write `import type { Job } from "sluice/types"`. */
 export type Entry<D extends AnyDefinition> = Job<D>
-
 /** @deprecated Write `import type { Scheduler } from "sluice/types"`. */
 export type Scheduler<Name extends string, Jobs extends JobRecord> = Types.Scheduler<Name, Jobs>
 
+/** @deprecated Write `import type { AnyScheduler } from "sluice/types"`. */
+export type AnyScheduler = Types.AnyScheduler
+/** @deprecated Write `import type { CompletedRun } from "sluice/types"`. */
+export type CompletedRun<D extends AnyDefinition> = Types.CompletedRun<D>
+/** @deprecated Write `import type { CronOptions } from "sluice/types"`. */
+export type CronOptions = Types.CronOptions
+/** @deprecated Write `import type { JobOptions } from "sluice/types"`. */
+export type EntryOptions<D extends AnyDefinition, Trip extends number, Queue extends number> = Types.JobOptions<
+  D,
+  Trip,
+  Queue
+>
+/** @deprecated Write `import type { JobRecord } from "sluice/types"`. */
+export type EntryRecord = Types.JobRecord
+/** @deprecated Write `import type { InputOptions } from "sluice/types"`. */
+export type InputOptions<Input, Given = unknown> = Types.InputOptions<Input, Given>
+/** @deprecated Write `import type { SchedulerOptions } from "sluice/types"`. */
+export type LayerOptions<History extends number> = Types.SchedulerOptions<History>
+/** @deprecated Write `import type { RunInProgress } from "sluice/types"`. */
+export type RunInProgress = Types.RunInProgress
+/** @deprecated Write `import type { StopOptions } from "sluice/types"`. */
+export type StopOptions = Types.StopOptions
+/** @deprecated Write `import type { Trigger } from "sluice/types"`. */
+export type Trigger = Types.Trigger
+/** @deprecated Write `import type { TriggeredRun } from "sluice/types"`. */
+export type TriggeredRun<D extends AnyDefinition> = Types.TriggeredRun<D>
+/** @deprecated Write `import type { TriggerOptions } from "sluice/types"`. */
+export type TriggerOptions<Input> = Types.TriggerOptions<Input>
+
 export type {
-  /** @deprecated Write `import type { CronOptions } from "sluice/types"`. */
-  CronOptions
-} from "./cron.ts"
-export type {
-  /** @deprecated Write `import type { InputOptions } from "sluice/types"`. */
-  InputOptions,
-  /** @deprecated Write `import type { JobOptions } from "sluice/types"`. */
-  JobOptions as EntryOptions,
-  /** @deprecated Write `import type { JobRecord } from "sluice/types"`. */
-  JobRecord as EntryRecord,
-  /** @deprecated Write `import type { Overlap } from "sluice/types"`. */
-  Overlap
-} from "./Job.ts"
-export type {
-  /** @deprecated Write `import type { AnyScheduler } from "sluice/types"`. */
-  AnyScheduler,
   /** @deprecated Write `import type { DefinitionOf } from "sluice/types"`. */
   DefinitionOf,
   /** @deprecated Write `import type { JobId } from "sluice/types"`. */
   JobId as EntryId,
   /** @deprecated Write `import type { OneJob } from "sluice/types"`. */
   OneJob as OneEntry,
-  /** @deprecated Write `import type { SchedulerOptions } from "sluice/types"`. */
-  SchedulerOptions as LayerOptions,
+  /** @deprecated Write `import type { Overlap } from "sluice/types"`. */
+  Overlap,
   /** @deprecated Write `import type { SchedulerServiceOf } from "sluice/types"`. */
   SchedulerServiceOf as ServiceOf,
   /** @deprecated Write `import type { SchedulerTypes } from "sluice/types"`. */
   SchedulerTypes,
-  /** @deprecated Write `import type { StopOptions } from "sluice/types"`. */
-  StopOptions,
   /** @deprecated Write `import type { WorkflowsOf } from "sluice/types"`. */
   WorkflowsOf
-} from "./Scheduler.ts"
-export type {
-  /** @deprecated Write `import type { CompletedRun } from "sluice/types"`. */
-  CompletedRun,
-  /** @deprecated Write `import type { RunInProgress } from "sluice/types"`. */
-  RunInProgress,
-  /** @deprecated Write `import type { TriggeredRun } from "sluice/types"`. */
-  TriggeredRun,
-  /** @deprecated Write `import type { TriggerOptions } from "sluice/types"`. */
-  TriggerOptions
-} from "./Status.ts"
-export type {
-  /** @deprecated Write `import type { Trigger } from "sluice/types"`. */
-  Trigger
-} from "./Trigger.ts"
+} from "../types.ts"

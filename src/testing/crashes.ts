@@ -1,6 +1,7 @@
 /** Test of a durable run whose process dies, once at each possible moment. */
 import { Effect, type Exit, type Layer } from "effect"
-import type { Journal, Run } from "../durable.ts"
+import type { Run } from "../durable/client/DurableRun.ts"
+import type { Journal } from "../durable/contract/Journal.ts"
 import type { Storable } from "../types/Storable.ts"
 import type { StubServices, Stubs } from "../types/Stubs.ts"
 import type {
@@ -17,12 +18,12 @@ import type { AnyWorkflow, Workflow } from "../workflow/Implementation.ts"
 import { AssertionError } from "./AssertionError.ts"
 import { isSame, show } from "./compareValues.ts"
 import { type Moment, type Played, play, type Settings } from "./playCrash.ts"
-import type { Step } from "./recordSteps.ts"
-import type { RunOptions } from "./run.ts"
+import type { RecordedStep } from "./recordSteps.ts"
+import type { TestRunOptions } from "./run.ts"
 
 /** Options of a crash test: the events of the run, and its services. */
 export interface CrashOptions<D extends AnyDefinition, E, S, World, Process, Effects>
-  extends Omit<RunOptions<D, E, S, undefined>, "from" | "interruptAt" | "patience"> {
+  extends Omit<TestRunOptions<D, E, S, undefined>, "from" | "interruptAt" | "patience"> {
   /** Services that outlive the processes, such as a bank or a database. Each run of the scenario creates new ones. */
   readonly world?: Layer.Layer<World> | undefined
   /** Further services of each process, over the same journal, such as the durable workflows that this one calls. */
@@ -64,7 +65,7 @@ export interface Crash<D extends AnyDefinition, out Effects> {
   readonly effects: Effects
   readonly replies: Replies<D>
   /** Repeated steps. A system that receives the same idempotency key again can recognise the step. */
-  readonly repeated: ReadonlyArray<Step>
+  readonly repeated: ReadonlyArray<RecordedStep>
 }
 
 /** Largest number of tested moments within the work of states. */
@@ -207,7 +208,10 @@ const endOf = ({ effects, run }: End) => {
 }
 
 /** Returns the steps that are not among the expected ones. A step that was repeated remains in the result. */
-const without = (steps: ReadonlyArray<Step>, expected: ReadonlyArray<Step>): ReadonlyArray<Step> => {
+const without = (
+  steps: ReadonlyArray<RecordedStep>,
+  expected: ReadonlyArray<RecordedStep>
+): ReadonlyArray<RecordedStep> => {
   const rest = [...expected]
   return steps.filter((step) => {
     const index = rest.findIndex((other) => isSame(step, other))

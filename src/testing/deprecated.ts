@@ -6,9 +6,10 @@ import type { OnePlace } from "../types/OneName.ts"
 import type { RunTimeoutOf, TimeLimit } from "../types/RunOptions.ts"
 import type { StubServices, Stubs } from "../types/Stubs.ts"
 import type { AnyDefinition, EntryName, Input, Payload } from "../types/Table.ts"
+import type * as Types from "../types.ts"
 import type { Workflow } from "../workflow/Implementation.ts"
 import type { Report } from "./Report.ts"
-import { type RunOptions, typed } from "./run.ts"
+import { type TestRunOptions, typed } from "./run.ts"
 import { reportOf } from "./TestRun.ts"
 
 /**
@@ -28,6 +29,83 @@ export const runFrom = <
   entry: N,
   payload: Payload<D, N> & OnePlace<D, N>,
   input: Input<D>,
-  options?: RunOptions<D, E, S, T>
+  options?: TestRunOptions<D, E, S, T>
 ): Effect.Effect<Report<D, E | RunTimeoutOf<T>>, never, R | StubServices<S>> =>
   typed(reportOf(workflow, input, { ...options, from: { [entry]: payload } }))
+
+/** @deprecated Write `import type { AnyStub } from "sluice/types"`. */
+export type AnyStub = Types.AnyStub
+/** @deprecated Write `import type { BranchEnd } from "sluice/types"`. */
+export type BranchEnd = Types.BranchEnd
+/** @deprecated Write `import type { CalleeContext } from "sluice/types"`. */
+export type CalleeContext<D extends AnyDefinition> = Types.CalleeContext<D>
+/** @deprecated Write `import type { Compensation } from "sluice/types"`. */
+export type Compensation = Types.Compensation
+/** @deprecated Write `import type { Coverage } from "sluice/types"`. */
+export type Coverage<D extends AnyDefinition> = Types.Coverage<D>
+/** @deprecated Write `import type { CoverageData } from "sluice/types"`. */
+export type CoverageData = Types.CoverageData
+/** @deprecated Write `import type { CoverageFigures } from "sluice/types"`. */
+export type CoverageFigures = Types.CoverageFigures
+/** @deprecated Write `import type { CoverageKind } from "sluice/types"`. */
+export type CoverageKind = Types.CoverageKind
+/** @deprecated Write `import type { CoverageOptions } from "sluice/types"`. */
+export type CoverageOptions<Part extends string> = Types.CoverageOptions<Part>
+/** @deprecated Write `import type { Crash } from "sluice/types"`. */
+export type Crash<D extends AnyDefinition, Effects> = Types.Crash<D, Effects>
+/** @deprecated Write `import type { CrashOptions } from "sluice/types"`. */
+export type CrashOptions<D extends AnyDefinition, E, S, World, Process, Effects> = Types.CrashOptions<
+  D,
+  E,
+  S,
+  World,
+  Process,
+  Effects
+>
+/** @deprecated Write `import type { CrashReport } from "sluice/types"`. */
+export type CrashReport<D extends AnyDefinition, Effects> = Types.CrashReport<D, Effects>
+/** @deprecated Write `import type { End } from "sluice/types"`. */
+export type End<D extends AnyDefinition> = Types.End<D>
+/** @deprecated Write `import type { Expected } from "sluice/types"`. */
+export type Expected<D extends AnyDefinition, E> = Types.Expected<D, E>
+/** @deprecated Write `import type { Explored } from "sluice/types"`. */
+export type Explored = Types.Explored
+/** @deprecated Write `import type { ExploreOptions } from "sluice/types"`. */
+export type ExploreOptions<D extends AnyDefinition, W extends object, S> = Types.ExploreOptions<D, W, S>
+/** @deprecated Write `import type { Observed } from "sluice/types"`. */
+export type Observed = Types.Observed
+/** @deprecated Write `import type { PathOptions } from "sluice/types"`. */
+export type PathOptions<D extends AnyDefinition> = Types.PathOptions<D>
+/** @deprecated Write `import type { TestRunOptions } from "sluice/types"`. */
+export type RunOptions<D extends AnyDefinition, E, S, T extends Types.TimeLimit> = Types.TestRunOptions<D, E, S, T>
+/** @deprecated Write `import type { RecordedStep } from "sluice/types"`. */
+export type Step = Types.RecordedStep
+/** @deprecated Write `import type { Stub } from "sluice/types"`. */
+export type Stub<D extends AnyDefinition, N extends string, R> = Types.Stub<D, N, R>
+/** @deprecated Write `import type { Stubbable } from "sluice/types"`. */
+export type Stubbable<D extends AnyDefinition, N extends string, Own> = Types.Stubbable<D, N, Own>
+/** @deprecated Write `import type { Stuck } from "sluice/types"`. */
+export type Stuck<State extends string> = Types.Stuck<State>
+
+export type {
+  /** @deprecated Write `import type { Answers } from "sluice/types"`. */
+  Answers,
+  /** @deprecated Write `import type { CoveragePart } from "sluice/types"`. */
+  CoveragePart,
+  /** @deprecated Write `import type { EntryPoint } from "sluice/types"`. */
+  EntryPoint,
+  /** @deprecated Write `import type { EventPattern } from "sluice/types"`. */
+  EventPattern,
+  /** @deprecated Write `import type { ExploredSignal } from "sluice/types"`. */
+  ExploredSignal as SentSignal,
+  /** @deprecated Write `import type { Replies } from "sluice/types"`. */
+  Replies,
+  /** @deprecated Write `import type { StateOutcome } from "sluice/types"`. */
+  StateOutcome,
+  /** @deprecated Write `import type { Stubs } from "sluice/types"`. */
+  Stubs,
+  /** @deprecated Write `import type { TimedSignal } from "sluice/types"`. */
+  TimedSignal,
+  /** @deprecated Write `import type { World } from "sluice/types"`. */
+  World
+} from "../types.ts"

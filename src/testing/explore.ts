@@ -78,7 +78,7 @@ export interface ExploreOptions<D extends AnyDefinition, W extends object, S> ex
   /** Services of the workflow. Their functions ask the world. */
   readonly services?: Layer.Layer<S> | undefined
   /** Signals that may come at any moment, each at most once. */
-  readonly signals?: ReadonlyArray<SentSignal<D>> | undefined
+  readonly signals?: ReadonlyArray<ExploredSignal<D>> | undefined
   /** Number of times that the process may die. Default: 1. */
   readonly deaths?: number | undefined
   /** Whether the run may be cancelled at any moment. Default: false. */
@@ -91,7 +91,7 @@ export interface ExploreOptions<D extends AnyDefinition, W extends object, S> ex
 }
 
 /** A signal with its payload. */
-export type SentSignal<D extends AnyDefinition> = {
+export type ExploredSignal<D extends AnyDefinition> = {
   readonly [S in SignalName<D>]: IsEqual<SignalPayload<D, S>, void> extends true
     ? { readonly signal: S; readonly payload?: undefined }
     : { readonly signal: S; readonly payload: SignalPayload<D, S> }

@@ -12,7 +12,7 @@ import type { AnyDefinition } from "../types/Table.ts"
 import { type AnyWorkflow, assemble, PartsKey, type WorkflowParts } from "../workflow/Implementation.ts"
 import type { Boundary } from "./MortalProcess.ts"
 import { keepUp } from "./processes.ts"
-import { type Step, Steps, tellingSteps } from "./recordSteps.ts"
+import { type RecordedStep, Steps, tellingSteps } from "./recordSteps.ts"
 import { withStubs } from "./stubs.ts"
 import { defaultLimit, type TestSettings } from "./TestRun.ts"
 import { VirtualTime } from "./VirtualTime.ts"
@@ -37,7 +37,7 @@ export interface Played {
   readonly effects: unknown
   /** Replies to the signals, or their failures; `undefined` for a signal without a reply. */
   readonly replies: ReadonlyArray<Exit.Exit<unknown, unknown> | undefined>
-  readonly steps: ReadonlyArray<Step>
+  readonly steps: ReadonlyArray<RecordedStep>
   /** Number of moments in which the process could have died. */
   readonly moments: Readonly<Record<Moment["what"], number>>
   /** Position of the run when the process died. */

@@ -7,7 +7,7 @@ import type { AnyFunction } from "../types/Result.ts"
 import type { WorkflowParts } from "../workflow/Implementation.ts"
 
 /** A function that was called. */
-export interface Step {
+export interface RecordedStep {
   readonly workflow: string
   readonly state: string
   /** Idempotency key, equal for a repeated call: the key of the visit, or of the step to undo. */
@@ -16,12 +16,12 @@ export interface Step {
 
 /** Steps that all processes have done, and the number of steps in progress. */
 export class Steps {
-  readonly done: Array<Step> = []
+  readonly done: Array<RecordedStep> = []
   /** Number of steps in progress in the present process. */
   atWork = 0
 
   /** Records a step, and returns its result. An Effect counts as in progress until it has ended. */
-  begin(step: Step, result: unknown): unknown {
+  begin(step: RecordedStep, result: unknown): unknown {
     this.done.push(step)
     const effect = toEffect(result)
     if (Exit.isExit(effect)) return effect

@@ -1,9 +1,9 @@
 /**
  * Older names of `sluice/timeline`.
  */
-export type {
-  /** @deprecated Write `import type { TimelineOptions } from "sluice/types"`. */
-  TimelineOptions,
-  /** @deprecated Write `import type { TimelineSvgOptions } from "sluice/types"`. */
-  TimelineSvgOptions as SvgOptions
-} from "./options.ts"
+import type * as Types from "../types.ts"
+
+/** @deprecated Write `import type { TimelineSvgOptions } from "sluice/types"`. */
+export type SvgOptions = Types.TimelineSvgOptions
+/** @deprecated Write `import type { TimelineOptions } from "sluice/types"`. */
+export type TimelineOptions = Types.TimelineOptions

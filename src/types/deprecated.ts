@@ -4,39 +4,39 @@ import type { NoBranchCompleted, QuorumNotReached, ToleranceExceeded } from "../
 
 type Computed<in Context, out A> = (context: Context) => A
 
-/** @deprecated Write `Join.AtLeast`. */
+/** @deprecated Write `import type { AtLeast } from "sluice/types"`. */
 export interface Quorum<out Required extends number, in Context = unknown> {
   readonly _tag: "quorum"
   readonly required: Required | Computed<Context, number>
 }
 
-/** @deprecated Write `Join.AtLeast`. */
+/** @deprecated Write `import type { AtLeast } from "sluice/types"`. */
 export interface Percentage<in Context = unknown> {
   readonly _tag: "percentage"
   readonly share: number | Computed<Context, number>
 }
 
-/** @deprecated Write `Join.AtLeast`. */
+/** @deprecated Write `import type { AtLeast } from "sluice/types"`. */
 export interface PartialResults<out Required extends number, in Context = unknown> {
   readonly _tag: "partialResults"
   readonly required: Required | Computed<Context, number>
 }
 
-/** @deprecated Write `Join.FewFailed`. */
+/** @deprecated Write `import type { FewFailed } from "sluice/types"`. */
 export interface Tolerate<in Context = unknown> {
   readonly _tag: "tolerate"
   readonly limit: Tolerance | Computed<Context, Tolerance>
 }
 
-/** @deprecated Write `Join.Amount`. */
+/** @deprecated Write `import type { Amount } from "sluice/types"`. */
 export type Tolerance = { readonly failures: number } | { readonly rate: number }
 
-/** @deprecated Write `Join.AllSettled`. */
+/** @deprecated Write `import type { AllSettled } from "sluice/types"`. */
 export interface Settled {
   readonly _tag: "settled"
 }
 
-/** @deprecated Write `Join.AllSettled`. */
+/** @deprecated Write `import type { AllSettled } from "sluice/types"`. */
 export interface PartialTimeout<in Context = unknown> {
   readonly _tag: "partialTimeout"
   readonly duration: Duration.Duration | Computed<Context, Duration.Input | DateTime.DateTime>

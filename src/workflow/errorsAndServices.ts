@@ -1,6 +1,7 @@
 /**
  * Failures and services of a workflow, read from its type.
  */
+import type { AnyDefinition, ServiceOf } from "../types/Table.ts"
 import type { Workflow } from "./Implementation.ts"
 
 /** The errors that a workflow's runs can fail with. */
@@ -8,3 +9,10 @@ export type Error<W> = W extends Workflow<infer _D, infer E, infer _R> ? E : nev
 
 /** The services that a workflow's runs need. */
 export type Services<W> = W extends Workflow<infer _D, infer _E, infer R> ? R : never
+
+/** Services with the runs of a definition, or of a workflow. */
+export type RunsOf<W> = W extends AnyDefinition
+  ? ServiceOf<W>
+  : W extends Workflow<infer D, infer _E, infer _R>
+    ? ServiceOf<D>
+    : never

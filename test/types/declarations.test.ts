@@ -35,13 +35,13 @@ describe("with the packed library", () => {
   })
   afterAll(() => rmSync(project, { recursive: true }))
 
-  it("leads from the index to no types of HTTP, which every program would have to load", () => {
+  it("leads from the index to no types of HTTP or of an optional peer, which every program would have to load", () => {
     writeFileSync(join(project, "index.ts"), 'export { Workflow } from "sluice"\n')
     const tsc = installed("typescript/bin/tsc")
     const options = ["--ignoreConfig", "--module", "nodenext", "--types", "", "--listFilesOnly"]
     const files = executeSync(process.execPath, [tsc, "index.ts", ...options], { cwd: project })
     assert.include(files, "/sluice/dist/types.d.ts")
-    assert.notMatch(files, /\/effect\/dist\/http-api\//)
+    assert.notMatch(files, /\/effect\/dist\/http-api\/|\/HttpServerRequest\.d\.ts|\/fast-check\/|\/PostgresJournal\.d\.ts/)
   })
 
   describe.each(newest)("TypeScript %s", (compiler) => {

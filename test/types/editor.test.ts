@@ -336,7 +336,7 @@ describe("with the packed library", () => {
       [
         "a target as a function of its payload",
         'Shop.task("Check", ({ payload, to }) => to.Gat|her(payload))',
-        '(payload: Order) => Workflow.Transition<typeof Shop, "Gather">'
+        '(payload: Order) => Transition<typeof Shop, "Gather">'
       ],
       [
         "what a compensation undoes",
@@ -359,7 +359,7 @@ describe("with the packed library", () => {
       [
         "a transition that takes effect later as a function of a limit and its payload",
         'Purchase.task("Pay", ({ to }) => to.Done.aft|er("1 day", ""))',
-        '(limit: DateTime | Input, payload: string) => Workflow.Transition<typeof Purchase, "Done">'
+        '(limit: DateTime | Input, payload: string) => Transition<typeof Purchase, "Done">'
       ],
       [
         "the error of a run with a limit of time",

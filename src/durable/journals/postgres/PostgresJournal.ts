@@ -33,7 +33,8 @@ import {
 import { isWorkedOn, trimmedStatuses } from "../../contract/runStatus.ts"
 import { limitsName, moveOf, readLimits, waitsForSlot } from "../../contract/tagLimits.ts"
 import { EndWaiters } from "../../worker/EndWaiters.ts"
-import { type Codec, type Codecs, codecProblems, encoded } from "../encodedJournal.ts"
+import { type Codecs, codecProblems, encoded } from "../encodedJournal.ts"
+import type { PostgresOptions } from "../journalOptions.ts"
 import { Batches } from "./Batches.ts"
 import { ClockCheck } from "./ClockCheck.ts"
 import { ask, askOnce, askWithin, isTooLong, ownPool, type Pool } from "./connection.ts"
@@ -61,27 +62,7 @@ import { statementsOf } from "./statements.ts"
 import { newest, prepare } from "./tables.ts"
 
 export type { Codec } from "../encodedJournal.ts"
-
-/** Options for the storage of runs, and for their recovery. */
-export interface Options {
-  /**
-   * Schema of the tables, written as it is stored: capitals, dots and quotes need no quoting. 1 to 63 bytes. Default: `sluice`. If the
-   * schema or the tables are missing, the first process creates them, and needs the right to do so.
-   */
-  readonly schema?: string | undefined
-  /**
-   * Time for which a process keeps its runs without a heartbeat, because it is suspended, its event loop is blocked or
-   * the network is cut. A finite duration of at least a millisecond. Default: 10 seconds. The runs of a process that
-   * has died are recovered at once.
-   */
-  readonly lease?: Duration.Input | undefined
-  /**
-   * Codec that encrypts or compresses the data of runs: payloads, inputs, store values, signals and failures. Without a codec, anyone who
-   * can read the server can read this data. Names, ids and tags are never encoded, as runs are found by them. With a list of codecs, the
-   * journal can read what each of them has written.
-   */
-  readonly codec?: Codec | readonly [Codec, ...ReadonlyArray<Codec>] | undefined
-}
+export type * from "./deprecated.ts"
 
 /** Change to be written. */
 interface Writing {
@@ -574,7 +555,7 @@ export const layer = ({
   codec,
   lease = "10 seconds",
   schema = "sluice"
-}: Options = {}): Layer.Layer<Journal, JournalUnavailable, PgClient> => {
+}: PostgresOptions = {}): Layer.Layer<Journal, JournalUnavailable, PgClient> => {
   const problems = [...schemaProblems(schema), ...periodProblems("lease", lease), ...codecProblems(codec)]
   if (problems.length > 0) throw new InvalidOptions({ of: "PostgresJournal.layer", problems })
   return Layer.effect(Journal, make(schema, Duration.toMillis(Duration.fromInputUnsafe(lease)), codec))

@@ -18,7 +18,8 @@ import type { JournalUnavailable } from "../../contract/durableErrors.ts"
 import { type Counts, isEnded, Journal } from "../../contract/Journal.ts"
 import { isWorkedOn } from "../../contract/runStatus.ts"
 import { EndWaiters } from "../../worker/EndWaiters.ts"
-import { areAlike, type Codec, type Codecs, codecProblems, encoded } from "../encodedJournal.ts"
+import { areAlike, type Codecs, codecProblems, encoded } from "../encodedJournal.ts"
+import type { SqliteOptions } from "../journalOptions.ts"
 import { attempt } from "./connection.ts"
 import { Database } from "./Database.ts"
 import { filenameProblems, realPath } from "./fileProblems.ts"
@@ -27,25 +28,8 @@ import { Runs } from "./Runs.ts"
 import { transactionIn } from "./sqlClient.ts"
 
 export type { Codec } from "../encodedJournal.ts"
+export type * from "./deprecated.ts"
 export { sqlClient } from "./sqlClient.ts"
-
-/** Options for the storage of runs, and for their recovery. */
-export interface Options {
-  /** Path of the file. The file is created if it is missing, but its folder is not. */
-  readonly filename: string
-  /**
-   * Time for which the owner keeps its runs without a heartbeat, because it is suspended or its event loop is blocked.
-   * A finite duration of at least a millisecond. Default: 10 seconds. A process that is suspended while it writes keeps
-   * the file locked until it continues or dies. The runs of a process that has died are recovered at once.
-   */
-  readonly lease?: Duration.Input | undefined
-  /**
-   * Codec that encrypts or compresses the data of runs: payloads, inputs, store values, signals and failures. Without a codec, anyone who
-   * can read the file can read this data. Names, ids and tags are never encoded, as runs are found by them. With a list of codecs, the
-   * journal can read what each of them has written.
-   */
-  readonly codec?: Codec | readonly [Codec, ...ReadonlyArray<Codec>] | undefined
-}
 
 const make = (
   filename: string,
@@ -345,7 +329,11 @@ const sharedLayer = (path: string, lease: number, codec: Codecs | undefined): Jo
  * const live = Durable.layer(greeting).pipe(Layer.provide(SqliteJournal.layer({ filename: "greetings.db" })))
  * ```
  */
-export const layer = ({ codec, filename, lease = "10 seconds" }: Options): Layer.Layer<Journal, JournalUnavailable> => {
+export const layer = ({
+  codec,
+  filename,
+  lease = "10 seconds"
+}: SqliteOptions): Layer.Layer<Journal, JournalUnavailable> => {
   const problems = [...filenameProblems(filename), ...periodProblems("lease", lease), ...codecProblems(codec)]
   if (problems.length > 0) throw new InvalidOptions({ of: "SqliteJournal.layer", problems })
   return sharedLayer(realPath(filename), Duration.toMillis(Duration.fromInputUnsafe(lease)), codec)
