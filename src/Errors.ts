@@ -4,8 +4,8 @@
  * Failures are tagged errors in the type of the Effect that can fail with them. `Effect.catchTag` and the `.catchTag` of a handler catch
  * them by `_tag`.
  *
- * The types prevent all other errors. If a program bypasses the types, the function that it calls throws such an error, or a run dies with
- * it.
+ * The types prevent all other errors. If a program bypasses the types, the function that it calls throws such an error. Within a run, the
+ * run dies with it.
  */
 import { Data, Duration, Effect, Schema } from "effect"
 import { AnyCause, Anything } from "./text/causeJson.ts"
@@ -19,7 +19,7 @@ export { NoBranchCompleted } from "./deprecated/NoBranchCompleted.ts"
  * The definition or the handlers of a workflow are invalid. `.start()`, `implement` and `layer` throw this error. It lists every problem,
  * and not only the first one.
  *
- * A call dies with this error if the workflow lacks the state, the entry or the signal that the call names. The test kit uses it to reject
+ * A call dies with this error if it names a state, an entry or a signal that the workflow lacks. The test kit uses it to reject
  * options that do not match their workflow.
  */
 export class WorkflowDefinitionError extends Data.TaggedError("WorkflowDefinitionError")<{
@@ -261,7 +261,7 @@ export class CompensationFailed extends Schema.TaggedError<CompensationFailed>()
   }
 }
 
-/** Failure of `get`, `update` and `modify` of the store: a key without an initial value was read before it was set. */
+/** Failure of `get`, `update` and `modify` of the store. A key without an initial value was read before it was set. */
 export class StoreKeyMissing extends Schema.TaggedError<StoreKeyMissing>()("StoreKeyMissing", {
   key: Schema.String
 }) {

@@ -64,7 +64,7 @@ export interface RunParked<out State extends string = string> extends InRun<Stat
  */
 export interface RunStalled<out State extends string = string> extends InRun<State> {
   readonly _tag: "RunStalled"
-  /** Why the journal is not available. */
+  /** Reason why the journal is not available. */
   readonly reason: string
 }
 
@@ -166,7 +166,10 @@ export interface TransitionTaken<
   readonly _tag: "TransitionTaken"
   readonly target: Target
   readonly payload: Payload
-  /** Signal or deadline that has ended the work, if a function of `.on` or `.after` has chosen the target: `on Cancel`, `after 1d`. */
+  /**
+   * Signal or deadline that has ended the work: `on Cancel`, `after 1d`. Absent unless a function of `.on` or `.after` has chosen the
+   * target.
+   */
   readonly by?: string
 }
 

@@ -1,7 +1,7 @@
 /**
  * Join rules. A join rule decides when the join of a split or a forEach continues, and which `results` it receives.
  *
- * Every branch is a fiber of its own. When a rule has decided, it interrupts the branches that still run, and waits for their finalizers
+ * Every branch is a fiber of its own. When a rule has decided, it interrupts the branches that still run. It waits for their finalizers
  * before the join continues.
  *
  * No rule counts a defect, or a branch that is interrupted from within. Either of them stops the other branches and ends the run.

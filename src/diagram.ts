@@ -80,7 +80,7 @@ export const svg = (drawable: Drawable, options: DiagramSvgOptions = {}): Effect
 
 const loadGraphviz = () =>
   Effect.tryPromise({
-    // A catch at the import tells bundlers that the package may be missing.
+    // With a catch at the import, bundlers accept that the package is missing.
     try: () => import("@hpcc-js/wasm-graphviz").catch(rethrow).then(({ Graphviz }) => Graphviz.load()),
     catch: (cause) => new GraphvizUnavailable({ package: "@hpcc-js/wasm-graphviz", cause })
   })

@@ -7,8 +7,8 @@
  * The circuit breaker and the rate limiter here are those of Effect. They come from the context when the handler runs, so that a Layer
  * determines their policy and their store.
  *
- * A guard can be used in `.guard(...)` of a handler, and in a branch, as `effect.pipe(guard)`. If a branch is interrupted because the join
- * rule has decided, this does not count as a failure of the dependency.
+ * A guard can be used in `.guard(...)` of a handler, and in a branch, as `effect.pipe(guard)`. A branch that its join rule interrupts does
+ * not count as a failure of the dependency.
  */
 import { type Context, Effect, type Semaphore } from "effect"
 import { CircuitBreaker, RateLimiter } from "effect/persistence"
@@ -23,7 +23,7 @@ export * from "./guard/deprecated.ts"
  *
  * Fails with `CircuitBreakerError`, whose `reason` says why; a `.catchTag("CircuitBreakerError", ...)` turns it into a
  * transition. The policy and the store are those of the Layer: `CircuitBreaker.layer({ ... })` over
- * `CircuitBreaker.layerStoreMemory()`, or over `CircuitBreaker.layerStoreRedis()` to share circuits between processes.
+ * `CircuitBreaker.layerStoreMemory()`. With `CircuitBreaker.layerStoreRedis()`, circuits are shared between processes.
  *
  * ```ts
  * import { Data, Effect, Layer, Schema } from "effect"
@@ -71,7 +71,7 @@ export const circuitBreaker =
  * `RateLimiter.layer` over `RateLimiter.layerStoreMemory`, or over `RateLimiter.layerStoreRedis(...)` to share limits
  * between processes.
  *
- * It throws `InvalidOptions` if `limit` or `tokens` is not a whole number of at least 1, or if `window` is invalid.
+ * It throws `InvalidOptions` if `limit` or `tokens` is not a whole number of at least 1. It does the same for an invalid `window`.
  */
 export const rateLimiter = <const Limit extends number, In extends ReadonlyArray<unknown> = ReadonlyArray<unknown>>(
   options: RateLimiterOptions<string | ((...context: In) => string), Limit>

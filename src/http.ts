@@ -44,7 +44,7 @@ export const group = <D extends AnyDefinition, Name extends string = WorkflowNam
   options: { readonly path?: HttpRouter.PathInput | undefined; readonly name?: Name | undefined } = {}
 ): HttpGroup<D, NoInfer<Name>> => {
   const { name = definition.graph.name, path = `/${encodeURIComponent(name)}` } = options
-  // The endpoints and their types come from the same table. Their schemas have the name of the group.
+  // The endpoints and their types come from the same definition. Their schemas have the name of the group.
   return makeGroup({ ...definition.graph, name }, path) as object as HttpGroup<D, Name>
 }
 

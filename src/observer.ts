@@ -64,7 +64,7 @@ export const of = <D extends AnyDefinition, E = never, R = never>(
   observing(
     "Observer.of",
     (definition) => definition === graph,
-    // The events of a definition's runs have the types of its table.
+    // The events of a definition's runs have the types that it declares.
     observe as (event: RunEvent) => Effect.Effect<unknown, E, R>,
     options
   )

@@ -1,8 +1,8 @@
 /** `sluice publish`: writes the tables of a module's workflows to a file beside it. A later change can be checked against this file. */
 import { Console, Effect, FileSystem, Option, Schema } from "effect"
 import { Command, Flag } from "effect/cli"
-import type { Deployed } from "../deploy/compareTable.ts"
-import { type Published, tableOf, writeTables } from "../deploy/publishedTables.ts"
+import type { Deployed } from "../deploy/compareDefinition.ts"
+import { type Published, tableOf, writeTables } from "../deploy/publishedDefinitions.ts"
 import type { Graph } from "../graph/Graph.ts"
 import { visible } from "../text/visible.ts"
 import { source } from "./loadModule.ts"

@@ -1,6 +1,6 @@
 /** Workflows of a module that continue runs after a deploy, with their migrations. */
 import { Effect } from "effect"
-import type { Deployed } from "../deploy/compareTable.ts"
+import type { Deployed } from "../deploy/compareDefinition.ts"
 import { migrationProblems } from "../durable/versions/migrationProblems.ts"
 import type { Exports } from "./moduleExports.ts"
 import { refusal, type UserError } from "./userErrors.ts"

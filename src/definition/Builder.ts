@@ -212,7 +212,7 @@ export interface Builder<
    * It compiles only if every target is declared. Every place must be reachable from a start, and an exit from every state. Otherwise, it
    * throws a `WorkflowDefinitionError` at run time, which lists every problem.
    *
-   * Runs of a table without exits never end. They continue until they are interrupted or cancelled, and each state needs a target.
+   * Runs of a definition without exits never end. They continue until they are interrupted or cancelled, and each state needs a target.
    */
   start<const Start extends StartName<States>, const Entry extends States = never>(
     name: StartOf<States, Start, NoProblem<SoundnessProblem<States, Exits, Places, PlacesIn<Extras>, Start | Entry>>>,
@@ -242,8 +242,8 @@ type WithInitial<C extends CellRecord, I> = [keyof I] extends [never]
 // A value that is not a schema has an error of its own, and declares no failure.
 type DeclaredBy<F extends PayloadSchema> = [PayloadSchema] extends [F] ? never : F["Type"]
 
-// If the table has no problem, the type of the start is any state, as in the constructors of handlers. An editor renames texts of one type
-// together.
+// If the definition has no problem, the type of the start is any state, as in the constructors of handlers. An editor renames texts of one
+// type together.
 type StartOf<States extends string, Start, Soundness> = unknown extends Soundness
   ? Inferred<Start> & StartName<States>
   : Start & Soundness
@@ -318,35 +318,36 @@ export interface SignalOptions<Reply> {
   readonly early?: "keep" | "drop" | undefined
 }
 
-interface Table extends Omit<Graph, "start" | "entries"> {}
+/** Graph of a definition that has no start yet. */
+interface Draft extends Omit<Graph, "start" | "entries"> {}
 
-const makeBuilder = (table: Table): object => ({
-  places: (record: AnyPlaces) => makeBuilder({ ...table, places: [...table.places, ...placesOf(record)] }),
-  signals: (record: AnyExtras) => makeBuilder({ ...table, signals: [...table.signals, ...extrasOf(record)] }),
-  events: (record: AnyExtras) => makeBuilder({ ...table, events: [...table.events, ...extrasOf(record)] }),
+const makeBuilder = (draft: Draft): object => ({
+  places: (record: AnyPlaces) => makeBuilder({ ...draft, places: [...draft.places, ...placesOf(record)] }),
+  signals: (record: AnyExtras) => makeBuilder({ ...draft, signals: [...draft.signals, ...extrasOf(record)] }),
+  events: (record: AnyExtras) => makeBuilder({ ...draft, events: [...draft.events, ...extrasOf(record)] }),
   state: (name: string, payload: PayloadSchema, targets: ReadonlyArray<string>) =>
-    makeBuilder(withPlace(table, { kind: "state", name, payload, targets })),
+    makeBuilder(withPlace(draft, { kind: "state", name, payload, targets })),
   exit: (name: string, payload: PayloadSchema = Schema.Void, { rollback = false }: ExitOptions = {}) =>
-    makeBuilder(withPlace(table, { kind: "exit", name, payload, targets: [], rollback })),
+    makeBuilder(withPlace(draft, { kind: "exit", name, payload, targets: [], rollback })),
   signal: (name: string, payload?: PayloadSchema, options?: SignalOptions<PayloadSchema>) =>
-    makeBuilder({ ...table, signals: [...table.signals, ...extrasOf({ [name]: { payload, ...options } })] }),
+    makeBuilder({ ...draft, signals: [...draft.signals, ...extrasOf({ [name]: { payload, ...options } })] }),
   event: (name: string, payload?: PayloadSchema, options?: KeptEventOptions) =>
-    makeBuilder({ ...table, events: [...table.events, ...extrasOf({ [name]: { payload, ...options } })] }),
+    makeBuilder({ ...draft, events: [...draft.events, ...extrasOf({ [name]: { payload, ...options } })] }),
   tag: (name: string, schema: TagSchema, options?: TagOptions) =>
-    makeBuilder({ ...table, tags: [...table.tags, tagOf(name, schema, options)] }),
+    makeBuilder({ ...draft, tags: [...draft.tags, tagOf(name, schema, options)] }),
   fallback: (targets: ReadonlyArray<string> | object) =>
-    makeBuilder({ ...table, fallback: [...table.fallback, ...namesOf(targets)] }),
+    makeBuilder({ ...draft, fallback: [...draft.fallback, ...namesOf(targets)] }),
   store: (cells: CellRecord, initial: Readonly<Record<string, unknown>> = {}) => {
     const begun = EffectRecord.map(initial, (value, key): Cell<CellSchema> => {
       const schema = Object.hasOwn(cells, key) ? cells[key] : undefined
-      if (schema === undefined) throw refused(table, `the store has no key '${key}', which has an initial value`)
+      if (schema === undefined) throw refused(draft, `the store has no key '${key}', which has an initial value`)
       return { _tag: "Cell", schema: schemaOf(schema), initial: value }
     })
-    return makeBuilder({ ...table, cells: { ...table.cells, ...cells, ...begun } })
+    return makeBuilder({ ...draft, cells: { ...draft.cells, ...cells, ...begun } })
   },
-  failure: (failure: PayloadSchema) => makeBuilder({ ...table, failure: either(table.failure, failure) }),
+  failure: (failure: PayloadSchema) => makeBuilder({ ...draft, failure: either(draft.failure, failure) }),
   start: (start: string, ...entries: ReadonlyArray<string>) =>
-    makeDefinition({ ...table, start, entries: [start, ...entries.filter((entry) => entry !== start)] })
+    makeDefinition({ ...draft, start, entries: [start, ...entries.filter((entry) => entry !== start)] })
 })
 
 const tagOf = (
@@ -365,7 +366,7 @@ const tagOf = (
   }
 }
 
-const refused = ({ name: workflow }: Table, problem: string) =>
+const refused = ({ name: workflow }: Draft, problem: string) =>
   new WorkflowDefinitionError({ workflow, problems: [problem] })
 
 /**
@@ -378,7 +379,7 @@ const either = (before: PayloadSchema | undefined, failure: PayloadSchema): Payl
   return Schema.isSchema(before) ? Schema.Union([failure, before]) : before
 }
 
-const withPlace = (table: Table, place: GraphPlace): Table => ({ ...table, places: [...table.places, place] })
+const withPlace = (draft: Draft, place: GraphPlace): Draft => ({ ...draft, places: [...draft.places, place] })
 
 // A definition without the option `version` declares none, so that declaration files do not repeat it.
 type Versioned<V extends number> = V extends number ? Version<V> : never
@@ -413,7 +414,7 @@ export const define = <const Name extends string, const V extends number = never
   name: Name,
   options: DefinitionOptions<V> = {}
 ): Builder<Name, never, never, Fallback<never>, {}, never, Versioned<V>> =>
-  // The parameters of the builder exist in its type only; the value accumulates the same table as data.
+  // The parameters of the builder exist in its type only; the value accumulates the same declarations as data.
   makeBuilder({
     name,
     // An invalid version has a message as its type, and is a problem of the definition.

@@ -1,4 +1,4 @@
-/** Entries of the table for the records of a definition. */
+/** Parts of the graph for the records of a definition. */
 import { Schema } from "effect"
 import type { GraphEvent, GraphPlace, GraphSignal } from "../graph/Graph.ts"
 import type { AnyExtras, AnyPlaces } from "../types/Places.ts"

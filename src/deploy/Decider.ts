@@ -1,5 +1,5 @@
 /**
- * Repeats past decisions of runs. It calls the functions of handlers with the data of that time, but does not run the Effects that they
+ * Repeats past decisions of runs. It calls the functions of handlers with the data of that time. It does not run the Effects that they
  * return. So it changes nothing in the world, and writes nothing.
  */
 import { Cause, DateTime, Duration, Effect, Exit, Predicate, Record } from "effect"
@@ -24,7 +24,7 @@ import { causeLine } from "../text/errorLine.ts"
 import type { JournalSchema } from "../types/Journal.ts"
 import type { AnyFunction } from "../types/Result.ts"
 import type { AnyStore } from "../types/Store.ts"
-import type { Deployed } from "./compareTable.ts"
+import type { Deployed } from "./compareDefinition.ts"
 
 /** Workflow with its handlers. */
 export interface Deciding extends Deployed {

@@ -1,7 +1,7 @@
 /** Code for a missing migration, with a function for each part of a run that the present version cannot read. */
 import type { Graph } from "../graph/Graph.ts"
-import type { Problem } from "./compareTable.ts"
-import { classNameOf } from "./publishedTables.ts"
+import type { Problem } from "./compareDefinition.ts"
+import { classNameOf } from "./publishedDefinitions.ts"
 
 /** Writes a migration for some problems. `definition` is the exported name of the present definition. */
 export const writeMigration = (

@@ -1,22 +1,22 @@
-/** Report on the effects of a change on the runs of a published table, for a terminal or as Markdown for a pull request. */
+/** Report on the effects of a change on the runs of a published definition. It is text for a terminal, or Markdown for a pull request. */
 import { drawChange } from "../diagram/changeDiagram.ts"
 import type { Graph } from "../graph/Graph.ts"
 import { visible } from "../text/visible.ts"
 import { count } from "../text/words.ts"
 import { type Decisions, type Difference, waysOf } from "./compareDecisions.ts"
-import type { Compared, Problem } from "./compareTable.ts"
+import type { Compared, Problem } from "./compareDefinition.ts"
 import { writeMigration } from "./missingMigration.ts"
 
-/** Published table, and the result of its comparison with the present code. */
+/** Published definition, and the result of its comparison with the present code. */
 export interface Reported {
-  /** Source of the table: a revision or a file. */
+  /** Source of the definition: a revision or a file. */
   readonly source: string
   readonly before: Graph
   readonly now: Graph
   /** Exported name of the present definition. */
   readonly definition: string
   readonly compared: Compared
-  /** Whether a migration leads from the version of the table, or none is needed. */
+  /** Whether a migration leads from the version of the definition, or none is needed. */
   readonly isCovered: boolean
   /** Number of runs in progress by state, if a journal was read. */
   readonly runs?: ReadonlyMap<string, number>

@@ -10,7 +10,7 @@ export interface SchemaCode {
 
 /** Writes schemas as code. In JavaScript, it has no types. */
 export const writeSchemas = (payloads: ReadonlyArray<PayloadSchema>, isTyped: boolean): SchemaCode => {
-  // Published tables contain only payloads with a schema.
+  // Published definitions contain only payloads with a schema.
   const schemas = Array.dedupe(payloads) as ReadonlyArray<unknown> as ReadonlyArray<Schema.Top>
   const asts = schemas.map(({ ast }) => ast)
   if (!Array.isReadonlyArrayNonEmpty(asts)) return { write: () => "", constants: [] }

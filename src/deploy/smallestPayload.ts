@@ -18,7 +18,7 @@ export interface Failing {
   readonly input: Option.Option<unknown>
 }
 
-/** Finds the smallest payload for the last visit of a run; none if the state fails only because of the world. */
+/** Finds the smallest payload for the last visit of a run. It finds none if the state fails only because of the world. */
 export const smallestFailure = (
   journal: Journal,
   deployed: Deciding,

@@ -2,7 +2,7 @@
 import { Duration, Schema } from "effect"
 
 /**
- * Failure of `Join.partialTimeout`: at the end of the time, no branch had succeeded or failed, or there was no branch at all.
+ * Failure of `Join.partialTimeout`. At the end of the time, no branch had succeeded or failed, or there was no branch at all.
  *
  * @deprecated Write `Join.allSettled({ within })`, which does not fail: its `results` say that no branch has ended.
  */

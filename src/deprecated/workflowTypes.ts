@@ -1,8 +1,8 @@
 /**
  * Older names of types in `Workflow`.
  *
- * Editors strike out `Workflow.X` in a program only if `X` is declared again, here and in the other files of older names. Generic type
- * aliases are only exported again: the compiler infers their arguments from the alias itself, and a second one would hide it.
+ * Editors strike out `Workflow.X` in a program only if `X` is declared again. All files of older names do so. Generic type
+ * aliases are only exported again. The compiler infers their arguments from the alias itself, and a second one would hide it.
  */
 import type { Duration } from "effect"
 import type { AnyDefinition } from "../types/Table.ts"

@@ -30,8 +30,8 @@ export interface PictureNode {
 export type Change = "added" | "gone"
 
 /**
- * Status of a node in the picture of a run. The run has missed or visited the node, is there now, or has ended there by a failure or an
- * interruption.
+ * Status of a node in the picture of a run. The run has missed or visited the node, or is there now. Otherwise, it has failed or was
+ * interrupted there.
  */
 export type NodeStatus = "missed" | "visited" | "current" | "failed" | "interrupted"
 

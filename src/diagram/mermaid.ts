@@ -168,7 +168,7 @@ const makeIds = (picture: Picture): ReadonlyMap<string, string> => {
 /** Replaces each character that Mermaid could read as syntax by its number. */
 const escape = (text: string): string =>
   printable(text)
-    // Mermaid reads a dot or dash outside a word as part of a list, and a colon as part of a style.
+    // Mermaid reads a dot or dash outside a word as part of a list. It reads a colon as part of a style.
     .replace(
       /[.-](?![\p{L}\p{N}])|(?<![\p{L}\p{N}])[.-]|:(?! )|[^\p{L}\p{M}\p{N} _,.:()↺-]/gu,
       (c) => `#${c.codePointAt(0)};`

@@ -144,7 +144,7 @@ const describeState = (
   return [statusOf(runs), happened]
 }
 
-/** Returns a text for the number and duration of the visits of a state, and for the time that they waited. */
+/** Returns a text for the visits of a state: their number, their duration, and the time that they waited. */
 const describeTime = (visits: ReadonlyArray<RecordedVisit>, waits: ReadonlyArray<Stretch>, now: number): string => {
   const [took, waited] = [sumOf(visits, now), sumOf(waits, now)]
   const often = visits.length > 1 ? `${count(visits.length, "visit")}, ` : ""

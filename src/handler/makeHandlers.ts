@@ -118,8 +118,8 @@ export interface HandlerConstructors {
    * Makes named branches that run concurrently, each in a fiber of its own. `.join` decides when the state continues. A branch is a
    * function that returns a value or an Effect of one, or a generator that returns one.
    *
-   * `concurrency` is the number of branches that run at a time: a whole number of at least 1, or a function of the context that returns
-   * one. Default: all.
+   * `concurrency` is the number of branches that run at a time. It is a whole number of at least 1, or a function of the context that
+   * returns one. Default: all.
    */
   split<
     D extends AnyDefinition,
@@ -137,16 +137,16 @@ export interface HandlerConstructors {
    * Makes one branch for each item. The branches run concurrently, and `.join` decides when the state continues. `each` returns a value or
    * an Effect of one, or is a generator that returns one.
    *
-   * `concurrency` is the number of branches that run at a time: a whole number of at least 1, or a function of the context that returns
-   * one. Default: all.
+   * `concurrency` is the number of branches that run at a time. It is a whole number of at least 1, or a function of the context that
+   * returns one. Default: all.
    *
    * `name` returns the name of an item for events, diagrams and errors. Default: the index of the item.
    *
    * The items are in an iterable, an `AsyncIterable` or a `Stream`. They are read only when there is room for another branch. With
-   * `concurrency`, a generator is therefore never ahead of the branches, and a Stream is ahead by one chunk at most. Arrays, Sets and Maps
+   * `concurrency`, a generator is therefore never ahead of the branches. A Stream is ahead by one chunk at most. Arrays, Sets and Maps
    * are read as they are when the state begins.
    *
-   * When the join rule has decided, or the state is interrupted, no more items are read, and the source is closed.
+   * When the join rule has decided, or the state is interrupted, the source is closed. No more items are read.
    *
    * If a Stream fails, the state fails with its error, whatever the join rule is. It is a defect if a generator throws, or an
    * `AsyncIterable` rejects.
@@ -198,7 +198,7 @@ export interface HandlerConstructors {
    * const Review = Request.wait("Review", {
    *   Approval: ({ signal, to }) => to.Approved(signal.by),
    *   Withdrawal: ({ to }) => to.Closed("withdrawn")
-   * }).after("2 days", ({ to }) => to.Closed("nobody answered"))
+   * }).after("2 days", ({ to }) => to.Closed("no answer"))
    * ```
    */
   wait<D extends AnyDefinition, const N extends StateName<D>, Cases extends SignalCases<D, N>>(

@@ -21,9 +21,9 @@ export interface Stretch {
   /**
    * Time of the event that reported the start; absent if that event is missing. If the run has parked since, this is the last such event.
    */
-  told?: number
+  reportedAt?: number
   end?: number | undefined
-  /** How the part has ended, if that is known. */
+  /** Result of the part, if it is known. */
   ending?: Ending
   cause?: Cause.Cause<unknown>
 }

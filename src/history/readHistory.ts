@@ -46,24 +46,24 @@ class Recorder {
   private readonly undoings = new Map<string, RecordedUndo>()
   private end = Number.NEGATIVE_INFINITY
 
-  record(told: RunEvent): void {
-    const known = told._tag === "RunStarted" ? undefined : this.runOf(told)
-    const clock = known?.clock ?? this.clockOf(told)
-    const event = straighten(told, clock, known && this.beginningKnown(known, told))
+  record(given: RunEvent): void {
+    const known = given._tag === "RunStarted" ? undefined : this.runOf(given)
+    const clock = known?.clock ?? this.clockOf(given)
+    const event = straighten(given, clock, known && this.beginningKnown(known, given))
     this.end = Math.max(this.end, event.time)
     const run = known ?? this.add(event, clock)
     // If the oldest events are missing, an event that reports an end still shows the earlier start.
     if (run.entry === undefined) run.start = Math.min(run.start, beginningOf(event))
     switch (event._tag) {
       case "RunStarted":
-        run.told = event.time
+        run.reportedAt = event.time
         break
       case "RunParked":
       case "RunStalled":
         break
       case "RunResumed":
         run.isResumed = true
-        run.told = event.time
+        run.reportedAt = event.time
         break
       case "StateEntered":
         enter(run, event)
@@ -77,7 +77,7 @@ class Recorder {
         recordRetry(run, event)
         break
       case "BranchStarted":
-        branchOf(run, event).told = event.time
+        branchOf(run, event).reportedAt = event.time
         break
       case "BranchRetried":
         branchOf(run, event).retries++
@@ -164,18 +164,18 @@ class Recorder {
     switch (event._tag) {
       case "RunParked":
       case "RunFinished":
-        return run.told
+        return run.reportedAt
       case "TransitionTaken":
-        return visit?.told
+        return visit?.reportedAt
       case "Retried":
         return visit?.attempts.at(-1)?.end
       case "Compensated":
       case "CompensationFailed":
-        return this.undoings.get(stepId(event))?.told
+        return this.undoings.get(stepId(event))?.reportedAt
       default: {
         if (!("attempt" in event)) return undefined
         const attempt = visit?.attempts.findLast(({ number }) => number === event.attempt)
-        return ("branch" in event ? attempt?.branches.get(event.index ?? event.branch) : attempt)?.told
+        return ("branch" in event ? attempt?.branches.get(event.index ?? event.branch) : attempt)?.reportedAt
       }
     }
   }
@@ -223,7 +223,7 @@ class Recorder {
   }
 
   private recordUndoing(run: RecordedRun, event: EventOf<"Compensating">): void {
-    const undoing: RecordedUndo = { ...undoOf(event, event.time), told: event.time }
+    const undoing: RecordedUndo = { ...undoOf(event, event.time), reportedAt: event.time }
     const undone = undoing.isUnfinished ? unfinishedIn(run, event) : this.completed.get(stepId(event))?.pop()
     if (undone !== undefined) undone.what.undoing = undoing
     const { steps } = undone?.run ?? run
@@ -264,7 +264,7 @@ const tolerance = 1000
 
 /**
  * Returns an event as if the clock of its run had never been set back. The order of the events, and the duration since a known start, show
- * when the clock was set back, and how far. Durations are measured by a clock that cannot be set back.
+ * each such change and its size. Durations are measured by a clock that cannot be set back.
  */
 const straighten = (event: RunEvent, clock: Clock, beginning: number | undefined): RunEvent => {
   const time = event.time + clock.setBack
@@ -307,7 +307,7 @@ const enter = (run: RecordedRun, { state, time }: EventOf<"StateEntered">): void
     last.end ??= time
   }
   const visit = isSame ? last : addVisit(run, state, time)
-  visit.told = time
+  visit.reportedAt = time
 }
 
 const recordAttempt = (
@@ -317,7 +317,7 @@ const recordAttempt = (
   const visit = visitOf(run, event)
   endWait(visit, event.time)
   const attempt = attemptOf(visit, event)
-  if (event._tag === "AttemptStarted") attempt.told = event.time
+  if (event._tag === "AttemptStarted") attempt.reportedAt = event.time
   else end(attempt, event.time, endings[event._tag], causeOf(event))
 }
 

@@ -9,7 +9,7 @@ const asProblem = <E extends Error>(
   error: Schema.Codec<E, unknown> & { readonly identifier: string },
   status: number,
   title: string,
-  told: (error: E) => E = Function.identity
+  shown: (error: E) => E = Function.identity
 ) => {
   const type = `urn:sluice:${error.identifier}`
   return Schema.Struct({
@@ -24,7 +24,7 @@ const asProblem = <E extends Error>(
       Schema.toType(error),
       SchemaTransformation.transform({
         decode: ({ error }) => error,
-        encode: (error) => ({ type, status, title, detail: told(error).message, error: told(error) })
+        encode: (error) => ({ type, status, title, detail: shown(error).message, error: shown(error) })
       })
     ),
     HttpApiSchema.asJson({ contentType: ProblemDetails.contentType }),

@@ -57,7 +57,7 @@ export const isForged = (
   return origin !== undefined && !hosts.includes(origin.replace(/^https?:\/\//, ""))
 }
 
-/** Limits the size of a body to what a journal accepts for a payload, unless the program has its own limit. */
+/** Limits the size of a body to what a journal accepts for a payload. A limit of the program takes precedence. */
 export const withinLimit = <A, E, R>(endpoint: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
   Effect.updateService(endpoint, HttpIncomingMessage.MaxBodySize, (limit = ByteSize.mebibytes(1)) => limit)
 

@@ -35,7 +35,7 @@ export const branchRetries = counter("workflow.branch.retries", "Retries of sing
 /** Durable runs that continued after their process had died, by workflow. */
 export const recoveries = counter("workflow.recoveries", "Durable runs that continued after their process had died")
 
-/** Decided joins, by workflow, state, strategy and status (`proceeded`, `failed`). */
+/** Decided joins, by workflow, state, join rule (`strategy`) and status (`proceeded`, `failed`). */
 export const joins = counter("workflow.joins", "Decided joins")
 
 /** Ended compensations, by workflow, state and status (`completed`, `failed`). */

@@ -26,16 +26,16 @@ export const observing = <E, R>(
         missed = 0
         return warning
       })
-      const tell = (event: RunEvent) =>
+      const deliver = (event: RunEvent) =>
         Effect.suspend(() => observe(event)).pipe(
           Effect.scoped,
           Effect.catchCause((cause) => Effect.logError("Observer failed. It receives the next events", cause))
         )
-      const tellNext = Effect.flatMap(Queue.take(waiting), (event) => Effect.andThen(warn, tell(event)))
-      const telling = yield* Effect.forkScoped(Effect.ignore(Effect.forever(tellNext, { disableYield: true })))
+      const deliverNext = Effect.flatMap(Queue.take(waiting), (event) => Effect.andThen(warn, deliver(event)))
+      const delivering = yield* Effect.forkScoped(Effect.ignore(Effect.forever(deliverNext, { disableYield: true })))
       yield* Effect.addFinalizer(() =>
         Queue.end(waiting).pipe(
-          Effect.andThen(Fiber.await(telling)),
+          Effect.andThen(Fiber.await(delivering)),
           Effect.timeoutOption(shutdownTimeout),
           Effect.andThen(() => {
             missed += Queue.sizeUnsafe(waiting)

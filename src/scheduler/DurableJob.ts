@@ -31,13 +31,13 @@ export class DurableJob {
   }
 
   /**
-   * Changes the state of the job, even if other processes change it at the same time. Passes the new state to `told`, and returns whether
-   * it has changed. `initial` is the state of a new job.
+   * Changes the state of the job, even if other processes change it at the same time. Passes the new state to `onState`, and returns
+   * whether it has changed. `initial` is the state of a new job.
    */
   change(
     initial: JobState,
     change: (state: JobState) => JobState,
-    told: (state: JobState) => void
+    onState: (state: JobState) => void
   ): Effect.Effect<boolean> {
     const { journal } = this.client
     const changing = Effect.gen({ self: this }, function* () {
@@ -47,7 +47,7 @@ export class DurableJob {
         const after = change(before)
         const isKept = after === before && text !== undefined
         if (!isKept && !(yield* journal.replaceNote(this.name, text, JSON.stringify(after)))) continue
-        told(after)
+        onState(after)
         return after !== before
       }
     })

@@ -29,8 +29,8 @@ export type Overlap<Queue extends number> = "skip" | "queue" | "cancel" | { read
 /** Times at which a job runs: by a cron text or at intervals. Without either, it runs only when `trigger` is called. */
 export interface TimeOptions<Text extends string> extends CronOptions {
   /**
-   * Cron text of five fields (minute, hour, day of the month, month, day of the week), or six with seconds in front. It is read as local
-   * time in `zone`. `L` is the last day of the month.
+   * Cron text of five fields (minute, hour, day of the month, month, day of the week). A sixth field in front has the seconds. It is read
+   * as local time in `zone`. `L` is the last day of the month.
    *
    * A local time that does not exist on the day when clocks go forward moves past the gap. A local time that exists twice counts once,
    * unless `onDstOverlap` says otherwise. So a daily job runs once a day on every day of the year.
@@ -108,8 +108,8 @@ export interface JobValue extends Job<AnyDefinition> {
 const defaultQueue = 16
 
 /**
- * Makes a job for `Scheduler.define`: its workflow, the times and input of its runs, and the policies for overlaps and failures. The job
- * runs the workflow through its Layer.
+ * Makes a job for `Scheduler.define`. A job has a workflow, the times and input of its runs, and the policies for overlaps and failures.
+ * The job runs the workflow through its Layer.
  *
  * ```ts
  * import { DateTime, Schedule, Schema } from "effect"

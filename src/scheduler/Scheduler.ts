@@ -60,8 +60,8 @@ export interface StopOptions {
  * Scheduler with typed jobs. Extend it with a class, so that it has a short name in every hover, error and declaration file:
  * `class Jobs extends Scheduler.define("Jobs", { ... }) {}`.
  *
- * A job executes one run at a time. A failed run is logged, added to the history, and counted for `backoff` and `trip`, also if it died
- * with a defect. It never ends the scheduler. An interrupted run is not a failure.
+ * A job executes one run at a time. A failed run is logged, added to the history, and counted for `backoff` and `trip`. So is a run that
+ * died with a defect. It never ends the scheduler. An interrupted run is not a failure.
  *
  * A tick comes late if the machine has slept, or if the job was busy or held back. Its run still gets the time at which it was due. Ticks
  * do not pile up: when a machine wakes up after several ticks, only the last one counts. When the clock is set back, ticks continue in the
@@ -91,7 +91,7 @@ export interface Scheduler<in out Name extends string, in out Entries extends Jo
 
   /**
    * Requests a run at once, and does not wait for it. A pause or a backoff does not hold back this run. If another run is in progress, the
-   * overlap policy decides whether the new run waits or the other run is cancelled.
+   * overlap policy decides. Either the new run waits, or the other run is cancelled.
    *
    * Fails with `EntryBusy` if the overlap policy has no room for the run. Fails with `EntryTripped` until a tripped job is reset, and with
    * `SchedulerStopped` after a stop.

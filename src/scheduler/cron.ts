@@ -4,7 +4,7 @@ import { Cron, DateTime, Option, Result } from "effect"
 /** Options of a cron trigger. */
 export interface CronOptions {
   /**
-   * Policy for a local time that occurs twice: `"earlier"` or `"later"` selects one of the two instants, and `"both"` selects both.
+   * Policy for a local time that occurs twice. `"earlier"` or `"later"` selects one of the two instants, and `"both"` selects both.
    * Default: `"earlier"`. Use `"both"` for jobs that run many times a day, because they otherwise have an hour without a tick. Do not use
    * it for a daily job that must not run twice.
    */

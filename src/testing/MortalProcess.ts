@@ -59,8 +59,8 @@ export class MortalProcess {
         )
       return [call, bounded]
     })
-    const own: Journal["own"] = (...told) =>
-      Effect.suspend(() => (this.isDead ? Effect.never : Scope.provide(journal.own(...told), this.turn)))
+    const own: Journal["own"] = (...args) =>
+      Effect.suspend(() => (this.isDead ? Effect.never : Scope.provide(journal.own(...args), this.turn)))
     this.journal = { ...journal, ...Object.fromEntries(writes), own }
   }
 

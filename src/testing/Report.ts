@@ -14,7 +14,7 @@ export interface Report<D extends AnyDefinition, out E> {
   readonly exit: Exit.Exit<Outcome<D>, E> | undefined
   /** The transition to the exit, if one was reached. */
   readonly outcome: Outcome<D> | undefined
-  /** Position of a run that has not ended, and the reason why it did not continue; `undefined` if it has ended. */
+  /** Position of a run that has not ended, and the reason why it did not continue. It is `undefined` for an ended run. */
   readonly stuck: Stuck<StateName<D>> | undefined
   /** Duration of the run, in virtual time. */
   readonly duration: Duration.Duration

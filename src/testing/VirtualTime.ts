@@ -1,4 +1,4 @@
-/** Virtual time: a test clock that knows which timer is due next, and lets time pass until a run has ended. */
+/** Virtual time: a test clock that knows which timer is due next. It lets time pass until a run has ended. */
 import { type Clock, Duration, Effect, type Fiber } from "effect"
 import type { TestClock } from "effect/testing"
 

@@ -64,7 +64,7 @@ export const assertReport = <D extends AnyDefinition, E>(report: Report<D, E>, e
   const lines = [
     `The run of ${report.workflow} is not as expected (- expected, + reported):`,
     ...wrong.flatMap(({ difference, name }) => [`  ${name}:`, ...difference.map((line) => `    ${line}`)]),
-    ...(wrong.some(({ name }) => tellsEnding.has(name)) ? [] : [`  It ${describeEnd(reported)}.`])
+    ...(wrong.some(({ name }) => showsEnding.has(name)) ? [] : [`  It ${describeEnd(reported)}.`])
   ]
   throw new AssertionError(
     lines.join("\n"),
@@ -85,7 +85,7 @@ interface Part {
 }
 
 /** Parts whose difference shows how the run ended. */
-const tellsEnding: ReadonlySet<keyof AnyExpected> = new Set(["outcome", "exit", "stuck"])
+const showsEnding: ReadonlySet<keyof AnyExpected> = new Set(["outcome", "exit", "stuck"])
 
 const partsOf = (report: AnyReport, expected: AnyExpected): ReadonlyArray<Part> => {
   const { compensations, duration, events, exit, outcome, path, stuck } = expected

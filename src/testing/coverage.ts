@@ -1,4 +1,4 @@
-/** Coverage of a workflow by a set of tests: states, exits, edges, outcomes of branches, and functions for signals and times. */
+/** Coverage of a workflow by tests: states, exits, edges, outcomes of branches, and functions for signals and times. */
 import { Effect, Exit, type Layer, Record } from "effect"
 import { match, P } from "ts-pattern"
 import { WorkflowDefinitionError } from "../Errors.ts"
@@ -117,13 +117,13 @@ export interface CoverageOptions<Part extends string> {
  * import * as Testing from "sluice/testing"
  *
  * class Greeting extends Workflow.define("Greeting")
- *   .state("Greet", Schema.String, ["Done", "Nobody"])
+ *   .state("Greet", Schema.String, ["Done", "NoName"])
  *   .exit("Done", Schema.String)
- *   .exit("Nobody", Schema.Void)
+ *   .exit("NoName", Schema.Void)
  *   .start("Greet") {}
  *
  * const greeting = Greeting.implement({
- *   Greet: ({ payload, to }) => (payload === "" ? to.Nobody() : to.Done(`Hello, ${payload}`))
+ *   Greet: ({ payload, to }) => (payload === "" ? to.NoName() : to.Done(`Hello, ${payload}`))
  * })
  *
  * const coverage = Testing.coverage(greeting)
@@ -139,11 +139,11 @@ export const coverage = <D extends AnyDefinition>(
 ): Coverage<D> => new Collector(of.graph)
 
 /**
- * Throws an `AssertionError` that lists what the tests do not cover: states, exits, edges, functions, and branches without the required
- * outcomes. Each listed name can be passed in `except`.
+ * Throws an `AssertionError` that lists what the tests do not cover. It lists states, exits, edges, functions, and branches without the
+ * required outcomes. Each listed name can be passed in `except`.
  *
  * ```ts
- * Testing.assertCovered(coverage, { except: ["Nobody", "Greet > Nobody"] })
+ * Testing.assertCovered(coverage, { except: ["NoName", "Greet > NoName"] })
  * ```
  */
 export const assertCovered = <D extends AnyDefinition>(
@@ -275,14 +275,14 @@ class Collector implements Coverage<AnyDefinition> {
     this.seen.add(`${this.isOwn(heard.state, name) ? heard.state : "*"} ${name}`)
   }
 
-  /** Returns whether a state has its own function for a signal or a time, instead of one that all states share. */
+  /** Returns whether a state has its own function for a signal or a time, instead of a shared one. */
   private isOwn(state: string, heard: string): boolean {
     return this.parts.functions.includes(`${state} ${heard}`)
   }
 
   /**
    * Counts an edge. A state may itself declare a target that is also a fallback. Then the edge counts for the fallback only if a shared
-   * function made the transition, or if it followed a failure.
+   * function made the transition, or after a failure.
    */
   private countEdge({ by, runId, state: from, target: to }: TransitionTaken): void {
     const declared = this.parts.edges.includes(edge(from, to))

@@ -73,8 +73,8 @@ const mostMoments = 200
 
 /**
  * Runs a durable workflow under virtual time many times, and kills its process once in each run. The process dies before and after each
- * write to the journal, and at up to 200 moments within the work of states. Another process then continues from the journal. The report
- * says for each crash whether the run ended as it does without one, and which steps were repeated.
+ * write to the journal. It also dies at up to 200 moments within the work of states. Another process then continues from the journal. The
+ * report says for each crash whether the run ended as it does without one, and which steps were repeated.
  *
  * A step whose process dies starts again. So its effects on other systems must be idempotent, by `run.idempotencyKey` or by their nature.
  * The option `effects` reads the `world` at the end, so that the test can check this. `crashes` itself never fails; `assertSurvives`

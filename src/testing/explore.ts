@@ -85,7 +85,7 @@ export interface ExploreOptions<D extends AnyDefinition, W extends object, S> ex
   readonly cancel?: boolean | undefined
   /**
    * Rule for every end: `true` if the rule holds, or a text that describes the problem. If the workflow has no exits, the rule is checked
-   * at every moment at which the run waits only for signals.
+   * whenever the run waits only for signals.
    */
   readonly invariant: (end: { readonly run: End<D>; readonly world: W }) => true | string
 }
@@ -119,7 +119,7 @@ const outagesOf = ({ shared, specs }: WorkflowParts): ReadonlyArray<number> => {
 
 /**
  * Runs a durable workflow in every possible order of events, and checks a rule at each end. If an order breaks the rule, the Effect dies
- * with an `AssertionError` that lists the events of the simplest such order.
+ * with an `AssertionError`. It lists the events of the simplest such order.
  *
  * The search starts with the usual course of events, and tries small differences first. `surprises` limits the number of differences
  * (default: 4), and `processes` the number of simulated processes (default: 5000).

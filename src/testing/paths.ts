@@ -102,7 +102,7 @@ class Walk {
     this.hasExits = [...targets.values()].some((names) => names.length === 0)
   }
 
-  /** Walks the tree of paths with its own stack, because a path can be longer than the call stack of the engine. */
+  /** Walks the tree of paths with its own stack. A path can be longer than the call stack of the engine. */
   *from(entries: ReadonlyArray<string>): Generator<ReadonlyArray<string>> {
     const path: Array<string> = []
     const visited = new Map<string, number>()

@@ -12,7 +12,7 @@ import type { AnyDefinition } from "../types/Table.ts"
 import { type AnyWorkflow, assemble, PartsKey, type WorkflowParts } from "../workflow/Implementation.ts"
 import type { Boundary } from "./MortalProcess.ts"
 import { keepUp } from "./processes.ts"
-import { type RecordedStep, Steps, tellingSteps } from "./recordSteps.ts"
+import { type RecordedStep, recordingSteps, Steps } from "./recordSteps.ts"
 import { withStubs } from "./stubs.ts"
 import { defaultLimit, type TestSettings } from "./TestRun.ts"
 import { VirtualTime } from "./VirtualTime.ts"
@@ -59,7 +59,7 @@ const options = {
 }
 
 /** Calls of the journal at which a crash is tested. Other calls can be repeated without effect. */
-const telling: ReadonlyArray<Boundary["call"]> = ["create", "commit", "send", "revise"]
+const crashPoints: ReadonlyArray<Boundary["call"]> = ["create", "commit", "send", "revise"]
 
 /** Runs a scenario once, with its own clock and journal. If a moment is given, the process dies at it. */
 export const play = (
@@ -140,13 +140,13 @@ class Play {
   private get processes(): Effect.Effect<unknown, never, Scope.Scope> {
     const { memory, parts, settings, steps } = this
     // The type of the workflow under test ensures that its runs can be stored.
-    const workflow = assemble(tellingSteps(parts, steps)) as never
+    const workflow = assemble(recordingSteps(parts, steps)) as never
     const live = Durable.layer<AnyDefinition, never, never>(workflow, options)
     return keepUp({
       memory,
       layer: Layer.provideMerge(live, settings.process ?? Layer.empty),
       diesAt: ({ call, isWritten }) => {
-        if (!telling.includes(call)) return false
+        if (!crashPoints.includes(call)) return false
         if (isWritten && isEnded(Effect.runSync(this.kept).status)) Deferred.doneUnsafe(this.ended, Exit.void)
         return this.dies("boundary", isWritten ? "after writing" : "before writing")
       },

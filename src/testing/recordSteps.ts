@@ -1,4 +1,4 @@
-/** Records the functions of a workflow while they run, so that a process can die in the middle of a step. */
+/** Records the functions of a workflow while they run, so that a process can die within a step. */
 import { Effect, Exit, Record } from "effect"
 import { match, P } from "ts-pattern"
 import { toEffect } from "../engine/result.ts"
@@ -36,24 +36,25 @@ export class Steps {
 }
 
 /** Makes the functions of a workflow record their calls. */
-export const tellingSteps = (parts: WorkflowParts, steps: Steps): WorkflowParts => {
+export const recordingSteps = (parts: WorkflowParts, steps: Steps): WorkflowParts => {
   const { name: workflow } = parts.definition
-  const telling =
+  const recorderOf =
     (state: string) =>
     (step: AnyFunction): AnyFunction => {
-      const told = (context: Called) => steps.begin({ workflow, state, key: context.run.key }, step(context as never))
-      return told as AnyFunction
+      const recorded = (context: Called) =>
+        steps.begin({ workflow, state, key: context.run.key }, step(context as never))
+      return recorded as AnyFunction
     }
   const specs = [...parts.specs].map(([state, { policies, work }]): [string, Spec] => {
-    const tell = telling(state)
-    return [state, { policies: policies.map((policy) => inPolicy(policy, tell)), work: inWork(work, tell) }]
+    const record = recorderOf(state)
+    return [state, { policies: policies.map((policy) => inPolicy(policy, record)), work: inWork(work, record) }]
   })
   // A function that all states share records the state for which it is called.
-  const tellShared: Tell = (step) => {
-    const told = (context: Called & { readonly state: string }) => telling(context.state)(step)(context as never)
-    return told as AnyFunction
+  const recordShared: Recorder = (step) => {
+    const recorded = (context: Called & { readonly state: string }) => recorderOf(context.state)(step)(context as never)
+    return recorded as AnyFunction
   }
-  const policies = parts.shared.policies.map((policy) => inPolicy(policy, tellShared))
+  const policies = parts.shared.policies.map((policy) => inPolicy(policy, recordShared))
   return { ...parts, specs: new Map(specs), shared: { ...parts.shared, policies } }
 }
 
@@ -62,66 +63,66 @@ interface Called {
   readonly run: { readonly key: string }
 }
 
-type Tell = (step: AnyFunction) => AnyFunction
+type Recorder = (step: AnyFunction) => AnyFunction
 
 /** Records the functions of a handler, except routes and inputs of calls, which are pure. */
-const inWork = (work: Work, tell: Tell): Work =>
+const inWork = (work: Work, record: Recorder): Work =>
   match(work)
-    .with({ _tag: "task" }, (task): Work => ({ ...task, run: tell(task.run) }))
+    .with({ _tag: "task" }, (task): Work => ({ ...task, run: record(task.run) }))
     .with({ _tag: "split" }, (split): Work => {
-      const compensations = Record.map(split.compensations, (undo) => inUndo(undo, tell))
-      const policies = Record.map(split.policies, (around) => around.map((policy) => inPolicy(policy, tell)))
+      const compensations = Record.map(split.compensations, (undo) => inUndo(undo, record))
+      const policies = Record.map(split.policies, (around) => around.map((policy) => inPolicy(policy, record)))
       return {
         ...split,
-        branches: Record.map(split.branches, inBranch(tell)),
+        branches: Record.map(split.branches, inBranch(record)),
         compensations,
         policies,
-        join: tell(split.join)
+        join: record(split.join)
       }
     })
     .with({ _tag: "forEach" }, (forEach): Work => {
-      const compensation = forEach.compensation && inUndo(forEach.compensation, tell)
-      const policies = forEach.policies.map((policy) => inPolicy(policy, tell))
-      return { ...forEach, each: inBranch(tell)(forEach.each), compensation, policies, join: tell(forEach.join) }
+      const compensation = forEach.compensation && inUndo(forEach.compensation, record)
+      const policies = forEach.policies.map((policy) => inPolicy(policy, record))
+      return { ...forEach, each: inBranch(record)(forEach.each), compensation, policies, join: record(forEach.join) }
     })
     .with({ _tag: "wait" }, (wait): Work => {
-      const cases = Record.map(wait.cases, tell)
+      const cases = Record.map(wait.cases, record)
       if (wait.limit === undefined) return { ...wait, cases }
-      const then = tell(wait.limit.then)
+      const then = record(wait.limit.then)
       return { ...wait, cases, limit: { ...wait.limit, then } }
     })
-    .with({ _tag: "poll" }, (poll): Work => ({ ...poll, ask: tell(poll.ask) }))
-    .with({ _tag: "call" }, (call): Work => ({ ...call, cases: Record.map(call.cases, tell) }))
+    .with({ _tag: "poll" }, (poll): Work => ({ ...poll, ask: record(poll.ask) }))
+    .with({ _tag: "call" }, (call): Work => ({ ...call, cases: Record.map(call.cases, record) }))
     .with({ _tag: "route" }, (route): Work => route)
     .exhaustive()
 
 const inBranch =
-  (tell: Tell) =>
+  (record: Recorder) =>
   (branch: BranchWork): BranchWork =>
-    typeof branch === "function" ? tell(branch) : branch
+    typeof branch === "function" ? record(branch) : branch
 
-const inPolicy = (policy: Policy, tell: Tell): Policy =>
+const inPolicy = (policy: Policy, record: Recorder): Policy =>
   match(policy)
-    .with({ _tag: "catch" }, (policy): Policy => ({ ...policy, handle: tell(policy.handle) }))
-    .with({ _tag: "catchTags" }, (policy): Policy => ({ ...policy, cases: Record.map(policy.cases, tell) }))
-    .with({ _tag: "on" }, (policy): Policy => ({ ...policy, cases: Record.map(policy.cases, tell) }))
+    .with({ _tag: "catch" }, (policy): Policy => ({ ...policy, handle: record(policy.handle) }))
+    .with({ _tag: "catchTags" }, (policy): Policy => ({ ...policy, cases: Record.map(policy.cases, record) }))
+    .with({ _tag: "on" }, (policy): Policy => ({ ...policy, cases: Record.map(policy.cases, record) }))
     .with({ _tag: "after" }, (policy): Policy => {
-      const then = tell(policy.then)
+      const then = record(policy.then)
       return { ...policy, then }
     })
     .with({ _tag: "compensate" }, (policy): Policy => {
       const { cases, unfinished } = policy
       return {
         ...policy,
-        cases: Record.map(cases, (undo) => inUndo(undo, tell)),
-        unfinished: unfinished && inUndo(unfinished, tell)
+        cases: Record.map(cases, (undo) => inUndo(undo, record)),
+        unfinished: unfinished && inUndo(unfinished, record)
       }
     })
     .with({ _tag: P.union("timeout", "retry", "guard") }, (policy): Policy => policy)
     .exhaustive()
 
-const inUndo = (compensation: Compensation, tell: Tell): Compensation => ({
+const inUndo = (compensation: Compensation, record: Recorder): Compensation => ({
   ...compensation,
-  undo: tell(compensation.undo),
-  unfinished: compensation.unfinished && tell(compensation.unfinished)
+  undo: record(compensation.undo),
+  unfinished: compensation.unfinished && record(compensation.unfinished)
 })

@@ -36,8 +36,8 @@ export interface ScenarioOptions<D extends AnyDefinition, E, K extends ReachedNa
    */
   readonly failures?: ({ readonly [N in StateName<D>]?: fc.Arbitrary<E> | Failing<D, N> } & StateKeys<D>) | undefined
   /**
-   * Number of random visits of each state, at least 1. In later visits, the state makes the transition that is nearest to an exit at once,
-   * so that every run ends. Without exits, the state then waits for ever. Default: 3.
+   * Number of random visits of each state, at least 1. In later visits, the state makes the transition that is nearest to an exit at once.
+   * So every run ends. Without exits, the state then waits for ever. Default: 3.
    */
   readonly visits?: number | undefined
 }

@@ -58,7 +58,7 @@ export const layer = <
     .map((place): GraphPlace => ({ ...place, targets }))
   const spec: Spec = { work: { _tag: "task", run: asFunction(outcome) }, policies: [] }
   const workflow = assemble({
-    definition: { ...graph, name: standInName(name), entries, places: [...states, ...exits], fallback: [] },
+    definition: { ...graph, name: stubName(name), entries, places: [...states, ...exits], fallback: [] },
     specs: new Map(entries.map((entry) => [entry, spec])),
     shared: { policies: [], except: [], rollback: () => true }
   })
@@ -72,9 +72,9 @@ interface Provided {
   readonly [ServiceKey]: Parameters<typeof workflowLayer>[0]
 }
 
-const standInMark = " (stand-in)"
+const stubMark = " (stand-in)"
 
-const standInName = (name: string): string => name + standInMark
+const stubName = (name: string): string => name + stubMark
 
 /** Returns whether a name belongs to a stub for a workflow. */
-export const isStandIn = (name: string): boolean => name.endsWith(standInMark)
+export const isStubName = (name: string): boolean => name.endsWith(stubMark)

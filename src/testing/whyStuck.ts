@@ -8,7 +8,7 @@ import {
   type RecordedWait,
   visitsOf
 } from "../history/History.ts"
-import { isStandIn } from "./stubLayer.ts"
+import { isStubName } from "./stubLayer.ts"
 import type { Replaced } from "./stubs.ts"
 
 export interface Whereabouts {
@@ -85,7 +85,7 @@ const describeWaiting = (waiting: RecordedWait): string =>
 export const waitsForStubs = (at: Whereabouts, replaced: ReadonlyMap<string, Replaced>): boolean => {
   const { branches, called, compensating, state, waiting } = at
   if (compensating !== undefined) return false
-  if (called !== undefined) return isStandIn(called.workflow)
+  if (called !== undefined) return isStubName(called.workflow)
   if (waiting?.for === "signal" || isReplaced(at, replaced)) return true
   const stub = replaced.get(state)
   if (branches.length === 0 || stub === undefined || stub === "work") return false

@@ -1,6 +1,6 @@
 /**
- * Describes any error in one line of text. A program can fail or die with any value: a frozen object, an object whose properties throw, or
- * no object at all. These functions never throw, so that the description never replaces the original failure.
+ * Describes any error in one line of text. A program can fail or die with any value. Examples are a frozen object, an object whose
+ * properties throw, or no object at all. These functions never throw, so that the description never replaces the original failure.
  */
 import { Cause, Formatter, Predicate } from "effect"
 

@@ -131,7 +131,7 @@ export interface TimeContext<D extends AnyDefinition, N extends AnyState<D>> ext
 /** `stay` of the function for a deadline. */
 export interface StayFor {
   (): Stay
-  /** Makes the same result, and sets the next call of the function: after a duration, or at a point in time. */
+  /** Makes the same result, and sets the next call of the function. It takes a duration or a point in time. */
   readonly after: (limit: Duration.Input | DateTime.DateTime) => Stay
 }
 

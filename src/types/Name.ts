@@ -1,4 +1,4 @@
-/** Checks of the names in a table. */
+/** Checks of the names in a definition. */
 
 /** Message for a name that is not a literal. */
 type WideName = "a name has the type string: write a literal, such as 'Paid'"

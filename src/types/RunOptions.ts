@@ -22,7 +22,7 @@ export interface RunOptions<Timeout = Duration.Input | undefined, Id = string | 
    * Id of the run. Default: a UUID of version 7.
    *
    * With an id of your own, a run can fail with `RunIdInUse`. Another run of the workflow in progress has the id then. For durable runs, a
-   * second start with the same id and the same input returns the result of the first run.
+   * second start with the same id and input returns the result of the first run.
    */
   readonly id?: Id | undefined
   /**

@@ -18,7 +18,7 @@ export interface Cell<out S extends CellSchema> {
 /** Schema of a store value. */
 export type CellSchema = Schema.Constraint | InMemory<unknown>
 
-/** Keys of a store: a schema for a key that starts empty, a `Cell` for a key with an initial value. */
+/** Keys of a store. A key that starts empty has a schema, and one with an initial value has a `Cell`. */
 export type CellRecord = Readonly<Record<string, CellSchema | Cell<CellSchema>>>
 
 /** Value of a store key. */

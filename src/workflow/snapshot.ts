@@ -19,7 +19,7 @@ export const isUnchanged = (one: Snapshot<AnyDefinition>, other: Snapshot<AnyDef
   DateTime.Equivalence(one.since, other.since)
 
 /** Follows the events of a run, to return a snapshot at any time. */
-export class Standing {
+export class Snapshots {
   private readonly run: Run
   private startedAt = 0
   private since = 0
@@ -41,12 +41,12 @@ export class Standing {
     switch (event._tag) {
       case "RunStarted":
         this.startedAt = event.time
-        this.stand("running", event)
+        this.setStatus("running", event)
         break
       case "StateEntered":
         this.payload = event.payload
         this.next = undefined
-        this.stand("running", event)
+        this.setStatus("running", event)
         break
       case "TransitionTaken":
         this.next = { _tag: event.target, payload: event.payload }
@@ -56,7 +56,7 @@ export class Standing {
           this.events = { ...this.events, [event.event]: event.payload }
         break
       case "Compensating":
-        this.stand("undoing", event)
+        this.setStatus("undoing", event)
         break
       case "RunFinished":
         this.end(event.exit)
@@ -65,13 +65,13 @@ export class Standing {
       case "Compensated":
       case "CompensationFailed":
         // The undone step may belong to an attempt, after which the run continues.
-        this.stand("running", event)
+        this.setStatus("running", event)
         break
       default:
     }
   }
 
-  private stand(status: RunStatus, { time }: RunEvent): void {
+  private setStatus(status: RunStatus, { time }: RunEvent): void {
     this.status = status
     this.since = time
   }
@@ -93,7 +93,7 @@ export class Standing {
     return { status, since: Math.max(since, wokenAt) }
   }
 
-  get snapshot(): Snapshot<AnyDefinition> {
+  get latest(): Snapshot<AnyDefinition> {
     const { cause, events, next, run, startedAt } = this
     const { since, status, waiting } = this.present
     const { givenInput: input, id, machine } = run

@@ -49,7 +49,7 @@ export interface AnyRun<D extends AnyDefinition> {
   readonly reason: string | undefined
   /** Reason why the run does not continue although it is due: no running process can execute it. */
   readonly stalled: string | undefined
-  /** What a queued run waits for: `other runs with customer "c-7": at most 5 at a time`. */
+  /** Reason why a queued run waits: `other runs with customer "c-7": at most 5 at a time`. */
   readonly queuedFor?: string | undefined
 }
 

@@ -41,7 +41,7 @@ export interface Retention {
    * this number at a time.
    *
    * The history lacks deleted visits. No run can go back to them, or be forked from them. The run also forgets the `id` of each signal from
-   * that time, and the name of the operator who sent it.
+   * that time, and the name of its sender.
    */
   readonly visits?: number | undefined
 }

@@ -1,6 +1,6 @@
 /**
- * Checks a workflow against a published table, and finds the runs of that table that the present code could not continue. It generates the
- * parts of such runs from the published schemas, and reads them as a Layer reads stored ones.
+ * Checks a workflow against a published definition. It finds the runs of that definition that the present code could not continue. It
+ * generates the parts of such runs from the published schemas, and reads them as a Layer reads stored ones.
  */
 import { Arbitrary, Effect, Option, Result, Schema, type SchemaAST } from "effect"
 import { type Codecs, codecsOf, type TextCodec, textCodec } from "../durable/contract/codecs.ts"
@@ -15,7 +15,7 @@ import { schemaOf } from "../store/Store.ts"
 import { errorLine, messageOf } from "../text/errorLine.ts"
 import type { PayloadSchema } from "../types/Place.ts"
 import { doubtsOf } from "./compareSchemas.ts"
-import type { Published } from "./publishedTables.ts"
+import type { Published } from "./publishedDefinitions.ts"
 
 /** Workflow in the form that its Layer uses. */
 export interface Deployed {
@@ -50,7 +50,7 @@ export interface Compared {
   readonly unknown: number
 }
 
-/** Compares a published table with the code that will continue its runs. */
+/** Compares a published definition with the code that will continue its runs. */
 export const compareWith = (published: Published, deployed: Deployed): Compared => {
   const verdicts = partsOf(published, deployed).map(judge)
   const number = (verdict: string) => verdicts.filter((one) => one === verdict).length
@@ -101,7 +101,7 @@ const lineOf = (error: unknown): string => {
   return (messageOf(reason) ?? errorLine(reason)).replace(/\s*\n\s*/g, " ")
 }
 
-// Tables with payloads that have no schema are not published.
+// Definitions with payloads that have no schema are not published.
 const astOf = (payload: PayloadSchema): SchemaAST.AST => (payload as Schema.Top).ast
 
 const partsOf = ({ graph, kept, undone }: Published, deployed: Deployed): ReadonlyArray<Part> => {
@@ -202,8 +202,8 @@ const partsOf = ({ graph, kept, undone }: Published, deployed: Deployed): Readon
 }
 
 /**
- * Returns the migrations of a workflow. If none leads from the table, an empty one is added. It fails at the parts that the missing
- * migration must convert.
+ * Returns the migrations of a workflow. If none leads from the published definition, an empty one is added. It fails at the parts that the
+ * missing migration must convert.
  */
 const migrationsFrom = (from: Graph, { graph, migrations }: Deployed, codecs: Codecs): Migrations => {
   const leads =

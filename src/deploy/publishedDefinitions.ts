@@ -1,6 +1,6 @@
 /**
- * Published tables: definitions whose runs may be in progress, as a module beside the code. The module contains each schema in full, so
- * that a later change of the code changes no published table.
+ * Published definitions, whose runs may be in progress, as a module beside the code. The module contains each schema in full, so
+ * that a later change of the code changes no published definition.
  */
 import { Record } from "effect"
 import type { Graph, GraphWork } from "../graph/Graph.ts"
@@ -21,7 +21,7 @@ export type Undone = Readonly<Record<string, ReadonlyArray<string>>>
 
 export type Kept = Readonly<Record<string, Readonly<Record<string, PayloadSchema>>>>
 
-/** Returns the table of a workflow for publication. */
+/** Returns the definition of a workflow for publication. */
 export const tableOf = (graph: Graph): Published => ({
   graph,
   undone: byState(graph, ({ policies }) =>
@@ -39,20 +39,20 @@ const byState = <A extends object>({ places }: Graph, read: (work: GraphWork) =>
     })
   )
 
-/** Returns the name of the class for a published table. */
+/** Returns the name of the class for a published definition. */
 export const classNameOf = ({ name, version }: Pick<Graph, "name" | "version">): string =>
   `${name.replace(/^(?=\d)|[^\p{L}\p{N}_$]/gu, "_")}${version}`
 
-/** Writes a module with tables. In JavaScript, it has no types. */
-export const writeTables = (tables: ReadonlyArray<Published>, isTyped: boolean): string => {
-  const { constants, write } = writeSchemas(tables.flatMap(schemasIn), isTyped)
-  const undone = writeRecord(tables, ({ undone }) => Record.map(undone, writeList))
-  const kept = writeRecord(tables, ({ kept }) =>
+/** Writes a module with definitions. In JavaScript, it has no types. */
+export const writeTables = (definitions: ReadonlyArray<Published>, isTyped: boolean): string => {
+  const { constants, write } = writeSchemas(definitions.flatMap(schemasIn), isTyped)
+  const undone = writeRecord(definitions, ({ undone }) => Record.map(undone, writeList))
+  const kept = writeRecord(definitions, ({ kept }) =>
     Record.map(kept, (branches) => writeObject(Record.map(branches, write)))
   )
   const code = [
     ...constants,
-    ...tables.map(({ graph }) => writeClass(graph, write)),
+    ...definitions.map(({ graph }) => writeClass(graph, write)),
     ...(undone === undefined ? [] : [`// Transitions that have a compensation.\nexport const undone = ${undone}`]),
     ...(kept === undefined ? [] : [`// Branches that the journal keeps.\nexport const kept = ${kept}`])
   ].join("\n\n")
@@ -87,14 +87,14 @@ const writeClass = (
     `  .start(${JSON.stringify(start)}) {}`
   ].join("\n")
 
-/** Writes one kind of data of all tables, by their classes; `undefined` if no table has such data. */
+/** Writes one kind of data of all definitions, by their classes; `undefined` if no definition has such data. */
 const writeRecord = (
-  tables: ReadonlyArray<Published>,
-  read: (table: Published) => Readonly<Record<string, string>>
+  definitions: ReadonlyArray<Published>,
+  read: (definition: Published) => Readonly<Record<string, string>>
 ): string | undefined => {
-  const lines = tables.flatMap((table) => {
-    const known = read(table)
-    return Record.isEmptyRecord(known) ? [] : [`  ${classNameOf(table.graph)}: ${writeObject(known)}`]
+  const lines = definitions.flatMap((definition) => {
+    const known = read(definition)
+    return Record.isEmptyRecord(known) ? [] : [`  ${classNameOf(definition.graph)}: ${writeObject(known)}`]
   })
   return lines.length === 0 ? undefined : `{\n${lines.join(",\n")}\n}`
 }
