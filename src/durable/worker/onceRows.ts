@@ -24,7 +24,7 @@ export const onceTable: Effect.Effect<unknown, SqlError.SqlError, SqlClient.SqlC
 const longestName = 500
 
 /** Returns the name of the row of a run: its origin, or a hash if that does not fit. SQLite ignores the length of a column. */
-export const rowNameOf = (sql: SqlClient.SqlClient, origin: string): Effect.Effect<string> => {
+export const rowNameOf = (sql: Pick<SqlClient.SqlClient, "onDialectOrElse">, origin: string): Effect.Effect<string> => {
   const fits = sql.onDialectOrElse({ sqlite: () => true, orElse: () => [...origin].length <= longestName })
   if (fits) return Effect.succeed(origin)
   return Effect.map(
