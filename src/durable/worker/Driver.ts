@@ -42,7 +42,7 @@ import { purge, trim } from "./retention.ts"
 import { storeChange } from "./runStore.ts"
 import { compare, publishLimits, report, unblock, wakeChanged, warnOfOlder } from "./startUp.ts"
 import { terminateCallees } from "./stepsToUndo.ts"
-import { backoff, whenAvailable } from "./whenAvailable.ts"
+import { backoff, untilAvailable, type Waiting, whenAvailable } from "./whenAvailable.ts"
 
 /** Largest number of reasons for blocked runs that a process logs. One change of the code may block all runs. */
 const mostReasons = 20
@@ -147,15 +147,30 @@ export class Driver implements Host, Taker {
     return this.clock.currentTimeMillisUnsafe()
   }
 
-  commit(change: Change, watching?: Pick<Hooks, "stalled">): Effect.Effect<Committed> {
-    return Effect.map(this.waitFor(this.journal.commit(change), watching), (committed) => {
+  commit(change: Change): Effect.Effect<Committed> {
+    return this.commitThen(change, undefined, Effect.succeed)
+  }
+
+  commitThen<A>(
+    change: Change,
+    watching: Pick<Hooks, "stalled"> | undefined,
+    then: (committed: Committed) => Effect.Effect<A>
+  ): Effect.Effect<A> {
+    const writing = this.journal.commit(change)
+    const onSuccess = (committed: Committed) => {
       // A change that only takes messages is no progress.
       if (change.next ?? change.standing ?? change.parts ?? change.settled) this.clear(change.run)
       if (change.next !== undefined) this.trimLater(change)
       const status = change.standing?.status
       if (status !== undefined && isEnded(status) && committed !== "Lost" && committed !== "Told") this.ended[status]++
       for (const follower of this.followers.of(change.run) ?? []) follower()
-      return committed
+      return then(committed)
+    }
+    // Each transition comes here. A journal that is available costs it only one Effect.
+    return Effect.matchEffect(writing, {
+      onSuccess,
+      onFailure: (error) =>
+        Effect.flatMap(untilAvailable(this.journal, this.workflow, writing, error, this.waiting(watching)), onSuccess)
     })
   }
 
@@ -413,9 +428,12 @@ export class Driver implements Host, Taker {
       return
     }
     const { hasMoreSignals, run } = read.success
+    if (run.version === loaded.version) {
+      this.work(read.success)
+      return
+    }
     const cells = storeChange(loaded.cells, run.cells, this.machine.graph.cells)
-    if (run.version === loaded.version) this.work(read.success)
-    else if (this.machine.nodes.get(run.visit.place)!.edges === undefined) this.move(read.success, cells)
+    if (this.machine.nodes.get(run.visit.place)!.edges === undefined) this.move(read.success, cells)
     else if (hasMoreSignals && !isWhole) this.beginWhole(loaded)
     else {
       const left = new Set(run.inbox.map(({ n }) => n))
@@ -546,7 +564,11 @@ export class Driver implements Host, Taker {
     effect: Effect.Effect<A, E | JournalUnavailable, R>,
     watching?: Pick<Hooks, "stalled">
   ): Effect.Effect<A, Exclude<E, JournalUnavailable>, R> {
-    return whenAvailable(this.journal, this.workflow, effect, { watching, isClosed: () => this.isClosed })
+    return whenAvailable(this.journal, this.workflow, effect, this.waiting(watching))
+  }
+
+  private waiting(watching: Waiting["watching"]): Waiting {
+    return { watching, isClosed: () => this.isClosed }
   }
 }
 

@@ -56,8 +56,14 @@ export interface Host extends UndoHost {
   readonly isStopping: boolean
   /** Milliseconds since the epoch. */
   now(): number
-  /** Writes a change as soon as the journal is available. If the change has to wait, `watching` receives that. */
-  commit(change: Change, watching?: Pick<Hooks, "stalled">): Effect.Effect<Committed>
+  /** Writes a change as soon as the journal is available. */
+  commit(change: Change): Effect.Effect<Committed>
+  /** Does the same, and continues with the result. If the change has to wait, `watching` receives that. */
+  commitThen<A>(
+    change: Change,
+    watching: Pick<Hooks, "stalled"> | undefined,
+    then: (committed: Committed) => Effect.Effect<A>
+  ): Effect.Effect<A>
   /** Reads all messages that a run has not taken. */
   inboxOf(run: number): Effect.Effect<ReadonlyArray<Message>>
   /** Writes that a run does not take a signal. */
@@ -331,19 +337,20 @@ export class OwnedRun implements RunJournal {
   }
 
   writeTransition(transition: Transition): Effect.Effect<Transition | Parked> {
-    return Effect.suspend(() => {
-      const undone = this.parts.undoAbandoned()
-      return undone === undefined ? this.moveOn(transition) : Effect.flatMap(undone, () => this.moveOn(transition))
+    const node = this.host.machine.nodes.get(transition._tag)!
+    return Effect.uninterruptibleMask((restore) => {
+      const first = this.parts.undoAbandoned() ?? (this.mayMiss(node) ? this.readSignals : undefined)
+      return first === undefined
+        ? this.moveOn(node, transition)
+        : restore(Effect.flatMap(first, () => this.writeTransition(transition)))
     })
   }
 
-  /** Writes the next state or exit of the run, and the end of its visit. */
-  private moveOn(transition: Transition): Effect.Effect<Transition | Parked> {
+  /** Writes the next state or exit of the run, and the end of its visit. The caller is uninterruptible. */
+  private moveOn(node: Node, transition: Transition): Effect.Effect<Transition | Parked> {
     const { host, parts, run } = this
-    const { codecs, machine, options, version } = host
+    const { codecs, options, version } = host
     const { _tag: place } = transition
-    const node = machine.nodes.get(place)!
-    if (this.mayMiss(node)) return Effect.flatMap(this.readSignals, () => this.moveOn(transition))
     const at = host.now()
     const standing = this.standingAfter(node, transition, at)
     const next = { place, payload: this.encode(transition), at, version }
@@ -355,7 +362,8 @@ export class OwnedRun implements RunJournal {
     const heard = isNext ? node.hears : node.ears
     run.forget(node, heard)
     // A cancellation between the write and this code would undo the previous visit. The journal would reject that.
-    return this.write({ next, standing, ...this.withSignals(parts.takeCompleted(), commands) }, () => {
+    const { parts: completed, taken } = this.withSignals(parts.takeCompleted(), commands)
+    return this.writeThen({ next, standing, taken, parts: completed }, () => {
       this.seq++
       this.began = at
       parts.clear()
@@ -400,6 +408,7 @@ export class OwnedRun implements RunJournal {
     commands: ReadonlyArray<number>
   ): Pick<Change, "taken" | "parts"> {
     const { takenSignals } = this.run
+    if (takenSignals.length === 0) return { taken: commands, parts }
     const replies = takenSignals.flatMap((taken) => this.writeReply(taken))
     return { taken: [...takenSignals.map(({ signal }) => signal.place), ...commands], parts: joined(parts, replies) }
   }
@@ -618,10 +627,12 @@ export class OwnedRun implements RunJournal {
   }
 
   /** Writes a change, and with it the changes of the store. The store is left out if the visit may restart before its next transition. */
-  write(change: Happened): Effect.Effect<void>
-  /** Writes a change, and then calls `then`. An interruption cannot prevent the call. */
-  write<A>(change: Happened, then: () => A): Effect.Effect<A>
-  write(change: Happened, then: () => unknown = Function.constVoid): AnyEffect {
+  write(change: Happened): Effect.Effect<void> {
+    return Effect.uninterruptible(this.writeThen(change, Function.constVoid))
+  }
+
+  /** Writes a change, and then calls `then`. The caller is uninterruptible, so nothing prevents the call. */
+  private writeThen<A>(change: Happened, then: () => A): Effect.Effect<A> {
     const { cells, host, key, parts, run, seq, stopped } = this
     if (stopped === "lost") return Effect.interrupt
     const { next, standing } = change
@@ -646,7 +657,7 @@ export class OwnedRun implements RunJournal {
       input: changed?.input,
       cells: changed === undefined ? this.besideOldStore(stored) : { ...changed.cells, ...stored }
     }
-    const committed = Effect.flatMap(host.commit(written, run.hooks), (committed) => {
+    return host.commitThen(written, run.hooks, (committed) => {
       if (committed === "Lost") {
         this.stopped = "lost"
         return Effect.interrupt
@@ -661,7 +672,6 @@ export class OwnedRun implements RunJournal {
       this.parkedUntil = committed === "Due" ? host.now() : (standing?.wakeAt ?? Number.POSITIVE_INFINITY)
       return Effect.succeed(then())
     })
-    return Effect.uninterruptible(committed)
   }
 
   /**

@@ -8,7 +8,7 @@ import { JournalUnavailable } from "../contract/durableErrors.ts"
 import type { Journal } from "../contract/Journal.ts"
 import { journalStalled } from "../journals/journalMetrics.ts"
 
-interface Waiting {
+export interface Waiting {
   /** Hooks of the run that waits. `stalled` is called when the wait starts. */
   readonly watching?: Pick<Hooks, "stalled"> | undefined
   /** Whether the process has stopped waiting. Another process then continues from the last change. */
@@ -35,37 +35,46 @@ export const whenAvailable = <A, E, R>(
   effect: Effect.Effect<A, E | JournalUnavailable, R>,
   options: Waiting = {}
 ): Effect.Effect<A, Exclude<E, JournalUnavailable>, R> =>
-  Effect.catch(effect, (error) => {
-    const { isClosed = () => false, watching } = options
-    const end = (error: E | JournalUnavailable) =>
-      // TypeScript does not narrow `E` here.
-      error instanceof JournalUnavailable ? Effect.interrupt : Effect.fail(error as Exclude<E, JournalUnavailable>)
-    if (!(error instanceof JournalUnavailable)) return end(error)
-    const stalled = Metric.withAttributes(journalStalled, { [attribute.workflow]: workflow })
-    const again = Effect.retry(effect, {
-      schedule: backoff,
-      while: (error) => error instanceof JournalUnavailable && !isClosed()
-    })
-    const begin = Effect.suspend(() => {
-      watching?.stalled(error.reason)
-      const isFirst = count(journal, 1)
-      const log = Effect.logWarning(`The journal is not available, and runs wait for it: ${error.reason}`)
-      return Effect.andThen(Metric.modify(stalled, 1), Effect.when(log, Effect.succeed(isFirst)))
-    })
-    const over = (exit: Exit.Exit<unknown, unknown>) => {
-      const isAvailable = count(journal, -1) && Exit.isSuccess(exit)
-      const log = Effect.logInfo("The journal is available again")
-      return Effect.andThen(Metric.modify(stalled, -1), Effect.when(log, Effect.succeed(isAvailable)))
-    }
-    return Effect.catch(
-      Effect.acquireUseRelease(
-        begin,
-        () => again,
-        (_, exit) => over(exit)
-      ),
-      end
-    )
+  Effect.catch(effect, (error) => untilAvailable(journal, workflow, effect, error, options))
+
+/** Same as `whenAvailable`, for an operation that has failed with `error` already. */
+export const untilAvailable = <A, E, R>(
+  journal: Journal,
+  workflow: string,
+  effect: Effect.Effect<A, E | JournalUnavailable, R>,
+  error: E | JournalUnavailable,
+  options: Waiting
+): Effect.Effect<A, Exclude<E, JournalUnavailable>, R> => {
+  const { isClosed = () => false, watching } = options
+  const end = (error: E | JournalUnavailable) =>
+    // TypeScript does not narrow `E` here.
+    error instanceof JournalUnavailable ? Effect.interrupt : Effect.fail(error as Exclude<E, JournalUnavailable>)
+  if (!(error instanceof JournalUnavailable)) return end(error)
+  const stalled = Metric.withAttributes(journalStalled, { [attribute.workflow]: workflow })
+  const again = Effect.retry(effect, {
+    schedule: backoff,
+    while: (error) => error instanceof JournalUnavailable && !isClosed()
   })
+  const begin = Effect.suspend(() => {
+    watching?.stalled(error.reason)
+    const isFirst = count(journal, 1)
+    const log = Effect.logWarning(`The journal is not available, and runs wait for it: ${error.reason}`)
+    return Effect.andThen(Metric.modify(stalled, 1), Effect.when(log, Effect.succeed(isFirst)))
+  })
+  const over = (exit: Exit.Exit<unknown, unknown>) => {
+    const isAvailable = count(journal, -1) && Exit.isSuccess(exit)
+    const log = Effect.logInfo("The journal is available again")
+    return Effect.andThen(Metric.modify(stalled, -1), Effect.when(log, Effect.succeed(isAvailable)))
+  }
+  return Effect.catch(
+    Effect.acquireUseRelease(
+      begin,
+      () => again,
+      (_, exit) => over(exit)
+    ),
+    end
+  )
+}
 
 /** Schedule of operations that are retried until they succeed. */
 export const backoff = Schedule.min([Schedule.exponential("10 millis"), Schedule.spaced("1 second")])

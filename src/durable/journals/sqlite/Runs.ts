@@ -518,23 +518,23 @@ export class Runs {
   /** Writes the standing of a run. Returns whether a message in its inbox makes the parked run due. */
   private stand(run: number, { place, seq, version }: Visit, standing: Standing, isHeld: boolean): boolean {
     const { notes, reason, since, status, waitsFor } = standing
+    const isEnd = isEnded(status) && (notes ?? reason) === undefined
+    if (isEnd && this.sql.end.run(status, since, seq, place, run, version).changes === 1) return false
     const inbox = isHeld || isEnded(status) ? [] : all<Waking>(this.sql.waking, run)
     const wakeAt = isHeld ? undefined : dueWhenLeft(standing, inbox)
-    const isEnd = isEnded(status) && (notes ?? reason) === undefined
-    if (!isEnd || this.sql.end.run(status, since, seq, place, run, version).changes === 0)
-      this.sql.stand.run(
-        run,
-        status,
-        since,
-        wakeAt ?? null,
-        JSON.stringify(waitsFor),
-        notes ?? null,
-        reason ?? null,
-        isHeld ? 1 : 0,
-        seq,
-        place,
-        version
-      )
+    this.sql.stand.run(
+      run,
+      status,
+      since,
+      wakeAt ?? null,
+      JSON.stringify(waitsFor),
+      notes ?? null,
+      reason ?? null,
+      isHeld ? 1 : 0,
+      seq,
+      place,
+      version
+    )
     if (letsOthersGoOn(standing)) this.letOthersGoOn(run, isEnded(status), since)
     return wakeAt !== standing.wakeAt
   }

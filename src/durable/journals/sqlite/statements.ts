@@ -58,10 +58,10 @@ export const statements = {
       seq = ?9, place = ?10, version = ?11,
       recoveries = iif((?8 = 1 or ?2 = 'blocked') and seq = ?9, recoveries, 0)
     where n = ?1`,
-  // For most runs, no other column has to be reset at their end. A change of fewer columns changes fewer indexes.
+  // Most runs have no other column to reset at their end, and nothing waits for them. A change of fewer columns changes fewer indexes.
   end: `update sluice_run set status = ?, since = ?, held = 0, seq = ?, place = ?
     where n = ? and version = ? and wake_at is null and waits_for = '[]' and notes is null and reason is null
-      and recoveries = 0`,
+      and recoveries = 0 and caller is null and queue is null and is_awaited = 0`,
   others: `select id, caller, workflow, queue, is_awaited from sluice_run
     where n = ? and (caller is not null or queue is not null or is_awaited = 1)`,
   awaitEnd: "update sluice_run set is_awaited = 1 where n = ? returning status",
