@@ -22,10 +22,12 @@ const live = (open: Open, life: number) =>
     const real = yield* open
     const [allBegun, died] = [Latch.makeUnsafe(life > 2), Latch.makeUnsafe()]
     let begun = 0
-    // A dead process writes nothing.
+    // A dead process writes nothing. A write takes some time, in which a run that has started may kill its process.
     const journal: Journal = {
       ...real,
       commit: (change) => (died.isOpen() ? Effect.succeed("Lost") : real.commit(change)),
+      putOff: (...given) =>
+        Effect.andThen(Effect.sleep(20), () => (died.isOpen() ? Effect.void : real.putOff(...given))),
       take: (...given) => (died.isOpen() ? Effect.succeed([]) : real.take(...given))
     }
     const job = Job.implement({

@@ -1,5 +1,4 @@
 /** The order fulfilment: every exit and the ways to it, single handlers, the table, and the program. */
-import { execFileSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "@effect/vitest"
 import { Duration, Effect, Exit, Layer, Option } from "effect"
@@ -27,6 +26,7 @@ import {
   Warehouse
 } from "../../examples/order-fulfilment/services.ts"
 import * as Shipping from "../../examples/order-fulfilment/shipping.ts"
+import { executeSync } from "../support/children.ts"
 import { inTurn } from "../support/runs.ts"
 
 interface Overrides {
@@ -554,7 +554,7 @@ describe("the program", () => {
   it("runs as a program of its own", () => {
     const register = new URL("../support/register.mjs", import.meta.url).href
     const main = fileURLToPath(new URL("../../examples/order-fulfilment/main.ts", import.meta.url))
-    const output = execFileSync(process.execPath, ["--import", register, main], { encoding: "utf8" })
+    const output = executeSync(process.execPath, ["--import", register, main])
     expect(output.split("\n").filter((line) => line.startsWith("A-"))).toEqual(endings)
   })
 })

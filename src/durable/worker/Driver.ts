@@ -32,7 +32,7 @@ import { blocked, hasToQueue, queued, terminated, unblocked, woken } from "../co
 import { Migrations } from "../versions/Migrations.ts"
 import { type Given, type ReadableRun, Reader } from "../versions/Reader.ts"
 import { Drivers } from "./Drivers.ts"
-import type { DueRuns, Taker } from "./DueRuns.ts"
+import type { Admitted, DueRuns, Taker } from "./DueRuns.ts"
 import { EventWriter } from "./EventWriter.ts"
 import { Listeners } from "./Listeners.ts"
 import { type Host, type Migrated, OwnedRun } from "./OwnedRun.ts"
@@ -385,12 +385,15 @@ export class Driver implements Host, Taker {
     return this.active.size + this.underWay > 0
   }
 
-  accept(runs: ReadonlyArray<LoadedRun>): Effect.Effect<void> {
+  admit(runs: ReadonlyArray<LoadedRun>): Admitted {
     const [begin, wait] = this.drivers.suspects.admit(runs, this.now(), this.options.maxRecoveries)
-    for (const run of begin) this.begin(run)
-    if (wait.length === 0) return Effect.void
     const keys = wait.map(({ key }) => key)
-    return this.waitFor(this.journal.putOff(keys, this.now() + pause))
+    return {
+      giveBack: keys.length === 0 ? Effect.void : this.waitFor(this.journal.putOff(keys, this.now() + pause)),
+      begin: () => {
+        for (const run of begin) this.begin(run)
+      }
+    }
   }
 
   unblock(key: number): Effect.Effect<void> {

@@ -18,11 +18,19 @@ export interface Taker {
   now(): number
   /** Executes a transfer of runs from the journal to the driver. */
   handOver<A, E>(transfer: Effect.Effect<A, E>): Effect.Effect<A, E>
-  /** Starts runs that were taken for the driver. */
-  accept(runs: ReadonlyArray<LoadedRun>): Effect.Effect<void>
+  /** Decides which of the runs that were taken for the driver may start. */
+  admit(runs: ReadonlyArray<LoadedRun>): Admitted
   /** Makes a run due that another process has blocked, if the code of the driver can continue it. */
   unblock(key: number): Effect.Effect<void>
   waitFor<A>(effect: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A>
+}
+
+/** Decision about taken runs. */
+export interface Admitted {
+  /** Returns the runs that have to wait to the journal. */
+  readonly giveBack: Effect.Effect<void>
+  /** Starts the other runs. */
+  readonly begin: () => void
 }
 
 /** A driver that takes part in the search. */
@@ -159,10 +167,13 @@ export class DueRuns {
   ): Effect.Effect<ReadonlyArray<Taker>, JournalUnavailable> {
     const taking = Effect.flatMap(this.journal.take(servedBy(takers), now, limit), (runs) => {
       const chosen = runs.map((run) => takers.find((taker) => serves(taker, run))!)
-      const accepted = Effect.forEach(new Set(chosen), (taker) =>
-        unlessClosed(taker.accept(runs.filter((_, at) => chosen[at] === taker)))
-      )
-      return Effect.as(accepted, chosen)
+      const admitted = [...new Set(chosen)].map((taker) => taker.admit(runs.filter((_, at) => chosen[at] === taker)))
+      // A run may kill its process as soon as it starts. That death would count for all runs that the process still owns.
+      const givenBack = Effect.forEach(admitted, ({ giveBack }) => unlessClosed(giveBack), { discard: true })
+      return Effect.map(givenBack, () => {
+        for (const { begin } of admitted) begin()
+        return chosen
+      })
     })
     return takers.reduce((transfer, taker) => taker.handOver(transfer), taking)
   }
