@@ -190,13 +190,19 @@ const fiveStates: Measure = (folder) =>
         const cost = yield* costOf<unknown, unknown, Count | WorkflowEngine.WorkflowEngine>(all)
         if (round >= 0) costs.push(cost)
       }
+    const hand = subjects["by hand"]
     return Object.entries(subjects).map(([name, { costs, runs }]) => ({
       "five states, 100 runs at once": name,
       "runs/s": spread(
         costs.map(({ wall }) => (runs / wall) * 1000),
         "lowest"
       ),
-      "µs of processor a run": spread(costs.map(({ processor }) => (processor / runs) * 1000))
+      "µs of processor a run": spread(costs.map(({ processor }) => (processor / runs) * 1000)),
+      "to by hand": spread(
+        costs.map(({ processor }, round) => processor / runs / (hand.costs[round]!.processor / hand.runs)),
+        "highest",
+        2
+      )
     }))
   }).pipe(Effect.provide(Layer.merge(live(join(folder, "runs.db")), fiveSteps)))
 

@@ -28,10 +28,6 @@ const ringOf = {
     A: ({ payload, to }) => (payload < steps ? to.B(payload + 1) : to.Done(payload)),
     B: ({ payload, to }) => to.A(payload + 1)
   }),
-  route: Ring.implement({
-    A: Ring.route("A", ({ payload, to }) => (payload < steps ? to.B(payload + 1) : to.Done(payload))),
-    B: Ring.route("B", ({ payload, to }) => to.A(payload + 1))
-  }),
   generator: Ring.implement({
     *A({ payload, to }) {
       const next = yield* Effect.succeed(payload + 1)
@@ -133,7 +129,6 @@ const transitions: Rows = {
     sync(steps, hand.succeed)
   ]),
   ...row("transition, plain function", 0.5, () => [sync(steps, ringOf.plain.run(0)), sync(steps, hand.succeed)]),
-  ...row("transition, route", 0.5, () => [sync(steps, ringOf.route.run(0)), sync(steps, hand.succeed)]),
   ...row("transition, generator", 1.25, () => [sync(steps, ringOf.generator.run(0)), sync(steps, hand.generator)]),
   ...row("transition, generator that waits", 1.25, () => [
     promise(steps, ringOf.waiting.run(0)),
@@ -204,14 +199,16 @@ const splitAll = (count: number, branch: (index: number) => Effect.Effect<number
   return [promise(count, ours.run(0)), promise(count, theirs)] as const
 }
 
-const losers = (count: number, join: "any" | "quorum") => {
+const losers = (count: number, join: "any" | "atLeast") => {
   const branch = (index: number): Effect.Effect<number, Failed> =>
     index === count - 1 ? Effect.as(Effect.yieldNow, index) : Effect.never
   const split = Fan.split("Split", branchesOf(count, branch))
   const decided =
     join === "any"
       ? split.join(Join.any, ({ results, to }) => to.Done(results.value)).catch(({ to }) => to.Done(0))
-      : split.join(Join.quorum(1), ({ results, to }) => to.Done(results.length)).catch(({ to }) => to.Done(0))
+      : split
+          .join(Join.atLeast(1), ({ results, to }) => to.Done(results.successes.length))
+          .catch(({ to }) => to.Done(0))
   const race = Effect.suspend(() => Effect.raceAll(Array.from({ length: count }, (_, i) => branch(i))))
   return [promise(count, Fan.implement({ Split: decided }).run(0)), promise(count, race)] as const
 }
@@ -231,7 +228,7 @@ const splits: Rows = Object.assign(
   ),
   ...counts.map((n) => row(`split any, ${n - 1} sleeping losers, a branch`, budgetOf(n, 1.2), () => losers(n, "any"))),
   ...counts.map((n) =>
-    row(`split quorum, ${n - 1} sleeping losers, a branch`, budgetOf(n, 1.2), () => losers(n, "quorum"))
+    row(`split atLeast, ${n - 1} sleeping losers, a branch`, budgetOf(n, 1.2), () => losers(n, "atLeast"))
   )
 )
 

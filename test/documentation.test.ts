@@ -72,7 +72,7 @@ interface Findings {
 }
 
 /** The programs of `examples`, which the check of types compiles, too. */
-const programs = globSync("examples/**/*.ts", { cwd: root })
+const programs = globSync(["examples/**/*.ts", "bench/*.ts"], { cwd: root })
 
 /** The path of a block in the program that the compiler sees. Only there does it have a file. */
 const pathOf = ({ line, source }: Block): string => join(root, `${source}.${line}.ts`)

@@ -11,12 +11,12 @@ import { visible } from "../text/visible.ts"
 import type { Place } from "./journal.ts"
 import type { Source } from "./loadModule.ts"
 import type { Exports, Found } from "./moduleExports.ts"
-import { isSameTable, tablesToPublish } from "./publish.ts"
+import { definitionsToPublish, isSameDefinition } from "./publish.ts"
 import { publishedAt, publishedIn, publishedPath } from "./publishedFile.ts"
 import { servedBy } from "./servedWorkflows.ts"
 import { refusal, refusing } from "./userErrors.ts"
 
-/** Published tables to compare a module with. */
+/** Published definitions to compare a module with. */
 export interface Against {
   /** Git revisions, or files with published definitions. */
   readonly sources: ReadonlyArray<string>
@@ -34,12 +34,14 @@ export const checkAgainst = Effect.fnUntraced(function* (
   const served = yield* servedBy(exports)
   const reports = yield* Effect.forEach(sources, (from) =>
     Effect.gen(function* () {
-      const tables = yield* existsSync(from) ? publishedIn({ ...source, file: from }) : publishedAt(source, from)
-      if (tables.length === 0) {
+      const definitions = yield* existsSync(from) ? publishedIn({ ...source, file: from }) : publishedAt(source, from)
+      if (definitions.length === 0) {
         const problem = `'${visible(from)}' has no published definitions of this module`
         yield* Console.error(`${problem}, so nothing is compared. \`sluice publish\` writes them`)
       }
-      return yield* Effect.forEach(tables, (table) => reportOn(table, from, served, exports.found, place))
+      return yield* Effect.forEach(definitions, (definition) =>
+        reportOn(definition, from, served, exports.found, place)
+      )
     })
   )
   const all = reports.flat(2)
@@ -48,21 +50,22 @@ export const checkAgainst = Effect.fnUntraced(function* (
   if (workflows.size > 0) return yield* refusal.runsWouldStop(exports.file, [...workflows])
   const path = publishedPath(source.file)
   const published = yield* publishedIn({ ...source, file: path })
-  const expected = tablesToPublish(served, published)
+  const expected = definitionsToPublish(served, published)
   const isCurrent =
-    published.length === expected.length && expected.every((table) => published.some((one) => isSameTable(one, table)))
+    published.length === expected.length &&
+    expected.every((definition) => published.some((one) => isSameDefinition(one, definition)))
   if (!isCurrent) return yield* refusal.publishedOutdated(path, exports.file)
 })
 
-/** Returns the report on a table, if the module has a workflow with the same name. */
+/** Returns the report on a definition, if the module has a workflow with the same name. */
 const reportOn = Effect.fnUntraced(function* (
-  table: Published,
+  published: Published,
   source: string,
   served: ReadonlyArray<Deployed>,
   found: ReadonlyArray<Found>,
   place: Option.Option<Place>
 ) {
-  const { name, version } = table.graph
+  const { name, version } = published.graph
   const deployed = served.find(({ graph }) => graph.name === name)
   if (deployed === undefined) return []
   const { graph, migrations } = deployed
@@ -71,10 +74,10 @@ const reportOn = Effect.fnUntraced(function* (
   return [
     {
       source,
-      before: table.graph,
+      before: published.graph,
       now: graph,
       definition: definition?.name ?? name,
-      compared: compareWith(table, deployed),
+      compared: compareWith(published, deployed),
       isCovered: version === graph.version || migrations.some(({ from }) => from.version === version),
       ...asked
     } satisfies Reported

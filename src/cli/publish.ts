@@ -1,8 +1,8 @@
-/** `sluice publish`: writes the tables of a module's workflows to a file beside it. A later change can be checked against this file. */
+/** `sluice publish`: writes the definitions of a module's workflows to a file beside it. A later change can be checked against this file. */
 import { Console, Effect, FileSystem, Option, Schema } from "effect"
 import { Command, Flag } from "effect/cli"
 import type { Deployed } from "../deploy/compareDefinition.ts"
-import { type Published, tableOf, writeTables } from "../deploy/publishedDefinitions.ts"
+import { type Published, publishedOf, writeDefinitions } from "../deploy/publishedDefinitions.ts"
 import type { Graph } from "../graph/Graph.ts"
 import { visible } from "../text/visible.ts"
 import { source } from "./loadModule.ts"
@@ -25,14 +25,15 @@ export const publish = Command.make(
     const served = yield* servedBy(yield* findIn(source))
     const file = Option.getOrElse(out, () => publishedPath(source.file))
     const earlier = yield* publishedIn({ ...source, file })
-    const tables = tablesToPublish(served, earlier)
-    if (tables.length === 0) return yield* refusal.nothingToPublish(source.file)
-    for (const table of tables) {
-      const before = sameVersion(earlier, table.graph)
-      if (before !== undefined && !isSameTable(before, table)) yield* Console.error(warnOf(table.graph, file))
+    const definitions = definitionsToPublish(served, earlier)
+    if (definitions.length === 0) return yield* refusal.nothingToPublish(source.file)
+    for (const definition of definitions) {
+      const before = sameVersion(earlier, definition.graph)
+      if (before !== undefined && !isSameDefinition(before, definition))
+        yield* Console.error(warnOf(definition.graph, file))
     }
     const fs = yield* FileSystem.FileSystem
-    yield* Effect.mapError(fs.writeFileString(file, writeTables(tables, isTypeScript(file))), (cause) =>
+    yield* Effect.mapError(fs.writeFileString(file, writeDefinitions(definitions, isTypeScript(file))), (cause) =>
       refusal.writeFailed(file, cause)
     )
   }, userErrors)
@@ -42,10 +43,10 @@ export const publish = Command.make(
 )
 
 /**
- * Returns the tables of the workflows of a module: the present ones, and the earlier ones from which a migration leads. A workflow runs
- * only in memory if a payload has no schema. Then it has no table.
+ * Returns the definitions of the workflows of a module: the present ones, and the earlier ones from which a migration leads. A workflow runs
+ * only in memory if a payload has no schema. Then it has no definition.
  */
-export const tablesToPublish = (
+export const definitionsToPublish = (
   served: ReadonlyArray<Deployed>,
   earlier: ReadonlyArray<Published>
 ): ReadonlyArray<Published> =>
@@ -55,15 +56,15 @@ export const tablesToPublish = (
       ...migrations
         .toSorted((one, other) => one.from.version - other.from.version)
         .map(({ from }) => ({ undone: {}, kept: {}, ...sameVersion(earlier, from), graph: from })),
-      tableOf(graph)
+      publishedOf(graph)
     ])
 
-const sameVersion = (tables: ReadonlyArray<Published>, { name, version }: Graph): Published | undefined =>
-  tables.find(({ graph }) => graph.name === name && graph.version === version)
+const sameVersion = (definitions: ReadonlyArray<Published>, { name, version }: Graph): Published | undefined =>
+  definitions.find(({ graph }) => graph.name === name && graph.version === version)
 
 /** Returns whether two published definitions have the same content, regardless of the format of their files. */
-export const isSameTable = (one: Published, other: Published): boolean =>
-  writeTables([one], true) === writeTables([other], true)
+export const isSameDefinition = (one: Published, other: Published): boolean =>
+  writeDefinitions([one], true) === writeDefinitions([other], true)
 
 const isTypeScript = (file: string): boolean => /\.[cm]?ts$/.test(file)
 

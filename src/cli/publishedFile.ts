@@ -15,9 +15,9 @@ export const publishedPath = (file: string): string => {
   return join(dirname(file), `${basename(file, extension)}.published${extension}`)
 }
 
-/** Returns the tables of a file; none if the file does not exist. */
+/** Returns the definitions of a file; none if the file does not exist. */
 export const publishedIn = Effect.fnUntraced(function* (source: Source) {
-  return existsSync(source.file) ? tablesIn(yield* load(source)) : []
+  return existsSync(source.file) ? definitionsIn(yield* load(source)) : []
 })
 
 /** Returns the published definitions of a module at a revision; none if the file did not exist then. */
@@ -34,7 +34,7 @@ export const publishedAt = Effect.fnUntraced(function* ({ file, timeout }: Sourc
   const copy = join(directory, `.${process.pid}.${name}`)
   return yield* Effect.acquireUseRelease(
     Effect.sync(() => writeFileSync(copy, text.value)),
-    () => Effect.map(load({ file: copy, timeout }), tablesIn),
+    () => Effect.map(load({ file: copy, timeout }), definitionsIn),
     () => Effect.sync(() => rmSync(copy))
   )
 })
@@ -48,8 +48,8 @@ const run = async (cwd: string, args: ReadonlyArray<string>): Promise<Option.Opt
   }
 }
 
-const tablesIn = (module: Readonly<Record<string, unknown>>): ReadonlyArray<Published> => {
-  /** Returns the entry for a table in an exported constant of the module. */
+const definitionsIn = (module: Readonly<Record<string, unknown>>): ReadonlyArray<Published> => {
+  /** Returns the entry for a definition in an exported constant of the module. */
   const known = <A>(constant: string, name: string): Readonly<Record<string, A>> =>
     Predicate.hasProperty(module[constant], name) ? (module[constant][name] as Readonly<Record<string, A>>) : {}
   return Object.entries(module).flatMap(([name, value]) =>

@@ -192,7 +192,7 @@ const steer = <const Name extends string>(
   ).pipe(Command.withDescription(description))
 
 const cancel = steer("cancel", "Cancels runs, and undoes their completed steps", openStatuses, ({ client, run }) =>
-  operations.tell(client, run.id, "cancel")
+  operations.command(client, run.id, "cancel")
 )
 
 const retry = steer(

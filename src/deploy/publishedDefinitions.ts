@@ -22,7 +22,7 @@ export type Undone = Readonly<Record<string, ReadonlyArray<string>>>
 export type Kept = Readonly<Record<string, Readonly<Record<string, PayloadSchema>>>>
 
 /** Returns the definition of a workflow for publication. */
-export const tableOf = (graph: Graph): Published => ({
+export const publishedOf = (graph: Graph): Published => ({
   graph,
   undone: byState(graph, ({ policies }) =>
     policies.flatMap((policy) => (policy.kind === "compensate" ? policy.targets : [])).toSorted()
@@ -44,7 +44,7 @@ export const classNameOf = ({ name, version }: Pick<Graph, "name" | "version">):
   `${name.replace(/^(?=\d)|[^\p{L}\p{N}_$]/gu, "_")}${version}`
 
 /** Writes a module with definitions. In JavaScript, it has no types. */
-export const writeTables = (definitions: ReadonlyArray<Published>, isTyped: boolean): string => {
+export const writeDefinitions = (definitions: ReadonlyArray<Published>, isTyped: boolean): string => {
   const { constants, write } = writeSchemas(definitions.flatMap(schemasIn), isTyped)
   const undone = writeRecord(definitions, ({ undone }) => Record.map(undone, writeList))
   const kept = writeRecord(definitions, ({ kept }) =>

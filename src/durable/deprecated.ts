@@ -22,7 +22,7 @@ export const terminate = <D extends AnyDefinition>(
   definition: D & HasGraph,
   id: string
 ): Effect.Effect<void, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
-  using(definition, (client) => operations.tell(client, id, "terminate"))
+  using(definition, (client) => operations.command(client, id, "terminate"))
 
 /**
  * Moves a run back to an earlier visit.

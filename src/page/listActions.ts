@@ -54,7 +54,7 @@ const actions: Readonly<Record<string, Action>> = {
     // An open run changes its status and its state by itself. That matters only if the list has a filter for it.
     listedSince: ({ since, startedAt, visit }, query) =>
       Math.max(startedAt, query.get("status") || reasonIn(query) ? since : 0, query.get("state") ? visit.at : 0),
-    steer: (client, runs) => steerAll(runs, ({ id }) => operations.tell(client, id, "cancel")),
+    steer: (client, runs) => steerAll(runs, ({ id }) => operations.command(client, id, "cancel")),
     describe: describeSteered
   },
   delete: {

@@ -1,6 +1,6 @@
 /** Actions on a run from its page: forms that first say what will happen, and their results. */
 import { Effect, Result, type Schema } from "effect"
-import type { Run } from "../durable/client/DurableRun.ts"
+import type { CompletedStep, Run } from "../durable/client/DurableRun.ts"
 import { firstUndone } from "../durable/client/operations.ts"
 import { masked } from "../durable/client/redaction.ts"
 import { using } from "../durable/client/service.ts"
@@ -125,7 +125,7 @@ const withPayload = <E>(
 export const drawForms = (
   workflow: Served,
   run: Run<AnyDefinition>,
-  toUndo: ReadonlyArray<Durable.CompletedStep>,
+  toUndo: ReadonlyArray<CompletedStep>,
   canContinue: boolean,
   refused: Filled | undefined
 ): Html => {
@@ -190,7 +190,7 @@ ${drawFields(state, filled)}
 <p class="soft">Hidden values stay as they are unless you enter others.</p>
 <button class="primary" name="do" value="retry">Retry with this</button></form></details>`
 
-const drawSteps = (steps: ReadonlyArray<Durable.CompletedStep>): Html =>
+const drawSteps = (steps: ReadonlyArray<CompletedStep>): Html =>
   html`<ul>${steps.map(
     ({ kind, name, state }) => html`<li>${state}${kind !== "target" && `: ${short(name)}`}</li>`
   )}</ul>`

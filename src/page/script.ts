@@ -4,16 +4,16 @@
  */
 export const script = `const state = document.getElementById("state")
 
-/** What the server has said last of each part that can change. */
+/** Last version from the server of each part that can change. */
 const parts = new Map()
 for (const part of document.querySelectorAll("[data-live]")) parts.set(part.id, part.cloneNode(true))
 
-/** Somebody who types, or has been asked something, is not disturbed. */
+/** A part is not replaced while the user types in it, or has a question open. */
 const isBusy = (part) =>
   (part.contains(document.activeElement) && document.activeElement.matches("input, select, textarea")) ||
   part.querySelector(":popover-open") !== null
 
-/** The browser reads the page by itself: here, no text becomes markup. */
+/** The browser parses the page itself, so no text becomes markup here. */
 const load = () =>
   new Promise((resolve, reject) => {
     const request = new XMLHttpRequest()
@@ -53,7 +53,7 @@ const show = () => {
   }
 }
 
-/** What is said already is not said again to those who listen. */
+/** A screen reader does not get the same message twice. */
 const say = (text) => { if (state.textContent !== text) state.textContent = text }
 
 let events
@@ -87,7 +87,7 @@ const stop = () => {
   events?.close()
 }
 
-// A page that nobody sees asks for nothing.
+// A hidden page sends no requests.
 if (version !== undefined) {
   document.addEventListener("visibilitychange", () => (document.hidden ? stop() : listen()))
   if (!document.hidden) listen()

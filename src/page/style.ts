@@ -99,7 +99,7 @@ nav.row { margin: 4px 0 12px; }
 table { width: 100%; border-collapse: collapse; }
 th { padding: 8px 12px; text-align: left; font-size: 12.5px; color: var(--soft); }
 td { padding: 7px 12px; border-top: 1px solid var(--line); vertical-align: top; }
-/* Each run is one line, whatever it says: a list that changes does not move. */
+/* Each run has one line, so a list does not move when its texts change. */
 .runs { table-layout: fixed; }
 .runs td { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
 .runs th:nth-child(3) { width: 34%; } .runs th:nth-child(5), .runs th:nth-child(6) { width: 11%; }
@@ -125,7 +125,7 @@ dt { color: var(--soft); } dd, dd p, td p { margin: 0; }
 main > .card { margin-bottom: 16px; }
 .states td:nth-child(n + 2):not(:last-child), .states th:nth-child(n + 2):not(:last-child) { text-align: right; white-space: nowrap; }
 
-/* Pictures take the colours of the page: what they have of their own gives way to any rule. */
+/* Pictures take the colours of the page: any rule overrides their own colours. */
 .picture { overflow-x: auto; }
 .picture svg { display: block; margin: 0 auto; font-family: inherit; }
 .picture .narrow { display: none; }
@@ -156,7 +156,7 @@ main > .card { margin-bottom: 16px; }
   input, select, textarea { font-size: 16px; }
   .top, main, footer { padding-inline: 16px; }
   .picture .wide { display: none; } .picture .narrow { display: block; }
-  /* Rows become blocks; their roles keep them a table for those who listen. */
+  /* Rows become blocks; their roles keep them a table for screen readers. */
   thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
   table, tbody { display: block; }
   tr { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: 2px 12px; padding: 10px 12px; border-top: 1px solid var(--line); }

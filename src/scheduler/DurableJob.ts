@@ -2,7 +2,7 @@
 import { Context, Effect, Option, Schedule, Semaphore } from "effect"
 import { serviceOf } from "../definition/service.ts"
 import type { Client } from "../durable/client/Client.ts"
-import { tell } from "../durable/client/operations.ts"
+import { command } from "../durable/client/operations.ts"
 import { ClientKey, type DurableService } from "../durable/client/service.ts"
 import { JournalUnavailable } from "../durable/contract/durableErrors.ts"
 import { RunIdInUse } from "../Errors.ts"
@@ -90,7 +90,7 @@ export class DurableJob {
 
   /** Cancels a run. Each process that waits for the run then sees its end. */
   end(run: string): void {
-    this.fork(Effect.ignore(tell(this.client, run, "cancel")))
+    this.fork(Effect.ignore(command(this.client, run, "cancel")))
   }
 
   private waitFor<A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> {

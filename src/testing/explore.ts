@@ -200,7 +200,7 @@ export const explore = <D extends AnyDefinition, E, R, W extends object, S = nev
           send: () => sending((client) => client.signal(id, signal as string, payload))
         })),
         ...(cancel
-          ? [{ name: "CANCELLED", send: () => sending((client) => operations.tell(client, id, "cancel")) }]
+          ? [{ name: "CANCELLED", send: () => sending((client) => operations.command(client, id, "cancel")) }]
           : [])
       ]
       const {

@@ -20,10 +20,10 @@ import type { Client } from "./Client.ts"
 
 type Failure = JournalUnavailable | RunNotFound
 
-type Tell = Exclude<Message["kind"], "signal" | "ended">
+type Command = Exclude<Message["kind"], "signal" | "ended">
 
 /** Sends a run the message to cancel, terminate or pause it. */
-export const tell = (client: Client, id: string, kind: Tell): Effect.Effect<void, Failure> =>
+export const command = (client: Client, id: string, kind: Command): Effect.Effect<void, Failure> =>
   Effect.gen(function* () {
     const payload = JSON.stringify((yield* Operator) ?? null)
     yield* client.send(id, { kind, name: "", payload, at: yield* Clock.currentTimeMillis })

@@ -92,7 +92,7 @@ const fork = (
       changes: changes(client, id),
       events: log.stream as Stream.Stream<EventOf<AnyDefinition>>,
       signal: (name: string, ...[payload]: ReadonlyArray<unknown>) => signal(client, id, name, payload),
-      interrupt: Effect.andThen(Effect.ignore(operations.tell(client, id, "cancel")), Effect.exit(client.wait(id)))
+      interrupt: Effect.andThen(Effect.ignore(operations.command(client, id, "cancel")), Effect.exit(client.wait(id)))
     }
     return handle
   })

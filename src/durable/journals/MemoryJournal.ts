@@ -246,7 +246,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
     const isDue = run.standing.wakeAt !== standing.wakeAt
     if (isEnded(standing.status)) {
       run.isFirst = false
-      memory.ends.tell(run.key)
+      memory.ends.notify(run.key)
     }
     if (letsOthersGoOn(standing)) admitNext(run.record, standing.since)
     const caller = isEnded(standing.status) ? runs.get(run.record.caller ?? 0) : undefined

@@ -35,10 +35,10 @@ export const journalStalled = Metric.gauge("workflow.journal.stalled", {
   description: "Operations that wait because the journal is not available"
 })
 
-const nobody = Context.empty()
+const noContext = Context.empty()
 
 /** Records a transaction that began at a time of `performance.now()`. */
 export const measureCommit = (began: number, size: number): void => {
-  commitDuration.updateUnsafe((performance.now() - began) / 1000, nobody)
-  commitSize.updateUnsafe(size, nobody)
+  commitDuration.updateUnsafe((performance.now() - began) / 1000, noContext)
+  commitSize.updateUnsafe(size, noContext)
 }

@@ -11,18 +11,18 @@ export class EndWaiters {
     return this.waiting.runs
   }
 
-  /** Waits for the end of a run. `look` returns whether the run has already ended. If it has not, `tell` ends the wait later. */
+  /** Waits for the end of a run. `look` returns whether the run has already ended. If it has not, `notify` ends the wait later. */
   wait<E>(run: number, look: Effect.Effect<boolean, E>): Effect.Effect<void, E> {
     return Effect.suspend(() => {
-      const told = Latch.makeUnsafe()
-      const stop = this.waiting.add(run, told)
-      const waiting = Effect.flatMap(look, (hasEnded) => (hasEnded ? Effect.void : told.await))
+      const ended = Latch.makeUnsafe()
+      const stop = this.waiting.add(run, ended)
+      const waiting = Effect.flatMap(look, (hasEnded) => (hasEnded ? Effect.void : ended.await))
       return Effect.ensuring(waiting, Effect.sync(stop))
     })
   }
 
   /** Ends all waits for a run, because it has ended. */
-  tell(run: number): void {
-    for (const told of this.waiting.of(run) ?? []) told.openUnsafe()
+  notify(run: number): void {
+    for (const ended of this.waiting.of(run) ?? []) ended.openUnsafe()
   }
 }

@@ -82,7 +82,7 @@ export class Owner {
   private readonly sql: Statements
   private readonly schema: string
   private readonly interval: number
-  private readonly told: (blocked?: number) => void
+  private readonly changed: (blocked?: number) => void
   private readonly lost: () => void
   private stay: Stay | undefined
   /** Open when there may be another process. */
@@ -94,15 +94,22 @@ export class Owner {
   readonly late = new Set<number>()
 
   /**
-   * `lease` is the time without a heartbeat after which a process is declared dead, in milliseconds. `told` is called when another process
+   * `lease` is the time without a heartbeat after which a process is declared dead, in milliseconds. `changed` is called when another process
    * has written something. `lost` is called when this process was declared dead.
    */
-  constructor(client: Pool, sql: Statements, schema: string, lease: number, told: Owner["told"], lost: () => void) {
+  constructor(
+    client: Pool,
+    sql: Statements,
+    schema: string,
+    lease: number,
+    changed: Owner["changed"],
+    lost: () => void
+  ) {
     this.client = client
     this.sql = sql
     this.schema = schema
     this.interval = Math.ceil(lease / beats)
-    this.told = told
+    this.changed = changed
     this.lost = lost
   }
 
@@ -131,7 +138,7 @@ export class Owner {
       const notifications = yield* session.listen(this.schema)
       yield* joined
       // This process got no notifications since the last session, neither of changes nor of new processes.
-      this.told()
+      this.changed()
       this.company.openUnsafe()
       const hear = Effect.map(Queue.take(notifications), ({ payload }) => this.hear(payload))
       return yield* Effect.raceFirst(Effect.forever(hear), this.beat(session))
@@ -216,7 +223,7 @@ export class Owner {
     }
     if (sender === "blocked") {
       const [, run, writer] = payload.split(" ")
-      if (writer !== String(this.n)) this.told(Number(run))
+      if (writer !== String(this.n)) this.changed(Number(run))
       return
     }
     const n = Number(message ?? this.lastMessage)
@@ -227,7 +234,7 @@ export class Owner {
     // By then, the drivers have read the first of these messages.
     if (this.late.size > mostLate) this.late.delete(Math.min(...this.late))
     this.company.openUnsafe()
-    this.told()
+    this.changed()
   }
 
   /** Holds the second lock, and watches one other process at a time, until this process was declared dead. */

@@ -92,13 +92,13 @@ const make = (
 
     /** Callers of `own` in this process. The process is a member of the owners as long as there is one. */
     const owners = new Set<{ readonly changed: (blocked?: number) => void; readonly lost: () => void }>()
-    const tellOwners = (blocked?: number) => {
+    const notifyOwners = (blocked?: number) => {
       for (const { changed } of owners) changed(blocked)
     }
     const stopOwners = () => {
       for (const { lost } of owners) lost()
     }
-    const member = new Owner(client, statementsOf(schema, newest), schema, lease, tellOwners, stopOwners)
+    const member = new Owner(client, statementsOf(schema, newest), schema, lease, notifyOwners, stopOwners)
     /** Reads the present format of the tables. A process that `works` on runs upgrades them to the format of this release. */
     const upgraded = (works: boolean) =>
       Effect.gen(function* () {
@@ -114,7 +114,7 @@ const make = (
     let isUnsure = false
     const doubt = () => {
       isUnsure = true
-      tellOwners()
+      notifyOwners()
     }
     const gives = <A>(effect: Effect.Effect<A, JournalUnavailable>) => Effect.tapError(effect, () => Effect.sync(doubt))
 
@@ -166,7 +166,7 @@ const make = (
       Effect.map(
         askOnce<{ key: number; is_new: boolean; replaced: string | null }>(
           client,
-          tellOwners,
+          notifyOwners,
           sql.startLatest,
           member.n ?? noProcess,
           JSON.stringify({ i: 0, ...fromNewRun(run, false) })
@@ -254,7 +254,7 @@ const make = (
       Function.constUndefined
     )
     const lookForEnds = Effect.suspend(() =>
-      Effect.forEach(ends.runs, (run) => Effect.map(endings.add(run), (hasEnded) => hasEnded && ends.tell(run)), {
+      Effect.forEach(ends.runs, (run) => Effect.map(endings.add(run), (hasEnded) => hasEnded && ends.notify(run)), {
         concurrency: "unbounded",
         discard: true
       })
@@ -356,7 +356,7 @@ const make = (
             const within = yield* askWithin<SentRow>(program, send, null, ...given)
             // This process receives notifications of the messages that others send. If it does not know the number of its own message, it
             // has to ask for it.
-            const [sent] = within ?? (yield* askOnce<SentRow>(client, tellOwners, send, member.n, ...given))
+            const [sent] = within ?? (yield* askOnce<SentRow>(client, notifyOwners, send, member.n, ...given))
             return { ...sent!, isWithin: within !== undefined }
           }).pipe(explainLong("a signal", texts))
           const first = yield* sending
@@ -442,7 +442,7 @@ const make = (
         const given = numbered([{ ...fromChange(change, newMark()), expected }])
         return Effect.gen(function* () {
           const within = yield* askWithin<WrittenRow>(program, sql.revise, null, given)
-          const written = within ?? (yield* askOnce<WrittenRow>(client, tellOwners, sql.revise, member.n, given))
+          const written = within ?? (yield* askOnce<WrittenRow>(client, notifyOwners, sql.revise, member.n, given))
           return toCommitted(written).size > 0
         })
       },
@@ -502,7 +502,7 @@ const hearEnds = (
       yield* begun
       const hear = Effect.map(Queue.take(notifications), ({ payload }) => {
         const [what, run] = payload.split(" ")
-        if (what === "ended") ends.tell(Number(run))
+        if (what === "ended") ends.notify(Number(run))
       })
       // This process got no notifications of the runs that have ended since the last session.
       const looking = Effect.repeat(Effect.ignore(look), Schedule.spaced(lookEvery))

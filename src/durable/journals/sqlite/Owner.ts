@@ -55,7 +55,7 @@ export class Owner {
   }
 
   /** Whether any process is the owner, and its lease has not ended. */
-  get isSomebodys(): boolean {
+  get hasOwner(): boolean {
     return this.turn !== undefined || Date.now() - touchedAt(this.fileOf(this.runs.epoch())) < this.lease
   }
 

@@ -58,7 +58,7 @@ const make = (
 
     /** Callers of `own` in this process. The process stays the owner as long as there is one. */
     const owners = new Set<{ readonly changed: () => void; readonly lost: () => void }>()
-    const tellOwners = () => {
+    const notifyOwners = () => {
       for (const { changed } of owners) changed()
     }
     const stopOwners = () => {
@@ -75,7 +75,7 @@ const make = (
           Effect.map(
             database.read(() => runs.ended(awaited)),
             (ended) => {
-              for (const run of ended) ends.tell(run)
+              for (const run of ended) ends.notify(run)
             }
           )
         )
@@ -85,11 +85,11 @@ const make = (
     /** This process receives notifications as long as one of its callers executes runs, or waits for the end of a run. */
     const hearing = yield* RcRef.make({
       acquire: listen(bell, () => {
-        tellOwners()
+        notifyOwners()
         lookForEnds()
       })
     })
-    const turn = yield* RcRef.make({ acquire: Effect.andThen(RcRef.get(hearing), turns.own(tellOwners, stopOwners)) })
+    const turn = yield* RcRef.make({ acquire: Effect.andThen(RcRef.get(hearing), turns.own(notifyOwners, stopOwners)) })
 
     /**
      * Executes a write operation in the transaction of the caller, if it has one on this file. The owner of the runs is notified after the
@@ -99,7 +99,7 @@ const make = (
       Effect.withFiber<A, JournalUnavailable>((fiber) => {
         const transaction = transactionIn(fiber.context, filename)
         if (transaction === undefined) return otherwise
-        transaction.afterCommit(turns.held === undefined ? ring : tellOwners)
+        transaction.afterCommit(turns.held === undefined ? ring : notifyOwners)
         return attempt(filename, () => write(transaction.runs))
       })
 
@@ -125,7 +125,7 @@ const make = (
           if (committed !== "Lost" && committed !== "Told" && standing !== undefined && !isWorkedOn(standing))
             database.afterCommit(() => {
               held.delete(change.run)
-              if (isEnded(standing.status)) ends.tell(change.run)
+              if (isEnded(standing.status)) ends.notify(change.run)
             })
           return committed
         })
@@ -174,7 +174,7 @@ const make = (
       withdraw: (run, n) => database.write(() => runs.withdraw(run, n)),
       lastMessage: database.read(() => runs.lastMessage()),
       messagesSince: (n) => database.read(() => (turns.held === undefined ? [] : runs.messagesSince(n))),
-      hasWorkers: database.read(() => turns.isSomebodys),
+      hasWorkers: database.read(() => turns.hasOwner),
       find: (workflow, id) =>
         database.read(() => {
           const run = runs.find(workflow, id)
