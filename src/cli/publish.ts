@@ -44,7 +44,7 @@ export const publish = Command.make(
 
 /**
  * Returns the definitions of the workflows of a module: the present ones, and the earlier ones from which a migration leads. A workflow runs
- * only in memory if a payload has no schema. Then it has no definition.
+ * only in memory if a payload has no schema. It is not published then.
  */
 export const definitionsToPublish = (
   served: ReadonlyArray<Deployed>,

@@ -41,7 +41,10 @@ describe("with the packed library", () => {
     const options = ["--ignoreConfig", "--module", "nodenext", "--types", "", "--listFilesOnly"]
     const files = executeSync(process.execPath, [tsc, "index.ts", ...options], { cwd: project })
     assert.include(files, "/sluice/dist/types.d.ts")
-    assert.notMatch(files, /\/effect\/dist\/http-api\/|\/HttpServerRequest\.d\.ts|\/fast-check\/|\/PostgresJournal\.d\.ts/)
+    assert.notMatch(
+      files,
+      /\/effect\/dist\/http-api\/|\/HttpServerRequest\.d\.ts|\/fast-check\/|\/PostgresJournal\.d\.ts/
+    )
   })
 
   describe.each(newest)("TypeScript %s", (compiler) => {
