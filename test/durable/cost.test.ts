@@ -179,6 +179,24 @@ describe("with many workflows in one process", () => {
     })
   })
 
+  it.effect("a busy one does not put off the search for runs of the others, of which no notification has come", () => {
+    const [busy, quiet] = [many[0]!, many[1]!]
+    const journal = make(new Memory())
+    const silent = Layer.succeed(Durable.Journal, { ...journal, own: () => journal.own(() => {}) })
+    const workers = [busy, quiet].map(({ workflow }) => Durable.layer(workflow, { shutdownTimeout: 0 }))
+    return Effect.gen(function* () {
+      yield* Durable.start(quiet.Many, undefined, { id: "m" })
+      yield* TestClock.adjust("1 second")
+      yield* journal.send({ workflow: "Many1", id: "m" }, { kind: "signal", name: "Go", payload: "null", at: 0 })
+      for (let n = 0; n < 8; n++) {
+        const id = yield* Durable.start(busy.Many, undefined)
+        yield* TestClock.adjust("5 seconds")
+        yield* busy.Many.signal(id, "Go")
+      }
+      assert.strictEqual((yield* Durable.get(quiet.Many, "m")).state, "Work")
+    }).pipe(Effect.provide(Layer.provide(Layer.merge(workers[0]!, workers[1]!), silent)))
+  })
+
   it.effect("the others continue when the first one stops", () => {
     const { journal } = setUp()
     const [first, second] = [many[0]!, many[1]!]

@@ -545,7 +545,9 @@ describe.each(["in memory", "in a journal"])("a wait that is retried %s", (where
       Ask: Bill.wait("Ask", { Pay: ({ run, to }) => Effect.as(call("pay", run.idempotencyKey), to.Paid()) })
         .after("2 days", ({ run, stay }) =>
           Effect.flatMap(call("fee", run.idempotencyKey), (count) =>
-            results[count - 1] === "stays" ? Effect.succeed(stay.after("1 hour")) : Effect.fail("busy")
+            results[count - 1] === "stays"
+              ? Effect.succeed(stay.after(count === 1 ? "1 hour" : "9 days"))
+              : Effect.fail("busy")
           )
         )
         .retry({ times: 9 })
@@ -570,14 +572,50 @@ describe.each(["in memory", "in a journal"])("a wait that is retried %s", (where
     )
   )
 
-  it.effect("begins with its first deadline again", () =>
-    Effect.map(callsOf(["stays"]), (calls) =>
+  it.effect("repeats the call that has failed with its key, and not an earlier one", () =>
+    Effect.map(callsOf(["stays", "fails", "stays"]), (calls) =>
       assert.deepStrictEqual(calls, [
         "day 2: fee /0",
         "day 2: fee /0/after/wait.2",
-        "day 4: fee /0",
+        "day 2: fee /0/after/wait.2",
         "day 5: pay /signal"
       ])
     )
   )
+})
+
+describe("after the function for a deadline has failed", () => {
+  class Bill extends Workflow.define("Bill")
+    .signal("Pay")
+    .state("Ask", Schema.Void, ["Paid", "Expired"])
+    .exit("Paid")
+    .exit("Expired")
+    .start("Ask") {}
+
+  it.effect("a crash lets the function of a signal finish, with a key that the previous release gives it, too", () => {
+    const memory = new Memory()
+    const calls: Array<string> = []
+    const call = (what: string) => Effect.suspend(() => Effect.as(Effect.sleep("1 hour"), calls.push(what)))
+    const bill = Bill.implement({
+      Ask: Bill.wait("Ask", { Pay: ({ to }) => Effect.as(call("pay"), to.Paid()) })
+        .after("1 day", ({ to }) =>
+          Effect.flatMap(call("expire"), (count) => (count === 1 ? Effect.fail("busy") : Effect.succeed(to.Expired())))
+        )
+        .retry({ times: 1 })
+        .orDie()
+    })
+    const paid = Effect.gen(function* () {
+      const kill = yield* keepUp(memory, Durable.layer(bill))
+      yield* Durable.start(Bill, undefined, { id: "b" })
+      yield* Effect.delay(Bill.signal("b", "Pay"), "24.5 hours")
+      yield* Effect.sleep("1 hour")
+      const notes = JSON.parse([...memory.runs.values()][0]!.standing.notes!)
+      kill()
+      return { outcome: (yield* Durable.wait(Bill, "b"))._tag, calls, notes }
+    }).pipe(Effect.provide(Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory)))))
+    return Effect.map(passing(paid), (paid) => {
+      assert.deepInclude(paid, { outcome: "Paid", calls: ["expire", "pay", "pay"] })
+      assert.include(paid!.notes, { hasRefused: true, keyHolder: "time" })
+    })
+  })
 })

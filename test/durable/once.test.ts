@@ -158,3 +158,19 @@ it.effect.each(["exists", "is deleted"])("a frozen process writes nothing if the
     assert.deepStrictEqual(yield* booked, row === "exists" ? [1] : [1, 2])
   }).pipe(withAccount(inServer))
 )
+
+it.effect("a transaction whose journal does not answer is rolled back, and repeated", () =>
+  Effect.gen(function* () {
+    const real = make(new Memory())
+    let transactions = 0
+    // The journal needs the connection of the first transaction.
+    const find: Journal["find"] = (...run) =>
+      Effect.flatMap(Effect.serviceOption(sql.transactionService), (transaction) =>
+        transaction._tag === "Some" && transactions === 1 ? Effect.never : real.find(...run)
+      )
+    const sql = yield* SqlClient.SqlClient
+    const book = yield* begin({ before: Effect.sync(() => transactions++), journal: { ...real, find } })
+    assert.deepStrictEqual(yield* book(7), { _tag: "Booked", payload: 1 })
+    assert.deepStrictEqual([transactions, yield* booked], [2, [7]])
+  }).pipe(withAccount(inFile))
+)

@@ -109,6 +109,25 @@ describe("the fiber of a run that waits", () => {
     })
   )
 
+  it.effect.each([1, 2, 256, 257, 258, 1_000])("starts no further state if state %i interrupts its caller", (last) =>
+    Effect.gen(function* () {
+      let begun = 0
+      const run = Effect.withFiber((caller) =>
+        Count.implement({
+          Next: ({ payload, to }) => {
+            begun = payload
+            return Effect.sync(() => {
+              if (payload === last) caller.interruptUnsafe()
+              return payload < 2_000 ? to.Next(payload + 1) : to.Done(payload)
+            })
+          }
+        }).run(1)
+      )
+      expect(Exit.hasInterrupts(yield* Fiber.await(yield* Effect.forkChild(run)))).toBe(true)
+      expect(begun).toBe(last)
+    })
+  )
+
   it.effect("has its steps undone if it interrupts its caller, and never waits again", () =>
     Effect.gen(function* () {
       const log: Array<string> = []

@@ -109,9 +109,14 @@ export class DueRuns {
   /** Executes the search for all drivers in the fiber of one of them, until that one stops. */
   private search(leader: Taker): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
-      // The last leader may have stopped in the middle of a search.
-      this.wakeAll()
+      // The last leader may have stopped in the middle of a search, so the first one is for all drivers.
+      let nextForAll = Number.NEGATIVE_INFINITY
       while (!leader.isStopping) {
+        // A busy driver must not put off the regular search for the others.
+        if (leader.now() >= nextForAll) {
+          nextForAll = leader.now() + longestIdle
+          this.wakeAll()
+        }
         this.woken.closeUnsafe()
         for (const { blocked, taker } of this.ready)
           for (const run of blocked) {

@@ -485,8 +485,6 @@ export class OwnedRun implements RunJournal {
       notes.begun = run.attempt
       if (hasBranches === undefined) notes.parts = this.parts.count
     }
-    notes.keyHolder = run.keyHolder
-    notes.firstCall = run.firstCall
     const waitsFor = [...signals, ...(callee === undefined ? [] : [callee])]
     return this.waiting({ notes: JSON.stringify(notes.data), waitsFor })
   }
@@ -539,7 +537,7 @@ export class OwnedRun implements RunJournal {
   }
 
   get expiring(): Effect.Effect<void> {
-    return Effect.suspend(() => this.writeNotes({ isExpiring: true, firstCall: this.run.firstCall }, {}))
+    return Effect.suspend(() => this.writeNotes({ isExpiring: true, ...this.notes.keys }, {}))
   }
 
   /** Adds to the notes in the journal while the run continues. */

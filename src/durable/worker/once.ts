@@ -1,7 +1,7 @@
 /**
  * States whose SQL is written exactly once, even if their step restarts. One transaction contains the SQL and the transition.
  */
-import { Clock, DateTime, Effect } from "effect"
+import { Clock, DateTime, Effect, Random } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
 import type { RunJournal, Targets, Transition } from "../../engine/model.ts"
 import { toEffect } from "../../engine/result.ts"
@@ -43,6 +43,11 @@ class Repeat {
   }
 }
 
+/** Longest time for which a transaction waits for the journal, in milliseconds. */
+const longestCheck = 3000
+
+const realTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
+
 /**
  * Interrupts a step that the journal has ended. A process that was frozen beyond its lease may still execute such a step, whose row the
  * next owner has deleted. The check follows the insert: until the commit, the new row keeps other processes from writing theirs.
@@ -51,9 +56,10 @@ const checkStep = ({ id, workflow }: Run, { address }: RunJournal, seq: number):
   // The engine does not know the type of the journal in an address.
   const journal = address.journal as Journal
   const finding = Effect.suspend(() => journal.find(workflow, id))
-  return Effect.matchEffect(finding, {
-    // No transaction stays open while the run waits for the journal.
-    onFailure: () => Effect.fail(new Repeat(whenAvailable(journal, workflow, finding))),
+  // No transaction stays open while the run waits for the journal. The journal may need the connection that this transaction has.
+  const pause = Effect.flatMap(Random.nextIntBetween(0, 1000), (millis) => realTime(Effect.sleep(millis)))
+  return Effect.matchEffect(realTime(Effect.timeout(finding, longestCheck)), {
+    onFailure: () => Effect.fail(new Repeat(Effect.andThen(pause, whenAvailable(journal, workflow, finding)))),
     onSuccess: (found) => (found?.key === address.run && found.visit.seq === seq ? Effect.void : Effect.interrupt)
   })
 }

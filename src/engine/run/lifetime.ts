@@ -4,7 +4,7 @@ import { CompensationFailed, RunTimeout } from "../../Errors.ts"
 import type { AnyEffect } from "../../handler/Spec.ts"
 import { isExit } from "../result.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
-import { inOwnFiber } from "./ownFiber.ts"
+import { OwnFiber } from "./ownFiber.ts"
 import type { Run } from "./Run.ts"
 import type { Rollback } from "./rollback.ts"
 import { undoAtExit, undoFailed } from "./rollbackTriggers.ts"
@@ -79,7 +79,8 @@ export const lasting = (run: Run, effect: AnyEffect): AnyEffect => {
   // The end cannot be interrupted. The failure of the run is created there, and nothing in the run follows it.
   return Effect.uninterruptibleMask((own) => {
     const restore = run.restore ?? own
-    return inOwnFiber(
+    run.ownFiber = new OwnFiber()
+    return run.ownFiber.execute(
       {
         contextFrom: (caller) => Context.add(annotateLogs(caller, run), Scope.Scope, scope),
         effect: compensates ? Effect.flatMap(effect, (outcome) => rollBackAtExit(run, outcome)) : effect,

@@ -19,24 +19,60 @@ interface Work {
   readonly end: (exit: AnyExit) => AnyEffect
 }
 
-/**
- * Executes work in a fiber of its own, and then its end. The caller must be uninterruptible. An interruption of the caller is passed on to
- * the work, and the caller waits for the end in any case.
- */
-export const inOwnFiber = (work: Work, restore: Restore): AnyEffect => {
-  let own: AnyFiber | undefined
-  const started = Effect.withFiber((caller) => {
-    const context = withDispatcherOf(caller, work.contextFrom(caller.context))
-    // The context has the services that the work needs.
-    const effect = restore(work.effect) as Effect.Effect<unknown, unknown>
-    own = nested(() => Effect.runForkWith(context)(effect, uninterruptible))
-    return own.pollUnsafe() ?? Effect.interruptible(join(own))
-  })
-  return Effect.flatMap(Effect.exit(restore(withFreeStack(started))), (exit) => {
-    if (own === undefined || Exit.isSuccess(exit)) return work.end(exit)
-    const ended = own.pollUnsafe()
-    return ended === undefined ? Effect.flatMap(interrupt(own, exit.cause), work.end) : work.end(ended)
-  })
+/** Number of times that a fiber returns to a caller that still executes. The next time, it yields, so that the caller waits from then on. */
+const mostReturns = 256
+
+export class OwnFiber {
+  private fiber: AnyFiber | undefined
+  /** Whether the fiber executes within an operation of its caller. Effect holds back an interruption of the caller during that time. */
+  private isWithinCaller = false
+  /** Continues the fiber, if it has returned to its caller. */
+  private proceed: (() => void) | undefined
+  private returns = 0
+
+  /**
+   * Executes work in the fiber, and then its end. The caller must be uninterruptible. An interruption of the caller is passed on to the work,
+   * and the caller waits for the end in any case.
+   */
+  execute({ contextFrom, effect, end }: Work, restore: Restore): AnyEffect {
+    const started = Effect.withFiber((caller) =>
+      this.withinCaller(() => {
+        const context = withDispatcherOf(caller, contextFrom(caller.context))
+        // The context has the services that the work needs.
+        this.fiber = Effect.runForkWith(context)(restore(effect) as Effect.Effect<unknown, unknown>, uninterruptible)
+      })
+    )
+    return Effect.flatMap(Effect.exit(restore(withFreeStack(started))), (exit) => {
+      const { fiber } = this
+      if (fiber === undefined || Exit.isSuccess(exit)) return end(exit)
+      const ended = fiber.pollUnsafe()
+      return ended === undefined ? Effect.flatMap(interrupt(fiber, exit.cause), end) : end(ended)
+    })
+  }
+
+  /**
+   * Lets the caller notice an interruption between two states, so that the next one does not start. `undefined` if the caller waits, and so
+   * passes on an interruption at once.
+   */
+  get checkpoint(): Effect.Effect<void> | undefined {
+    if (!this.isWithinCaller) return undefined
+    if (this.returns++ === mostReturns) return Effect.yieldNow
+    return Effect.callback((resume) => {
+      if (this.isWithinCaller) this.proceed = () => resume(Effect.void)
+      else resume(Effect.void)
+    })
+  }
+
+  /** Executes the fiber until it ends, waits or reaches a checkpoint. Returns the rest of the wait of the caller. */
+  private withinCaller(execute: () => void): AnyEffect {
+    this.proceed = undefined
+    this.isWithinCaller = true
+    nested(execute)
+    this.isWithinCaller = false
+    const { fiber, proceed } = this
+    if (proceed !== undefined) return Effect.suspend(() => this.withinCaller(proceed))
+    return fiber!.pollUnsafe() ?? Effect.interruptible(join(fiber!))
+  }
 }
 
 const uninterruptible: Effect.RunOptions = { uninterruptible: true }

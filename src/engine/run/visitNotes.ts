@@ -104,6 +104,14 @@ export interface Alarm {
   readonly calls: number
 }
 
+/** Data of a wait that lasts through all attempts of its visit. */
+export interface WaitNotes {
+  /** Next call of the function for the deadline, if that function has let the wait continue. */
+  alarm?: Alarm | undefined
+  keyHolder?: KeyHolder | undefined
+  firstCall?: FirstCall | undefined
+}
+
 /** The layer of the work itself. */
 export const work = 0
 
@@ -118,7 +126,7 @@ export const beginningAt = (instant: number): string =>
   JSON.stringify({ ...noNotes, limits: { [beginning]: instant } } satisfies NotesData)
 
 /** The notes of one visit. */
-export class Notes {
+export class Notes implements WaitNotes {
   attempt: number
   begun: number
   parts: number
@@ -130,8 +138,8 @@ export class Notes {
   keyHolder: KeyHolder | undefined
   firstCall: FirstCall | undefined
   isExpiring: boolean
-  /** Whether a wait has called a function since the notes were read. The journal has no result of that call yet. */
-  hasCalled = false
+  /** Last function that a wait has called since the notes were read. The journal has no result of that call yet. */
+  lastCall: "signal" | "time" | undefined
   /** Whether timeouts start again, because they cannot be matched to the timeouts that had started. */
   readonly restartsTimeouts: boolean
   private readonly layers: Layers
@@ -161,7 +169,8 @@ export class Notes {
     this.layers = layers
     this.heard = heard
     this.alarm = alarm
-    this.keyHolder = keyHolder ?? (hasRefused ? "both" : undefined)
+    const isForEarlier = keyHolder === "time" && firstCall !== undefined && alarm === undefined
+    this.keyHolder = isForEarlier ? undefined : (keyHolder ?? (hasRefused ? "both" : undefined))
     this.firstCall = firstCall
     this.isExpiring = isExpiring === true
     this.attempt = attempt
@@ -185,11 +194,17 @@ export class Notes {
       tries: Object.fromEntries(tries),
       ...(this.heard && { heard: this.heard }),
       ...(this.alarm && { alarm: this.alarm }),
-      ...(this.keyHolder && { hasRefused: true, keyHolder: this.keyHolder }),
-      ...(this.firstCall && { firstCall: this.firstCall }),
+      ...this.keys,
       ...(this.isExpiring && { isExpiring: true }),
       ...(this.layers.size === 0 ? {} : { layers: Object.fromEntries(this.layers) })
     }
+  }
+
+  /** Data about the functions that have the idempotency key. Earlier releases do not read `firstCall`, and get a key holder in its place. */
+  get keys(): Pick<NotesData, "firstCall" | "hasRefused" | "keyHolder"> {
+    const { firstCall } = this
+    const keyHolder = this.keyHolder ?? (firstCall !== undefined && firstCall.signal === undefined ? "time" : undefined)
+    return { ...(keyHolder && { hasRefused: true, keyHolder }), ...(firstCall && { firstCall }) }
   }
 
   /** Postpones the visit until an instant. */
@@ -321,7 +336,6 @@ export class Notes {
 
   /** Deletes the notes of a layer and of all layers within it, so that they start again. */
   private forget(layer: number): void {
-    this.alarm = undefined
     this.isExpiring = false
     for (const notes of [this.limits, this.tries]) {
       for (const inner of notes.keys()) if (inner <= layer) notes.delete(inner)

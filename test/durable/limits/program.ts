@@ -5,9 +5,9 @@
 import { appendFileSync, readFileSync } from "node:fs"
 import { PgClient } from "@effect/sql-pg"
 import { Effect, Fiber, Layer, Redacted, Schema } from "effect"
-import * as Durable from "../../../src/durable.ts"
 import * as PostgresJournal from "../../../src/durable/journals/postgres/PostgresJournal.ts"
 import * as SqliteJournal from "../../../src/durable/journals/sqlite/SqliteJournal.ts"
+import * as Durable from "../../../src/durable.ts"
 // From the sources: in a process of its own, "sluice" is what was built last.
 import { Workflow } from "../../../src/index.ts"
 import type { Share } from "./share.ts"
