@@ -113,7 +113,10 @@ export async function* drill(
       let slowLeases = 0
       while ((await speed()) < usual) {
         slowLeases++
-        if (Date.now() - over > 60_000) throw new Error(`A minute after ${what}, they are slower than before`)
+        if (Date.now() - over > 60_000)
+          throw new Error(
+            `A minute after ${what}, they are slower than before. If all parcels are delivered, use more --parcels`
+          )
       }
       // They were as fast in the lease that has ended.
       strikes[what] = Date.now() - over - lease

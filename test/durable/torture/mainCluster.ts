@@ -13,7 +13,7 @@ const { beside, minutes, parcels, strikes, ...options } = parseArgs({
     beside: { type: "string" },
     drill: { type: "boolean", default: false },
     minutes: { type: "string", default: "10" },
-    parcels: { type: "string", default: "400" },
+    parcels: { type: "string" },
     strikes: { type: "string", default: "10" }
   }
 }).values
@@ -22,8 +22,8 @@ const { program, remove } = await bundle()
 const earlier = beside === undefined ? undefined : await bundle(beside)
 const rows: Array<Readonly<Record<string, number>>> = []
 const reports = options.drill
-  ? drill(program, Number(parcels))
-  : tortureCluster(program, Number(minutes) * 60_000, Number(parcels), Number(strikes), earlier?.program)
+  ? drill(program, Number(parcels ?? 3000))
+  : tortureCluster(program, Number(minutes) * 60_000, Number(parcels ?? 400), Number(strikes), earlier?.program)
 for await (const report of reports) {
   const { faults, strikes, ...counts } = report
   rows.push({ ...counts, ...strikes, faults: faults.length })
