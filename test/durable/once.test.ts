@@ -174,3 +174,16 @@ it.effect("a transaction whose journal does not answer is rolled back, and repea
     assert.deepStrictEqual([transactions, yield* booked], [2, [7]])
   }).pipe(withAccount(inFile))
 )
+
+it.effect("the failure of a function stays a failure if its connection is lost before the rollback", () =>
+  Effect.gen(function* () {
+    const sql = yield* SqlClient.SqlClient
+    const cut = Effect.ignore(sql`select pg_terminate_backend(pg_backend_pid())`)
+    const Book = Booking.task(
+      "Book",
+      Durable.once(({ to }) => Effect.andThen(cut, Effect.as(Effect.fail("overdrawn"), to.Booked(0))))
+    )
+    yield* (yield* begin())(1)
+    assert.strictEqual(yield* Effect.flip(Booking.implement({ Book }).run(2)), "overdrawn")
+  }).pipe(withAccount(inServer))
+)

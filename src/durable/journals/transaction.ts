@@ -6,16 +6,24 @@ import type { SqlClient } from "effect/sql/SqlClient"
 import { SqlError } from "effect/sql/SqlError"
 
 /**
- * Executes an Effect in a transaction. If the connection is lost, the rollback fails, too, and Effect turns this into a defect. Here it is
- * a failure, so that the caller can try again.
+ * Executes an Effect in a transaction. If the connection is lost, the rollback fails, too, and Effect turns all failures into defects. Here
+ * they stay failures, so that the caller can handle them.
  */
 export const withTransaction = <A, E, R>(
   sql: SqlClient,
   effect: Effect.Effect<A, E, R>
 ): Effect.Effect<A, E | SqlError, R> =>
-  Effect.catchCause(sql.withTransaction(effect), (cause) => {
-    const reasons = cause.reasons.map((reason) =>
-      Cause.isDieReason(reason) && reason.defect instanceof SqlError ? Cause.makeFailReason(reason.defect) : reason
+  Effect.suspend(() => {
+    let own: Cause.Cause<E> | undefined
+    const noted = Effect.onError(effect, (cause) =>
+      Effect.sync(() => {
+        own = cause
+      })
     )
-    return Effect.failCause(Cause.fromReasons<E | SqlError>(reasons))
+    return Effect.catchCause(sql.withTransaction(noted), (cause) => {
+      const reasons = (own ?? cause).reasons.map((reason) =>
+        Cause.isDieReason(reason) && reason.defect instanceof SqlError ? Cause.makeFailReason(reason.defect) : reason
+      )
+      return Effect.failCause(Cause.fromReasons<E | SqlError>(reasons))
+    })
   })
