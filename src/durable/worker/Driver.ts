@@ -38,7 +38,7 @@ import { Listeners } from "./Listeners.ts"
 import { type Host, type Migrated, OwnedRun } from "./OwnedRun.ts"
 import type { DriverOptions } from "./options.ts"
 import { describePoison } from "./PoisonRuns.ts"
-import { purge, trim } from "./retention.ts"
+import { OldVisits, purge } from "./retention.ts"
 import { storeChange } from "./runStore.ts"
 import { compare, publishLimits, report, unblock, wakeChanged, warnOfOlder } from "./startUp.ts"
 import { terminateCallees } from "./stepsToUndo.ts"
@@ -94,8 +94,8 @@ export class Driver implements Host, Taker {
   /** Reasons for blocked runs that this process has logged. */
   private readonly blockedFor = new Set<string>()
   readonly due: DueRuns
-  /** Runs with old visits to delete, by run key, with the number of their present visit. */
-  private readonly long = new Map<number, number>()
+  /** Visits to delete; `undefined` if runs keep all of them. */
+  private readonly oldVisits: OldVisits | undefined
   /** Keys of the runs that need all their signals when they are taken next. */
   private readonly whole = new Set<number>()
   private readonly eventWriter = new EventWriter()
@@ -122,6 +122,7 @@ export class Driver implements Host, Taker {
     driversOf.set(journal, this.drivers)
     this.due = this.drivers.searchBy(clock)
     this.options = options
+    this.oldVisits = options.visits === undefined ? undefined : new OldVisits(options.visits)
     const machine = compile(definition, specs, shared)
     // An older version of the code may have had compensations. The journal has the steps to undo.
     this.machine = { ...machine, compensates: true }
@@ -160,7 +161,7 @@ export class Driver implements Host, Taker {
     const onSuccess = (committed: Committed) => {
       // A change that only takes messages is no progress.
       if (change.next ?? change.standing ?? change.parts ?? change.settled) this.clear(change.run)
-      if (change.next !== undefined) this.trimLater(change)
+      if (change.next !== undefined) this.oldVisits?.note(change.run, change.seq + 1)
       const status = change.standing?.status
       if (status !== undefined && isEnded(status) && committed !== "Lost" && committed !== "Told") this.ended[status]++
       for (const follower of this.followers.of(change.run) ?? []) follower()
@@ -172,14 +173,6 @@ export class Driver implements Host, Taker {
       onFailure: (error) =>
         Effect.flatMap(untilAvailable(this.journal, this.workflow, writing, error, this.waiting(watching)), onSuccess)
     })
-  }
-
-  /** Schedules the deletion of old visits of a run that has too many. It skips most transitions, so that these delete nothing. */
-  private trimLater({ run, seq }: Change): void {
-    const { visits } = this.options
-    const present = seq + 1
-    if (visits === undefined || present < visits || present % Math.ceil(visits / 10) > 0) return
-    this.long.set(run, present)
   }
 
   /** Lets the next suspect start, if this run was a suspect and has made progress. */
@@ -247,8 +240,7 @@ export class Driver implements Host, Taker {
         yield* Effect.forkScoped(this.review, { startImmediately: true })
         yield* Effect.forkScoped(this.waitFor(warnOfOlder(this.journal, this.graph, this.versionsHere)))
         yield* Effect.forkScoped(this.waitFor(purge(this.journal, this.graph, this.options.keep)))
-        const { visits } = this.options
-        if (visits !== undefined) yield* Effect.forkScoped(this.waitFor(trim(this.journal, visits, this.long)))
+        if (this.oldVisits !== undefined) yield* Effect.forkScoped(this.waitFor(this.oldVisits.trim(this.journal)))
         yield* this.due.serve(this)
       })
       yield* Effect.forkScoped(owning, { startImmediately: true })

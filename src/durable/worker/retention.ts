@@ -39,22 +39,34 @@ export const purge = (
 /** Time between two searches for old visits. The replies of a visit can be read for at least this time. */
 const trimEvery = "10 seconds"
 
-/**
- * Deletes old visits of open runs, and keeps the last `visits` of each run. `long` maps the runs with too many visits to the number of
- * their present visit. A visit is deleted only if it was too old at the previous search already. By then, the senders of its signals have
- * read the replies.
- */
-export const trim = (
-  journal: Journal,
-  visits: number,
-  long: Map<number, number>
-): Effect.Effect<void, JournalUnavailable> => {
-  let before: ReadonlyArray<readonly [run: number, present: number]> = []
-  const trimOnce = Effect.gen(function* () {
-    for (const [run, present] of before)
-      while ((yield* journal.trim(run, present + 1 - visits, batch)) === batch) yield* Effect.yieldNow
-    before = [...long]
-    long.clear()
-  })
-  return Effect.asVoid(Effect.repeat(trimOnce, Schedule.spaced(trimEvery)))
+/** Old visits of open runs. The last `visits` of each run stay. */
+export class OldVisits {
+  private readonly visits: number
+  /** Runs with visits to delete, by run key, with the number of their present visit. */
+  private readonly long = new Map<number, number>()
+
+  constructor(visits: number) {
+    this.visits = visits
+  }
+
+  /** Notes that a run has begun a visit. Visits are deleted a tenth at a time, so most transitions delete nothing. */
+  note(run: number, present: number): void {
+    if (present >= this.visits && present % Math.ceil(this.visits / 10) === 0) this.long.set(run, present)
+  }
+
+  /**
+   * Deletes the old visits, again and again. A visit is deleted only if it was too old at the previous search already. By then, the senders
+   * of its signals have read the replies.
+   */
+  trim(journal: Journal): Effect.Effect<void, JournalUnavailable> {
+    const { long, visits } = this
+    let before: ReadonlyArray<readonly [run: number, present: number]> = []
+    const trimOnce = Effect.gen(function* () {
+      for (const [run, present] of before)
+        while ((yield* journal.trim(run, present + 1 - visits, batch)) === batch) yield* Effect.yieldNow
+      before = [...long]
+      long.clear()
+    })
+    return Effect.asVoid(Effect.repeat(trimOnce, Schedule.spaced(trimEvery)))
+  }
 }
