@@ -95,11 +95,14 @@ export const waysTo = (
     return ways.length === 0 ? [partsOf({}, [])] : ways
 
   const conditions = ["workflow =", "status ="]
-  const stands = workflows.flatMap((workflow) => (statuses ?? runStatuses).map((status) => [workflow, status]))
-  if (place === undefined) return [...ways, partsOf({ conditions }, ...stands)]
+  const pairs = workflows.flatMap((workflow) => (statuses ?? runStatuses).map((status) => [workflow, status]))
+  // Most runs of a large journal are `done`. So the index of statuses is the first to search for any other status.
+  const withOthers = (byStatus: ReadonlyArray<Part>) =>
+    statuses === undefined || statuses.includes("done") ? [...ways, byStatus] : [byStatus, ...ways]
+  if (place === undefined) return withOthers(partsOf({ conditions }, ...pairs))
   const left = { where: isLeft, conditions: [...conditions, "place ="] }
-  const placed = stands.map((values) => [...values, place])
-  return [...ways, [...partsOf(left, ...placed), ...partsOf({ where: isHeld, isSorted: false }, [])]]
+  const placed = pairs.map((values) => [...values, place])
+  return withOthers([...partsOf(left, ...placed), ...partsOf({ where: isHeld, isSorted: false }, [])])
 }
 
 /** Returns the first text after all texts that begin with `prefix`. */

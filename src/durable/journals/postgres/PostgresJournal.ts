@@ -428,10 +428,12 @@ const make = (
           : Effect.succeed([]),
 
       counts: (workflow, statuses, options = {}) =>
-        Effect.map(
-          ask<{ status: RunStatus; count: number }>(client, ...countQuery(tables, workflow, statuses, options)),
-          (rows) => Object.fromEntries(rows.map(({ count, status }) => [status, count]))
-        ),
+        statuses.length === 0
+          ? Effect.succeed({})
+          : Effect.map(
+              ask<{ status: RunStatus; count: number }>(client, ...countQuery(tables, workflow, statuses, options)),
+              (rows) => Object.fromEntries(rows.map(({ count, status }) => [status, count]))
+            ),
 
       versions: (workflow, status, after, limit) =>
         ask<VersionCount>(client, sql.versions, workflow, status, after, limit),

@@ -17,6 +17,7 @@ import {
   workflowsQuery
 } from "../list.ts"
 import { ask, type Pool } from "./connection.ts"
+import { constant } from "./names.ts"
 
 /** Query with its parameters. */
 type Query = readonly [sql: string, ...parameters: ReadonlyArray<unknown>]
@@ -87,7 +88,7 @@ const shareQuery = (
       cross join lateral (select (${rest}) as rest offset 0) as cut`
   })
 
-/** Returns the query that counts the runs of a workflow, or of one of its places, by status. Each status is counted up to `limit`. */
+/** Returns the query that counts the runs of a workflow, or of one of its places, by status. Each status is counted up to `limit`, and there is at least one. */
 export const countQuery = (
   schema: string,
   workflow: string,
@@ -95,16 +96,18 @@ export const countQuery = (
   { limit, place }: { readonly limit?: number | undefined; readonly place?: string | undefined }
 ): Query =>
   query((given) => {
-    const stands = `select from ${schema}.sluice_run as run where workflow = ${given(workflow)} and status = stands.status`
+    const [ofWorkflow, most] = [given(workflow), given(limit ?? null)]
     const name = place === undefined ? "" : given(place)
-    const runs =
-      place === undefined
-        ? stands
-        : `${stands} and place = ${name} union all ${stands} and ${tablesIn(schema).isHeld} and ${presentPlace(schema)} = ${name}`
-    return `select status, count::float8 as count
-      from unnest(${given(statuses)}::text[]) as stands (status) cross join lateral (
-        select count(*) as count from (${runs} limit ${given(limit ?? null)}) as run
-      ) as counted where count > 0`
+    // Each status is a constant. For a parameter, the planner would expect as many runs as there are ended ones.
+    const counts = statuses.map((status) => {
+      const all = `select from ${schema}.sluice_run as run where workflow = ${ofWorkflow} and status = ${constant(status)}`
+      const runs =
+        place === undefined
+          ? all
+          : `${all} and place = ${name} union all ${all} and ${tablesIn(schema).isHeld} and ${presentPlace(schema)} = ${name}`
+      return `select ${constant(status)} as status, count(*)::float8 as count from (${runs} limit ${most}) as run having count(*) > 0`
+    })
+    return counts.join(" union all ")
   })
 
 /** Builds a query. Each call of `given` adds a parameter. */
