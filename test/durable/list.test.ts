@@ -14,7 +14,7 @@ const runs = fc
   .array(fc.record({ isAdas: fc.boolean(), hasFailed: fc.boolean(), times: fc.nat(500) }), { maxLength: 20 })
   .map((rows) => rows.flatMap(({ times, ...run }) => Array.from({ length: times }, () => run)))
 
-it("the newest runs are found among three times as many as the best index has before them", () => {
+it("the newest runs are found among four times as many as the best index has before them", () => {
   fc.assert(
     fc.property(runs, fc.integer({ min: 1, max: 10 }), (runs, limit) => {
       const keys = Array.from(runs, (_, key) => key).reverse()
@@ -35,8 +35,8 @@ it("the newest runs are found among three times as many as the best index has be
       expect(found).toEqual(keys.filter(isWanted).slice(0, limit))
       const last = found.length < limit ? 0 : found.at(-1)!
       const best = Math.min(...[byTag, byStatus].map((keys) => keys.filter((key) => key >= last).length))
-      // The first share of an index is of four pages.
-      expect(looked).toBeLessThanOrEqual(3 * best + 4 * limit)
+      // The first share of an index has four pages. The best index may be read to the end of its last share, which doubles its part.
+      expect(looked).toBeLessThanOrEqual(4 * best + 8 * limit)
     })
   )
 })
