@@ -179,6 +179,10 @@ const matches = (event: RunEvent, pattern: object): boolean =>
 
 /** Description of the end of a run, or of its position. */
 const describeEnd = ({ exit, outcome, stuck }: AnyReport): string => {
-  if (stuck !== undefined) return `has not ended (${stuck.reason}): ${stuck.detail}`
+  if (stuck !== undefined) {
+    const remedy =
+      stuck.reason === "limit" ? ". If the run needs more virtual time, raise `limit` of `Testing.run`" : ""
+    return `has not ended (${stuck.reason}): ${stuck.detail}${remedy}`
+  }
   return exit === undefined || outcome !== undefined ? `ended at ${outcome?._tag}` : show(exit)
 }

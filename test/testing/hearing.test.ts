@@ -1,10 +1,10 @@
 /** The test kit and states that hear signals and times while they work. */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Effect, Exit, Layer, Schema } from "effect"
+import * as fc from "fast-check"
 import { CompensationFailed, Diagram, Timeline, Workflow } from "sluice"
 import * as Testing from "sluice/testing"
 import { scenarios } from "sluice/testing/fast-check"
-import * as fc from "fast-check"
 import { defectsOf } from "../support/runs.ts"
 
 class Order extends Workflow.define("Order")

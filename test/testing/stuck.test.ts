@@ -293,3 +293,11 @@ describe("a run that has not ended", () => {
     }).pipe(Effect.provide(Layer.merge(delivered, Layer.empty)))
   )
 })
+
+it.effect("the assertion on a run that is over its limit says how to give it more time", () => {
+  class Loan extends Workflow.define("Loan").state("Out", Schema.Void, ["Overdue"]).exit("Overdue").start("Out") {}
+  const loan = Loan.implement({ Out: ({ to }) => to.Overdue.after("6 weeks") })
+  return Effect.map(Testing.run(loan, undefined), (report) =>
+    expect(() => Testing.assertReport(report, { outcome: "Overdue" })).toThrow("raise `limit` of `Testing.run`")
+  )
+})
