@@ -66,6 +66,20 @@ describe("a process", () => {
     })
   )
 
+  it.live("can end if the network drops its connection just after the answer to that request", () =>
+    Effect.gen(function* () {
+      const network = yield* forgetfulNetwork(server().url)
+      const journal = yield* openIn(network.url, { schema: newSchema() })
+      const { key } = yield* journal.create(newRun("o-1"))
+      // The client sends this if its request was interrupted, and has got an answer all the same.
+      yield* network.dropAt("UNLISTEN")
+      const waiting = yield* Effect.forkDetach(journal.awaitEnd(key))
+      yield* network.whenSent("LISTEN")
+      waiting.interruptUnsafe()
+      yield* Effect.timeout(Fiber.await(waiting), "25 seconds")
+    })
+  )
+
   it.live("can end while it waits for a run, and listens on a connection that nobody knows to be gone", () =>
     Effect.gen(function* () {
       const { url } = server()

@@ -82,6 +82,7 @@ export const forgetfulNetwork = (url: string) =>
     const clients = new Set<Socket>()
     let fatal = { text: "", left: 0 }
     let unanswered: string | undefined
+    let awaited: { readonly text: string; readonly sent: () => void } | undefined
     const { hostname, port } = new URL(url)
     const network = createServer((client) => {
       const server = connectTo(Number(port), hostname)
@@ -94,6 +95,7 @@ export const forgetfulNetwork = (url: string) =>
       client.pipe(server, { end: false })
       server.pipe(client)
       client.on("data", (data) => {
+        if (awaited !== undefined && data.includes(awaited.text)) awaited.sent()
         if (unanswered !== undefined && data.includes(unanswered)) {
           unanswered = undefined
           for (const socket of [client, server]) socket.unpipe().pause()
@@ -130,5 +132,10 @@ export const forgetfulNetwork = (url: string) =>
       Effect.sync(() => {
         unanswered = text
       })
-    return { url: through.href, forget, drop, dropAt, loseAnswerTo }
+    /** Waits until a text is sent, and continues before its answer. */
+    const whenSent = (text: string) =>
+      Effect.callback<void>((resume) => {
+        awaited = { text, sent: () => resume(Effect.void) }
+      })
+    return { url: through.href, forget, drop, dropAt, loseAnswerTo, whenSent }
   })

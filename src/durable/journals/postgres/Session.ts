@@ -52,9 +52,15 @@ export class Session {
     })
   }
 
-  /** Cancels the last statement, unless it has ended. */
-  private get cancel(): Effect.Effect<void> {
-    return this.statement === undefined ? Effect.void : Fiber.interrupt(this.statement)
+  /**
+   * Cancels the last statement, unless it has ended. The wait has a limit, because the client follows a cancelled `LISTEN` by `UNLISTEN`, whose
+   * answer may be lost. The limit is a second longer than that of the client for a cancelled statement.
+   */
+  private get cancel(): Effect.Effect<unknown> {
+    const { statement } = this
+    if (statement === undefined) return Effect.void
+    const interrupt = Effect.sync(() => statement.interruptUnsafe())
+    return Effect.andThen(interrupt, Effect.timeoutOption(Fiber.await(statement), longestAnswer + 1000))
   }
 }
 
