@@ -73,7 +73,7 @@ describe.each(["file", "server"] as const)("on a %s", (kind) => {
       `start orders.mjs --id ${id} --tags`,
       JSON.stringify({ item }),
       "--input",
-      JSON.stringify({ item, card: "4711" })
+      JSON.stringify({ item, card: "4111 1111" })
     )
 
   it("starts, signals, follows, shows, forks and deletes runs", async () => {
@@ -245,7 +245,7 @@ Order, version 1, at Approve: No migration from version 1 to 2: add one to \`mig
     const runsOfOrder = `${String(said).trim()}/Order`
     const text = await (await fetch(`${runsOfOrder}/p-1`)).text()
     expect(text).toContain("&#60;b&#62;lamp&#60;/b&#62; is paid")
-    expect(text).not.toContain("4711")
+    expect(text).not.toContain("4111 1111")
     expect(await (await fetch(`${String(said).trim()}?search=item:%3Cb%3Elamp%3C/b%3E`)).text()).toContain("Order/p-1")
     const form = new URLSearchParams({ do: "fork", from: "1", id: "p-2" })
     expect((await fetch(`${runsOfOrder}/p-1`, { method: "POST", body: form })).url).toBe(`${runsOfOrder}/p-2`)
@@ -260,7 +260,7 @@ it("deletes a failed run with steps to undo only by its id", async () => {
   stuck.add("Eve")
   lost.add("l-1")
   const failing = Effect.gen(function* () {
-    yield* Durable.start(Order, { item: "l-1", card: Redacted.make("4711") }, { id: "l-1" })
+    yield* Durable.start(Order, { item: "l-1", card: Redacted.make("4111 1111") }, { id: "l-1" })
     yield* Durable.signal(Order, "l-1", { signal: "Approval", payload: { by: "Eve", cents: 1 } })
     yield* Effect.exit(Durable.wait(Order, "l-1"))
   })

@@ -154,7 +154,7 @@ describe("what a handler is given as `run`", () => {
       expect(lines).toHaveLength(2)
       for (const text of lines) {
         expect(text).toMatch(/o-1\/[0-9a-z]{8}\/0/)
-        expect(text).not.toContain("4111")
+        expect(text).not.toContain(input.card)
       }
     })
   )

@@ -19,7 +19,7 @@ const told = ({ body, headers, status, text }: Answer): string => {
   assert.strictEqual(headers["content-type"], "application/problem+json")
   assert.strictEqual(body.status, status)
   assert.isNotEmpty(body.detail)
-  assert.notMatch(text, /node_modules|\.ts\b|4111/)
+  assert.notMatch(text, /node_modules|\.ts\b|4111 1111/)
   const places = body.errors?.map(({ path }: { readonly path: ReadonlyArray<string> }) => path.join(".")).sort()
   return `${status} ${places?.join(", ") ?? body.error?._tag ?? body.title}`
 }

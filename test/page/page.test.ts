@@ -226,7 +226,7 @@ layer(shop({ operator: ({ headers }) => headers["x-user"] }), { excludeTestServi
         document.querySelector("#standing")!.textContent,
         /^Waiting at Approve for < 1 min, for Approval or Refusal, continues in 2 d$/
       )
-      assert.notInclude(text, "4111")
+      assert.notInclude(text, "4111 1111")
       assert.include(document.querySelector("#visit-0 pre")!.textContent, '"card": "<redacted>"')
       assert.deepStrictEqual(
         [...document.querySelectorAll("#diagram .wide .current text")]
