@@ -4,4 +4,5 @@ import { Effect } from "effect"
 import { TestClock } from "effect/testing"
 import { program } from "./fulfilment.ts"
 
-program.pipe(Effect.provide(TestClock.layer()), NodeRuntime.runMain)
+// The clock waits for woken fibers before it moves on. Its default of one second can be too short on a busy machine.
+program.pipe(Effect.provide(TestClock.layer({ warningDelay: "1 hour" })), NodeRuntime.runMain)

@@ -1,4 +1,4 @@
-/** For `node --import`: what imports "sluice" has the sources instead of the build. */
+/** For `node --import`: what imports "sluice" has the sources instead of the build, and `it.effect` has a patient clock. */
 import { readFileSync } from "node:fs"
 import { registerHooks } from "node:module"
 
@@ -23,6 +23,8 @@ registerHooks({
       const url = new URL(specifier, context.parentURL).href
       return { url, format: url.endsWith(".ts") ? "module-typescript" : "module", shortCircuit: true }
     }
+    if (specifier === "effect/testing/TestClock" && context.parentURL?.includes("/@effect/vitest/"))
+      return next(new URL("testClock.mjs", import.meta.url).href, context)
     const { stackTraceLimit } = Error
     // What cannot be found is an error of Node's, in whose stack nobody looks for this.
     Error.stackTraceLimit = 0
