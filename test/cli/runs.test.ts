@@ -170,8 +170,8 @@ describe.each(["file", "server"] as const)("on a %s", (kind) => {
 
   it("says before a deploy which runs the new code could not go on with", async () => {
     await order("w-1", "lamp")
-    await runs("signal w-1 Approval", '{"by":"Ada"}')
-    await runs("show w-1 --follow")
+    expect(await runs("signal w-1 Approval", '{"by":"Ada"}')).toEqual(success(""))
+    await told("show w-1 --follow")
     for (const id of ["w-2", "w-3", "w-4", "w-5"]) await runs(`fork w-1 --from 1 --id ${id}`)
     expect(await runs("check next.mjs")).toEqual(success("4 runs in progress, 0 would stop\n"))
     const report = `4 runs in progress, 4 would stop
@@ -222,8 +222,8 @@ Order, version 1, at Approve: No migration from version 1 to 2: add one to \`mig
     expect(await runs("start parcels.mjs --input null")).toEqual(
       failure("The input does not match the schema of 'Parcel': `--tags` lacks customer")
     )
-    expect(await runs("start parcels.mjs --input null --id p-1 --priority 1 --tags", '{"customer":"Ada"}')).toEqual(
-      success("p-1\n")
+    expect(await runs("start parcels.mjs --input null --id x-1 --priority 1 --tags", '{"customer":"Ada"}')).toEqual(
+      success("x-1\n")
     )
     expect(await runs("fork same --workflow One --from 3")).toEqual(
       failure("Run 'same' of workflow 'One' has no visit 3")
@@ -234,8 +234,8 @@ Order, version 1, at Approve: No migration from version 1 to 2: add one to \`mig
 
   it("opens a page with the runs", async () => {
     await order("p-1", "<b>lamp</b>")
-    await runs("signal p-1 Approval", '{"by":"Ada"}')
-    await runs("show p-1 --follow")
+    expect(await runs("signal p-1 Approval", '{"by":"Ada"}')).toEqual(success(""))
+    await told("show p-1 --follow")
     const main = join(project, "node_modules/sluice/dist/cli/main.js")
     // It knows what the service has left in the journal, or what a module says.
     const source = kind === "file" ? ["orders.mjs"] : []

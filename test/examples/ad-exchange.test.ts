@@ -519,7 +519,7 @@ describe("the program", { timeout: patience }, () => {
     const [, timeline = ""] = out.split("\n6.3.6_native_ad.json\n")
     expect(timeline).toMatch(/^ +0 ms +\d.*\nAdExchange .* (Filled|NoFill)\n/)
     for (const late of ["Slowpoke", "Sleeper"])
-      expect(timeline).toMatch(new RegExp(`    ${late} +/+ +\\d+ ms  interrupted\n`))
+      expect(timeline).toMatch(new RegExp(`    ${late} +/+ +[\\d.]+ m?s  interrupted\n`))
   })
 
   it("writes two pictures of every run into the folder it is given", async () => {

@@ -39,6 +39,7 @@ const stands = (page: Page, words: string) => page.locator("#standing", { hasTex
 
 /** What axe finds wrong in the light, or in the dark. */
 const violations = async (page: Page, colorScheme: "light" | "dark") => {
+  await page.waitForLoadState()
   await page.emulateMedia({ colorScheme })
   const { violations } = await new AxeBuilder({ page }).setLegacyMode().analyze()
   return violations.map(({ help, nodes }) => `${help}: ${nodes.map(({ html }) => html).join(", ")}`)
@@ -122,6 +123,7 @@ layer(browsed, { excludeTestServices: true })("people", (it) => {
         await page.goto("/runs")
         await page.getByRole("searchbox", { name: "Id" }).fill("customer:lamp-17777")
         await press(page, "Find")
+        await page.waitForURL(/search=customer/)
         assert.deepStrictEqual(await page.locator(".runs .id").allTextContents(), ["o-2-17777"])
         await page.getByRole("link", { name: "o-2-17777" }).click()
         await page.getByLabel("by").fill("Ada")
