@@ -499,7 +499,11 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
         Durable.layer(before),
         Effect.andThen(Durable.start(Order, 1, { id }), isWaiting)
       )
-      const waitsAgain = until(Durable.get(Renamed, id), ({ status }) => keys.length === 2 && status === "waiting")
+      // A run that is read before the second call may still wait in its old state.
+      const waitsAgain = Effect.andThen(
+        until(Effect.void, () => keys.length === 2),
+        until(Durable.get(Renamed, id), ({ status }) => status === "waiting")
+      )
       const second = yield* during(open, Durable.layer(after, { migrations }), waitsAgain)
       assert.deepStrictEqual([second.wakeAt, keys[1]], [first.wakeAt, keys[0]])
     }).pipe(Effect.scoped)
@@ -666,10 +670,11 @@ describe.each(Object.entries(kinds))("%s", (_, make) => {
   it.live("a branch that succeeds too late is undone before the run goes on", () =>
     Effect.gen(function* () {
       const bank = new Bank()
+      const paid = Latch.makeUnsafe()
       const order = Order.implement({
         Pay: Order.split("Pay", {
-          slow: ({ run }) => Effect.delay(bank.pay(run.key), 50),
-          fast: ({ run }) => Effect.delay(bank.pay(run.key), 10)
+          slow: ({ run }) => Effect.andThen(paid.await, Effect.delay(bank.pay(run.key), 40)),
+          fast: ({ run }) => Effect.delay(Effect.tap(bank.pay(run.key), paid.open), 10)
         })
           .journal({ slow: Schema.String, fast: Schema.String })
           .compensate(

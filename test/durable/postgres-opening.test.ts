@@ -216,6 +216,7 @@ describe("time limits of a role", () => {
           )
         )
       let first = 0
+      let last = 0
       const pids = yield* Effect.scoped(
         Effect.gen(function* () {
           const journals = yield* Effect.replicateEffect(openIn(url, { schema }), 2)
@@ -225,12 +226,19 @@ describe("time limits of a role", () => {
           const beats = client.unsafe<{ beats: number }>(`select beats from ${identifier(schema)}.sluice_process`)
           yield* until(beats, (rows) => rows.every(({ beats }) => beats >= 3))
           expect(yield* holders).toEqual(before)
+          last = yield* mark("closing")
           return before
         })
       )
       yield* until(client`select from pg_stat_activity where pid = any (${pids})`, ({ length }) => length === 0)
-      const lines = server().log.slice(first, yield* mark("ended"))
-      expect(lines.filter((line) => /\b(WARNING|ERROR|FATAL):/.test(line))).toEqual([])
+      const end = yield* mark("ended")
+      const isProblem = (line: string) => /\b(WARNING|ERROR|FATAL):/.test(line)
+      expect(server().log.slice(first, last).filter(isProblem)).toEqual([])
+      // A process that ends cancels its statement. That is no error in its wait for a lock, but it can hit a short statement by chance.
+      const closing = server()
+        .log.slice(last, end)
+        .filter((line) => !line.includes("canceling statement due to user request"))
+      expect(closing.filter((line) => isProblem(line) || /CONTEXT:.*pg_advisory/.test(line))).toEqual([])
     })
   )
 })

@@ -66,9 +66,10 @@ export const begin = (options: Options): Effect.Effect<Other, never, Scope.Scope
           reply._tag === "Done" ? Effect.succeed(reply.value) : new JournalUnavailable({ reason: reply.reason })
         )
     })
+    const ending = new JournalUnavailable({ reason: "The process has ended" })
     child.once("exit", () => {
       // Nothing else would end what still waits for an answer.
-      for (const resume of waiting.values()) resume(new JournalUnavailable({ reason: "The process has ended" }))
+      for (const resume of waiting.values()) resume(ending)
     })
     const ended = Effect.andThen(
       Effect.promise(() => exited),
@@ -83,7 +84,11 @@ export const begin = (options: Options): Effect.Effect<Other, never, Scope.Scope
           const n = waiting.size
           waiting.set(n, resume)
           // A function stays here: that of `own` is the latch.
-          child.send({ n, method, args: given.filter((argument) => typeof argument !== "function") } satisfies Call)
+          const args = given.filter((argument) => typeof argument !== "function")
+          // The process may have died before its end is reported. Without a callback, Node would report that as an error of the child.
+          child.send({ n, method, args } satisfies Call, (error) => {
+            if (error !== null) resume(ending)
+          })
         })
     // Each method is that of the journal over there, which gives what its type says.
     const journal = new Proxy({}, { get: (_, method) => call(method as keyof Journal) }) as Journal

@@ -30,7 +30,9 @@ it("go through kills at any moment and at every boundary", async ({ signal }) =>
 it("go on in other programs on the same server when theirs is killed, stopped, frozen or cut off", async ({
   signal
 }) => {
-  for await (const { faults } of tortureCluster(program, 0, parcels, 2, undefined, signal)) expect(faults).toEqual([])
+  // The check excuses repeated work only after a strike. So the load of the machine alone must not end a lease.
+  const reports = tortureCluster(program, 0, parcels, 2, { lease: 3000, signal })
+  for await (const { faults } of reports) expect(faults).toEqual([])
 })
 
 describe("a program", () => {

@@ -12,7 +12,7 @@ import { Effect, Redacted } from "effect"
 import { startServer } from "../server.ts"
 import { check, type Findings } from "./check.ts"
 import { filesOf, type Share } from "./orders.ts"
-import { lease, nameOf } from "./storage.ts"
+import { nameOf } from "./storage.ts"
 import { killAll, type Program, random, start } from "./torture.ts"
 
 /** What can happen to a program. */
@@ -25,6 +25,17 @@ export const size = 4
 
 /** How many bytes the ledger has of a parcel at least, when that has been dealt with. */
 const ofParcel = 1000
+
+/** Lease that lets a process lose its runs often, in milliseconds. On a busy machine, that can happen without a strike. */
+export const shortLease = 500
+
+interface Options {
+  /** Default: `shortLease`. */
+  readonly lease?: number
+  /** Program of an earlier release. */
+  readonly earlier?: string | undefined
+  readonly signal?: AbortSignal
+}
 
 /** What a torture has come to. */
 export interface Report extends Findings {
@@ -55,12 +66,11 @@ const deliver = async (
   database: string,
   parcels: number,
   times: number,
-  earlier: string | undefined,
-  signal: AbortSignal | undefined
+  { earlier, lease = shortLease, signal }: Options
 ): Promise<Report> => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-torture-"))
   await tell(server.url, `create database ${database}`)
-  const shared = { url: server.url.replace(/postgres$/, database), of: size }
+  const shared = { url: server.url.replace(/postgres$/, database), lease, of: size }
   const counts = { killed: 0, stopped: 0, frozen: 0, "cut off": 0, "without server": 0 }
   const { ledger } = filesOf(folder)
   const started: Array<Program> = []
@@ -164,14 +174,13 @@ export async function* tortureCluster(
   duration: number,
   parcels: number,
   times: number,
-  earlier?: string,
-  signal?: AbortSignal
+  options: Options
 ): AsyncGenerator<Report> {
   const end = Date.now() + duration
   const server = await startServer()
   try {
     let round = 0
-    do yield await deliver(program, server, `round_${++round}`, parcels, times, earlier, signal)
+    do yield await deliver(program, server, `round_${++round}`, parcels, times, options)
     while (Date.now() < end)
   } finally {
     await server.end()

@@ -11,9 +11,8 @@ import { Effect, Redacted } from "effect"
 import { executeSync } from "../../support/children.ts"
 import { startServer } from "../server.ts"
 import { check, type Fault } from "./check.ts"
-import { type Report, size } from "./cluster.ts"
+import { shortLease as lease, type Report, size } from "./cluster.ts"
 import { filesOf } from "./orders.ts"
-import { lease } from "./storage.ts"
 import { killAll, start } from "./torture.ts"
 
 /** How long connections are cut, in milliseconds, and how often. */
@@ -36,7 +35,7 @@ export async function* drill(
   const folder = mkdtempSync(join(tmpdir(), "sluice-torture-"))
   const { ledger } = filesOf(folder)
   const server = await startServer()
-  const share = { url: server.url, of: size }
+  const share = { url: server.url, lease, of: size }
   const begun = Array.from({ length: size }, (_, life) => {
     const orders = { folder, parcels, life, share: { ...share, first: life, isWorker: life < size - 1 } }
     return start(program, orders)

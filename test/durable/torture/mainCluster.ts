@@ -23,7 +23,9 @@ const earlier = beside === undefined ? undefined : await bundle(beside)
 const rows: Array<Readonly<Record<string, number>>> = []
 const reports = options.drill
   ? drill(program, Number(parcels ?? 3000))
-  : tortureCluster(program, Number(minutes) * 60_000, Number(parcels ?? 400), Number(strikes), earlier?.program)
+  : tortureCluster(program, Number(minutes) * 60_000, Number(parcels ?? 400), Number(strikes), {
+      earlier: earlier?.program
+    })
 for await (const report of reports) {
   const { faults, strikes, ...counts } = report
   rows.push({ ...counts, ...strikes, faults: faults.length })

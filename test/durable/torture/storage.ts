@@ -5,9 +5,6 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { filesOf, type Orders } from "./orders.ts"
 
-/** How long a program may have stopped until others go on with its runs, in milliseconds. */
-export const lease = 500
-
 /** The name of a program for the server. */
 export const nameOf = (life: number): string => `program-${life}`
 
@@ -15,7 +12,7 @@ export const nameOf = (life: number): string => `program-${life}`
 export const storageOf = ({ folder, life, share }: Pick<Orders, "folder" | "life" | "share">) =>
   share === undefined
     ? Layer.merge(SqliteJournal.layer(filesOf(folder)), SqliteJournal.sqlClient(filesOf(folder)))
-    : PostgresJournal.layer({ lease }).pipe(Layer.provideMerge(clientOf(share.url, nameOf(life))))
+    : PostgresJournal.layer({ lease: share.lease }).pipe(Layer.provideMerge(clientOf(share.url, nameOf(life))))
 
 const clientOf = (url: string, applicationName: string) =>
   // By the fast clock, a connection would have no time to be made.
