@@ -1,6 +1,7 @@
 /** Poison runs in a file and in a server, which count the deaths of processes themselves. */
-import { assert, it } from "@effect/vitest"
-import { Effect, Latch, Layer, Schema } from "effect"
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Latch, Layer, Schema, Semaphore } from "effect"
+import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Journal } from "../../src/durable/contract/Journal.ts"
@@ -60,3 +61,83 @@ it.live.each([
     }).pipe(Effect.provide(client))
   }).pipe(Effect.scoped)
 )
+
+describe("harmless suspects", () => {
+  class Mail extends Workflow.define("Mail")
+    .state("Send", Schema.Void, ["Sent"])
+    .exit("Sent", Schema.Void)
+    .start("Send") {}
+
+  class Order extends Workflow.define("Order")
+    .tag("customer", Schema.String, { concurrency: 1 })
+    .state("Pack", Schema.Void, ["Packed"])
+    .exit("Packed", Schema.Void)
+    .start("Pack") {}
+
+  const tags = () => ({ customer: "Ada" })
+
+  const on = (journal: Journal) => Layer.succeed(Durable.Journal, journal)
+
+  /** Lets two processes in turn take all runs of a workflow, and die. */
+  const dieTwice = (open: Open, workflow: string) =>
+    Effect.gen(function* () {
+      const journal = yield* open
+      yield* journal.own(() => {})
+      assert.lengthOf(yield* journal.take({ [workflow]: [1] }, 0, runs), runs)
+    }).pipe(Effect.scoped, Effect.replicateEffect(2))
+
+  // The clock stands still, so no suspect becomes due by a pause.
+  it.effect("follow each other without a pause, even if another process takes one of them", () =>
+    Effect.gen(function* () {
+      const open = yield* postgresJournal(() => server().url)
+      const [real, other] = [yield* open, yield* open]
+      yield* Effect.gen(function* () {
+        for (let n = 0; n < runs; n++) yield* Durable.start(Mail, undefined, { id: `mail-${n}` })
+        yield* dieTwice(open, "Mail")
+        yield* other.own(() => {})
+        const turn = Semaphore.makeUnsafe(1)
+        let isTaken = false
+        const journal: Journal = {
+          ...real,
+          take: (...given) => turn.withPermit(real.take(...given)),
+          // The other process takes the first suspect that becomes due, and keeps it.
+          bringForward: (...given) =>
+            Effect.gen(function* () {
+              yield* real.bringForward(...given)
+              if (!isTaken) isTaken = (yield* other.take({ Mail: [1] }, 0, 1)).length > 0
+            }).pipe((taking) => turn.withPermit(taking))
+        }
+        const mail = Mail.implement({ Send: ({ to }) => to.Sent() })
+        yield* Layer.build(Layer.provide(Durable.layer(mail), on(journal)))
+        const counts = yield* TestClock.withLive(until(Durable.counts(Mail), ({ done = 0 }) => done >= runs - 1))
+        assert.deepStrictEqual(counts, { running: 1, done: runs - 1 })
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Mail), on(yield* open))))
+    })
+  )
+
+  it.effect.each([
+    ["a file", sqliteJournal],
+    ["a server", postgresJournal(() => server().url)]
+  ] as const)("in %s return to their queue at once, if they have no slot yet", ([, make]) =>
+    Effect.gen(function* () {
+      const open = yield* make
+      yield* Effect.gen(function* () {
+        for (let n = 0; n < runs; n++) yield* Durable.start(Order, undefined, { id: `order-${n}` })
+        yield* dieTwice(open, "Order")
+        const real = yield* open
+        const delayed: Array<number> = []
+        const journal: Journal = {
+          ...real,
+          putOff: (keys, at) => {
+            delayed.push(...keys)
+            return real.putOff(keys, at)
+          }
+        }
+        const order = Order.implement({ Pack: ({ to }) => to.Packed() })
+        yield* Layer.build(Layer.provide(Durable.layer(order, { tags }), on(journal)))
+        yield* TestClock.withLive(until(Durable.counts(Order), ({ done }) => done === runs))
+        assert.deepStrictEqual(delayed, [])
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Order, { tags }), on(yield* open))))
+    })
+  )
+})

@@ -177,10 +177,14 @@ export class Driver implements Host, Taker {
 
   /** Lets the next suspect start, if this run was a suspect and has made progress. */
   private clear(key: number): void {
-    const next = this.drivers.suspects.clear(key)
-    if (next === undefined) return
+    if (this.drivers.suspects.clear(key)) this.due.lookAgain()
+  }
+
+  wakeSuspect(): Effect.Effect<void> | undefined {
+    const next = this.drivers.suspects.takeNext(this.now())
+    if (next === undefined) return undefined
     // The next suspect may be a run of any workflow.
-    this.fork(Effect.map(this.waitFor(this.journal.bringForward(next, this.now())), () => this.drivers.wakeAll()))
+    return Effect.map(this.waitFor(this.journal.bringForward(next, this.now())), () => this.drivers.wakeAll())
   }
 
   inboxOf(run: number): Effect.Effect<ReadonlyArray<Message>> {

@@ -20,6 +20,8 @@ export interface Taker {
   handOver<A, E>(transfer: Effect.Effect<A, E>): Effect.Effect<A, E>
   /** Decides which of the runs that were taken for the driver may start. */
   admit(runs: ReadonlyArray<LoadedRun>): Admitted
+  /** Makes the next waiting suspect due. `undefined` if none may start. */
+  wakeSuspect(): Effect.Effect<void> | undefined
   /** Makes a run due that another process has blocked, if the code of the driver can continue it. */
   unblock(key: number): Effect.Effect<void>
   waitFor<A>(effect: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A>
@@ -82,7 +84,7 @@ export class DueRuns {
     this.members.get(taker)?.blocked.add(key)
   }
 
-  /** Wakes the search, because a driver has room again or stops. */
+  /** Wakes the search, because a driver has room again or stops, or because the next suspect may start. */
   lookAgain(): void {
     this.woken.openUnsafe()
   }
@@ -123,6 +125,9 @@ export class DueRuns {
             blocked.delete(run)
             yield* unlessClosed(taker.unblock(run))
           }
+        // This is repeated after each search, because another process may take the suspect first.
+        const waking = leader.wakeSuspect()
+        if (waking !== undefined) yield* waking
         const until = Math.min(...this.ready.map(({ next }) => next))
         if (until <= leader.now()) {
           yield* leader.waitFor(Effect.suspend(() => this.takeDue(leader)))

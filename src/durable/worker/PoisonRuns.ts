@@ -3,6 +3,7 @@
  * the poison run. So suspects start one after the other, and the harmless ones are not blocked.
  */
 import type { LoadedRun } from "../contract/Journal.ts"
+import { hasToQueue } from "../contract/runStatus.ts"
 
 /** Number of process deaths after which a run is a suspect. */
 const deaths = 2
@@ -21,19 +22,17 @@ export class PoisonRuns {
   private readonly later = new Set<number>()
 
   /**
-   * Splits the taken runs into those that may start and those that have to wait. The number of suspects on trial is limited to the number
-   * that have survived theirs, and is at least one. The suspects with the fewest deaths start first. A run with more than `most` deaths is
-   * not a suspect: it will be blocked.
+   * Splits the taken runs into those that may start and those that have to wait. The suspects with the fewest deaths start first. A run
+   * with more than `most` deaths is not a suspect: it will be blocked. A run that has to queue is none either: no handler is called for it.
    */
   admit(
     runs: ReadonlyArray<LoadedRun>,
     now: number,
     most: number
   ): readonly [begin: ReadonlyArray<LoadedRun>, wait: ReadonlyArray<LoadedRun>] {
-    const isSuspect = ({ recoveries }: LoadedRun) => recoveries >= deaths && recoveries <= most
+    const isSuspect = (run: LoadedRun) => run.recoveries >= deaths && run.recoveries <= most && !hasToQueue(run, now)
     if (!runs.some(isSuspect)) return [runs, []]
-    const tried = [...this.active.values()].filter((began) => now - began < trial).length
-    const room = Math.max(0, Math.max(1, this.active.size - tried) - tried)
+    const room = this.room(now)
     const suspects = runs.filter(isSuspect).sort((one, other) => one.recoveries - other.recoveries)
     for (const { key } of suspects.slice(0, room)) {
       this.active.set(key, now)
@@ -44,11 +43,22 @@ export class PoisonRuns {
     return [runs.filter((run) => !wait.includes(run)), wait]
   }
 
-  /** Removes a suspect that has made progress, or that only waits. Returns the key of a suspect that may start in its place, if any. */
-  clear(key: number): number | undefined {
-    if (!this.active.delete(key)) return undefined
+  /** Removes a suspect that has made progress, or that only waits. Returns whether the run was a suspect. */
+  clear(key: number): boolean {
+    return this.active.delete(key)
+  }
+
+  /** Takes the key of the next waiting suspect, if one may start. Another process may have taken that run meanwhile. */
+  takeNext(now: number): number | undefined {
     const [next] = this.later
-    if (next !== undefined) this.later.delete(next)
+    if (next === undefined || this.room(now) === 0) return undefined
+    this.later.delete(next)
     return next
+  }
+
+  /** Number of suspects that may start. Those on trial are at most as many as those that have survived theirs, or one. */
+  private room(now: number): number {
+    const tried = [...this.active.values()].filter((began) => now - began < trial).length
+    return Math.max(0, Math.max(1, this.active.size - tried) - tried)
   }
 }
