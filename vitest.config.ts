@@ -5,10 +5,10 @@ import { BaseSequencer, type TestSpecification } from "vitest/node"
 /** Tests of the package as its users have it: they need it packed. */
 const packaged = [
   "test/install/**/*.test.ts",
-  "test/package.test.ts",
+  "test/package/package.test.ts",
   "test/released/**/*.test.ts",
   "test/types/**/*.test.ts",
-  "test/cli/**/*.test.ts"
+  "test/operate/cli/**/*.test.ts"
 ]
 
 /** Short files whose tests take long, most of it because they start other programs or wait for them. */

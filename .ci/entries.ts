@@ -3,20 +3,20 @@
 /** The entry points, each with its source. */
 export const entries = {
   sluice: "src/index.ts",
-  "sluice/diagram": "src/diagram.ts",
-  "sluice/durable": "src/durable.ts",
-  "sluice/durable/memory": "src/durable/journals/memory.ts",
-  "sluice/durable/postgres": "src/durable/journals/postgres/PostgresJournal.ts",
-  "sluice/durable/sqlite": "src/durable/journals/sqlite/SqliteJournal.ts",
-  "sluice/guard": "src/guard.ts",
-  "sluice/http": "src/http.ts",
-  "sluice/metrics": "src/metrics.ts",
-  "sluice/observer": "src/observer.ts",
-  "sluice/page": "src/page.ts",
-  "sluice/scheduler": "src/scheduler.ts",
-  "sluice/testing": "src/testing.ts",
+  "sluice/diagram": "src/observe/diagram/index.ts",
+  "sluice/durable": "src/durable/index.ts",
+  "sluice/durable/memory": "src/durable/backends/memory/index.ts",
+  "sluice/durable/postgres": "src/durable/backends/postgres/PostgresJournal.ts",
+  "sluice/durable/sqlite": "src/durable/backends/sqlite/SqliteJournal.ts",
+  "sluice/guard": "src/guard/index.ts",
+  "sluice/http": "src/operate/http/index.ts",
+  "sluice/metrics": "src/observe/metrics/index.ts",
+  "sluice/observer": "src/observe/observer/index.ts",
+  "sluice/page": "src/operate/page/index.ts",
+  "sluice/scheduler": "src/scheduler/index.ts",
+  "sluice/testing": "src/testing/index.ts",
   "sluice/testing/fast-check": "src/testing/fastCheck.ts",
-  "sluice/timeline": "src/timeline.ts",
+  "sluice/timeline": "src/observe/timeline/index.ts",
   "sluice/types": "src/types.ts"
 } as const
 
@@ -33,6 +33,9 @@ export const forOldDeclarations = [
   "sluice/workflow/Implementation",
   "sluice/workflow/RunHandle"
 ]
+
+/** Files that `sluice/types/*` would export, and that no declaration file names. */
+export const closed = ["sluice/types/Event"]
 
 /** Older names of modules, each with the present one. */
 export const oldNames = {

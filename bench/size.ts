@@ -10,7 +10,7 @@ const sizeOf = async (input: string, external: ReadonlyArray<RegExp>): Promise<n
 
 for (const [what, input] of [
   ["everything", "dist/index.js"],
-  ["workflows alone", "dist/Workflow.js"]
+  ["workflows alone", "dist/core/Workflow.js"]
 ] as const) {
   const [all, own] = [await sizeOf(input, [/^effect/]), await sizeOf(input, [/^effect/, /^ts-pattern/])]
   console.log(`${what}: ${all} bytes with ts-pattern, ${own} without`)

@@ -2,14 +2,14 @@
  * Older names of `sluice/durable`.
  */
 import type { Effect } from "effect"
-import type { RunNotFound } from "../Errors.ts"
-import type { HasGraph } from "../graph/Graph.ts"
-import type { AnyDefinition, ExitName, ServiceOf } from "../types/Table.ts"
+import type { RunNotFound } from "../core/base/Errors.ts"
+import type { HasGraph } from "../core/graph/Graph.ts"
+import type { AnyDefinition, ExitName, ServiceOf } from "../core/types/Table.ts"
 import type * as Runs from "./client/DurableRun.ts"
 import * as operations from "./client/operations.ts"
 import { using } from "./client/service.ts"
-import type { JournalUnavailable, RunNotReady, VisitNotFound } from "./contract/durableErrors.ts"
-import type * as Contract from "./contract/Journal.ts"
+import type { JournalUnavailable, RunNotReady, VisitNotFound } from "./journal/durableErrors.ts"
+import type * as Contract from "./journal/Journal.ts"
 import type * as Versions from "./versions/Migration.ts"
 import type * as Options from "./worker/DurableOptions.ts"
 

@@ -1,7 +1,7 @@
 /** Type of a guard, and options of the guards that use Effect's policies. */
 import type { Context, Effect, Exit } from "effect"
 import type { CircuitBreaker, RateLimiter } from "effect/persistence"
-import type { AtLeastOne } from "../types/Literal.ts"
+import type { AtLeastOne } from "../core/types/Literal.ts"
 
 /**
  * Wrapper for any Effect. The wrapped Effect can also fail with `E`, and needs `R`. The second argument is the context of the handler.

@@ -1,8 +1,8 @@
 /** Type of a scheduler: its operations, typed by its jobs. */
 import type { Duration, Effect, Layer } from "effect"
-import type { AtLeastOne } from "../types/Literal.ts"
-import type { OneName } from "../types/OneName.ts"
-import type { Input, ServiceOf } from "../types/Table.ts"
+import type { AtLeastOne } from "../core/types/Literal.ts"
+import type { OneName } from "../core/types/OneName.ts"
+import type { Input, ServiceOf } from "../core/types/Table.ts"
 import type { JobRecord } from "./Job.ts"
 import type { CompletedRun, Status, TriggeredRun, TriggerOptions } from "./Status.ts"
 import type { EntryBusy, EntryTripped, SchedulerStopped } from "./schedulerErrors.ts"

@@ -2,8 +2,8 @@
  * State of the jobs of a scheduler, and of their runs.
  */
 import type { DateTime, Effect, Exit, Option } from "effect"
-import type { RunTimeout } from "../Errors.ts"
-import type { AnyDefinition, Failure, Outcome } from "../types/Table.ts"
+import type { RunTimeout } from "../core/base/Errors.ts"
+import type { AnyDefinition, Failure, Outcome } from "../core/types/Table.ts"
 
 /** Run in progress. */
 export interface RunInProgress {

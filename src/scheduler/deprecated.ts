@@ -3,8 +3,8 @@
  */
 import type { Duration } from "effect"
 import type { IsEqual } from "type-fest"
-import type { CronText } from "../types/CronText.ts"
-import type { AnyDefinition, Input } from "../types/Table.ts"
+import type { CronText } from "../core/types/CronText.ts"
+import type { AnyDefinition, Input } from "../core/types/Table.ts"
 import type * as Types from "../types.ts"
 import type { Job, JobOptions, JobRecord, JobValue } from "./Job.ts"
 

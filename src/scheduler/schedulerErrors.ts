@@ -1,7 +1,7 @@
 /** Errors of a scheduler. */
 import { Data, Option, Schema } from "effect"
-import { withReasons } from "../text/errorLine.ts"
-import { count } from "../text/words.ts"
+import { withReasons } from "../core/base/errorLine.ts"
+import { count } from "../core/base/words.ts"
 
 /**
  * Scheduler with an invalid definition or invalid options. `Scheduler.define` and `layer` throw this error. It lists every problem, not

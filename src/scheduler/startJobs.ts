@@ -2,7 +2,7 @@
  * Starts the jobs of a scheduler, and stops them.
  */
 import { Clock, type Duration, Effect, Exit, Result, Scope } from "effect"
-import { countProblems, durationProblems } from "../graph/numbersAndTimes.ts"
+import { countProblems, durationProblems } from "../core/base/numbersAndTimes.ts"
 import { durableJobOf } from "./DurableJob.ts"
 import type { JobValue } from "./Job.ts"
 import { initial, withTimetable } from "./JobState.ts"

@@ -3,7 +3,7 @@
  * and no caller gets a result. Its writes stay in the journal, and another process can continue from there.
  */
 import { Clock, Context, Deferred, Effect, Exit, Fiber, Scheduler, Scope } from "effect"
-import type { Journal } from "../durable/contract/Journal.ts"
+import type { Journal } from "../durable/journal/Journal.ts"
 
 /** Methods of the journal that change its data. */
 const writing = ["create", "commit", "take", "send", "revise", "purge", "note"] as const

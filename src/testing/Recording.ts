@@ -1,6 +1,7 @@
 /** Recorded events of a run and of the runs below it. */
-import type { Heard, RunEvent } from "../Event.ts"
-import type { Observe } from "../engine/watch/observers.ts"
+
+import type { Observe } from "../core/engine/watch/observers.ts"
+import type { Heard, RunEvent } from "../core/types/Event.ts"
 
 /** Number of transitions at one instant after which a run counts as endless. */
 const transitionsAtOnce = 10_000

@@ -1,8 +1,8 @@
 /** Report of a run under test, made from its events. */
 import { type Duration, Exit } from "effect"
-import type { Compensating, Heard, RunEvent } from "../Event.ts"
-import type { EventOf } from "../types/EventOf.ts"
-import type { AnyDefinition, ExitName, Outcome, StateName } from "../types/Table.ts"
+import type { Compensating, Heard, RunEvent } from "../core/types/Event.ts"
+import type { EventOf } from "../core/types/EventOf.ts"
+import type { AnyDefinition, ExitName, Outcome, StateName } from "../core/types/Table.ts"
 
 /** Report of a run under test, for the definition `D`, with the failures `E`. */
 export interface Report<D extends AnyDefinition, out E> {

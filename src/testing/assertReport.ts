@@ -1,8 +1,8 @@
 /** Assertion on a report, with the differences in its message. */
 import { Duration, type Exit, Predicate, TextDiff } from "effect"
-import type { RunEvent } from "../Event.ts"
-import type { EventOf } from "../types/EventOf.ts"
-import type { AnyDefinition, ExitName, Outcome, StateName } from "../types/Table.ts"
+import type { RunEvent } from "../core/types/Event.ts"
+import type { EventOf } from "../core/types/EventOf.ts"
+import type { AnyDefinition, ExitName, Outcome, StateName } from "../core/types/Table.ts"
 import { AssertionError } from "./AssertionError.ts"
 import { isSame, show, showEvent } from "./compareValues.ts"
 import type { Compensation, Report } from "./Report.ts"

@@ -1,8 +1,8 @@
 /** Comparison and display of payloads, errors, causes and events of a run. */
 import { Cause, Equal, Exit, Formatter, Predicate } from "effect"
 import { match } from "ts-pattern"
-import type { RunEvent } from "../Event.ts"
-import { errorLine } from "../text/errorLine.ts"
+import { errorLine } from "../core/base/errorLine.ts"
+import type { RunEvent } from "../core/types/Event.ts"
 
 /**
  * Returns whether two values are equal as data. Causes are equal if their reasons are equal. Stack traces and the interrupting fiber do

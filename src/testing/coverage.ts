@@ -1,12 +1,13 @@
 /** Coverage of a workflow by tests: states, exits, edges, outcomes of branches, and functions for signals and times. */
 import { Effect, Exit, type Layer, Record } from "effect"
 import { match, P } from "ts-pattern"
-import { WorkflowDefinitionError } from "../Errors.ts"
-import type { Heard, InBranch, RunEvent, TransitionTaken } from "../Event.ts"
-import { nameOfHeard } from "../engine/watch/Observation.ts"
-import { type Observe, observerLayer } from "../engine/watch/observers.ts"
-import type { Graph, GraphPolicy } from "../graph/Graph.ts"
-import { namesOfTimes } from "../graph/heardSignals.ts"
+import { WorkflowDefinitionError } from "../core/base/Errors.ts"
+import type { Workflow } from "../core/builder/Implementation.ts"
+import { nameOfHeard } from "../core/engine/watch/Observation.ts"
+import { type Observe, observerLayer } from "../core/engine/watch/observers.ts"
+import type { Graph, GraphPolicy } from "../core/graph/Graph.ts"
+import { namesOfTimes } from "../core/graph/heardSignals.ts"
+import type { Heard, InBranch, RunEvent, TransitionTaken } from "../core/types/Event.ts"
 import type {
   AnyDefinition,
   DeclaredTarget,
@@ -15,8 +16,7 @@ import type {
   FallbackName,
   SignalName,
   StateName
-} from "../types/Table.ts"
-import type { Workflow } from "../workflow/Implementation.ts"
+} from "../core/types/Table.ts"
 import { AssertionError } from "./AssertionError.ts"
 
 /** Outcome of a branch or an item. */

@@ -1,9 +1,8 @@
 /** Test of a durable run whose process dies, once at each possible moment. */
 import { Effect, type Exit, type Layer } from "effect"
-import type { Run } from "../durable/client/DurableRun.ts"
-import type { Journal } from "../durable/contract/Journal.ts"
-import type { Storable } from "../types/Storable.ts"
-import type { StubServices, Stubs } from "../types/Stubs.ts"
+import type { AnyWorkflow, Workflow } from "../core/builder/Implementation.ts"
+import type { Storable } from "../core/types/Storable.ts"
+import type { StubServices, Stubs } from "../core/types/Stubs.ts"
 import type {
   Answer,
   AnyDefinition,
@@ -13,8 +12,9 @@ import type {
   SignalError,
   SignalName,
   StateName
-} from "../types/Table.ts"
-import type { AnyWorkflow, Workflow } from "../workflow/Implementation.ts"
+} from "../core/types/Table.ts"
+import type { Run } from "../durable/client/DurableRun.ts"
+import type { Journal } from "../durable/journal/Journal.ts"
 import { AssertionError } from "./AssertionError.ts"
 import { isSame, show } from "./compareValues.ts"
 import { type Moment, type Played, play, type Settings } from "./playCrash.ts"

@@ -2,12 +2,12 @@
  * Older names of `sluice/testing`.
  */
 import type { Effect } from "effect"
-import type { OnePlace } from "../types/OneName.ts"
-import type { RunTimeoutOf, TimeLimit } from "../types/RunOptions.ts"
-import type { StubServices, Stubs } from "../types/Stubs.ts"
-import type { AnyDefinition, EntryName, Input, Payload } from "../types/Table.ts"
+import type { Workflow } from "../core/builder/Implementation.ts"
+import type { OnePlace } from "../core/types/OneName.ts"
+import type { RunTimeoutOf, TimeLimit } from "../core/types/RunOptions.ts"
+import type { StubServices, Stubs } from "../core/types/Stubs.ts"
+import type { AnyDefinition, EntryName, Input, Payload } from "../core/types/Table.ts"
 import type * as Types from "../types.ts"
-import type { Workflow } from "../workflow/Implementation.ts"
 import type { Report } from "./Report.ts"
 import { type TestRunOptions, typed } from "./run.ts"
 import { reportOf } from "./TestRun.ts"

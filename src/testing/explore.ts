@@ -4,14 +4,22 @@
  */
 import { Duration, Effect, Layer } from "effect"
 import type { IsEqual } from "type-fest"
+import { toLimit } from "../core/base/numbersAndTimes.ts"
+import { type AnyWorkflow, PartsKey, type Workflow, type WorkflowParts } from "../core/builder/Implementation.ts"
+import type { Storable } from "../core/types/Storable.ts"
+import type {
+  AnyDefinition,
+  ExitName,
+  Input,
+  ServiceOf,
+  SignalName,
+  SignalPayload,
+  StateName
+} from "../core/types/Table.ts"
 import { Client } from "../durable/client/Client.ts"
 import * as operations from "../durable/client/operations.ts"
-import { Journal, type RunStatus } from "../durable/contract/Journal.ts"
-import * as Durable from "../durable.ts"
-import { toLimit } from "../graph/numbersAndTimes.ts"
-import type { Storable } from "../types/Storable.ts"
-import type { AnyDefinition, ExitName, Input, ServiceOf, SignalName, SignalPayload, StateName } from "../types/Table.ts"
-import { type AnyWorkflow, PartsKey, type Workflow, type WorkflowParts } from "../workflow/Implementation.ts"
+import * as Durable from "../durable/index.ts"
+import { Journal, type RunStatus } from "../durable/journal/Journal.ts"
 import { AssertionError } from "./AssertionError.ts"
 import { type Bounds, type Event, explore as search } from "./search/Search.ts"
 import { Stage } from "./search/Stage.ts"

@@ -1,8 +1,8 @@
 /** Paths through a workflow, from an entry to an exit. */
-import { WorkflowDefinitionError } from "../Errors.ts"
-import { type Graph, targetsOf } from "../graph/Graph.ts"
-import type { AnyDefinition, EntryName, ExitName, StateName } from "../types/Table.ts"
-import type { Workflow } from "../workflow/Implementation.ts"
+import { WorkflowDefinitionError } from "../core/base/Errors.ts"
+import type { Workflow } from "../core/builder/Implementation.ts"
+import { type Graph, targetsOf } from "../core/graph/Graph.ts"
+import type { AnyDefinition, EntryName, ExitName, StateName } from "../core/types/Table.ts"
 
 /** Path through a workflow: its states in order, then the exit, if the definition has any. */
 export type Path<D extends AnyDefinition> = [ExitName<D>] extends [never]

@@ -1,7 +1,7 @@
 /** Processes that execute durable runs, one after another. When a process dies, the next one continues from its writes. */
 import { Context, Effect, Layer, Scope } from "effect"
-import { Journal } from "../durable/contract/Journal.ts"
-import { type Memory, make } from "../durable/journals/MemoryJournal.ts"
+import { type Memory, make } from "../durable/backends/memory/MemoryJournal.ts"
+import { Journal } from "../durable/journal/Journal.ts"
 import { type Mortality, MortalProcess } from "./MortalProcess.ts"
 
 /** Common parts of the processes. */

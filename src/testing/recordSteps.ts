@@ -1,10 +1,10 @@
 /** Records the functions of a workflow while they run, so that a process can die within a step. */
 import { Effect, Exit, Record } from "effect"
 import { match, P } from "ts-pattern"
-import { toEffect } from "../engine/result.ts"
-import type { BranchWork, Compensation, Policy, Spec, Work } from "../handler/Spec.ts"
-import type { AnyFunction } from "../types/Result.ts"
-import type { WorkflowParts } from "../workflow/Implementation.ts"
+import type { WorkflowParts } from "../core/builder/Implementation.ts"
+import { toEffect } from "../core/engine/result.ts"
+import type { BranchWork, Compensation, Policy, Spec, Work } from "../core/graph/Spec.ts"
+import type { AnyFunction } from "../core/types/Result.ts"
 
 /** A function that was called. */
 export interface RecordedStep {

@@ -1,15 +1,15 @@
 /** Generation of random scenarios for a workflow. */
 import { Arbitrary, Effect, Option, Record, Schema } from "effect"
 import * as fc from "fast-check"
-import { WorkflowDefinitionError } from "../Errors.ts"
-import type { Graph, GraphPlace } from "../graph/Graph.ts"
-import type { SignalKeys, StateKeys, TargetKeys } from "../types/Keys.ts"
-import type { PayloadSchema } from "../types/Place.ts"
-import type { NoProblem } from "../types/Problem.ts"
-import type { Failing, MissingArbitraries, ReachedName } from "../types/Scenarios.ts"
-import type { PartErrors, Stubbable } from "../types/Stubs.ts"
-import type { AnyDefinition, Payload, SignalName, SignalPayload, StateName } from "../types/Table.ts"
-import { type AnyWorkflow, PartsKey, type Workflow } from "../workflow/Implementation.ts"
+import { WorkflowDefinitionError } from "../core/base/Errors.ts"
+import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
+import type { Graph, GraphPlace } from "../core/graph/Graph.ts"
+import type { SignalKeys, StateKeys, TargetKeys } from "../core/types/Keys.ts"
+import type { PayloadSchema } from "../core/types/Place.ts"
+import type { NoProblem } from "../core/types/Problem.ts"
+import type { Failing, MissingArbitraries, ReachedName } from "../core/types/Scenarios.ts"
+import type { PartErrors, Stubbable } from "../core/types/Stubs.ts"
+import type { AnyDefinition, Payload, SignalName, SignalPayload, StateName } from "../core/types/Table.ts"
 import {
   always,
   type Draft,

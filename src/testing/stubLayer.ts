@@ -1,13 +1,13 @@
 /** Stub for a whole workflow, provided as a service for its callers. */
 import type { Effect, Layer } from "effect"
-import { ServiceKey, workflowLayer } from "../definition/service.ts"
-import type { Graph, GraphPlace } from "../graph/Graph.ts"
-import type { Spec } from "../handler/Spec.ts"
-import type { RunInfo } from "../types/Context.ts"
-import type { CheckedCallee, OutcomeParts } from "../types/Stubs.ts"
-import type { AnyDefinition, ExitName, Input, ServiceOf } from "../types/Table.ts"
-import type { Targets } from "../types/Transition.ts"
-import { assemble } from "../workflow/Implementation.ts"
+import { assemble } from "../core/builder/Implementation.ts"
+import { ServiceKey, workflowLayer } from "../core/builder/service.ts"
+import type { Graph, GraphPlace } from "../core/graph/Graph.ts"
+import type { Spec } from "../core/graph/Spec.ts"
+import type { RunInfo } from "../core/types/Context.ts"
+import type { CheckedCallee, OutcomeParts } from "../core/types/Stubs.ts"
+import type { AnyDefinition, ExitName, Input, ServiceOf } from "../core/types/Table.ts"
+import type { Targets } from "../core/types/Transition.ts"
 import { asFunction } from "./stubs.ts"
 
 /** Context of the function that replaces a workflow. */

@@ -1,13 +1,14 @@
 /** Stubs, which replace the work of states in a test. Policies remain, because the test checks them. */
 import { Array, Effect, Function, Record, Result } from "effect"
 import { match } from "ts-pattern"
-import { WorkflowDefinitionError } from "../Errors.ts"
-import type { Graph } from "../graph/Graph.ts"
-import { withDeadline } from "../graph/heardSignals.ts"
-import { HandlerTypes, isHandler } from "../handler/Handler.ts"
-import type { Callee, HandlerValue, Spec, Work } from "../handler/Spec.ts"
-import type { NoProblem } from "../types/Problem.ts"
-import type { AnyFunction } from "../types/Result.ts"
+import { WorkflowDefinitionError } from "../core/base/Errors.ts"
+import { HandlerTypes, isHandler } from "../core/builder/Handler.ts"
+import type { WorkflowParts } from "../core/builder/Implementation.ts"
+import type { Graph } from "../core/graph/Graph.ts"
+import { withDeadline } from "../core/graph/heardSignals.ts"
+import type { Callee, HandlerValue, Spec, Work } from "../core/graph/Spec.ts"
+import type { NoProblem } from "../core/types/Problem.ts"
+import type { AnyFunction } from "../core/types/Result.ts"
 import type {
   BranchOutcomes,
   CheckedBranchOutcomes,
@@ -22,9 +23,8 @@ import type {
   Stubbable,
   StubServices,
   WorkErrors
-} from "../types/Stubs.ts"
-import type { AnyDefinition, StateName } from "../types/Table.ts"
-import type { WorkflowParts } from "../workflow/Implementation.ts"
+} from "../core/types/Stubs.ts"
+import type { AnyDefinition, StateName } from "../core/types/Table.ts"
 
 /** Part of a state that a stub replaces: its whole work, its items, or some of its branches. */
 export type Replaced = "work" | "items" | ReadonlySet<string>

@@ -7,7 +7,7 @@ import {
   type RecordedRun,
   type RecordedWait,
   visitsOf
-} from "../history/History.ts"
+} from "../observe/history/History.ts"
 import { isStubName } from "./stubLayer.ts"
 import type { Replaced } from "./stubs.ts"
 

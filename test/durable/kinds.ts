@@ -5,8 +5,8 @@ import { join } from "node:path"
 import { Context, Effect, Layer, type Scope } from "effect"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { Journal } from "../../src/durable/contract/Journal.ts"
-import { Memory, make } from "../../src/durable/journals/MemoryJournal.ts"
+import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { Journal } from "../../src/durable/journal/Journal.ts"
 
 /** Opens a journal as another process would: over the runs of those that were opened before. */
 export type Open = Effect.Effect<Journal, never, Scope.Scope>

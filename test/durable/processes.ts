@@ -6,7 +6,7 @@ import { Effect, Latch, type Scope } from "effect"
 import { JournalUnavailable } from "sluice/durable"
 import type * as PostgresJournal from "sluice/durable/postgres"
 import type * as SqliteJournal from "sluice/durable/sqlite"
-import type { Journal } from "../../src/durable/contract/Journal.ts"
+import type { Journal } from "../../src/durable/journal/Journal.ts"
 
 /** The journal that a process opens: one in a file, or in the server of a URL. */
 export type Options = SqliteJournal.Options | (PostgresJournal.Options & { readonly url: string })
@@ -41,7 +41,7 @@ export interface Other {
 /** Begins a process, which ends with the scope. */
 export const begin = (options: Options): Effect.Effect<Other, never, Scope.Scope> =>
   Effect.gen(function* () {
-    const child = fork(join(import.meta.dirname, "worker.ts"), [JSON.stringify(options)], {
+    const child = fork(join(import.meta.dirname, "journalProcess.ts"), [JSON.stringify(options)], {
       serialization: "advanced",
       execArgv: ["--import", join(import.meta.dirname, "../support/register.mjs")]
     })

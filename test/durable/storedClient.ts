@@ -1,8 +1,8 @@
 /** A client without the definition of its workflow, as the command has one. */
 import { Effect } from "effect"
 import * as Durable from "sluice/durable"
-import { storedGraph } from "../../src/cli/storedGraphs.ts"
 import { Client } from "../../src/durable/client/Client.ts"
+import { storedGraph } from "../../src/operate/cli/storedGraphs.ts"
 
 /** Makes a client for version 1 of a workflow, with the definition that a service has left in the journal. */
 export const storedClient = (workflow: string) =>

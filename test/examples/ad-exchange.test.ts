@@ -18,8 +18,8 @@ import { type Bid, BidRequest } from "../../examples/ad-exchange/openrtb.ts"
 import { PartnerFailed, Partners } from "../../examples/ad-exchange/partners.ts"
 import { live, program } from "../../examples/ad-exchange/program.ts"
 import { Devices, Geo, LookupFailed, Profiles, Sites, Tracking } from "../../examples/ad-exchange/services.ts"
-import { readSvg } from "../diagram/read.ts"
-import { readTimeline } from "../timeline/read.ts"
+import { readSvg } from "../observe/diagram/read.ts"
+import { readTimeline } from "../observe/timeline/read.ts"
 
 const example = fileURLToPath(new URL("../../examples/ad-exchange/", import.meta.url))
 const samples = (await readdir(`${example}openrtb`)).toSorted().map((file) => `${example}openrtb/${file}`)

@@ -6,7 +6,7 @@ import { Effect, Layer, Schedule, Schema } from "effect"
 import * as fc from "fast-check"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import type { Journal } from "../../src/durable/contract/Journal.ts"
+import type { Journal } from "../../src/durable/journal/Journal.ts"
 import type { EndedRun, Explored } from "../../src/testing/search/Search.ts"
 import { Stage } from "../../src/testing/search/Stage.ts"
 

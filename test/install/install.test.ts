@@ -7,8 +7,8 @@ import { tmpdir } from "node:os"
 import { delimiter, dirname, join } from "node:path"
 import { afterAll, beforeAll, expect, inject, it } from "vitest"
 import manifest from "../../package.json" with { type: "json" }
-import { own, recent } from "../cli/project.ts"
 import { serverOfTests } from "../durable/postgres.ts"
+import { own, recent } from "../operate/cli/project.ts"
 import { execute } from "../support/children.ts"
 import { compile } from "../types/project.ts"
 

@@ -4,7 +4,7 @@ import { Array, DateTime, Effect, Exit, Layer, Option, Schedule, Schema, Scope }
 import { TestClock } from "effect/testing"
 import { Scheduler, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../src/durable/journals/MemoryJournal.ts"
+import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Report extends Workflow.define("Report")
   .failure(Schema.String)

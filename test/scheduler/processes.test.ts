@@ -5,7 +5,7 @@ import { TestClock } from "effect/testing"
 import fc from "fast-check"
 import { Scheduler, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../src/durable/journals/MemoryJournal.ts"
+import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { patientClock } from "../support/processes.ts"
 import { ended } from "../support/runs.ts"
 

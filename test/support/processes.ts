@@ -1,8 +1,8 @@
 /** Processes that work on durable runs, one after the other: when one dies, the next goes on with what it has written. */
 import { Effect, type Layer, type Scope } from "effect"
 import { TestClock } from "effect/testing"
-import type { Journal } from "../../src/durable/contract/Journal.ts"
-import type { Memory } from "../../src/durable/journals/MemoryJournal.ts"
+import type { Memory } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import type { Journal } from "../../src/durable/journal/Journal.ts"
 import type { Boundary } from "../../src/testing/MortalProcess.ts"
 import { keepUp as keepProcessUp } from "../../src/testing/processes.ts"
 

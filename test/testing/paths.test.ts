@@ -4,7 +4,7 @@ import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { Workflow, WorkflowDefinitionError } from "sluice"
 import * as Testing from "sluice/testing"
-import type { Graph } from "../../src/graph/Graph.ts"
+import type { Graph } from "../../src/core/graph/Graph.ts"
 import { Checkout, checkout } from "./checkout.ts"
 
 class Errand extends Workflow.define("Errand")

@@ -1,6 +1,6 @@
 /** Durable runs as callers see them. The definition determines their types, and `status` and `state` discriminate them. */
 import type { DateTime, Duration } from "effect"
-import type { OneState, RunOptions } from "../../types/RunOptions.ts"
+import type { OneState, RunOptions } from "../../core/types/RunOptions.ts"
 import type {
   AnyDefinition,
   ExitName,
@@ -12,9 +12,9 @@ import type {
   StateName,
   StoreValues,
   Tags
-} from "../../types/Table.ts"
-import type { VisitNotFound } from "../contract/durableErrors.ts"
-import type { Part, Priority, RunStatus } from "../contract/Journal.ts"
+} from "../../core/types/Table.ts"
+import type { VisitNotFound } from "../journal/durableErrors.ts"
+import type { Part, Priority, RunStatus } from "../journal/Journal.ts"
 
 /** Names of the states and exits of a definition. */
 export type PlaceName<D extends AnyDefinition> = StateName<D> | ExitName<D>

@@ -2,11 +2,11 @@
  * Operations on many runs at once.
  */
 import { Array, Clock, Effect } from "effect"
-import type { RunNotFound } from "../../Errors.ts"
-import { count } from "../../text/words.ts"
-import type { JournalUnavailable, RunNotReady } from "../contract/durableErrors.ts"
-import type { Journal, LoadedRun } from "../contract/Journal.ts"
-import { limitsName, readLimits } from "../contract/tagLimits.ts"
+import type { RunNotFound } from "../../core/base/Errors.ts"
+import { count } from "../../core/base/words.ts"
+import type { JournalUnavailable, RunNotReady } from "../journal/durableErrors.ts"
+import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { limitsName, readLimits } from "../journal/tagLimits.ts"
 
 /** Number of runs that are changed together, in one transaction if the journal supports that. */
 const batch = 100

@@ -1,8 +1,10 @@
 /** Operations on a run from outside: stop, continue, retry, rewind and fork. */
 import { Cause, Clock, Effect, Record } from "effect"
-import { CompensationFailed, RunIdInUse, type RunNotFound } from "../../Errors.ts"
-import { originOf } from "../../engine/run/idempotencyKeys.ts"
-import { type JournalUnavailable, RunNotReady, VisitNotFound } from "../contract/durableErrors.ts"
+import { CompensationFailed, RunIdInUse, type RunNotFound } from "../../core/base/Errors.ts"
+import { originOf } from "../../core/engine/run/idempotencyKeys.ts"
+import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
+import { storeChange } from "../encoding/runStore.ts"
+import { type JournalUnavailable, RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
 import {
   type Change,
   isEnded,
@@ -12,10 +14,8 @@ import {
   type RunStatus,
   runStatuses,
   type Standing
-} from "../contract/Journal.ts"
-import { unblocked } from "../contract/runStatus.ts"
-import { storeChange } from "../worker/runStore.ts"
-import { cellOf, Operator, type OperatorActionName, withoutActions } from "./actions.ts"
+} from "../journal/Journal.ts"
+import { unblocked } from "../journal/runStatus.ts"
 import type { Client } from "./Client.ts"
 
 type Failure = JournalUnavailable | RunNotFound

@@ -2,9 +2,9 @@
  * States that a run has reached, even long ago. Waiting for a state writes nothing to the journal.
  */
 import { Effect, Option, Stream } from "effect"
-import type { RunNotFound } from "../../Errors.ts"
-import type { JournalUnavailable } from "../contract/durableErrors.ts"
-import type { Visit } from "../contract/Journal.ts"
+import type { RunNotFound } from "../../core/base/Errors.ts"
+import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import type { Visit } from "../journal/Journal.ts"
 import { driverOf } from "../worker/Driver.ts"
 import type { Client } from "./Client.ts"
 

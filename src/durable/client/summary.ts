@@ -2,11 +2,11 @@
  * Summary of a workflow from its newest runs. A summary of all runs would take longer with each new run.
  */
 import { Duration, Effect, Record } from "effect"
-import { tally } from "../../history/pictureTexts.ts"
-import { causeLine } from "../../text/errorLine.ts"
-import type { AnyDefinition } from "../../types/Table.ts"
-import type { JournalUnavailable } from "../contract/durableErrors.ts"
-import { type LoadedRun, openStatuses, type Visit } from "../contract/Journal.ts"
+import { causeLine } from "../../core/base/errorLine.ts"
+import type { AnyDefinition } from "../../core/types/Table.ts"
+import { tally } from "../../observe/history/pictureTexts.ts"
+import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import { type LoadedRun, openStatuses, type Visit } from "../journal/Journal.ts"
 import type { Client } from "./Client.ts"
 import type { StateSummary, Summary } from "./DurableRun.ts"
 

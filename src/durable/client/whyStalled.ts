@@ -3,10 +3,10 @@
  * wait because of the limits of their queue.
  */
 import { Clock, Effect } from "effect"
-import type { JournalUnavailable } from "../contract/durableErrors.ts"
-import type { Journal, LoadedRun } from "../contract/Journal.ts"
-import { isWorkedOn } from "../contract/runStatus.ts"
-import { describeQueue, limitsName, type QueueLimits, readLimits } from "../contract/tagLimits.ts"
+import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { isWorkedOn } from "../journal/runStatus.ts"
+import { describeQueue, limitsName, type QueueLimits, readLimits } from "../journal/tagLimits.ts"
 
 /** Time for which a run may be due without an owner before it counts as stalled, in milliseconds. Processes look for runs more often. */
 const patience = 60_000

@@ -2,9 +2,9 @@
  * Migrations: how the runs of one version of a definition continue in a later one, as data.
  */
 import type { Effect } from "effect"
-import type { Graph, HasGraph } from "../../graph/Graph.ts"
-import type { MigrationArguments, MigrationCases, MigrationServices, Successor } from "../../types/Migration.ts"
-import type { AnyDefinition, VersionOf, WorkflowName } from "../../types/Table.ts"
+import type { Graph, HasGraph } from "../../core/graph/Graph.ts"
+import type { MigrationArguments, MigrationCases, MigrationServices, Successor } from "../../core/types/Migration.ts"
+import type { AnyDefinition, VersionOf, WorkflowName } from "../../core/types/Table.ts"
 
 /** Migration of runs from version `From` to version `To`. The compensations of their old steps need `R`. */
 export interface Migration<out Name extends string, out From extends number, out To extends number, out R> {

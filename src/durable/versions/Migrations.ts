@@ -2,13 +2,13 @@
  * Converts runs of older versions of a definition to the present version. It applies the migrations of a workflow one after another.
  */
 import { Array, Option, Record, Result } from "effect"
-import type { CompletedBranch } from "../../engine/model.ts"
-import type { Graph } from "../../graph/Graph.ts"
-import type { AnyFunction } from "../../types/Result.ts"
-import { type Codecs, codecsOf, type TextCodec } from "../contract/codecs.ts"
-import type { Step as Kept, LoadedRun, Message, Visit } from "../contract/Journal.ts"
-import { isDone, readItem, textOf } from "../contract/keptItems.ts"
-import { endingsCell, type SeparateStore, separateCell } from "../worker/runStore.ts"
+import type { CompletedBranch } from "../../core/engine/model.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import type { AnyFunction } from "../../core/types/Result.ts"
+import { type Codecs, codecsOf, type TextCodec } from "../encoding/codecs.ts"
+import { isDone, readItem, textOf } from "../encoding/keptItems.ts"
+import { endingsCell, type SeparateStore, separateCell } from "../encoding/runStore.ts"
+import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
 import type { AnyMigration } from "./Migration.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */

@@ -1,11 +1,11 @@
 /** Check whether a definition can continue a run. A Layer uses it for the runs that it takes, and `checkRuns` before a deploy. */
 import { Result } from "effect"
-import type { Graph } from "../../graph/Graph.ts"
-import { errorLine, messageOf } from "../../text/errorLine.ts"
-import type { Codecs } from "../contract/codecs.ts"
-import { checkValue } from "../contract/completedParts.ts"
-import { firstSignals, type LoadedRun } from "../contract/Journal.ts"
-import { type Cells, readCells } from "../worker/runStore.ts"
+import { errorLine, messageOf } from "../../core/base/errorLine.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import type { Codecs } from "../encoding/codecs.ts"
+import { type Cells, readCells } from "../encoding/runStore.ts"
+import { firstSignals, type LoadedRun } from "../journal/Journal.ts"
+import { checkValue } from "./completedParts.ts"
 import type { Migrations } from "./Migrations.ts"
 
 /** Decoded data of a run that this process has just started. It need not be decoded again. */

@@ -3,12 +3,12 @@
  * without a new version.
  */
 import { Effect, Equal, Record, Schema } from "effect"
-import type { Graph } from "../../graph/Graph.ts"
-import { schemaOf } from "../../store/Store.ts"
-import type { PayloadSchema } from "../../types/Place.ts"
-import { hasRedacted } from "../client/redaction.ts"
-import type { JournalUnavailable } from "../contract/durableErrors.ts"
-import type { Journal } from "../contract/Journal.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import { schemaOf } from "../../core/graph/Store.ts"
+import type { PayloadSchema } from "../../core/types/Place.ts"
+import { hasRedacted } from "../encoding/redaction.ts"
+import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import type { Journal } from "../journal/Journal.ts"
 
 /** A definition without its types. Each schema is the JSON Schema of the stored data. */
 export interface Fingerprint {

@@ -1,5 +1,5 @@
 /** Problems of the migrations of a workflow: versions that do not lead to the present one, and missing cases. */
-import type { Graph } from "../../graph/Graph.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyMigration } from "./Migration.ts"
 
 /** Returns all problems of the migrations of a workflow. */

@@ -3,8 +3,8 @@
  * the type of the workflow.
  */
 import { Schema } from "effect"
-import type { Graph, GraphPlace } from "../../graph/Graph.ts"
-import { schemaOf } from "../../store/Store.ts"
+import type { Graph, GraphPlace } from "../../core/graph/Graph.ts"
+import { schemaOf } from "../../core/graph/Store.ts"
 
 /** Returns all problems that prevent a workflow from being durable. */
 export const storageProblems = ({ cells, events, failure, places, signals }: Graph): ReadonlyArray<string> => [

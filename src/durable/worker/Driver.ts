@@ -2,18 +2,18 @@
  * Executes the durable runs of one workflow: it takes due runs, starts new ones, and delivers messages to them.
  */
 import { type Clock, Context, Effect, type Exit, Fiber, Latch, Option, Result, Scope } from "effect"
-import { compile } from "../../engine/compile.ts"
-import type { Hooks, Machine } from "../../engine/model.ts"
-import type { Watch } from "../../engine/watch/Observation.ts"
-import type { Observe } from "../../engine/watch/observers.ts"
-import { withWork } from "../../graph/fromHandlers.ts"
-import type { Graph } from "../../graph/Graph.ts"
-import { count } from "../../text/words.ts"
-import type { WorkflowParts } from "../../workflow/Implementation.ts"
-import { cellOfMessage } from "../client/actions.ts"
-import { type Codecs, codecsOf } from "../contract/codecs.ts"
-import { type EndingOf, Parts } from "../contract/completedParts.ts"
-import type { JournalUnavailable } from "../contract/durableErrors.ts"
+import { count } from "../../core/base/words.ts"
+import type { WorkflowParts } from "../../core/builder/Implementation.ts"
+import { compile } from "../../core/engine/compile.ts"
+import type { Hooks, Machine } from "../../core/engine/model.ts"
+import type { Watch } from "../../core/engine/watch/Observation.ts"
+import type { Observe } from "../../core/engine/watch/observers.ts"
+import { withWork } from "../../core/graph/fromHandlers.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import { cellOfMessage } from "../encoding/actions.ts"
+import { type Codecs, codecsOf } from "../encoding/codecs.ts"
+import { storeChange } from "../encoding/runStore.ts"
+import type { JournalUnavailable } from "../journal/durableErrors.ts"
 import {
   type Change,
   type Committed,
@@ -26,23 +26,23 @@ import {
   type NewRun,
   openStatuses,
   type Standing
-} from "../contract/Journal.ts"
-import { limitName } from "../contract/payloadLimit.ts"
-import { blocked, hasToQueue, queued, terminated, unblocked, woken } from "../contract/runStatus.ts"
+} from "../journal/Journal.ts"
+import { Listeners } from "../journal/Listeners.ts"
+import { limitName } from "../journal/payloadLimit.ts"
+import { blocked, hasToQueue, queued, terminated, unblocked, woken } from "../journal/runStatus.ts"
+import { backoff, untilAvailable, type Waiting, whenAvailable } from "../journal/whenAvailable.ts"
+import { type EndingOf, Parts } from "../versions/completedParts.ts"
 import { Migrations } from "../versions/Migrations.ts"
 import { type Given, type ReadableRun, Reader } from "../versions/Reader.ts"
 import { Drivers } from "./Drivers.ts"
 import type { Admitted, DueRuns, Taker } from "./DueRuns.ts"
 import { EventWriter } from "./EventWriter.ts"
-import { Listeners } from "./Listeners.ts"
 import { type Host, type Migrated, OwnedRun } from "./OwnedRun.ts"
 import type { DriverOptions } from "./options.ts"
 import { describePoison } from "./PoisonRuns.ts"
 import { OldVisits, purge } from "./retention.ts"
-import { storeChange } from "./runStore.ts"
 import { compare, publishLimits, report, unblock, wakeChanged, warnOfOlder } from "./startUp.ts"
 import { terminateCallees } from "./stepsToUndo.ts"
-import { backoff, untilAvailable, type Waiting, whenAvailable } from "./whenAvailable.ts"
 
 /** Largest number of reasons for blocked runs that a process logs. One change of the code may block all runs. */
 const mostReasons = 20

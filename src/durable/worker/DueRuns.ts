@@ -3,9 +3,9 @@
  * so that its cost does not grow with their number.
  */
 import { Array, Cause, Effect, Latch, Record, Semaphore } from "effect"
-import { sleepTowards } from "../../engine/time.ts"
-import type { JournalUnavailable } from "../contract/durableErrors.ts"
-import type { Journal, LoadedRun, Served } from "../contract/Journal.ts"
+import { sleepTowards } from "../../core/engine/time.ts"
+import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import type { Journal, LoadedRun, Served } from "../journal/Journal.ts"
 
 /** Driver of one workflow, as the search needs it. */
 export interface Taker {

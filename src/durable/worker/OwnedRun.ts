@@ -2,12 +2,12 @@
  * A run while this process executes it, until it parks or ends. The engine reports what happens, and the run writes it to the journal.
  */
 import { Cause, DateTime, Duration, Effect, Exit, type Fiber, Function, Latch, Option, Record, Result } from "effect"
-import { CompensationFailed } from "../../Errors.ts"
-import type { RunResumed } from "../../Event.ts"
-import type { CompletedStep, Hooks, Machine, Node, Reply, RunJournal, Transition } from "../../engine/model.ts"
-import { type Frame, guardStartOf } from "../../engine/run/frame.ts"
-import { Run } from "../../engine/run/Run.ts"
-import { start, startUnwinding } from "../../engine/run/start.ts"
+import { CompensationFailed } from "../../core/base/Errors.ts"
+import { errorLine } from "../../core/base/errorLine.ts"
+import type { CompletedStep, Hooks, Machine, Node, Reply, RunJournal, Transition } from "../../core/engine/model.ts"
+import { type Frame, guardStartOf } from "../../core/engine/run/frame.ts"
+import { Run } from "../../core/engine/run/Run.ts"
+import { start, startUnwinding } from "../../core/engine/run/start.ts"
 import {
   beginningAt,
   type Layers,
@@ -17,14 +17,16 @@ import {
   noNotes,
   type Park,
   Parked
-} from "../../engine/run/visitNotes.ts"
-import { instantOf, sleepUntil } from "../../engine/time.ts"
-import type { Watch } from "../../engine/watch/Observation.ts"
-import type { Address, AnyEffect } from "../../handler/Spec.ts"
-import { errorLine } from "../../text/errorLine.ts"
-import { cellOfMessage } from "../client/actions.ts"
-import { eventCell } from "../contract/codecs.ts"
-import { PayloadNotStorable, PayloadTooLarge, StepsNotKept } from "../contract/durableErrors.ts"
+} from "../../core/engine/run/visitNotes.ts"
+import { instantOf, sleepUntil } from "../../core/engine/time.ts"
+import type { Watch } from "../../core/engine/watch/Observation.ts"
+import type { Address, AnyEffect } from "../../core/graph/Spec.ts"
+import type { RunResumed } from "../../core/types/Event.ts"
+import { cellOfMessage } from "../encoding/actions.ts"
+import { eventCell } from "../encoding/codecs.ts"
+import { type Cells, endingsCell, type SeparateStore, separateCell, writeEvents } from "../encoding/runStore.ts"
+import { withinSpan } from "../encoding/startSpan.ts"
+import { PayloadNotStorable, PayloadTooLarge, StepsNotKept } from "../journal/durableErrors.ts"
 import {
   type Change,
   type Committed,
@@ -34,12 +36,10 @@ import {
   type Part,
   type RunStatus,
   type Standing
-} from "../contract/Journal.ts"
-import { sizeOver } from "../contract/payloadLimit.ts"
-import { isWorkedOn } from "../contract/runStatus.ts"
+} from "../journal/Journal.ts"
+import { sizeOver } from "../journal/payloadLimit.ts"
+import { isWorkedOn } from "../journal/runStatus.ts"
 import type { ReadableRun } from "../versions/Reader.ts"
-import { type Cells, endingsCell, type SeparateStore, separateCell, writeEvents } from "./runStore.ts"
-import { withinSpan } from "./startSpan.ts"
 import { stepsToUndo, terminateCallees, type UndoHost } from "./stepsToUndo.ts"
 import { VisitParts } from "./VisitParts.ts"
 

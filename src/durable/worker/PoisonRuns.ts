@@ -2,8 +2,8 @@
  * Suspects: runs that may be poison runs. Their process has died repeatedly during their present visit. Most suspects only executed beside
  * the poison run. So suspects start one after the other, and the harmless ones are not blocked.
  */
-import type { LoadedRun } from "../contract/Journal.ts"
-import { hasToQueue } from "../contract/runStatus.ts"
+import type { LoadedRun } from "../journal/Journal.ts"
+import { hasToQueue } from "../journal/runStatus.ts"
 
 /** Number of process deaths after which a run is a suspect. */
 const deaths = 2

@@ -2,9 +2,9 @@
  * Parts that earlier processes have left in the present visit of a run: completed branches and unfinished work. A process that restarts the
  * visit continues with the parts that it needs again. It undoes the others.
  */
-import type { BegunStep, CompletedBranch, CompletedStep } from "../../engine/model.ts"
-import { first, type Life, type Named } from "../../engine/run/idempotencyKeys.ts"
-import type { Part, PartKey } from "../contract/Journal.ts"
+import type { BegunStep, CompletedBranch, CompletedStep } from "../../core/engine/model.ts"
+import { first, type Life, type Named } from "../../core/engine/run/idempotencyKeys.ts"
+import type { Part, PartKey } from "../journal/Journal.ts"
 
 export class RecoveredParts {
   /** Completed branches, by life, until their values are needed. */

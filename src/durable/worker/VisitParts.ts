@@ -3,14 +3,14 @@
  * about to be undone.
  */
 import { Cause, Effect, Option } from "effect"
-import type { BegunStep, CompletedBranch, CompletedStep, PartJournal } from "../../engine/model.ts"
-import { calleeIdOf, type Life, Lives } from "../../engine/run/idempotencyKeys.ts"
-import type { Received } from "../../engine/run/mailbox.ts"
-import type { Run } from "../../engine/run/Run.ts"
-import type { Notes } from "../../engine/run/visitNotes.ts"
-import { readLife } from "../contract/completedParts.ts"
-import type { Change, LoadedRun, Over, Part, PartKey, Visit } from "../contract/Journal.ts"
-import { isDone } from "../contract/keptItems.ts"
+import type { BegunStep, CompletedBranch, CompletedStep, PartJournal } from "../../core/engine/model.ts"
+import { calleeIdOf, type Life, Lives } from "../../core/engine/run/idempotencyKeys.ts"
+import type { Received } from "../../core/engine/run/mailbox.ts"
+import type { Run } from "../../core/engine/run/Run.ts"
+import type { Notes } from "../../core/engine/run/visitNotes.ts"
+import { isDone } from "../encoding/keptItems.ts"
+import type { Change, LoadedRun, Over, Part, PartKey, Visit } from "../journal/Journal.ts"
+import { readLife } from "../versions/completedParts.ts"
 import { RecoveredParts } from "./RecoveredParts.ts"
 import { stepsToUndo, type UndoHost } from "./stepsToUndo.ts"
 

@@ -2,10 +2,10 @@
  * Updates the metrics of the runs in a journal: their number by status, and the length and age of their backlog.
  */
 import { Clock, Effect, Metric } from "effect"
-import { attribute } from "../../engine/watch/attributeNames.ts"
-import type { JournalUnavailable } from "../contract/durableErrors.ts"
-import { type Journal, openStatuses } from "../contract/Journal.ts"
-import { backlogAge, backlogLength, durableRuns } from "../journals/journalMetrics.ts"
+import { attribute } from "../../core/engine/watch/attributeNames.ts"
+import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import { type Journal, openStatuses } from "../journal/Journal.ts"
+import { backlogAge, backlogLength, durableRuns } from "../journal/journalMetrics.ts"
 import { driverOf } from "./Driver.ts"
 
 /** Counts the runs and the backlog of a workflow, and updates their metrics. */

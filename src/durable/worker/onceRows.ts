@@ -3,8 +3,8 @@
  */
 import { Array, Clock, Effect } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
-import type { RunJournal } from "../../engine/model.ts"
-import { withTransaction } from "../journals/transaction.ts"
+import type { RunJournal } from "../../core/engine/model.ts"
+import { withTransaction } from "../journal/transaction.ts"
 
 /** Creates the table of stored transitions in the database of the program, unless it exists. Only the creation needs a right to create. */
 export const onceTable: Effect.Effect<unknown, SqlError.SqlError, SqlClient.SqlClient> = SqlClient.SqlClient.use(

@@ -2,8 +2,8 @@
  * Options of `Durable.layer`: their defaults and their problems.
  */
 import { Duration, Record } from "effect"
-import { countProblems, durationProblems } from "../../graph/numbersAndTimes.ts"
-import { usualPayloadLimit } from "../contract/payloadLimit.ts"
+import { countProblems, durationProblems } from "../../core/base/numbersAndTimes.ts"
+import { usualPayloadLimit } from "../journal/payloadLimit.ts"
 import type { AnyMigration } from "../versions/Migration.ts"
 import type { DurableOptions } from "./DurableOptions.ts"
 import type { Keep } from "./retention.ts"

@@ -2,10 +2,10 @@
  * Retention: deletes ended runs after a time, and old visits of open runs.
  */
 import { Clock, Duration, Effect, Schedule } from "effect"
-import type { Graph } from "../../graph/Graph.ts"
-import type { JournalUnavailable } from "../contract/durableErrors.ts"
-import type { EndedStatus, Journal } from "../contract/Journal.ts"
-import { limitsOf } from "../contract/tagLimits.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import type { EndedStatus, Journal } from "../journal/Journal.ts"
+import { limitsOf } from "../journal/tagLimits.ts"
 
 /** Retention of ended runs, by status. */
 export type Keep = { readonly [S in EndedStatus]: Duration.Duration }

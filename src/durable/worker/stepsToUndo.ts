@@ -1,11 +1,11 @@
 /** Reads from the journal which steps and called runs a rollback has to undo. */
 import { Effect } from "effect"
-import type { CompletedStep } from "../../engine/model.ts"
-import type { Run } from "../../engine/run/Run.ts"
-import type { Codecs } from "../contract/codecs.ts"
-import type { Parts } from "../contract/completedParts.ts"
-import type { JournalUnavailable } from "../contract/durableErrors.ts"
-import type { Journal, Step } from "../contract/Journal.ts"
+import type { CompletedStep } from "../../core/engine/model.ts"
+import type { Run } from "../../core/engine/run/Run.ts"
+import type { Codecs } from "../encoding/codecs.ts"
+import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import type { Journal, Step } from "../journal/Journal.ts"
+import type { Parts } from "../versions/completedParts.ts"
 
 export interface UndoHost {
   readonly journal: Journal

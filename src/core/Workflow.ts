@@ -1,0 +1,67 @@
+/**
+ * Typed workflows: a definition, its handlers, and the workflow they make.
+ *
+ * The methods of a `Builder` and of a `Definition` are in `sluice/types`, with all further types.
+ */
+
+import type { Layer } from "effect"
+import { type AnyWorkflow, PartsKey, type Workflow } from "./builder/Implementation.ts"
+import { serviceOf, workflowLayer } from "./builder/service.ts"
+import type { UndeclaredErrors } from "./types/Handlers.ts"
+import type { InMemory } from "./types/Place.ts"
+import type { NoProblem } from "./types/Problem.ts"
+import type { AnyDefinition, Failure, ServiceOf } from "./types/Table.ts"
+
+export type { Snapshot } from "../durable/client/DurableRun.ts"
+export { define } from "./builder/Builder.ts"
+export { call, signal } from "./builder/call.ts"
+export type { Error, Services } from "./builder/errorsAndServices.ts"
+export type { Workflow } from "./builder/Implementation.ts"
+export type { RunHandle } from "./builder/RunHandle.ts"
+export { cell } from "./deprecated/cell.ts"
+export type * from "./deprecated/workflowTypes.ts"
+export { failureContext } from "./engine/run/failurePosition.ts"
+export type { Context, SignalContext } from "./types/Context.ts"
+export type { EventOf } from "./types/EventOf.ts"
+export type { AnyDefinition, Input, Outcome, Payload } from "./types/Table.ts"
+
+/**
+ * Provides a workflow as the service of its definition.
+ *
+ * It does not compile if the workflow can fail with an error that its `.failure` does not declare.
+ *
+ * ```ts
+ * import { Effect, Schema } from "effect"
+ * import { Workflow } from "sluice"
+ *
+ * class Greeting extends Workflow.define("Greeting")
+ *   .state("Greet", Schema.String, ["Done"])
+ *   .exit("Done", Schema.String)
+ *   .start("Greet") {}
+ *
+ * const greeting = Greeting.implement({ Greet: ({ payload, to }) => to.Done(`Hello, ${payload}`) })
+ *
+ * const program = Greeting.run("Ada").pipe(Effect.provide(Workflow.layer(greeting)))
+ * ```
+ */
+export const layer = <D extends AnyDefinition, E, R>(
+  workflow: Workflow<D, E, R> & NoProblem<UndeclaredErrors<E, Failure<D>>>
+): Layer.Layer<ServiceOf<D>, never, Exclude<R, ServiceOf<D>>> => {
+  // The Layer of a workflow does not know the types of the workflow.
+  const made = workflow as unknown as AnyWorkflow
+  return workflowLayer(serviceOf(made[PartsKey].definition), made) as Layer.Layer<ServiceOf<D>>
+}
+
+/**
+ * Declares a payload that exists only in memory. It has any type and no schema, so that it cannot be decoded or stored.
+ *
+ * ```ts
+ * import { Workflow } from "sluice"
+ *
+ * class Upload extends Workflow.define("Upload")
+ *   .state("Send", Workflow.type<ReadableStream<Uint8Array>>(), ["Done"])
+ *   .exit("Done", Workflow.type<{ readonly bytes: number }>())
+ *   .start("Send") {}
+ * ```
+ */
+export const type = <T>(): InMemory<T> => ({ _tag: "InMemory" }) as InMemory<T>

@@ -1,0 +1,428 @@
+/**
+ * Type of a complete definition, and its methods.
+ */
+import { Array, Effect, Function, Schema, type Scope } from "effect"
+import type { IsEqual } from "type-fest"
+import { InvalidInput, InvalidSignal, WorkflowDefinitionError } from "../base/Errors.ts"
+import type { Graph } from "../graph/Graph.ts"
+import type { Callee } from "../graph/Spec.ts"
+import { definitionProblems } from "../graph/validate.ts"
+import type {
+  CheckedRecord,
+  CheckedRecords,
+  HandlerParts,
+  Handlers,
+  Merged,
+  MisnamedHandlers,
+  NumberedHandlers,
+  OtherErrors,
+  SharedErrors,
+  SomeHandlers
+} from "../types/Handlers.ts"
+import type { StateKeys } from "../types/Keys.ts"
+import type { OneSignal } from "../types/OneName.ts"
+import type {
+  AnyKeptEvent,
+  AnyOwnEvent,
+  AnySignal,
+  AnyTag,
+  AnyVersion,
+  Extra,
+  PayloadSchema,
+  Place
+} from "../types/Place.ts"
+import type { EachExtra, PlacesIn, Records } from "../types/Places.ts"
+import type { FallbackOf, OptionsArguments, WithPolicy } from "../types/Policy.ts"
+import type { NoProblem, Problem } from "../types/Problem.ts"
+import type { NeverTaken, RefusedError } from "../types/Result.ts"
+import type {
+  RunIdInUseOf,
+  RunOptions,
+  RunTimeoutOf,
+  SendOptions,
+  StartOptions,
+  StringId,
+  TimeLimit
+} from "../types/RunOptions.ts"
+import type { CellRecord } from "../types/Store.ts"
+import type {
+  Answer,
+  AnyDefinition,
+  DefinitionTypes,
+  ExitName,
+  Failure,
+  FallbackName,
+  Input,
+  Outcome,
+  PayloadSchemaOf,
+  ServiceOf,
+  SignalError,
+  SignalName,
+  SignalPayload,
+  StateName,
+  WithoutPayload,
+  WithPayload
+} from "../types/Table.ts"
+import { Callable } from "./call.ts"
+import { type DeprecatedMethods, deprecatedMethods } from "./deprecatedMethods.ts"
+import { beginningElsewhere } from "./deprecatedRuns.ts"
+import type { JournalUnavailableOf } from "./Implementation.ts"
+import { CalleeKey, makeWorkflow, type Workflow, type WorkflowOptions } from "./Implementation.ts"
+import { type HandlerConstructors, makeConstructors } from "./makeHandlers.ts"
+import type { RunHandle } from "./RunHandle.ts"
+
+import { type Service, ServiceKey, serviceOf, workflowLayer } from "./service.ts"
+
+export type { OptionsArguments }
+
+/** Names of the signals, the events or the tags. Two names of different kinds may be equal. */
+export type NameOfExtra<Extras extends Extra, Kind extends "signal" | "event" | "tag"> = Extract<
+  EachExtra<Extras>,
+  { readonly kind: Kind; readonly name: string }
+>["name"]
+
+/**
+ * A complete definition. Extend it with a class, which gives it a short name in hovers, errors and declaration files:
+ * `class AdExchange extends Workflow.define("AdExchange")....start("Validate") {}`.
+ */
+export interface Definition<
+  in out Name extends string,
+  in out Places extends Place,
+  in out Start extends string,
+  in out Entries extends string,
+  in out Cells extends CellRecord,
+  in out Failures,
+  in out Extras extends Extra
+> extends HandlerConstructors,
+    DeprecatedMethods<Places>,
+    Closed<Name> {
+  // The type of the service contains all types of the definition. Another definition of the same name therefore has another type.
+  new (
+    _: never
+  ): {
+    readonly workflow: Name
+    readonly places: Exclude<(Places | PlacesIn<Extras>)["name"], "*">
+    readonly [DefinitionTypes]: Definition<Name, Places, Start, Entries, Cells, Failures, Extras>
+  }
+
+  readonly [DefinitionTypes]: {
+    readonly name: Name
+    readonly places: { readonly [P in Places | PlacesIn<Extras> as P["name"]]: P }
+    readonly written: {
+      readonly places: Records<Extras, "places">
+      readonly signals: Records<Extras, "signals">
+      readonly events: Records<Extras, "events">
+    }
+    readonly states: Extract<Places | PlacesIn<Extras>, { readonly kind: "state" }>["name"]
+    readonly exits: Extract<Places | PlacesIn<Extras>, { readonly kind: "exit" }>["name"]
+    readonly start: Start
+    readonly entries: Entries
+    readonly cells: Cells
+    readonly failure: Failures
+    readonly signals: { readonly [S in Extract<EachExtra<Extras>, AnySignal> as S["name"]]: S["payload"] }
+    readonly signalNames: NameOfExtra<Extras, "signal">
+    readonly events: { readonly [E in Extract<EachExtra<Extras>, AnyOwnEvent> as E["name"]]: E["payload"] }
+    readonly eventNames: NameOfExtra<Extras, "event">
+    readonly kept: { readonly [E in Extract<EachExtra<Extras>, AnyKeptEvent> as E["name"]]: E["payload"] }
+    readonly replies: { readonly [S in Extract<EachExtra<Extras>, AnySignal> as S["name"]]: S["reply"] }
+    readonly tags: { readonly [T in Extract<Extras, AnyTag> as T["name"]]: T["schema"] }
+    readonly version: Extract<Extras, AnyVersion>["version"]
+  }
+
+  /** The definition as plain data. */
+  readonly graph: Graph
+
+  /**
+   * Checks a record with some of the handlers, and returns the record itself. Use it if the handlers are in several files. `merge` makes
+   * one record of them.
+   */
+  handlers<D extends AnyDefinition, H extends SomeHandlers<D> & MisnamedHandlers<D>>(
+    this: D,
+    handlers: H & CheckedRecord<D, H> & NumberedHandlers<D, H> & StateKeys<D> & MisnamedHandlers<D>
+  ): H
+
+  /**
+   * Makes one record of the handlers of several files, for `implement` and `layer`. If two records have a handler for the same state, the
+   * call does not compile. At run time, it throws a `WorkflowDefinitionError`.
+   *
+   * ```ts
+   * import { Schema } from "effect"
+   * import { Workflow } from "sluice"
+   *
+   * class Visit extends Workflow.define("Visit")
+   *   .state("Greet", Schema.String, ["Part"])
+   *   .state("Part", Schema.String, ["Done"])
+   *   .exit("Done", Schema.String)
+   *   .start("Greet") {}
+   *
+   * const coming = Visit.handlers({ Greet: ({ payload, to }) => to.Part(`Hello, ${payload}`) })
+   * const going = Visit.handlers({ Part: ({ payload, to }) => to.Done(`${payload}, and goodbye`) })
+   *
+   * const visit = Visit.implement(Visit.merge([coming, going]))
+   * ```
+   */
+  merge<const Records extends ReadonlyArray<object>>(records: Records & CheckedRecords<Records>): Merged<Records>
+
+  /**
+   * Makes the workflow: one handler for every state. A function or a generator is a task.
+   *
+   * It compiles only if every handler goes to each target that its state declares, and to no other. Otherwise, it throws a
+   * `WorkflowDefinitionError` at run time, which lists every problem.
+   *
+   * The options apply to all handlers. `policy` puts policies around each handler, and `rollback` decides which failures are rolled back. A
+   * definition with a `.fallback` needs a policy that goes there.
+   */
+  readonly implement: WithPolicy<MakeWorkflow, FallbackOf<Places>>
+
+  /** Runs the workflow that the Layer of this definition provides, as `run` of a workflow does. */
+  run<D extends AnyDefinition, const T extends TimeLimit = undefined, const I extends StringId = undefined>(
+    this: D,
+    ...args: RunArguments<Input<D>, T, I, StartOptions<D, T, I>>
+  ): Effect.Effect<Outcome<D>, Failure<D> | RunTimeoutOf<T> | RunIdInUseOf<I>, ServiceOf<D>>
+
+  /**
+   * Starts a run as `run` does, in a fiber of the caller's scope, and returns a handle. When the scope closes, the run is interrupted and
+   * rolled back. The scope of an HTTP request closes with the response.
+   */
+  fork<D extends AnyDefinition, const T extends TimeLimit = undefined, const I extends StringId = undefined>(
+    this: D,
+    ...args: RunArguments<Input<D>, T, I, StartOptions<D, T, I>>
+  ): Effect.Effect<RunHandle<D, Failure<D> | RunTimeoutOf<T> | RunIdInUseOf<I>>, never, ServiceOf<D> | Scope.Scope>
+
+  /**
+   * Sends a signal to a run of the workflow that the Layer of this definition provides, by the run's id.
+   *
+   * Fails with `RunNotFound` if no run with this id is in progress. A signal that the run does not wait for yet is kept.
+   *
+   * For a signal with a reply, the result is the reply, as soon as the run takes the signal. Such a signal is not kept: if the run does not
+   * wait for it now, sending fails with `NotWaiting`.
+   *
+   * With `{ id }`, an idempotency key, the run takes the signal once, however often it is sent.
+   */
+  signal<D extends AnyDefinition, const S extends SignalName<D>>(
+    this: D,
+    runId: string,
+    signal: S & WithoutPayload<D, S>
+  ): Effect.Effect<Answer<D, S>, SignalError<D, S>, ServiceOf<D>>
+  signal<D extends AnyDefinition, const S extends SignalName<D>>(
+    this: D,
+    runId: string,
+    signal: S & WithPayload<D, S>,
+    payload: SignalPayload<D, S> & OneSignal<D, S>
+  ): Effect.Effect<Answer<D, S>, SignalError<D, S>, ServiceOf<D>>
+  signal<D extends AnyDefinition, const S extends SignalName<D>, const I extends StringId>(
+    this: D,
+    runId: string,
+    signal: S,
+    payload: SignalPayload<D, S> & OneSignal<D, S>,
+    options: SendOptions<I>
+  ): Effect.Effect<Answer<D, S>, SignalError<D, S> | JournalUnavailableOf<I>, ServiceOf<D>>
+
+  /**
+   * Decodes input from outside through the schema of the start state's payload.
+   *
+   * Fails with `InvalidInput`, which says what is wrong, and where. It does not compile if the payload of the start state is
+   * `Workflow.type`, which has no schema.
+   */
+  decodeInput<D extends AnyDefinition>(
+    this: D & Decodable<StartSchema<D>>,
+    input: unknown
+  ): Effect.Effect<Input<D>, InvalidInput, DecodingServices<StartSchema<D>>>
+
+  /**
+   * Decodes the payload of a signal from outside. Fails with `InvalidSignal`, which says what is wrong, and where. It does not compile for
+   * a signal whose payload has no schema.
+   */
+  decodeSignal<D extends AnyDefinition, const S extends SignalName<D>>(
+    this: D,
+    signal: S & Decodable<SignalSchema<D, S>, `the payload of the signal '${S}'`>,
+    payload: unknown
+  ): Effect.Effect<SignalPayload<D, S>, InvalidSignal, DecodingServices<SignalSchema<D, S>>>
+
+  /** Returns the declared schema of the payload of a state or exit. Other code can read or write such payloads with it. */
+  payload<D extends AnyDefinition, const N extends StateName<D> | ExitName<D>>(this: D, place: N): PayloadSchemaOf<D, N>
+
+  /**
+   * Returns the schema of an outcome, `{ _tag, payload }`, where `_tag` is the exit. If the payload of an exit has no schema, the call does
+   * not compile. At run time, it throws a `WorkflowDefinitionError`.
+   */
+  outcome<D extends AnyDefinition>(this: D & NoProblem<OutcomeProblem<D>>): OutcomeSchema<D>
+}
+
+/** The schema of the outcomes of a definition. */
+export interface OutcomeSchema<D extends AnyDefinition>
+  extends Schema.Codec<
+    Outcome<D>,
+    {
+      readonly [N in ExitName<D>]: { readonly _tag: N; readonly payload: Encoded<PayloadSchemaOf<D, N>> }
+    }[ExitName<D>],
+    DecodingServices<PayloadSchemaOf<D, ExitName<D>>>,
+    EncodingServices<PayloadSchemaOf<D, ExitName<D>>>
+  > {}
+
+/** The type of `implement`. */
+type MakeWorkflow = <
+  D extends AnyDefinition,
+  H extends Handlers<D>,
+  Taken extends string = FallbackName<D>,
+  const Except extends StateName<D> = never,
+  E = SharedErrors<D, H, Except>,
+  R = never
+>(
+  this: D,
+  handlers: H & CheckedRecord<D, H> & NumberedHandlers<D, H> & StateKeys<D> & MisnamedHandlers<D>,
+  ...options: OptionsArguments<
+    D,
+    WorkflowOptions<D, SharedErrors<D, H, Except>, Taken, E, R, Except> & NoProblem<NeverTaken<D, "*", Taken>>
+  >
+) => Workflow<D, Exclude<E, RefusedError> | OtherErrors<D, H, Except>, R | HandlerParts<H[keyof H]>["services"]>
+
+/**
+ * Arguments of a run. A workflow whose start state has no payload needs none.
+ *
+ * `Input` is in both branches of the condition. A generic helper can therefore pass the arguments before `Input` is known.
+ */
+export type RunArguments<Input, Timeout extends TimeLimit, Id extends StringId, Options = RunOptions<Timeout, Id>> =
+  IsEqual<Input, void> extends true
+    ? readonly [input?: Input, options?: Options]
+    : readonly [input: Input, options?: Options]
+
+type StartSchema<D extends AnyDefinition> = PayloadSchemaOf<D, D[typeof DefinitionTypes]["start"]>
+
+type SignalSchema<D extends AnyDefinition, S extends string> = D[typeof DefinitionTypes]["signals"][S]
+
+type Decodable<S, What extends string = "the payload of the start state"> = S extends Schema.Constraint
+  ? unknown
+  : Problem<`${What} has no schema: replace Workflow.type by one`>
+
+type OutcomeProblem<D extends AnyDefinition> = {
+  readonly [N in ExitName<D>]: PayloadSchemaOf<D, N> extends Schema.Constraint
+    ? never
+    : `the payload of the exit '${N}' has no schema`
+}[ExitName<D>]
+
+type Encoded<S> = S extends { readonly Encoded: infer E } ? E : never
+
+type EncodingServices<S> = S extends { readonly EncodingServices: infer R } ? R : never
+
+type DecodingServices<S> = S extends { readonly DecodingServices: infer R } ? R : never
+
+/** Methods of the builder that a definition lacks. Their types say that the call comes too late. Editors strike them out. */
+interface Closed<Name extends string> {
+  /** @deprecated Call it before `.start`. */
+  readonly places: TooLate<`definition '${Name}' is complete: call .places before .start`>
+  /** @deprecated Call it before `.start`. */
+  readonly signals: TooLate<`definition '${Name}' is complete: call .signals before .start`>
+  /** @deprecated Call it before `.start`. */
+  readonly events: TooLate<`definition '${Name}' is complete: call .events before .start`>
+  /** @deprecated Call it before `.start`. */
+  readonly state: TooLate<`definition '${Name}' is complete: call .state before .start`>
+  /** @deprecated Call it before `.start`. */
+  readonly exit: TooLate<`definition '${Name}' is complete: call .exit before .start`>
+  /** @deprecated Call it before `.start`. */
+  readonly event: TooLate<`definition '${Name}' is complete: call .event before .start`>
+  /** @deprecated Call it before `.start`. */
+  readonly tag: TooLate<`definition '${Name}' is complete: call .tag before .start`>
+  /** @deprecated Call it before `.start`. */
+  readonly fallback: TooLate<`definition '${Name}' is complete: call .fallback before .start`>
+  /** @deprecated Call it before `.start`. */
+  readonly store: TooLate<`definition '${Name}' is complete: call .store before .start`>
+  /** @deprecated Call it before `.start`. */
+  readonly failure: TooLate<`definition '${Name}' is complete: call .failure before .start`>
+  /** @deprecated The definition is complete. */
+  readonly start: TooLate<`definition '${Name}' is complete: remove the second .start`>
+}
+
+/**
+ * Type that cannot be called, with the reason. A class that extends the definition may have a static member of the same name, of any type.
+ */
+type TooLate<Message extends string> = NonNullable<unknown> | Problem<Message>
+
+/** The arguments of `implement` and `layer`. */
+type Implement = [
+  handlers: Readonly<Record<string, unknown>>,
+  options?: WorkflowOptions<AnyDefinition, unknown, string, unknown, unknown, string>
+]
+
+/** Makes a definition from its graph. Throws a `WorkflowDefinitionError` that lists every problem. */
+export const makeDefinition = (graph: Graph): object => {
+  const problems = definitionProblems(graph)
+  if (problems.length > 0) throw new WorkflowDefinitionError({ workflow: graph.name, problems })
+
+  const service = serviceOf(graph)
+  // The graph is made once for each `.start()`, and subclasses inherit it: it is the identity of the definition.
+  const identify = (self: object): unknown => (self as { readonly graph?: Graph }).graph
+  const implement = (...args: Implement) => makeWorkflow(graph, ...args)
+  const callee: Callee = {
+    name: graph.name,
+    exits: graph.places.filter((place) => place.kind === "exit").map((place) => place.name),
+    run: (input, options) => service.use((workflow) => workflow[CalleeKey].run(input, options)),
+    within: (effect) => service.use((workflow) => workflow[CalleeKey].within(effect)),
+    undo: (...given) => service.use((workflow) => workflow[CalleeKey].undo(...given)),
+    terminate: (runId) => service.use((workflow) => workflow[CalleeKey].terminate(runId))
+  }
+
+  const statics = {
+    graph,
+    handlers: Function.identity,
+    merge: (records: ReadonlyArray<Implement[0]>) => merge(graph, records),
+    implement,
+    [Callable]: callee,
+    [ServiceKey]: service,
+    layer: (...args: Implement) => workflowLayer(service, implement(...args)),
+    run: (...args: Parameters<Service["run"]>) => service.use((workflow) => workflow.run(...args)),
+    fork: (...args: Parameters<Service["fork"]>) => service.use((workflow) => workflow.fork(...args)),
+    signal: (...args: Parameters<Service["signal"]>) => service.use((workflow) => workflow.signal(...args)),
+    decodeInput: (input: unknown) => decodeInput(graph, input),
+    decodeSignal: (signal: string, payload: unknown) => decodeSignal(graph, signal, payload),
+    payload: (place: string) => graph.places.find(({ name }) => name === place)?.payload,
+    outcome: () => outcomeOf(graph)
+  }
+  // This is a class, so that a program can extend it. The methods are on the constructor.
+  return Object.assign(class {}, statics, beginningElsewhere(statics), makeConstructors(identify), deprecatedMethods)
+}
+
+/** Makes one record of several. The types do not allow two handlers for one state. */
+const merge = (graph: Graph, records: ReadonlyArray<Implement[0]>): Implement[0] => {
+  const states = records.flatMap((record) => Object.keys(record))
+  const problems = Array.dedupe(states.filter((state, index) => states.indexOf(state) < index)).map(
+    (state) => `state '${state}' has a handler in several records`
+  )
+  if (problems.length > 0) throw new WorkflowDefinitionError({ workflow: graph.name, problems })
+  return Object.assign({}, ...records)
+}
+
+const outcomeOf = ({ name: workflow, places }: Graph) =>
+  Schema.Union(
+    places
+      .filter(({ kind }) => kind === "exit")
+      .map(({ name, payload }) => {
+        if (Schema.isSchema(payload)) return Schema.TaggedStruct(name, { payload })
+        throw new WorkflowDefinitionError({ workflow, problems: [`the payload of the exit '${name}' has no schema`] })
+      })
+  )
+
+const decodeInput = (graph: Graph, input: unknown): Effect.Effect<unknown, InvalidInput> =>
+  decode(
+    graph.places.find((place) => place.name === graph.start)?.payload,
+    input,
+    (issue) => new InvalidInput({ workflow: graph.name, state: graph.start, issue })
+  )
+
+const decodeSignal = ({ name: workflow, signals }: Graph, signal: string, payload: unknown) =>
+  decode(
+    signals.find(({ name }) => name === signal)?.payload,
+    payload,
+    (issue) => new InvalidSignal({ workflow, signal, issue })
+  )
+
+const decode = <E>(
+  schema: PayloadSchema | undefined,
+  value: unknown,
+  invalid: (issue: string) => E
+): Effect.Effect<unknown, E> => {
+  if (!Schema.isSchema(schema)) return Effect.fail(invalid("No schema is declared: declare one, not `Workflow.type`"))
+  // The services that decoding needs are in the types of `decodeInput` and `decodeSignal`.
+  const codec = schema as Schema.Codec<unknown, unknown>
+  return Effect.mapError(Schema.decodeUnknownEffect(codec)(value), (error) => invalid(error.message))
+}

@@ -1,0 +1,58 @@
+/** Replaced methods that start a run at another entry. The option `from` of `run` and `fork` has replaced them. */
+import type { Effect, Scope } from "effect"
+import type { OnePlace } from "../types/OneName.ts"
+import type { RunIdInUseOf, RunOptions, RunTimeoutOf, StringId, TimeLimit } from "../types/RunOptions.ts"
+import type { AnyDefinition, EntryName, Input, Outcome, Payload } from "../types/Table.ts"
+import type { RunHandle } from "./RunHandle.ts"
+
+/** Replaced methods of a workflow. */
+export interface DeprecatedRuns<D extends AnyDefinition, out E, out R> {
+  /**
+   * Does the same as `run`, but begins at an entry with its payload. The run is new, so it does not undo earlier steps.
+   *
+   * @deprecated Write `run(input, { from: { Step: payload } })`.
+   */
+  readonly runFrom: <
+    const N extends EntryName<D>,
+    const T extends TimeLimit = undefined,
+    const I extends StringId = undefined
+  >(
+    entry: N,
+    payload: Payload<D, N> & OnePlace<D, N>,
+    input: Input<D>,
+    options?: RunOptions<T, I>
+  ) => Effect.Effect<Outcome<D>, E | RunTimeoutOf<T> | RunIdInUseOf<I>, R>
+
+  /**
+   * Does the same as `runFrom`, but in a fiber of the caller's scope. Returns a handle, as `fork` does.
+   *
+   * @deprecated Write `fork(input, { from: { Step: payload } })`.
+   */
+  readonly forkFrom: <
+    const N extends EntryName<D>,
+    const T extends TimeLimit = undefined,
+    const I extends StringId = undefined
+  >(
+    entry: N,
+    payload: Payload<D, N> & OnePlace<D, N>,
+    input: Input<D>,
+    options?: RunOptions<T, I>
+  ) => Effect.Effect<RunHandle<D, E | RunTimeoutOf<T> | RunIdInUseOf<I>>, never, R | Scope.Scope>
+}
+
+/** Functions of a definition or a workflow that start a run. */
+interface Runnable {
+  readonly run: (input: unknown, options: object) => unknown
+  readonly fork: (input: unknown, options: object) => unknown
+}
+
+/** Makes the replaced methods from `run` and `fork`. */
+export const beginningElsewhere = ({
+  fork,
+  run
+}: Runnable): Readonly<Record<"runFrom" | "forkFrom", StartElsewhere>> => ({
+  runFrom: (entry, payload, input, options) => run(input, { ...options, from: { [entry]: payload } }),
+  forkFrom: (entry, payload, input, options) => fork(input, { ...options, from: { [entry]: payload } })
+})
+
+type StartElsewhere = (entry: string, payload: unknown, input: unknown, options?: RunOptions) => unknown

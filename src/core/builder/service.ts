@@ -1,0 +1,55 @@
+/**
+ * The service of a definition: the workflow that its Layer provides.
+ */
+import { Clock, Context, Effect, Layer, References, Scope, Tracer } from "effect"
+import { uniqueKey } from "../base/uniqueKey.ts"
+import type { Graph } from "../graph/Graph.ts"
+import { type AnyWorkflow, CalleeKey } from "./Implementation.ts"
+
+/** The service that the Layer of a definition provides: its workflow, with the services of its handlers. */
+export type Service = Pick<AnyWorkflow, "run" | "fork" | "signal" | typeof CalleeKey>
+
+/** Key of the service of a definition. Two definitions have different keys, even with the same name. */
+export type ServiceTag = Context.Service<never, Service>
+
+// Services by graph, which is the identity of a definition.
+const services = new WeakMap<Graph, ServiceTag>()
+
+/** Returns the key of the service of a definition. Code that has only the graph can use it, too. */
+export const serviceOf = (graph: Graph): ServiceTag => {
+  const known = services.get(graph)
+  if (known !== undefined) return known
+  const service: ServiceTag = Context.Service(uniqueKey(`sluice/Workflow/${graph.name}`))
+  services.set(graph, service)
+  return service
+}
+
+/** Key under which a definition stores the key of its service. */
+export const ServiceKey: unique symbol = Symbol.for("sluice/Service")
+
+/** Provides a workflow as the service of a definition, with the services that the Layer was built with. */
+export const workflowLayer = (service: ServiceTag, workflow: AnyWorkflow): Layer.Layer<never> => {
+  const provided = Effect.map(Effect.context<never>(), (context): Service => {
+    const provide = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.provideContext(effect, own)
+    const self: Service = {
+      run: (...args) => provide(workflow.run(...args)),
+      fork: (...args) => provide(workflow.fork(...args)),
+      signal: workflow.signal,
+      [CalleeKey]: {
+        ...workflow[CalleeKey],
+        run: (input, options) => provide(workflow[CalleeKey].run(input, options)),
+        within: provide
+      }
+    }
+    // A workflow can call itself.
+    const own = Context.omit(...ofTheFiber)(Context.add(context, service, self))
+    return self
+  })
+  return Layer.effect(service, provided)
+}
+
+/**
+ * Services that belong to the fiber of a run, and not to the Layer of the workflow. They are its span and scope, its clock, and the
+ * references of logging and tracing.
+ */
+const ofTheFiber = [Tracer.ParentSpan, Scope.Scope, Clock.Clock, ...Object.values(References).filter(Context.isKey)]

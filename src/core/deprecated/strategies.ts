@@ -1,0 +1,102 @@
+/** Join strategies that the rules of `Join` have replaced. Their results and errors have not changed. */
+import type { DateTime, Duration } from "effect"
+import { toDuration } from "../base/numbersAndTimes.ts"
+import type {
+  PartialResults,
+  PartialTimeout,
+  Percentage,
+  Quorum,
+  Settled,
+  Tolerance,
+  Tolerate
+} from "../types/deprecated.ts"
+import type { AtLeastOne, Count, Share } from "../types/Literal.ts"
+import type { Problem } from "../types/Problem.ts"
+
+export type { PartialResults, PartialTimeout, Percentage, Quorum, Settled, Tolerance, Tolerate }
+
+/**
+ * Continues with `required` successes, and interrupts the other branches. `results` are the successes in the order of completion. Fails
+ * with `QuorumNotReached`.
+ *
+ * @deprecated Write `Join.atLeast(n)`, whose `results.successes` are in the order of the branches.
+ */
+export const quorum = <const Required extends number = number, Context = unknown>(
+  required: AtLeastOne<"quorum", Required> | ((context: Context) => number)
+): Quorum<Required, Context> => ({
+  _tag: "quorum",
+  // Wherever the call compiles, the argument has the type `Required`, or is the function.
+  required: required as Required
+})
+
+/**
+ * Continues when a share of the branches has succeeded, and interrupts the others. The number of branches is rounded up. `results` are the
+ * successes in the order of completion. Fails with `QuorumNotReached`.
+ *
+ * @deprecated Write `Join.atLeast("60%")`, whose `results.successes` are in the order of the branches.
+ */
+export const percentage = <const P extends number = number, Context = unknown>(
+  share: Share<"percentage", P> | ((context: Context) => number)
+): Percentage<Context> => ({
+  _tag: "percentage",
+  // Wherever the call compiles, the argument has the type `P`, or is the function.
+  share: share as P
+})
+
+/**
+ * Continues with `required` successes, and interrupts the other branches. `results` is `{ successes, failures, interrupted }`. Fails with
+ * `QuorumNotReached`.
+ *
+ * @deprecated Write `Join.atLeast(n)`, which does the same.
+ */
+export const partialResults = <const Required extends number = number, Context = unknown>(
+  required: AtLeastOne<"partialResults", Required> | ((context: Context) => number)
+): PartialResults<Required, Context> => ({
+  _tag: "partialResults",
+  // Wherever the call compiles, the argument has the type `Required`, or is the function.
+  required: required as Required
+})
+
+/**
+ * Continues when all branches have ended, and at most a given number or share of them has failed. `results` is `{ successes, failures }`.
+ * Fails with `ToleranceExceeded`.
+ *
+ * @deprecated Write `Join.allSettled({ failures: n })` or `Join.allSettled({ failures: "15%" })`.
+ */
+export const tolerate = <const F extends number = never, const R extends number = never, Context = unknown>(
+  limit:
+    | ({ readonly failures?: Count<"tolerate", F>; readonly rate?: Share<"tolerate", R> } & OneOf<F, R>)
+    | ((context: Context) => Tolerance)
+): Tolerate<Context> => ({
+  _tag: "tolerate",
+  // Wherever the call compiles, the argument has exactly one of the two numbers, or is the function.
+  limit: limit as unknown as Tolerate<Context>["limit"]
+})
+
+type OneOf<F, R> = [F] extends [never]
+  ? [R] extends [never]
+    ? Problem<"tolerate takes failures or rate">
+    : unknown
+  : [R] extends [never]
+    ? unknown
+    : Problem<"tolerate takes either failures or rate, not both">
+
+/**
+ * Continues when all branches have ended. `results` is `{ successes, failures }`.
+ *
+ * @deprecated Write `Join.allSettled`.
+ */
+export const settled: Settled = { _tag: "settled" }
+
+/**
+ * Continues when all branches have ended. After `duration`, it continues with the ended branches, and interrupts the others. `results` is
+ * `{ successes, failures, interrupted }`. Fails with `NoBranchCompleted` if no branch has ended in time.
+ *
+ * @deprecated Write `Join.allSettled({ within })`, which does not fail.
+ */
+export const partialTimeout = <Context = unknown>(
+  duration: Duration.Input | ((context: Context) => Duration.Input | DateTime.DateTime)
+): PartialTimeout<Context> => ({
+  _tag: "partialTimeout",
+  duration: typeof duration === "function" ? duration : toDuration(duration)
+})

@@ -1,0 +1,162 @@
+/**
+ * Compensations of the steps of a state, by name. Each is registered at the moment when a function of the handler chooses the transition. A
+ * timeout or an interruption right after that moment therefore finds the compensation.
+ */
+import { Cause, Effect, Exit, Function } from "effect"
+import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, Spec, Work } from "../graph/Spec.ts"
+import type { AnyFunction } from "../types/Result.ts"
+import type { BegunStep, CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "./model.ts"
+import { performing, tagOf, tapEffect, toEffect } from "./result.ts"
+import { Parked } from "./run/visitNotes.ts"
+
+/** Turns a function that chooses the transition into the work of a state. */
+export type Choosing = (choose: AnyFunction) => Perform
+
+/** Compensations in the policies of a state, by target; `undefined` if there are none. */
+export const undosOf = (state: string, policies: ReadonlyArray<Policy>): Undos | undefined => {
+  const undos = policies
+    .filter((policy) => policy._tag === "compensate")
+    .flatMap(({ cases }) => Object.entries(cases))
+    .map(([target, compensation]): [string, Undo] => [target, { kind: "target", state, target, compensation }])
+  return undos.length === 0 ? undefined : new Map(undos)
+}
+
+/** Compensation of a completed branch; `undefined` if the branch has none. */
+export const undoOfBranch = (state: string, compensation: Compensation | undefined): Undo | undefined =>
+  compensation === undefined ? undefined : { kind: "branch", state, target: undefined, compensation }
+
+/** Compensation of the unfinished work of a state, if its policies have one. */
+export const undoOfWork = (state: string, policies: ReadonlyArray<Policy>): Undo | undefined => {
+  const [compensation] = policies.flatMap((policy) => (policy._tag === "compensate" && policy.unfinished) || [])
+  return compensation && { kind: "unfinished", state, target: undefined, compensation }
+}
+
+/** Compensation of an unfinished branch. */
+export const undoOfBegun = (state: string, compensation: Compensation | undefined): Undo | undefined =>
+  compensation?.unfinished && {
+    kind: "unfinished",
+    state,
+    target: undefined,
+    compensation: { ...compensation, undo: compensation.unfinished }
+  }
+
+/** Durable callee, in the form that its compensation receives. */
+export interface CalledRun {
+  readonly id: string
+  /** Whether the caller may have died before it created this run. If `false`, the run was created, and a missing run cannot be undone. */
+  mayBeMissing: boolean
+}
+
+/** Compensation of a durable callee, which ends or undoes it. */
+export const undoOfRun = (state: string, { name, undo }: Pick<Callee, "name" | "undo">): Undo => ({
+  kind: "run",
+  state,
+  target: undefined,
+  callee: name,
+  compensation: {
+    undo: ({ cause, value }: { readonly cause: Cause.Cause<unknown>; readonly value: CalledRun }) =>
+      undo(value.id, cause, value.mayBeMissing),
+    retry: undefined,
+    timeout: undefined,
+    uninterruptible: false
+  }
+})
+
+/** Finds the compensation of a step that another process has completed, by the name of the step. */
+export const findUndo = (state: string, spec: Spec, kind: Undo["kind"], name: string | undefined): Undo | undefined => {
+  const { policies, work } = spec
+  if (name === undefined) return undoOfWork(state, policies)
+  if (kind === "target") return undosOf(state, policies)?.get(name)
+  const compensation =
+    work._tag === "split" && Object.hasOwn(work.compensations, name)
+      ? work.compensations[name]
+      : work._tag === "forEach"
+        ? work.compensation
+        : undefined
+  return kind === "unfinished" ? undoOfBegun(state, compensation) : undoOfBranch(state, compensation)
+}
+
+/** Whether a branch calls another workflow. */
+export const isCall = (work: BranchWork): work is BranchCall => typeof work !== "function" && work._tag === "call"
+
+/** Workflows that a state or its branches call. */
+export const calleesOf = (work: Work): ReadonlyArray<Callee> => {
+  if (work._tag === "call") return [work.callee]
+  const branches = work._tag === "split" ? Object.values(work.branches) : work._tag === "forEach" ? [work.each] : []
+  return branches.flatMap((branch) => (isCall(branch) ? branch.callee : []))
+}
+
+/** Registers the compensation of the target that a function chooses. */
+export const registering =
+  (undos: Undos | undefined): Choosing =>
+  (choose) => {
+    const perform = performing(choose)
+    if (undos === undefined) return perform
+    return (visit) => tapEffect(perform(visit), (result) => register(undos, visit, result))
+  }
+
+const register = (undos: Undos, { frame, named, runtime: run }: Visit, result: unknown): void => {
+  const undo = undos.get(tagOf(result))
+  // Only a transition has the tag of a target.
+  if (undo !== undefined) run.steps.complete(undo, (result as Transition).payload, frame, run.lifeOf(named, frame))
+}
+
+/** Whether the work of a state always finishes once it has started. */
+const isUninterruptible = (undos: Undos | undefined): boolean =>
+  undos !== undefined && [...undos.values()].some(({ compensation }) => compensation.uninterruptible)
+
+/** Makes work uninterruptible, so that it finishes once it has started. */
+export const finishing =
+  (perform: Perform): Perform =>
+  (visit) =>
+    Effect.uninterruptible(Effect.suspend(() => toEffect(perform(visit))))
+
+/** Makes functions that choose a target uninterruptible, if the compensation of one target asks for it. */
+export const finisherOf = (undos: Undos | undefined): ((perform: Perform) => Perform) =>
+  isUninterruptible(undos) ? finishing : Function.identity
+
+/**
+ * Executes work that is undone unless it finishes. Its compensation is registered before the work starts. A timeout or an interruption
+ * therefore finds the compensation. For a run with a journal, the next process finds it as well.
+ */
+export const undoneUnless = (
+  isFinished: (value: unknown) => boolean,
+  undo: Undo,
+  begun: CompletedBranch,
+  { frame, named, runtime: run }: Visit,
+  work: (finish: () => void, step: BegunStep) => AnyEffect
+): AnyEffect =>
+  Effect.suspend(() => {
+    const step = run.steps.begin(undo, begun, frame, run.lifeOf(named, frame))
+    let hasFinished = false
+    const finish = () => {
+      if (hasFinished) return
+      hasFinished = true
+      run.steps.finish(step)
+      run.journal?.parts.ended(step, true)
+    }
+    const all = Effect.onExitPrimitive(
+      Effect.suspend(() => work(finish, step)),
+      (exit) => {
+        // Parked work has not ended: it continues later.
+        if (Exit.isSuccess(exit) && exit.value instanceof Parked) return undefined
+        if (Exit.isSuccess(exit) && isFinished(exit.value)) finish()
+        else if (!hasFinished) run.journal?.parts.ended(step, false)
+        return undefined
+      }
+    )
+    return run.journal === undefined ? all : Effect.andThen(run.journal.parts.register(step), all)
+  })
+
+/**
+ * Executes work that may fail after parts of it are completed. If it fails, these parts are undone. After an interruption, the code that
+ * has interrupted the work undoes them.
+ */
+export const allOrNothing = (visit: Visit, work: (visit: Visit) => AnyEffect): AnyEffect =>
+  Effect.suspend(() => {
+    const { runtime: run } = visit
+    const frame = run.frame(visit.frame)
+    return Effect.onExitPrimitive(work(visit.within(frame)), (exit) =>
+      Exit.isSuccess(exit) || Cause.hasInterrupts(exit.cause) ? undefined : run.throwAway(frame, exit.cause)
+    )
+  })

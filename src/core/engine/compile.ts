@@ -1,0 +1,244 @@
+/** Compiles a graph and its handlers into linked nodes. Everything that is the same for all runs is computed here, once. */
+import { Duration } from "effect"
+import { match, P } from "ts-pattern"
+import { type LimitInput, toLimit } from "../base/numbersAndTimes.ts"
+import { toGraphPolicies } from "../graph/fromHandlers.ts"
+import { type Graph, type GraphPlace, targetsOf } from "../graph/Graph.ts"
+import { isFleeting, namesOfTimes, withDeadline } from "../graph/heardSignals.ts"
+import type { PerRun, Policy, SharedPolicy, Spec, Work } from "../graph/Spec.ts"
+import type { AnyFunction } from "../types/Result.ts"
+import { type Choosing, calleesOf, finisherOf, finishing, registering, undosOf } from "./compensations.ts"
+import type { Edge, Machine, Node, Perform, Targets, Transition, Undos } from "./model.ts"
+import {
+  type Around,
+  attempt,
+  ownPolicies,
+  type Placed,
+  repeatable,
+  sharedPolicies,
+  withPolicies,
+  withShared
+} from "./policies.ts"
+import type { Layers } from "./run/visitNotes.ts"
+import { Checks } from "./schemaChecks.ts"
+import { joinItems, joinNamed } from "./split/branches.ts"
+import { checkLimit, instantOf } from "./time.ts"
+import { callWorkflow } from "./work/calling.ts"
+import { type Heard, type HeardTime, hearing } from "./work/hearing.ts"
+import { pollForAnswer, waitForSignal } from "./work/waiting.ts"
+
+/** Compiles a validated graph with a handler for every state. */
+export const compile = (graph: Graph, specs: ReadonlyMap<string, Spec>, shared: SharedPolicy): Machine => {
+  const checks = shared.check ? new Checks(graph) : undefined
+  const nodes = new Map<string, Node>()
+  const links: Array<() => void> = []
+  for (const place of graph.places) {
+    const edges = new Map<string, Edge>()
+    const given = specs.get(place.name)
+    const spec = given && checks ? checks.handler(place.name, given) : given
+    const policies = checks?.around(place.name, shared.policies) ?? shared.policies
+    const work = spec === undefined ? noWork : compileHandler(graph, place.name, spec, { ...shared, policies })
+    const compiled = checks && graph.entries.includes(place.name) ? checks.entering(place.name, work) : work
+    const to = makeTargets(graph, place.name, targetsOf(graph, place), checks)
+    nodes.set(place.name, makeNode(place, compiled, edges, to, spec?.work))
+    links.push(() => {
+      for (const target of targetsOf(graph, place)) {
+        edges.set(target, { node: nodes.get(target)!, undo: compiled.undos?.get(target) })
+      }
+    })
+  }
+  for (const link of links) link()
+  return {
+    graph,
+    nodes,
+    compensates: [...specs.values()].some(compensates),
+    answered: new Set(graph.signals.flatMap(({ name, reply }) => (reply === undefined ? [] : name))),
+    fleeting: new Set(graph.signals.flatMap((signal) => (isFleeting(signal) ? signal.name : []))),
+    checkEvent: checks && ((...given) => checks.event(...given)),
+    shouldRollBack: shared.rollback,
+    runs: new Map()
+  }
+}
+
+/** Whether a handler may have steps to undo, including steps of its callees. */
+const compensates = ({ policies, work }: Spec): boolean =>
+  policies.some((policy) => policy._tag === "compensate") ||
+  match(work)
+    .with({ _tag: "split" }, ({ compensations }) => Object.keys(compensations).length > 0)
+    .with({ _tag: "forEach" }, ({ compensation }) => compensation !== undefined)
+    .with({ _tag: P.union("task", "route", "wait", "poll", "call") }, () => false)
+    .exhaustive() ||
+  calleesOf(work).length > 0
+
+/** Compiled handler. */
+interface Compiled extends Pick<Node, "perform" | "watched" | "layers" | "ears" | "hearsTimes"> {
+  /** Compensations by target, if the state loop registers them; otherwise `undefined`. */
+  readonly undos: Undos | undefined
+}
+
+/** Work of an exit, which does nothing. */
+const noWork: Compiled = {
+  perform: () => undefined,
+  watched: () => undefined,
+  layers: new Map(),
+  undos: undefined,
+  ears: new Set(),
+  hearsTimes: false
+}
+
+const makeNode = (
+  place: GraphPlace,
+  { ears, hearsTimes, layers, perform, watched }: Compiled,
+  edges: ReadonlyMap<string, Edge>,
+  to: Targets,
+  work: Work | undefined
+): Node => {
+  const waitsFor = new Set(work && signalsOf(work))
+  const early = work?._tag === "wait" && work.early === "drop" ? waitsFor : undefined
+  return {
+    name: place.name,
+    perform,
+    watched,
+    edges: place.kind === "exit" ? undefined : edges,
+    to,
+    early,
+    waitsFor,
+    hears: new Set([...waitsFor, ...ears]),
+    ears,
+    hearsTimes,
+    needsSignals: early !== undefined || ears.size > 0 || (waitsFor.size > 0 && work?._tag !== "wait"),
+    rollsBack: place.rollback === true,
+    layers
+  }
+}
+
+/** Signals that the work of a state waits for, including its branches. */
+const signalsOf = (work: Work): ReadonlyArray<string> => {
+  if (work._tag === "wait") return Object.keys(work.cases)
+  const branches = work._tag === "split" ? Object.values(work.branches) : work._tag === "forEach" ? [work.each] : []
+  return branches.flatMap((branch) => (typeof branch !== "function" && branch._tag === "signal" ? branch.signal : []))
+}
+
+const makeTargets = (
+  { name: workflow }: Graph,
+  state: string,
+  targets: ReadonlyArray<string>,
+  checks: Checks | undefined
+): Targets => Object.fromEntries(targets.map((target) => [target, makeTransition({ workflow, state }, target, checks)]))
+
+/** Makes the function for a transition. The function has the name of its target, so that an error can say which function was not called. */
+const makeTransition = (
+  place: { readonly workflow: string; readonly state: string },
+  target: string,
+  checks: Checks | undefined
+): ((payload: unknown) => Transition) => {
+  const plain = (payload: unknown) => ({ _tag: target, payload })
+  const checked = (payload: unknown) => {
+    checks?.payload(place.state, target, payload)
+    return plain(payload)
+  }
+  const make = checks === undefined ? plain : checked
+  const after = (limit: LimitInput, payload: unknown) => ({
+    ...make(payload),
+    after: checkLimit(`\`to.${target}.after\``, limit, place)
+  })
+  return Object.assign(Object.defineProperty(make, "name", { value: target }), { after })
+}
+
+const compileHandler = (graph: Graph, state: string, spec: Spec, shared: SharedPolicy): Compiled => {
+  const { policies, work } = spec
+  const undos = undosOf(state, policies)
+  const own = ownPolicies(state, spec)
+  const isShared = work._tag !== "route" && !graph.fallback.includes(state) && !shared.except.includes(state)
+  const others = isShared ? sharedPolicies(state, shared, policies.length) : []
+  const isBare = own.length === 0 && others.length === 0
+  const finish = finisherOf(undos)
+  const perform = finish(makeWork(state, spec, registering(undos), isBare))
+  const once = attempt(perform)
+  const layers = layersOf([...own, ...others])
+  const heard = heardBy(state, spec, isShared ? shared.policies : [], [...own, ...others])
+  const ears = new Set(heard?.signals.keys())
+  const hearsTimes = heard !== undefined && heard.times.length > 0
+  if (heard !== undefined) {
+    const around = isBare ? repeatable(once) : withShared(withPolicies(repeatable(once), own), others, work)
+    const listening = hearing(around, heard)
+    return { perform: listening, watched: listening, layers, undos: undefined, ears, hearsTimes }
+  }
+  if (!isBare) {
+    const watched = withShared(withPolicies(repeatable(once), own), others, work)
+    return { perform: watched, watched, layers, undos: undefined, ears, hearsTimes }
+  }
+  // The state loop registers the compensations of a task or a route without policies.
+  const isDirect = (work._tag === "task" || work._tag === "route") && finish !== finishing
+  return isDirect
+    ? { perform: makeWork(state, spec, registering(undefined), isBare), watched: once, layers, undos, ears, hearsTimes }
+    : { perform, watched: once, layers, undos: undefined, ears, hearsTimes }
+}
+
+/**
+ * Signals and times that a state hears during its work, from its own policies and the shared ones. A catch after `.on` or `.after` in the
+ * chain handles the failures of its function. A compensation after it undoes the target that the function chooses. `undefined` if the state
+ * hears nothing.
+ */
+const heardBy = (
+  state: string,
+  spec: Spec,
+  shared: ReadonlyArray<Policy>,
+  placed: ReadonlyArray<Placed>
+): Heard | undefined => {
+  const { policies, work } = spec
+  const signals = new Map<string, Around>()
+  const times: Array<HeardTime> = []
+  const deadline = withDeadline(spec).length - policies.length
+  const names = [withDeadline(spec), shared].flatMap((policies) => namesOfTimes(toGraphPolicies(policies)))
+  // The innermost function handles a signal. If the work waits for the signal, that is the work itself.
+  const taken = new Set(signalsOf(work))
+  for (const [index, policy] of [...policies, ...shared].entries()) {
+    if (policy._tag !== "on" && policy._tag !== "after") continue
+    const undos = undosOf(state, policies.slice(index + 1))
+    const finish = finisherOf(undos)
+    const catches = placed.filter(({ layer = 0, policy: { _tag } }) => layer > index + 1 && /^catch/.test(_tag))
+    const around = (then: AnyFunction): Around => withPolicies(repeatable(finish(registering(undos)(then))), catches)
+    if (policy._tag === "after") {
+      const { since, then, until } = policy
+      const [name, shown] = [nameOfTime(until, times), names[deadline + times.length]!]
+      times.push({ name, shown, since, until, perform: around(then) })
+      continue
+    }
+    for (const [name, then] of Object.entries(policy.cases))
+      if (!signals.has(name) && !taken.has(name)) signals.set(name, around(then))
+  }
+  return signals.size + times.length === 0 ? undefined : { signals, times }
+}
+
+/** Name of a time in the notes of a visit. It stays the same if a deploy adds other times. */
+const nameOfTime = (until: PerRun<LimitInput>, others: ReadonlyArray<HeardTime>): string => {
+  const limit = typeof until === "function" ? undefined : toLimit(until)
+  const name = limit === undefined ? "computed" : String(instantOf(limit, 0))
+  const equal = others.filter((other) => other.name === name || other.name.startsWith(`${name}-`))
+  return equal.length === 0 ? name : `${name}-${equal.length + 1}`
+}
+
+/** Names the timeouts and retries for the notes of visits. If a deploy adds an equal one, the outermost keeps its name. */
+const layersOf = (placed: ReadonlyArray<Placed>): Layers => {
+  const layers = new Map<string, number>()
+  for (const { layer, policy } of placed.toReversed()) {
+    if (layer === undefined || (policy._tag !== "timeout" && policy._tag !== "retry")) continue
+    const isFixed = policy._tag === "timeout" && Duration.isDuration(policy.duration)
+    const name = isFixed ? `timeout ${Duration.toMillis(policy.duration)}` : policy._tag
+    const equal = [...layers.keys()].filter((other) => other === name || other.startsWith(`${name} #`))
+    layers.set(equal.length === 0 ? name : `${name} #${equal.length + 1}`, layer)
+  }
+  return layers
+}
+
+const makeWork = (state: string, spec: Spec, choosing: Choosing, isBare: boolean): Perform =>
+  match(spec.work)
+    .with({ _tag: "task" }, ({ run }) => choosing(run))
+    .with({ _tag: "route" }, ({ choose }) => choosing(choose))
+    .with({ _tag: "split" }, (split) => joinNamed(state, split, choosing))
+    .with({ _tag: "forEach" }, (forEach) => joinItems(state, forEach, choosing))
+    .with({ _tag: "wait" }, (wait) => waitForSignal(wait, choosing, isBare, withDeadline(spec) === spec.policies))
+    .with({ _tag: "poll" }, (poll) => pollForAnswer(state, poll, choosing))
+    .with({ _tag: "call" }, (call) => callWorkflow(state, call, choosing))
+    .exhaustive()

@@ -1,0 +1,202 @@
+/**
+ * One execution of a state, and the contexts that the functions of its handler receive.
+ *
+ * `context` is the whole context as plain data. The other getters create its parts one by one. `performing` says which functions use them.
+ */
+import { Effect, Record } from "effect"
+import type { LimitInput } from "../base/numbersAndTimes.ts"
+import type { Pending, RunInfo, Stay, StayFor } from "../types/Context.ts"
+import type { AnyStore } from "../types/Store.ts"
+import type { Emit, Node, Own, Run, Targets, Transition, Visit } from "./model.ts"
+import type { Frame } from "./run/frame.ts"
+import type { Named } from "./run/idempotencyKeys.ts"
+
+/** The context of a task or a route. */
+export class StateVisit implements Visit {
+  readonly runtime: Run
+  readonly node: Node
+  readonly payload: unknown
+  readonly attempt: number
+  readonly frame: Frame | undefined
+
+  constructor(runtime: Run, node: Node, payload: unknown, attempt: number, frame: Frame | undefined) {
+    this.runtime = runtime
+    this.node = node
+    this.payload = payload
+    this.attempt = attempt
+    this.frame = frame
+  }
+
+  /**
+   * `named` and `own` are getters, not fields. A visit is created for each transition, and few visits belong to a branch or to a function
+   * beside the work.
+   */
+  get named(): Named | undefined {
+    return undefined
+  }
+
+  get own(): Own | undefined {
+    return undefined
+  }
+
+  get context(): object {
+    const { attempt, emit, payload, run, runtime, state, store, to } = this
+    return withInput(runtime, { run, state, payload, attempt, store, to, emit })
+  }
+
+  get run(): RunInfo {
+    const { frame, named, own, runtime } = this
+    const key = own?.key ?? runtime.keyOf(named, frame)
+    return { id: runtime.id, idempotencyKey: key, key }
+  }
+
+  get input(): unknown {
+    return this.runtime.givenInput
+  }
+
+  get state(): string {
+    return this.node.name
+  }
+
+  get to(): Targets {
+    return this.node.to
+  }
+
+  get store(): AnyStore {
+    return this.own?.store ?? this.runtime.store
+  }
+
+  get emit(): Emit {
+    const { attempt, node, runtime: run } = this
+    const emit =
+      (event: string, keep = false) =>
+      (payload: unknown) =>
+        Effect.sync(() => {
+          run.machine.checkEvent?.(node.name, event, payload)
+          run.hooks?.emitted(node.name, attempt, event, payload)
+          if (keep) run.journal?.emitted(node.name, event, payload)
+        })
+    return Object.fromEntries(run.machine.graph.events.map(({ keep, name }) => [name, emit(name, keep)]))
+  }
+
+  nextAttempt(): Visit {
+    const attempt = this.runtime.attempt + 1
+    return attempt === 1 ? this : new StateVisit(this.runtime, this.node, this.payload, attempt, this.frame)
+  }
+
+  within(frame: Frame): Visit {
+    return new StateVisit(this.runtime, this.node, this.payload, this.attempt, frame)
+  }
+
+  of(named: Named): Visit {
+    return new GivenVisit(this, this.attempt, this.frame, named)
+  }
+}
+
+/**
+ * Visit whose functions receive additional context, for example the failure in a catch, or the item in a branch. It may belong to a branch.
+ */
+export class GivenVisit extends StateVisit {
+  private readonly part: Named | undefined
+  private readonly given: object | undefined
+  private readonly beside: Own | undefined
+
+  constructor(
+    { node, own, payload, runtime }: Visit,
+    attempt: number,
+    frame: Frame | undefined,
+    part?: Named,
+    given?: object,
+    beside = own
+  ) {
+    super(runtime, node, payload, attempt, frame)
+    this.part = part
+    this.given = given
+    this.beside = beside
+    if (given !== undefined) Object.assign(this, given)
+  }
+
+  override get named(): Named | undefined {
+    return this.part
+  }
+
+  override get own(): Own | undefined {
+    return this.beside
+  }
+
+  override get context(): object {
+    return Object.assign(super.context, this.given)
+  }
+
+  override within(frame: Frame): Visit {
+    return new GivenVisit(this, this.attempt, frame, this.part, this.given)
+  }
+}
+
+/** Returns the same visit with additional context for one of its functions. */
+export const giving = (visit: Visit, given: object, named = visit.named): GivenVisit =>
+  new GivenVisit(visit, visit.attempt, visit.frame, named, given)
+
+/** Returns the visit for a function that is called while the work continues. */
+export const beside = (visit: Visit, own: Own): GivenVisit =>
+  new GivenVisit(visit, Math.max(1, visit.runtime.attempt), visit.frame, visit.named, undefined, own)
+
+/** Returns the visit for a catch. Its attempt is the last one, or 1 if the failure came before the first attempt. */
+export const failed = (visit: Visit, error: unknown): GivenVisit =>
+  new GivenVisit(visit, Math.max(1, visit.runtime.attempt), visit.frame, visit.named, { error })
+
+/** Adds the input of a run to a context. If a single step has no input, reading `input` throws, but copying the context does not. */
+export const withInput = <C extends object>(run: Pick<Run, "hasInput" | "givenInput">, context: C): C =>
+  run.hasInput
+    ? Object.assign(context, { input: run.givenInput })
+    : Object.defineProperty(context, "input", { get: () => run.givenInput })
+
+/** Value that the function of a poll returns while there is no result. */
+export const pending: Pending = { pending: true }
+
+/** Result with which a function for a signal or a time keeps the run in its state. */
+export class Refusal implements Stay {
+  readonly stay = true
+  /** Reply to the signal, if the signal has one. For a time: the limit after which its function is called again. */
+  readonly reply: unknown
+
+  constructor(reply: unknown) {
+    this.reply = reply
+  }
+}
+
+export const stay = (reply?: unknown): Stay => new Refusal(reply)
+
+/** `stay` in the context of a function for a time. */
+export const stayFor: StayFor = Object.assign(() => stay(), { after: (limit: LimitInput) => stay(limit) })
+
+/** Returns the visit for the function of a time. */
+export const timed = (visit: Visit): GivenVisit => giving(visit, { stay: stayFor })
+
+/** Transition with the reply to the signal that has caused it. */
+export interface Answered extends Transition {
+  readonly reply: unknown
+}
+
+/** Returns the visit for the function of a signal. If the signal has a reply, each transition needs a call of `.reply(...)`. */
+export const signalled = (visit: Visit, signal: unknown, isAnswered: boolean): GivenVisit => {
+  const Type = isAnswered ? AnsweringVisit : GivenVisit
+  return new Type(visit, visit.attempt, visit.frame, visit.named, { signal, stay })
+}
+
+class AnsweringVisit extends GivenVisit {
+  override get to(): Targets {
+    return Record.map(super.to, answering)
+  }
+}
+
+type Make = Targets[string]
+
+/** Makes the function for a transition ask for the reply first. The cast is safe, because the types describe this result. */
+export const answering = (make: Make): Make => {
+  const { after } = make as Make & { readonly after: (...args: ReadonlyArray<unknown>) => Transition }
+  const unanswered = (transition: Transition) => ({ reply: (reply: unknown): Answered => ({ ...transition, reply }) })
+  return Object.assign((payload: unknown) => unanswered(make(payload)), {
+    after: (...args: ReadonlyArray<unknown>) => unanswered(after(...args))
+  }) as unknown as Make
+}

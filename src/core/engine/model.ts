@@ -1,0 +1,458 @@
+/**
+ * Types that the parts of the engine share: a compiled workflow, and a run as its work, policies and hooks see it. This file has only
+ * types, so that no part has to import another part for its type.
+ */
+import type { Cause, Duration, Effect, Exit, Option } from "effect"
+import type { CompensationFailed } from "../base/Errors.ts"
+import type { Limit } from "../base/numbersAndTimes.ts"
+import type { Graph } from "../graph/Graph.ts"
+import type { Address, AnyEffect, Callee, CompletedSteps } from "../graph/Spec.ts"
+import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts"
+import type { RuleName } from "../types/JoinRule.ts"
+import type { AnyStore } from "../types/Store.ts"
+import type { Frame, Undo } from "./run/frame.ts"
+import type { Life, Lives, Named } from "./run/idempotencyKeys.ts"
+import type { Mailbox, Received } from "./run/mailbox.ts"
+import type { Layers, Leave, Notes, Park, Parked, WaitNotes } from "./run/visitNotes.ts"
+
+export type { Undo }
+
+/** A transition as the engine sees it: plain data. */
+export interface Transition {
+  readonly _tag: string
+  readonly payload: unknown
+  /** Time at which the transition takes effect: a delay after the end of the state, or a point in time. */
+  readonly after?: Limit
+}
+
+/** Executes the work of a state. Returns a transition, an Effect of one, or a generator that returns one. */
+export type Perform = (visit: Visit) => unknown
+
+/** `to` of a handler. */
+export type Targets = Readonly<Record<string, (payload: unknown) => Transition>>
+
+/** Compensations of a state, by target. */
+export type Undos = ReadonlyMap<string, Undo>
+
+/**
+ * Name of a branch in results and failures. For a split: `{ branch }`. For a forEach: the item with its index, and its name if it has one.
+ */
+export interface Label {
+  readonly branch?: string
+  readonly index?: number
+  readonly item?: unknown
+  readonly name?: string
+}
+
+/** Completed branch, or started work, in the form that its compensation receives. */
+export interface CompletedBranch {
+  /** Name of the branch or item, or id of the callee; `undefined` for the whole work of a state. */
+  readonly named: Named | undefined
+  /** Value that the branch returned. */
+  readonly value: unknown
+  /** The payload of the state. */
+  readonly payload: unknown
+  readonly label: Label
+}
+
+/** `emit` of a handler. */
+export type Emit = Readonly<Record<string, (payload: unknown) => Effect.Effect<void>>>
+
+/** Transition that a state may make. */
+export interface Edge {
+  readonly node: Node
+  /** Compensation of the step, if the state loop registers it; `undefined` if functions of the handler do. */
+  readonly undo: Undo | undefined
+}
+
+/** A place, linked to the places that may follow it. */
+export interface Node {
+  readonly name: string
+  /** The work with its policies. */
+  readonly perform: Perform
+  /** The same for a run with hooks. Hooks receive every attempt, even if no policy counts attempts. */
+  readonly watched: Perform
+  /** Transitions by target; `undefined` for an exit. */
+  readonly edges: ReadonlyMap<string, Edge> | undefined
+  readonly to: Targets
+  /** Signals that the state drops if they came in another state. */
+  readonly early: ReadonlySet<string> | undefined
+  /** Signals that its work waits for. */
+  readonly waitsFor: ReadonlySet<string>
+  /** Signals that it hears: those that its work waits for, and those of its policies. */
+  readonly hears: ReadonlySet<string>
+  /** Signals of its policies. The state hears them during its whole work. */
+  readonly ears: ReadonlySet<string>
+  /** Whether the state has functions that are called at certain times during its work. */
+  readonly hearsTimes: boolean
+  /** Whether all signals of the run must be loaded before the state starts. */
+  readonly needsSignals: boolean
+  /** Whether a run that ends here is rolled back. */
+  readonly rollsBack: boolean
+  /** Layers of timeouts and retries, by name. The notes of a visit use these names, because a deploy may add other policies. */
+  readonly layers: Layers
+}
+
+/** A compiled workflow. */
+export interface Machine {
+  readonly graph: Graph
+  readonly nodes: ReadonlyMap<string, Node>
+  /** Whether runs of the workflow may have steps to undo. */
+  readonly compensates: boolean
+  /** The signals that have a reply. */
+  readonly answered: ReadonlySet<string>
+  /** Signals that a state drops if it does not hear them. */
+  readonly fleeting: ReadonlySet<string>
+  /** Checks an emitted event with its schema; `undefined` unless the workflow has the option `check`. */
+  readonly checkEvent: ((state: string, event: string, payload: unknown) => void) | undefined
+  /** Returns whether a failure is rolled back. */
+  readonly shouldRollBack: (cause: Cause.Cause<unknown>) => boolean
+  /** Runs in progress that signals can find, by id. */
+  readonly runs: Map<string, Run>
+}
+
+/** One execution of a state's work, as the engine sees it. */
+export interface Visit {
+  readonly runtime: Run
+  /** Branch that this visit executes; `undefined` for the work of the state itself. */
+  readonly named: Named | undefined
+  readonly node: Node
+  readonly payload: unknown
+  readonly attempt: number
+  readonly frame: Frame | undefined
+  /** The context of the handler's functions, as plain data. */
+  readonly context: object
+  /** Key and store of a function that is called while the work continues; `undefined` for the work itself. */
+  readonly own: Own | undefined
+  /** Returns the visit for the next attempt. The first attempt uses this visit. */
+  nextAttempt(): Visit
+  /** Returns the same visit within a frame. */
+  within(frame: Frame): Visit
+  /** Returns the same visit for a branch. */
+  of(named: Named): Visit
+}
+
+/** Idempotency key and store of a function that is called while the work of its state continues. */
+export interface Own {
+  readonly key: string
+  readonly store: AnyStore
+}
+
+/** Completed step as data: its compensation, and the payload or value that it has produced. */
+export interface CompletedStep {
+  readonly undo: Undo
+  readonly produced: unknown
+  /** Frame of the visit in which the step was completed. */
+  readonly frame: Frame | undefined
+  /** Life of the work that the step belongs to; `undefined` for the first life of the work of a state. */
+  readonly life?: Life | undefined
+  /** Key of the step in the journal; absent until the step is written there. */
+  kept?: StepKey | undefined
+}
+
+/** Started work, or a run that was called. The journal sets its key. */
+export interface BegunStep extends CompletedStep {
+  kept: StepKey | undefined
+}
+
+/** Key of a step: the number of its visit, and the number of earlier steps in that visit. */
+export interface StepKey {
+  readonly seq: number
+  readonly n: number
+}
+
+/** Completed steps of a run that a rollback may have to undo. */
+export interface Steps extends CompletedSteps {
+  /** Registers a completed step with its compensation, and with the payload of its target or its branch. */
+  complete(undo: Undo, produced: unknown, frame: Frame | undefined, life?: Life, kept?: StepKey): void
+  /** Registers work that is about to start. A rollback undoes this work, unless `finish` has removed it. */
+  begin(undo: Undo, begun: CompletedBranch, frame: Frame | undefined, life?: Life, kept?: StepKey): BegunStep
+  /** Removes work that has finished. */
+  finish(step: CompletedStep): void
+  /** Registers all steps of a callee. */
+  adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, life?: Life): void
+  /**
+   * Removes and returns the steps that were completed since the last call. A journal stores them, and returns them when they have to be
+   * undone.
+   */
+  takeCompleted(): ReadonlyArray<CompletedStep>
+  /** Workflow of a callee in memory, whose steps no journal can store; `undefined` if there is none. */
+  readonly adopted: string | undefined
+  /** Adds steps from the journal, the last one at the end. All of them are earlier than the present steps. */
+  restore(steps: ReadonlyArray<CompletedStep>): void
+  /** Stores the failed compensations of an interrupted callee. Such a callee has no other failure that reaches its caller. */
+  keep(failure: CompensationFailed): void
+}
+
+/** Storage format of a run. In format 1, idempotency keys begin with the id of the run alone, and branches share the key of their state. */
+export type RunFormat = 1 | 2
+
+/** A run in progress. */
+export interface Run {
+  readonly machine: Machine
+  readonly id: string
+  /** The number of the present visit, from 0. */
+  readonly seq: number
+  /** Text with which all idempotency keys of the run begin. It is unique among all runs, of any workflow and any time. */
+  readonly origin: string
+  /** Storage format in which the run was started. It stays the same until the end of the run. */
+  readonly format: RunFormat
+  /** Lives of the work of the present visit. */
+  readonly lives: Lives
+  /** Returns the present life of a branch, or of the work of the state. `undefined` means the first life of the work of the state. */
+  lifeOf(branch: Named | undefined, frame: Frame | undefined): Life | undefined
+  /** Returns the idempotency key of the present visit, or of one of its branches. */
+  keyOf(branch: Named | undefined, frame: Frame | undefined): string
+  /** Returns the idempotency key of a life in a visit. */
+  keyAt(seq: number, life: Life | undefined): string
+  /** Returns the id of the run that a life calls. */
+  calleeIdOf(life: Life | undefined): string
+  /** Ends a life, because the run that it has called is about to be undone. The journal has the end of the life before the undo starts. */
+  endLife(life: Life | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined
+  /** Ends a life, because the run that it has called has failed. A retry calls another run. */
+  failLife(life: Life | undefined): void
+  readonly workflow: string
+  /** Name of the present state or exit. */
+  readonly state: string
+  /** Start of the work of the present state, in milliseconds since the epoch. `undefined` unless the work starts later than the visit. */
+  beginsAt: number | undefined
+  /** Whether the run takes a signal that comes now, in the present state or in a later one. */
+  keeps(signal: string): boolean
+  /** Number of the attempt, if policies count it. */
+  attempt: number
+  readonly hooks: Hooks | undefined
+  readonly journal: RunJournal | undefined
+  /** Whether the run has an input. A single step may have none, and `givenInput` throws then. */
+  readonly hasInput: boolean
+  readonly givenInput: unknown
+  readonly store: AnyStore
+  readonly mailbox: Mailbox
+  /** Deadlines that count from the first visit of a state, in milliseconds since the epoch, by name. */
+  readonly endings: Map<string, number>
+  readonly steps: Steps
+  readonly compensationTimeout: Duration.Duration | undefined
+  /** Takes the oldest signal of one of these names, within a frame. */
+  takeSignal(names: ReadonlySet<string>, frame: Frame | undefined): Received | undefined
+  /** Stores the reply to a signal that was taken. The sender receives the reply when the run leaves the state. */
+  answerSignal(signal: Received, reply: unknown): void
+  /** Refuses a signal that was taken, with the reply if the signal has one. A refused signal is not put back. */
+  refuseSignal(signal: Received, reply: Option.Option<unknown>): void
+  /** Notes of the wait of the present visit. */
+  readonly waitNotes: WaitNotes
+  /**
+   * Notes that a wait calls the function for a signal, or for its deadline if `signal` is `undefined`. Returns whether that function has
+   * the idempotency key of the visit. The first function has it, and the others have keys of their own.
+   */
+  claimKey(signal: number | undefined, frame: Frame | undefined): boolean
+  /** Drops a signal that no function has received. */
+  dropSignal(signal: Received): void
+  /**
+   * Removes a signal from those that the present visit has taken, because its result is final. A journal has written that result before.
+   */
+  settleSignal(signal: Received): void
+  /** Starts a frame of the present visit. */
+  frame(outer: Frame | undefined): Frame
+  /**
+   * Discards the result of a frame, except the result of the inner frame `kept`. The completed steps of the frame are undone, and the
+   * signals that it has taken are put back. Returns `undefined` if there is nothing to wait for.
+   */
+  throwAway(frame: Frame, cause: Cause.Cause<unknown>, kept?: Frame): Effect.Effect<void> | undefined
+}
+
+/**
+ * Journal of a durable run. The run is written to its journal before it enters its next state. Its fiber ends whenever the run has to wait
+ * for long. A run in memory has no journal, and waits in its fiber.
+ */
+export interface RunJournal {
+  /** Reason for which the run continues in this process; `undefined` if the run is new. */
+  readonly resumed: RunResumed["reason"] | undefined
+  readonly address: Address
+  /** The number of the present visit, from 0. */
+  readonly seq: number
+  /** Number of attempts of the present visit that had ended before the visit restarted. */
+  readonly attempt: number
+  /** Notes of the present visit. */
+  readonly notes: Notes
+  /** Values of the store, by key. Empty keys are absent. */
+  readonly cells: Map<string, unknown>
+  /** Values of the store as the journal has them, by key. */
+  readonly keptCells: Map<string, unknown>
+  /** Start of the work of the present visit, past or future, in milliseconds since the epoch. */
+  readonly begins: number
+  /**
+   * Writes the result of a function that was called while the work continues. This includes the signal that it has taken, the reply, and
+   * its changes of the store. `cells` has all values of the store, including these changes.
+   */
+  heard(cells: ReadonlyMap<string, unknown>, answered: Reply | undefined): Effect.Effect<void>
+  /** Writes that a wait is about to call the function for its deadline. After a crash, that function comes before any signal. */
+  readonly expiring: Effect.Effect<void>
+  /** The `endings` of the run. */
+  readonly endings: Map<string, number>
+  readonly parts: PartJournal
+  /** Whether the run is left to another process. This process then undoes nothing more. */
+  readonly isLeft: boolean
+  /** Whether the run was interrupted so that another process can continue it. */
+  readonly isSuspended: boolean
+  /** Time until the deadline of the run, if it has one. */
+  readonly timeLeft: Duration.Duration | undefined
+  /** Writes the end of the visit and the next place of the run. Returns the transition, or a `Parked` if the run has to wait first. */
+  writeTransition(transition: Transition): Effect.Effect<Transition | Parked>
+  /** Writes that the run waits. */
+  park(park: Park): Effect.Effect<void>
+  /**
+   * Returns the function that leaves long waits within a frame to the journal. The function fails with `Parked`, unless a guard has to see
+   * the end of the wait.
+   */
+  longWaits(frame: Frame | undefined): Leave
+  /**
+   * Writes that the rollback starts, and restores the completed steps of the run. Returns `false` if this process undoes nothing: another
+   * process continues the run, or the run was terminated.
+   */
+  unwind(cause: Cause.Cause<unknown>): Effect.Effect<boolean>
+  /** Executes a compensation as long as the run is not left to another process. */
+  whileKept(undo: AnyEffect): AnyEffect
+  /** Stores an emitted event, if the definition keeps events of this name. */
+  emitted(state: string, event: string, payload: unknown): void
+}
+
+/** Part of the journal of a durable run for the work within its present visit. */
+export interface PartJournal {
+  /** Notes that a life starts. What an earlier process has left of this life then belongs to the same work, and is not undone. */
+  beginLife(life: Life | undefined): void
+  /**
+   * Returns the value that a life of a branch had produced before the visit restarted. The value comes with its key, if the journal has it.
+   */
+  valueOf(life: Life | undefined): Option.Option<{ readonly value: unknown; readonly key: StepKey }>
+  /** Writes the value of a branch, and the signal that the branch has taken for it. Returns the key of the step. */
+  keep(
+    state: string,
+    branch: CompletedBranch,
+    life: Life | undefined,
+    signal: Received | undefined
+  ): Effect.Effect<StepKey>
+  /** Returns an unused key. It is for a step that is not written, because it is undone in its own visit. */
+  newKey(): StepKey
+  /** Writes that another run is about to be called, or that work is about to start that is undone unless it finishes. */
+  register(step: BegunStep): Effect.Effect<void>
+  /** Notes that registered work has ended, finished or unfinished. Work that starts after that is a different piece of work. */
+  ended(step: BegunStep, hasFinished: boolean): void
+  /** Lives of the present visit, with those that had ended before the visit restarted; `undefined` while all lives are first ones. */
+  readonly lives: Lives | undefined
+  /**
+   * Writes which steps are about to be undone, before the first compensation starts. It also writes which lives end with that, because no
+   * later work uses these lives. Returns `undefined` if everything is written already.
+   */
+  undoing(
+    steps: ReadonlyArray<CompletedStep>,
+    lives: ReadonlyArray<Life>,
+    cause: Cause.Cause<unknown>
+  ): Effect.Effect<void> | undefined
+  /**
+   * Notes the end of a life whose callee has failed. The journal writes it when the visit waits or ends. A process that restarts the visit
+   * before that receives the same failure.
+   */
+  failed(life: Life): void
+  /** Returns the id of the run that a life calls. After a crash, this is the run that the life had called before. */
+  calleeIdOf(life: Life): string
+  /** Undoes the remaining steps of an undo during which an earlier process has died; `undefined` if there are none. */
+  readonly undoRest: Effect.Effect<void> | undefined
+  /** Writes that a step has been undone. */
+  undone(step: CompletedStep): Effect.Effect<void>
+}
+
+/** A signal that was taken, with its reply if it has one. */
+export interface Reply {
+  readonly signal: Received
+  readonly reply: Option.Option<unknown>
+}
+
+/** Decision of a join rule. */
+export interface Decided {
+  readonly strategy: RuleName
+  readonly proceeds: boolean
+  readonly successes: number
+  readonly failures: number
+  readonly interrupted: number
+}
+
+/** Wait of a run, with its start in milliseconds since the epoch. */
+export interface Wait extends Park {
+  readonly since: number
+}
+
+/** A step that is undone. */
+export interface Undone {
+  readonly workflow: string
+  readonly state: string
+  readonly target?: string
+  readonly branch?: string | number
+  /** Whether the step was unfinished. */
+  readonly unfinished?: true
+  readonly payload: unknown
+}
+
+/** Name of a branch in events, and its index if it is an item. */
+export type BranchOfEvent = Pick<BranchStarted, "branch" | "index">
+
+/** Start or continuation of a run. */
+export interface Start {
+  readonly input: unknown
+  /** The calling run with its state; `undefined` if no run has called this one. */
+  readonly caller: Caller | undefined
+  readonly resumed: RunResumed["reason"] | undefined
+}
+
+/** Functions that the engine calls at each event of a run. A run without observers has no hooks, and its transitions cost nothing extra. */
+export interface Hooks {
+  /** Wraps the whole run. */
+  run(run: AnyEffect, start: Start): AnyEffect
+  /** Called when a state is entered. */
+  entered(payload: unknown): void
+  /** Wraps a visit, until it has chosen its transition and released its resources. */
+  visit(visit: AnyEffect): AnyEffect
+  /** Called when the visit has ended with a transition. */
+  left(transition: Transition): void
+  /** Wraps an attempt. */
+  attempt(attempt: AnyEffect): AnyEffect
+  /** Wraps the attempts of a retry. */
+  retries(attempts: AnyEffect, retry: (attempts: AnyEffect) => AnyEffect): AnyEffect
+  /** Called when a branch starts. Returns the time of the start. */
+  branchStarted(attempt: number, branch: BranchOfEvent): number
+  /** Wraps a branch. If `begin` returns a finished Effect, the hook may return it unchanged. */
+  branch(branch: BranchOfEvent, begin: () => AnyEffect): AnyEffect
+  /** Wraps the attempts of the retry of a branch. */
+  branchRetries(
+    attempt: number,
+    branch: BranchOfEvent,
+    attempts: AnyEffect,
+    retry: (attempts: AnyEffect) => AnyEffect
+  ): AnyEffect
+  /** Called when a catch has replaced the failure of a branch by a value. */
+  branchRecovered(attempt: number, branch: BranchOfEvent, error: unknown): void
+  branchEnded(attempt: number, branch: BranchOfEvent, began: number, exit: Exit.Exit<unknown, unknown>): void
+  /** Called when a join rule has decided. `began` is the start of the first branch, if there was one. */
+  joined(attempt: number, began: number | undefined, decided: Decided): void
+  /** Wraps a compensation. */
+  compensation(step: Undone, compensation: AnyEffect): AnyEffect
+  /** Called when the run has received a signal. */
+  signalled(signal: string, payload: unknown): void
+  /** Called after a function for a signal or a time that the state hears. `stays` says whether the run stays in its state. */
+  heard(what: Pick<Heard, "signal" | "after">, stays: boolean): void
+  /** Called when a handler emits an event of the definition. */
+  emitted(state: string, attempt: number, event: string, payload: unknown): void
+  /** Called when the journal of the run is not available, and the run waits for it. */
+  stalled(reason: string): void
+  /** Called when the run waits. A wait that is already over does not count. */
+  parked(park: Park, attempt?: number): void
+  /**
+   * Called when the run waits for the next attempt of a retry. Observers receive no event at this moment: `Retried` has the duration
+   * afterwards.
+   */
+  retriesAt(until: number): void
+  /** Called when a wait of an attempt is over. */
+  woken(attempt?: number): void
+  /** The present wait of the run, if it has one. */
+  readonly waiting: Wait | undefined
+  /** End of the last wait, in milliseconds since the epoch. */
+  readonly wokenAt: number
+}

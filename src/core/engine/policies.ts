@@ -1,0 +1,317 @@
+/** Policies around the work of a state, or of one of its branches: timeouts, retries, guards and catches, from the inside out. */
+import { Cause, Duration, Effect, Exit, Predicate, Schedule } from "effect"
+import { match } from "ts-pattern"
+import { CompensationFailed, JoinTimeout, StateTimeout } from "../base/Errors.ts"
+import type { LimitInput } from "../base/numbersAndTimes.ts"
+import type { AnyEffect, Policy, RetryOptions, SharedPolicy, Spec, Work } from "../graph/Spec.ts"
+import type { AnyFunction } from "../types/Result.ts"
+import { allOrNothing, calleesOf, finisherOf, registering, undoneUnless, undoOfWork, undosOf } from "./compensations.ts"
+import { failed } from "./contexts.ts"
+import type { Hooks, Perform, Undo, Undos, Visit } from "./model.ts"
+import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
+import { begunAround, type Frame, guardStartOf } from "./run/frame.ts"
+import { first, type Life } from "./run/idempotencyKeys.ts"
+import { checkLimit, durationOf } from "./time.ts"
+
+/**
+ * Layer around the work: a policy, or the compensation of unfinished work. Compensations of targets are not layers, because the functions
+ * of the handler register them. The signals and times that a state hears surround all of its layers.
+ */
+export type Surrounding = Exclude<Policy, Other> | { readonly _tag: "unfinished"; readonly undo: Undo }
+
+interface Other {
+  readonly _tag: "compensate" | "on" | "after"
+}
+
+export const isSurrounding = (policy: Policy): policy is Exclude<Policy, Other> =>
+  policy._tag !== "compensate" && policy._tag !== "on" && policy._tag !== "after"
+
+/** Policy with the functions that differ between the policies of a state, the shared policies, and the policies of a branch. */
+export interface Placed {
+  readonly policy: Surrounding
+  /**
+   * Number of the policy in the notes of a visit. A layer surrounds all layers with lower numbers. `undefined` for a branch, because
+   * nothing of a run waits in a journal while branches run.
+   */
+  readonly layer: number | undefined
+  /** Returns the visit for the functions of the policy, except a catch. */
+  readonly contextOf: (visit: Visit) => Visit
+  /** Wraps the attempts of a retry. */
+  readonly retries: (visit: Visit, attempts: AnyEffect, retry: (attempts: AnyEffect) => AnyEffect) => AnyEffect
+  readonly timedOut: (duration: Duration.Duration) => unknown
+  /** Turns the function of a catch into its recovery. */
+  readonly recover: (handle: AnyFunction) => (visit: Visit, error: unknown) => unknown
+}
+
+/** Work as an Effect of its result. */
+export type Around = (visit: Visit) => AnyEffect
+
+/** Common parts of the policies of a state, its own and the shared ones. */
+const ofState: Pick<Placed, "contextOf" | "retries"> = {
+  contextOf: (visit) => visit.nextAttempt(),
+  retries: ({ runtime: run }, attempts, retry) =>
+    run.hooks === undefined ? retry(attempts) : run.hooks.retries(attempts, retry)
+}
+
+/** Starts an attempt: counts it, and calls the hooks of the run. */
+export const attempt =
+  (perform: Perform): Perform =>
+  (visit) => {
+    const next = visit.nextAttempt()
+    const { runtime: run } = visit
+    run.attempt = next.attempt
+    return run.hooks === undefined ? perform(next) : run.hooks.attempt(Effect.suspend(() => toEffect(perform(next))))
+  }
+
+/** Work as an Effect that a policy can run again. */
+export const repeatable =
+  (perform: Perform): Around =>
+  (visit) =>
+    Effect.suspend(() => toEffect(perform(visit)))
+
+/** Surrounds work with policies. Each policy sees only the layers inside it. */
+export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Around =>
+  policies.reduce((inner, placed) => {
+    const { contextOf, layer, policy, recover, retries } = placed
+    return match(policy)
+      .returnType<Around>()
+      .with({ _tag: "timeout" }, ({ duration }) => {
+        if (Duration.isDuration(duration)) return (visit) => limited(inner, visit, duration, placed)
+        return (visit) =>
+          Effect.clockWith((clock) => {
+            const limit = checkLimit("`timeout`", valueFor<LimitInput>(contextOf(visit), duration), visit.runtime)
+            return limited(inner, visit, durationOf(limit, clock), placed)
+          })
+      })
+      .with({ _tag: "retry" }, ({ options }) => (visit) => {
+        const { hooks, journal } = visit.runtime
+        return retries(visit, inner(visit), (attempts) => {
+          // While a branch waits for its retry, the other branches work. The wait therefore stays in memory.
+          if (layer === undefined) return Effect.retry(attempts, options)
+          return journal === undefined
+            ? Effect.retry(attempts, hooks === undefined ? options : reportingWaits(hooks, options))
+            : journal.notes.retried(layer, options, attempts, visit.frame, journal.longWaits(visit.frame))
+        })
+      })
+      .with(
+        { _tag: "guard" },
+        ({ guard }) =>
+          (visit) =>
+            // The guard is called for each attempt. The context has what its type promises.
+            guarded(inner, visit, (effect) => guard(effect, contextOf(visit).context as never))
+      )
+      .with(
+        { _tag: "unfinished" },
+        ({ undo }) =>
+          (visit) =>
+            finished(inner, visit, undo)
+      )
+      .with({ _tag: "catch" }, ({ handle }) => {
+        const recovering = recover(recoveryOf(handle))
+        return (visit) => Effect.catch(inner(visit), (error) => toEffect(recovering(visit, error)))
+      })
+      .with({ _tag: "catchTags" }, ({ cases }) => {
+        const recovering = new Map(Object.entries(cases).map(([tag, handle]) => [tag, recover(recoveryOf(handle))]))
+        return (visit) =>
+          Effect.catchIf(inner(visit), hasCase(recovering), (error) =>
+            toEffect(recovering.get(error._tag)!(visit, error))
+          )
+      })
+      .exhaustive()
+  }, work)
+
+/** Makes a retry report the start of its next attempt to the hooks of the run. */
+const reportingWaits = (hooks: Hooks, { schedule, ...options }: RetryOptions): RetryOptions =>
+  schedule === undefined
+    ? options
+    : {
+        ...options,
+        schedule: Schedule.tap(schedule, ({ duration, now }) =>
+          Effect.sync(() => hooks.retriesAt(now + Duration.toMillis(duration)))
+        )
+      }
+
+/**
+ * Returns the function of a catch. A program may pass `Effect.die` itself. It has to die with the failure, not with the context of its
+ * call.
+ */
+const recoveryOf = (handle: AnyFunction): AnyFunction =>
+  handle === Effect.die ? ({ error }: { readonly error: unknown }) => Effect.die(error) : handle
+
+const hasCase =
+  (cases: ReadonlyMap<string, unknown>) =>
+  (error: unknown): error is { readonly _tag: string } =>
+    Predicate.hasProperty(error, "_tag") && Predicate.isString(error._tag) && cases.has(error._tag)
+
+/** Fails if work takes longer than a duration. Before that, the work is interrupted, and its completed steps are undone. */
+const limited = (inner: Around, visit: Visit, duration: Duration.Duration, { layer, timedOut }: Placed): AnyEffect =>
+  Effect.suspend(() => {
+    const { runtime: run } = visit
+    const frame = run.frame(visit.frame)
+    const orElse = () => {
+      const cause = Cause.fail(timedOut(duration))
+      const failed = Effect.failCause(cause)
+      const undone = run.throwAway(frame, cause)
+      return undone === undefined ? failed : Effect.andThen(undone, failed)
+    }
+    const within = (left: Duration.Duration) =>
+      Effect.timeoutOrElse(inner(visit.within(frame)), { duration: left, orElse })
+    const { journal } = run
+    if (journal === undefined || layer === undefined) return within(duration)
+    return journal.notes.limited(layer, duration, (left) => {
+      if (left !== undefined) return within(left)
+      // The attempt that reaches its timeout here was parked in the journal.
+      run.attempt = journal.notes.begun
+      return orElse()
+    })
+  })
+
+/**
+ * Executes work that is undone at once if it ends without a target. After an interruption, the code that has interrupted the work undoes
+ * it.
+ */
+const finished = (inner: Around, visit: Visit, undo: Undo): AnyEffect =>
+  allOrNothing(visit, (visit) => {
+    const { node, payload } = visit
+    const begun = { named: undefined, value: undefined, payload, label: {} }
+    return undoneUnless(
+      (result) => node.edges!.has(tagOf(result)),
+      undo,
+      begun,
+      visit,
+      (_, step) => inner(visit.within({ ...visit.runtime.frame(visit.frame), begun: step }))
+    )
+  })
+
+/** Result of work that a guard has started, with its frame. The frame shows which of several results the guard returns. */
+class Started {
+  readonly result: unknown
+  readonly frame: Frame
+
+  constructor(result: unknown, frame: Frame) {
+    this.result = result
+    this.frame = frame
+  }
+}
+
+/**
+ * Executes work within a guard. A guard is any function from Effect to Effect. It may interrupt the work, restart it, or start it several
+ * times at once. The result that the guard returns is kept. The results of all other starts are discarded.
+ */
+const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyEffect): AnyEffect =>
+  Effect.suspend(() => {
+    const { node, runtime: run } = visit
+    const all = run.frame(visit.frame)
+    const begun = begunAround(visit.frame)
+    const isOther = (frame: Frame) => begun !== undefined && !isSame(begun.life, run.lifeOf(visit.named, frame))
+    // Frames of starts that ended without a result, and that are not discarded yet.
+    let cutOff: ReadonlyArray<readonly [frame: Frame, cause: Cause.Cause<unknown>]> = []
+    let isOver = false
+    const throwAwayCutOff = () => {
+      const undone = cutOff.map(([frame, cause]) => run.throwAway(frame, cause) ?? Effect.void)
+      cutOff = []
+      return Effect.all(undone, { discard: true })
+    }
+    const once = Effect.suspend(() => {
+      // The guard may start the work several times at once. For other systems, each start is a different piece of work.
+      const start = run.lives.openStart(guardStartOf(visit.frame))
+      const frame = { ...run.frame(all), start }
+      // The compensation of unfinished work knows only one key, so a start with another key needs its own.
+      const work = isOther(frame) ? finished(inner, visit.within(frame), begun!.undo) : inner(visit.within(frame))
+      const started = Effect.map(work, (result) => new Started(result, frame))
+      return Effect.onExitPrimitive(started, (exit) => {
+        if (Exit.isFailure(exit)) run.lives.closeStart(start)
+        if (isOver) return run.throwAway(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
+        // The end of the guard shows why this start has ended. If the guard starts the work again, this start is undone first.
+        if (Exit.isFailure(exit)) cutOff = [...cutOff, [frame, exit.cause]]
+        return undefined
+      })
+    })
+    const start = Effect.suspend(() => (cutOff.length === 0 ? once : Effect.andThen(throwAwayCutOff(), once)))
+    const given: unknown = guard(start)
+    if (!Effect.isEffect(given)) throw invalidResult(run.workflow, node.name, "the guard", given)
+    const settled = Effect.onExitPrimitive(given as AnyEffect, (exit) => {
+      isOver = true
+      if (Exit.isFailure(exit)) return Cause.hasInterrupts(exit.cause) ? undefined : run.throwAway(all, exit.cause)
+      const kept = exit.value instanceof Started ? exit.value.frame : undefined
+      // If the guard keeps another start, the first start was unfinished.
+      const lost = kept !== undefined && isOther(kept) ? begun!.frame! : all
+      return run.throwAway(lost, Cause.interrupt(), kept)
+    })
+    return Effect.map(settled, (result) => (result instanceof Started ? result.result : result))
+  })
+
+const isSame = (one: Life = first, other: Life = first): boolean => one.number === other.number
+
+/**
+ * Policies of the state itself. If a catch chooses a target, the compensations after the catch in the chain apply, as they do for the work.
+ */
+export const ownPolicies = (state: string, { policies, work }: Spec): ReadonlyArray<Placed> => {
+  const Timeout = work._tag === "split" || work._tag === "forEach" ? JoinTimeout : StateTimeout
+  return policies.flatMap((policy, index) => {
+    const surrounding = isSurrounding(policy) ? policy : aroundUnfinished(state, policy)
+    const undos = undosOf(state, policies.slice(index + 1))
+    return surrounding === undefined ? [] : placed(state, surrounding, index + 1, Timeout, undos)
+  })
+}
+
+/**
+ * Policies that all states share, around the `own` policies of the state. A catch among them goes to the fallback, and registers no
+ * compensation.
+ */
+export const sharedPolicies = (state: string, { policies }: SharedPolicy, own: number): ReadonlyArray<Placed> =>
+  policies.flatMap((policy, index) =>
+    isSurrounding(policy) ? placed(state, policy, own + index + 1, StateTimeout, undefined) : []
+  )
+
+/** Places a policy around a state. `undos` has the compensations of the targets that a catch may choose. */
+const placed = (
+  state: string,
+  policy: Surrounding,
+  layer: number,
+  Timeout: typeof StateTimeout | typeof JoinTimeout,
+  undos: Undos | undefined
+): Placed => ({
+  ...ofState,
+  policy,
+  layer,
+  timedOut: (duration) => new Timeout({ state, duration }),
+  recover: (handle) => {
+    const recovering = finisherOf(undos)(registering(undos)(handle))
+    return (visit, error) => recovering(failed(visit, error))
+  }
+})
+
+const aroundUnfinished = (state: string, policy: Policy): Surrounding | undefined => {
+  const undo = undoOfWork(state, [policy])
+  return undo && { _tag: "unfinished", undo }
+}
+
+/**
+ * Surrounds a handler with the shared policies. They do not see the `CompensationFailed` of a callee: it passes them as a defect, and is a
+ * failure again outside them.
+ */
+export const withShared = (inner: Around, others: ReadonlyArray<Placed>, work: Work): Around => {
+  if (others.length === 0 || calleesOf(work).length === 0) return withPolicies(inner, others)
+  const around = withPolicies((visit) => withReasons(inner(visit), hideNotUndone), others)
+  return (visit) => withReasons(around(visit), showNotUndone)
+}
+
+/**
+ * Changes the reasons of a failure, and keeps their annotations. It handles the whole Cause, because a catch of one failure would lose the
+ * other reasons.
+ */
+const withReasons = (effect: AnyEffect, change: (reason: Cause.Reason<unknown>) => Cause.Reason<unknown>): AnyEffect =>
+  Effect.catchCause(effect, ({ reasons }) =>
+    Effect.failCause(
+      Cause.fromReasons(reasons.map((reason) => change(reason).annotate(Cause.reasonAnnotations(reason))))
+    )
+  )
+
+const hideNotUndone = (reason: Cause.Reason<unknown>): Cause.Reason<unknown> =>
+  Cause.isFailReason(reason) && isCompensationFailed(reason.error) ? Cause.makeDieReason(reason.error) : reason
+
+const showNotUndone = (reason: Cause.Reason<unknown>): Cause.Reason<unknown> =>
+  Cause.isDieReason(reason) && isCompensationFailed(reason.defect) ? Cause.makeFailReason(reason.defect) : reason
+
+const isCompensationFailed = (error: unknown): error is CompensationFailed => error instanceof CompensationFailed

@@ -1,0 +1,134 @@
+/** Results of a user's function: a value, an Effect of one, or a generator that returns one. */
+import { Effect, Exit, Predicate } from "effect"
+import { InvalidResult, InvalidYield } from "../base/Errors.ts"
+import type { AnyEffect, PerRun } from "../graph/Spec.ts"
+import type { AnyFunction } from "../types/Result.ts"
+import type { Perform, Transition, Visit } from "./model.ts"
+
+/** Continues with the value of a function's result. */
+export type Continue = (value: unknown) => AnyEffect
+
+/**
+ * Prepares a function of the user for its calls, when its workflow is compiled.
+ *
+ * Creating a whole context costs more than a transition, and most functions read only two parts of it. A function that destructures its
+ * context by name therefore receives the visit, whose getters create only these parts. The function cannot see the difference.
+ */
+export const performing = (f: AnyFunction): Perform =>
+  // A visit and its context both have what the type of the function's context promises.
+  takesByName(f) ? (f as Perform) : (visit) => f(visit.context as never)
+
+/**
+ * Matches the source of a function whose only parameter is a list of names, or that has no parameter: `({ payload: { id }, to }) =>`,
+ * `*Charge() {`.
+ */
+const byName = /^(?:async\s+)?(?:function\b\s*)?\*?\s*[\w$]*\s*\(\s*(?:\{[\w$\s,:{}]*\})?\s*\)\s*(?:=>|\{)/
+
+/** Whether a function sees only the parts of its context that it names. `false` for a function without a readable source. */
+const takesByName = (f: AnyFunction): boolean => {
+  const source = Function.prototype.toString.call(f)
+  return byName.test(source) && !/\b(?:arguments|eval)\b/.test(source)
+}
+
+/** Value for a run: the same for every run, or the result of a function of the context. */
+export const valueFor = <A>(visit: Visit, given: PerRun<A>): A =>
+  // No value of this kind is itself a function.
+  typeof given === "function" ? (given as (context: object) => A)(visit.context) : (given as A)
+
+/** Returns the tag of a transition. For any other value, the result is not the name of a place. */
+export const tagOf = (result: unknown): string => (result as Transition | undefined | null)?._tag as string
+
+/** Same as `Effect.isEffect`, but several times faster. The shared predicate has seen objects of every shape, and this `in` has not. */
+const isEffect = (value: unknown): value is AnyEffect =>
+  ((typeof value === "object" && value !== null) || typeof value === "function") && Effect.TypeId in value
+
+const exitTypeId: keyof Exit.Exit<unknown, unknown> = "~effect/Exit"
+
+const hasExitTypeId = (effect: AnyEffect): effect is Exit.Exit<unknown, unknown> => exitTypeId in effect
+
+/** Same as `Exit.isExit`, but faster as long as Effect marks its exits with this key. */
+export const isExit: typeof hasExitTypeId = hasExitTypeId(Exit.void) ? hasExitTypeId : Exit.isExit
+
+/** Converts any of the three forms to an Effect. */
+export const toEffect = (result: unknown): AnyEffect => {
+  if (isEffect(result)) return result
+  return isGenerator(result) ? drive(result, undefined, Effect.succeed) : Effect.succeed(result)
+}
+
+/**
+ * Same as `toEffect`, but continues with the value if the result has to be awaited. A finished result is returned as it is, so that the
+ * caller can process such results in a loop.
+ */
+export const toEffectThen = (result: unknown, then: Continue): AnyEffect => {
+  if (isGenerator(result)) return drive(result, undefined, then)
+  const effect = toEffect(result)
+  return isExit(effect) ? effect : Effect.flatMap(effect, then)
+}
+
+/** Same as `toEffect`, but calls `receive` with the value as soon as it is available. */
+export const tapEffect = (result: unknown, receive: (value: unknown) => void): AnyEffect => {
+  const effect = toEffectThen(result, (value) => {
+    receive(value)
+    return Effect.succeed(value)
+  })
+  if (isExit(effect) && Exit.isSuccess(effect)) receive(effect.value)
+  return effect
+}
+
+type EffectGenerator = Generator<AnyEffect, unknown, unknown>
+
+/**
+ * Whether a value was made by a generator function. An object that only looks like a generator, such as the iterator of a Map, is a value.
+ * An async generator is neither a generator here nor a value.
+ */
+const isGenerator = (value: unknown): value is EffectGenerator =>
+  typeof value === "object" && value !== null && (value as Tagged)[Symbol.toStringTag] === "Generator"
+
+interface Tagged {
+  readonly [Symbol.toStringTag]?: unknown
+}
+
+/**
+ * Runs a generator like `Effect.gen`, but at once, until it has to wait. If it yields only finished Effects, the result is finished as
+ * well.
+ */
+const drive = (generator: EffectGenerator, value: unknown, then: Continue): AnyEffect => {
+  let state = generator.next(value)
+  while (!state.done) {
+    // A generator in untyped code may yield anything, not only Effects.
+    const effect: unknown = state.value
+    if (!isEffect(effect)) return Exit.die(new InvalidYield({ received: effect }))
+    if (!isExit(effect)) {
+      return Effect.flatMap(effect, (value) => {
+        const rest = drive(generator, value, then)
+        return isExit(rest) && Exit.isSuccess(rest) ? then(rest.value) : rest
+      })
+    }
+    if (Exit.isFailure(effect)) return effect
+    state = generator.next(effect.value)
+  }
+  return Effect.succeed(state.value)
+}
+
+/** Whether a value can be used as it is. This excludes values that must still be called, run or awaited, and lists of such values. */
+export const isUsable = (value: unknown): boolean =>
+  isSettled(value) && (!Array.isArray(value) || value.every(isSettled))
+
+/** Whether a value is neither a function, nor a Promise, an async generator, or an Effect within an Effect. An `Exit` is a value. */
+const isSettled = (value: unknown): boolean => {
+  if (typeof value === "function") return false
+  if (typeof value !== "object" || value === null) return true
+  if (Effect.isEffect(value)) return isExit(value)
+  return !Predicate.isPromiseLike(value) && (value as Tagged)[Symbol.toStringTag] !== "AsyncGenerator"
+}
+
+/** Error for a function of a state, named by `giver`, that returned something unusable. */
+export const invalidResult = (workflow: string, state: string, giver: string, received: unknown): InvalidResult => {
+  ignoreRejection(received)
+  return new InvalidResult({ workflow, state, giver, received })
+}
+
+/** Handles the rejection of a Promise that was refused as a result. Otherwise, the rejection would end the process. */
+export const ignoreRejection = (received: unknown): void => {
+  if (Predicate.isPromise(received)) received.catch(() => {})
+}

@@ -1,0 +1,68 @@
+/** Frames: parts of a visit whose result may be discarded. */
+import type { Compensation } from "../../graph/Spec.ts"
+import type { GuardStart, Life } from "./idempotencyKeys.ts"
+
+/** Compensation, with the step that it undoes: a transition to a target, a branch, a callee, or unfinished work. */
+export interface Undo {
+  readonly kind: "target" | "branch" | "run" | "unfinished"
+  readonly state: string
+  readonly target: string | undefined
+  /** Workflow of the callee. */
+  readonly callee?: string
+  readonly compensation: Compensation
+}
+
+/** Started work that is undone unless it finishes. */
+export interface Begun {
+  readonly undo: Undo
+  readonly life?: Life | undefined
+  /** Frame in which the work has started. */
+  readonly frame: Frame | undefined
+}
+
+/**
+ * Part of a visit whose result may be discarded as a whole. This is an attempt, the work within a timeout, or the work that a guard starts.
+ * If the result is discarded, the completed steps of the frame are undone.
+ */
+export interface Frame {
+  /** Enclosing frame. */
+  readonly outer: Frame | undefined
+  /** Number of steps that the run had completed when the outermost frame started. */
+  readonly from: number
+  /** Start of the work by a guard, if this frame is one. */
+  readonly start?: GuardStart
+  /** Work of this frame, if it is undone unless it finishes. */
+  readonly begun?: Begun
+}
+
+/** Returns the start by the innermost guard around a frame; `undefined` if there is no guard. */
+export const guardStartOf = (frame: Frame | undefined): GuardStart | undefined => {
+  for (let at = frame; at !== undefined; at = at.outer) if (at.start !== undefined) return at.start
+  return undefined
+}
+
+/** Returns the innermost work around a frame that is undone unless it finishes; `undefined` if there is none. */
+export const begunAround = (frame: Frame | undefined): Begun | undefined => {
+  for (let at = frame; at !== undefined; at = at.outer) if (at.begun !== undefined) return at.begun
+  return undefined
+}
+
+/** Frame of the steps that were completed before their visit restarted. It is discarded together with the first frame that is discarded. */
+export const restored: Frame = { outer: undefined, from: 0 }
+
+/** Whether `inner` is discarded together with `frame`. The frame `kept` within `frame` is not discarded. */
+export const isThrownAway = (inner: Frame | undefined, frame: Frame, kept: Frame | undefined): boolean => {
+  for (let at = inner; at !== undefined && at !== kept; at = at.outer) if (at === frame || at === restored) return true
+  return false
+}
+
+/** Frame of attempts that ended before their visit restarted, and that left unfinished work which was not undone. */
+export class Left implements Frame {
+  readonly from = 0
+  outer: Frame | undefined = restored
+
+  /** Sets the frame around the retry that made these attempts, as soon as that frame is known. */
+  place(frame: Frame | undefined): void {
+    if (this.outer === restored) this.outer = frame
+  }
+}

@@ -1,0 +1,147 @@
+/** Lifetime of a run: its deadline, its scope, its log annotations, its rollback, and the position of its failure. */
+import { Cause, Context, Duration, Effect, Exit, Scope } from "effect"
+import { CompensationFailed, RunTimeout } from "../../base/Errors.ts"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import { isExit } from "../result.ts"
+import { annotateLogs } from "../watch/logAnnotations.ts"
+import { OwnFiber } from "./ownFiber.ts"
+import type { Run } from "./Run.ts"
+import type { Rollback } from "./rollback.ts"
+import { undoAtExit, undoFailed } from "./rollbackTriggers.ts"
+import { reportNotUndone, warnOfLeftSteps } from "./unhandledFailures.ts"
+
+/** Applies the timeout of a run, and ends the run at its exit. */
+export const bounded = (run: Run, advance: AnyEffect): AnyEffect => {
+  const timeout = run.settings?.timeout
+  return lasting(run, timeout === undefined ? advance : limit(run, advance, Duration.fromInputUnsafe(timeout)))
+}
+
+/**
+ * Executes a run that may have steps to undo. Until the run has to wait, nothing can interrupt it, and the compensation of a step is
+ * registered before anything else happens. Only a run that waits, fails or rolls back needs more around it.
+ */
+export const undoable = (run: Run, advance: () => AnyEffect): AnyEffect =>
+  Effect.uninterruptibleMask((restore) =>
+    // An interruption during the operation before this one discards the result of this function. Therefore nothing may start before this
+    // `suspend`.
+    Effect.suspend(() => {
+      run.restore = restore
+      const outcome = advance()
+      if (!isExit(outcome)) return outcome
+      // The run may have interrupted itself.
+      return Effect.flatMap(Effect.exit(restore(outcome)), (exit) =>
+        Exit.isSuccess(exit) && !run.node.rollsBack ? settleSteps(run, exit.value) : lasting(run, exit)
+      )
+    })
+  )
+
+const limit = (run: Run, advance: AnyEffect, duration: Duration.Duration): AnyEffect => {
+  const orElse = () => {
+    const cause = Cause.fail(new RunTimeout({ workflow: run.workflow, duration }))
+    // The timeout may have interrupted a callee. Only `include` reports the failed compensations of that callee.
+    run.rollback?.include(cause)
+    return Effect.failCause(cause)
+  }
+  const left = run.journal?.timeLeft
+  // A run whose deadline passed while it was parked does no more work.
+  return left !== undefined && !Duration.isPositive(left)
+    ? Effect.suspend(orElse)
+    : Effect.timeoutOrElse(advance, { duration: left ?? duration, orElse })
+}
+
+/** Undoes the completed steps of a run at an exit that rolls back. */
+const rollBackAtExit = (run: Run, outcome: unknown): AnyEffect => {
+  if (!run.node.rollsBack) return Effect.succeed(outcome)
+  const undo = Effect.suspend(() => (run.rollback === undefined ? Effect.void : undoAtExit(run, run.rollback)))
+  return Effect.as(run.journal === undefined ? undo : Effect.andThen(run.journal.unwind(Cause.empty), undo), outcome)
+}
+
+/** Passes the completed steps of a run at an exit to its caller, or leaves them as they are. */
+const settleSteps = (run: Run, outcome: unknown): AnyEffect => {
+  const { journal, node, rollback, settings } = run
+  const result = Effect.succeed(outcome)
+  if (rollback === undefined || node.rollsBack) return result
+  if (settings?.adopt !== undefined) {
+    settings.adopt(rollback)
+    return result
+  }
+  const isLeft = rollback.size > 0 && journal === undefined
+  rollback.forget()
+  return isLeft ? warnOfLeftSteps(run, result) : result
+}
+
+/** Surrounds the rest of a run with its fiber, its scope, its log annotations and its end. This happens once, as soon as the run has to wait. */
+export const lasting = (run: Run, effect: AnyEffect): AnyEffect => {
+  if (run.scope !== undefined) return effect
+  const scope = Scope.makeUnsafe()
+  run.scope = scope
+  const { compensates } = run.machine
+  // The end cannot be interrupted. The failure of the run is created there, and nothing in the run follows it.
+  return Effect.uninterruptibleMask((own) => {
+    const restore = run.restore ?? own
+    run.ownFiber = new OwnFiber()
+    return run.ownFiber.execute(
+      {
+        contextFrom: (caller) => Context.add(annotateLogs(caller, run), Scope.Scope, scope),
+        effect: compensates ? Effect.flatMap(effect, (outcome) => rollBackAtExit(run, outcome)) : effect,
+        end: (exit) => {
+          if (run.rollback === undefined || Exit.isFailure(exit)) return ended(run, exit)
+          // A run whose caller was interrupted meanwhile does not end at its exit, but is undone.
+          const settled = restore(Effect.suspend(() => settleSteps(run, exit.value)))
+          return Effect.flatMap(Effect.exit(settled), (exit) => ended(run, exit))
+        }
+      },
+      restore
+    )
+  })
+}
+
+/** Releases the resources of a run. If the run has failed, its completed steps are undone. */
+const ended = (run: Run, exit: Exit.Exit<unknown, unknown>): AnyEffect => {
+  // The sender of a signal does not wait for the rollback.
+  if (Exit.isFailure(exit)) run.endSignals()
+  const released = Scope.closeUnsafe(run.scope!, exit)
+  if (Exit.isSuccess(exit) && released === undefined) return exit
+  return Effect.flatMap(Effect.exit(released ?? Effect.void), (released) => {
+    if (Exit.isSuccess(exit)) return Exit.isSuccess(released) ? exit : Effect.failCause(run.annotate(released.cause))
+    const cause = run.annotate(Exit.isSuccess(released) ? exit.cause : Cause.combine(exit.cause, released.cause))
+    const { journal } = run
+    if (journal === undefined) return unwound(run, run.rollback, cause)
+    return Effect.flatMap(journal.unwind(cause), (isWanted) =>
+      isWanted ? unwound(run, run.rollback, cause) : Effect.failCause(cause)
+    )
+  })
+}
+
+/** Undoes the completed steps of a failed run, and fails. */
+const unwound = (run: Run, rollback: Rollback | undefined, cause: Cause.Cause<unknown>): AnyEffect => {
+  if (rollback === undefined) return failed(run, cause)
+  // An earlier failed compensation has ended the run. The reason for that compensation is also the reason for the rest of the rollback.
+  const why = rollback.failure?.cause ?? cause
+  return Effect.flatMap(Effect.exit(undoFailed(run, rollback, why)), (undone) => {
+    const all = Exit.isSuccess(undone) ? cause : Cause.combine(cause, run.annotate(undone.cause))
+    return rollback.failure === undefined ? failed(run, all) : notUndone(run, rollback.failure, all)
+  })
+}
+
+/** Fails with a cause. Failed compensations of an interrupted run are logged, unless another run has called it. */
+const failed = (run: Run, cause: Cause.Cause<unknown>): AnyEffect => {
+  const failure = Effect.failCause(cause)
+  return run.settings?.adopt === undefined ? Effect.andThen(reportNotUndone(run, cause), failure) : failure
+}
+
+/**
+ * Fails with the `CompensationFailed` of a run, which includes its other failures. If the run is interrupted, the error is a defect,
+ * because Effect may drop the typed failures of an interrupted fiber.
+ */
+const notUndone = (run: Run, failure: CompensationFailed, cause: Cause.Cause<unknown>): AnyEffect =>
+  Effect.flatMap(Effect.exit(Effect.interruptible(Effect.void)), (pending) => {
+    if (Exit.isSuccess(pending)) return Effect.failCause(run.annotate(Cause.fail(failure)))
+    const others = Cause.combine(cause, pending.cause).reasons.filter((reason) => !isIncluded(reason, failure))
+    return failed(run, Cause.combine(Cause.fromReasons(others), run.annotate(Cause.die(failure))))
+  })
+
+/** Whether a `CompensationFailed` includes a reason already: the failure of the run, or its first failed compensations. */
+const isIncluded = (reason: Cause.Reason<unknown>, { runId }: CompensationFailed): boolean =>
+  Cause.isFailReason(reason) ||
+  (Cause.isDieReason(reason) && reason.defect instanceof CompensationFailed && reason.defect.runId === runId)

@@ -1,0 +1,178 @@
+/** Signals that a run was sent from outside, stored until a state takes them. */
+import { Effect, Exit, Latch, type Option } from "effect"
+import type { NotWaiting } from "../../base/Errors.ts"
+import type { WaitNotes } from "./visitNotes.ts"
+
+/** A signal that is sent. */
+export interface Sent {
+  readonly name: string
+  readonly payload: unknown
+  /** Sends the reply to the sender; `None` if there will be no reply. */
+  readonly answer?: (reply: Option.Option<unknown>) => void
+}
+
+/** A signal that has come. */
+export interface Received extends Sent {
+  /** Number of signals before this one, of all names. */
+  readonly place: number
+}
+
+/** Signals of one run that no state has taken yet, the oldest first. */
+export class Mailbox {
+  /** Results for the senders of signals with an idempotency key, by name and key: the reply, if the signal has one. */
+  readonly deliveries = new Map<string, Effect.Effect<unknown, NotWaiting>>()
+  private readonly queues = new Map<string, Queue>()
+  private count = 0
+  /** Functions to call when a signal comes, one for each wait in progress. A guard may have started several waits. */
+  private readonly waiting = new Set<() => void>()
+  /** Latch that is closed while a function handles a signal that the work waits for. During that time, no deadline ends the state. */
+  private answered: Latch.Latch | undefined
+  /** Notes of the last wait of a run in memory, with the number of its visit. */
+  wait: (WaitNotes & { readonly seq: number }) | undefined
+
+  put(signal: Sent): void {
+    this.add({ ...signal, place: this.count++ })
+  }
+
+  /** Names of the stored signals. */
+  get names(): ReadonlyArray<string> {
+    return [...this.queues].flatMap(([name, { first }]) => (first === undefined ? [] : name))
+  }
+
+  /** Puts a taken signal back at its former position. */
+  putBack(signal: Received): void {
+    this.add(signal)
+  }
+
+  /** Takes the oldest signal of one of these names. */
+  take(names: ReadonlySet<string>): Received | undefined {
+    return this.oldest(names)?.take()
+  }
+
+  /** Removes all signals of these names, and returns them. */
+  drop(names: ReadonlySet<string>): ReadonlyArray<Received> {
+    return [...names].flatMap((name) => {
+      const queue = this.queues.get(name)
+      this.queues.delete(name)
+      return queue?.all ?? []
+    })
+  }
+
+  /** Whether there is a signal of one of these names. */
+  has(names: ReadonlySet<string>): boolean {
+    return this.oldest(names) !== undefined
+  }
+
+  /** Waits until there is a signal of one of these names, and leaves it there. */
+  await(names: ReadonlySet<string>): Effect.Effect<void> {
+    return Effect.callback((resume) => {
+      const stop = this.listen(() => {
+        if (!this.has(names)) return
+        stop()
+        resume(Effect.void)
+      })
+      if (this.has(names)) {
+        stop()
+        resume(Effect.void)
+      }
+      return Effect.sync(stop)
+    })
+  }
+
+  /** Calls a function whenever a signal comes. Returns a function that stops this. */
+  listen(arrived: () => void): () => void {
+    this.waiting.add(arrived)
+    return () => void this.waiting.delete(arrived)
+  }
+
+  get isAnswering(): boolean {
+    return this.answered !== undefined
+  }
+
+  /** Waits until no function handles a signal that the work waits for. */
+  get whenAnswered(): Effect.Effect<void> {
+    return this.answered?.await ?? Effect.void
+  }
+
+  /**
+   * Calls a function for a signal that the work waits for. Afterwards, deadlines can end the state again, unless the function has returned
+   * a transition. In that case, they wait for the next state.
+   */
+  answering<A, E, R>(call: Effect.Effect<A, E, R>, isEnd: (result: A) => boolean): Effect.Effect<A, E, R> {
+    return Effect.suspend(() => {
+      this.answered ??= Latch.makeUnsafe()
+      return Effect.onExitPrimitive(call, (exit) => {
+        if (Exit.isFailure(exit) || !isEnd(exit.value)) this.endAnswering()
+        return undefined
+      })
+    })
+  }
+
+  /** Lets deadlines end a state again. */
+  endAnswering(): void {
+    this.answered?.openUnsafe()
+    this.answered = undefined
+  }
+
+  private add(signal: Received): void {
+    const queue = this.queues.get(signal.name)
+    if (queue === undefined) this.queues.set(signal.name, new Queue(signal))
+    else queue.add(signal)
+    for (const check of this.waiting) check()
+  }
+
+  /** Returns the queue with the oldest signal of these names. */
+  private oldest(names: ReadonlySet<string>): Queue | undefined {
+    let oldest: Queue | undefined
+    for (const name of names) {
+      const queue = this.queues.get(name)
+      if (queue?.first === undefined) continue
+      if (oldest?.first === undefined || queue.first.place < oldest.first.place) oldest = queue
+    }
+    return oldest
+  }
+}
+
+/** The signals of one name, the oldest first. */
+class Queue {
+  // The signals before `start` are taken.
+  private signals: Array<Received | undefined>
+  private start = 0
+
+  constructor(signal: Received) {
+    this.signals = [signal]
+  }
+
+  get first(): Received | undefined {
+    return this.signals[this.start]
+  }
+
+  get all(): ReadonlyArray<Received> {
+    // The signals from `start` on are not taken.
+    return this.signals.slice(this.start) as ReadonlyArray<Received>
+  }
+
+  /** Adds a signal at its position: at the end, or near the beginning if the signal is put back. */
+  add(signal: Received): void {
+    const last = this.signals.at(-1)
+    if (last === undefined || last.place < signal.place) {
+      this.signals.push(signal)
+      return
+    }
+    let at = this.start
+    while (this.signals[at]!.place < signal.place) at++
+    if (at === this.start && at > 0) this.signals[--this.start] = signal
+    else this.signals.splice(at, 0, signal)
+  }
+
+  take(): Received | undefined {
+    const { first } = this
+    this.signals[this.start++] = undefined
+    // The remaining signals move up when half of the array is taken. This costs one move for each taken signal.
+    if (this.start * 2 >= this.signals.length) {
+      this.signals = this.signals.slice(this.start)
+      this.start = 0
+    }
+    return first
+  }
+}

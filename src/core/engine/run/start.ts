@@ -1,0 +1,46 @@
+/**
+ * Starts runs, and single steps.
+ */
+import { type Cause, Effect } from "effect"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import { bounded, undoable } from "./lifetime.ts"
+import { advance, step } from "./loop.ts"
+import type { Run } from "./Run.ts"
+import { isFound, listed } from "./signalDelivery.ts"
+
+/** Executes a run from its present place, and surrounds it with everything that its workflow, caller and hooks need. */
+export const start = (run: Run, payload: unknown): AnyEffect =>
+  run.hooks === undefined
+    ? startBare(run, payload)
+    : watched(
+        run,
+        Effect.suspend(() => startBare(run, payload))
+      )
+
+/** Reports the start or continuation of a run, and its end, to its hooks. */
+const watched = (run: Run, all: AnyEffect): AnyEffect =>
+  run.hooks?.run(all, { input: run.givenInput, caller: run.settings?.caller, resumed: run.journal?.resumed }) ?? all
+
+const startBare = (run: Run, payload: unknown): AnyEffect => {
+  const { machine, node, settings } = run
+  const entered = { _tag: node.name, payload }
+  const found = isFound(run)
+  if (!found && settings?.timeout === undefined) {
+    return machine.compensates ? undoable(run, () => advance(run, node, entered)) : advance(run, node, entered)
+  }
+  const all = bounded(
+    run,
+    Effect.suspend(() => advance(run, node, entered))
+  )
+  return found ? listed(run, all) : all
+}
+
+/** Executes the work of the present state, and returns its transition. */
+export const startStep = (run: Run, payload: unknown): AnyEffect => {
+  const all = step(run, payload)
+  return isFound(run) ? listed(run, all) : all
+}
+
+/** Continues a run that has failed already, or that has to end. Undoes its completed steps, and fails. */
+export const startUnwinding = (run: Run, cause: Cause.Cause<unknown>): AnyEffect =>
+  watched(run, bounded(run, Effect.failCause(cause)))

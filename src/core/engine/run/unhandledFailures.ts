@@ -1,0 +1,76 @@
+/**
+ * Unhandled failures of runs. They are logged, at the level that Effect has for unhandled errors,
+ * `References.UnhandledLogLevel`.
+ */
+import { Cause, Effect, Exit, References } from "effect"
+import { CompensationFailed } from "../../base/Errors.ts"
+import { isInstance } from "../../base/errorLine.ts"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import type { Machine } from "../model.ts"
+import { attribute } from "../watch/attributeNames.ts"
+
+/** Run, as the log names it. */
+interface Logged {
+  readonly id: string
+  readonly workflow: string
+}
+
+const log = ({ id, workflow }: Logged, message: string, cause: Cause.Cause<unknown>): Effect.Effect<void> =>
+  Effect.withFiber((fiber) => {
+    const level = fiber.getRef(References.UnhandledLogLevel)
+    if (level === undefined) return Effect.void
+    return Effect.logWithLevel(level)(message, cause).pipe(
+      Effect.annotateLogs({ [attribute.workflow]: workflow, [attribute.runId]: id }),
+      Effect.ignoreCause
+    )
+  })
+
+/**
+ * Logs the failed compensations of an interrupted run. The fiber of such a run drops everything except the interruption, and so does the
+ * code that has interrupted it.
+ */
+export const reportNotUndone = (run: Logged, { reasons }: Cause.Cause<unknown>): Effect.Effect<void> => {
+  if (!reasons.some(Cause.isInterruptReason)) return Effect.void
+  const failures = reasons.filter(isNew)
+  for (const { defect } of failures) logged.add(defect)
+  return failures.length === 0
+    ? Effect.void
+    : log(run, "Compensations of an interrupted run failed", Cause.fromReasons(failures))
+}
+
+/** Errors that are logged already. A caller fails with the same error as its callee. */
+const logged = new WeakSet<CompensationFailed>()
+
+const isNew = (reason: Cause.Reason<unknown>): reason is Cause.Die & { readonly defect: CompensationFailed } =>
+  Cause.isDieReason(reason) && isInstance(reason.defect, CompensationFailed) && !logged.has(reason.defect)
+
+/** Logs the failure of a run whose result no fiber awaits. */
+export const reportUnawaited = (run: Logged, effect: AnyEffect, isAwaited: () => boolean): AnyEffect =>
+  Effect.onExitPrimitive(effect, (exit) => {
+    if (Exit.isSuccess(exit) || Cause.hasInterrupts(exit.cause) || isAwaited()) return undefined
+    const { cause } = exit
+    // The code that has just forked the run may be about to await it.
+    return Effect.andThen(
+      Effect.yieldNow,
+      Effect.suspend(() =>
+        isAwaited() ? Effect.void : log(run, "Forked run failed, and no fiber awaits its result", cause)
+      )
+    )
+  })
+
+/** Workflows for which `warnOfLeftSteps` has logged its warning. */
+const warned = new WeakSet<Machine>()
+
+/**
+ * Warns once for each workflow if a handler has started one of its runs, and that run has completed steps with compensations. The run of
+ * the handler cannot undo them. Continues with `next`.
+ */
+export const warnOfLeftSteps = ({ machine }: { readonly machine: Machine }, next: AnyEffect): AnyEffect =>
+  Effect.withFiber((fiber) => {
+    const caller = fiber.getRef(References.CurrentLogAnnotations)[attribute.workflow]
+    if (caller === undefined || warned.has(machine)) return next
+    warned.add(machine)
+    const { name } = machine.graph
+    const warning = `A handler of workflow '${caller}' has started a run of '${name}', whose completed steps are not undone if '${caller}' fails. To undo them, use \`Workflow.call\``
+    return Effect.andThen(Effect.logWarning(warning), next)
+  })

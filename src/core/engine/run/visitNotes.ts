@@ -1,0 +1,392 @@
+/**
+ * Notes of a visit whose run is parked in a journal: deadlines, and numbers of attempts. When the run continues, the visit restarts, and
+ * its notes show what has happened before.
+ *
+ * A run in memory has no notes: it waits in its fiber.
+ */
+import { Duration, Effect, Function, Schedule } from "effect"
+import type { AnyEffect, RetryOptions } from "../../graph/Spec.ts"
+import type { Waiting } from "../../types/Event.ts"
+import type { Frame } from "./frame.ts"
+import { Left } from "./frame.ts"
+import type { FirstCall, KeyHolder } from "./idempotencyKeys.ts"
+
+/** Reason why a run waits, and its deadline in milliseconds since the epoch. */
+export interface Park extends Pick<Waiting<string>, "for" | "signals" | "cause" | "until"> {
+  /** Id of the run whose end this run waits for. */
+  readonly run?: string
+  /** Present if branches wait. The values of the other branches still count when the run continues. */
+  readonly hasBranches?: true
+  /** Present if the run was woken only for a signal or a time that it hears, and continues its former wait. */
+  readonly isWoken?: true
+}
+
+/**
+ * Result in place of a transition: the run waits in its journal, and its fiber ends. For the policies around the work, this result is a
+ * success.
+ */
+export class Parked {
+  readonly park: Park
+
+  constructor(park: Park) {
+    this.park = park
+  }
+}
+
+/** Attempts that follow a schedule. */
+export interface Tries {
+  /** Number of steps of the schedule so far. */
+  readonly count: number
+  /** Time of the first step of the schedule, in milliseconds since the epoch. */
+  readonly since: number
+  /** Number of failures in a row, if failures are tolerated. */
+  readonly failed: number
+}
+
+type AnySchedule = Schedule.Schedule<unknown, unknown, unknown, unknown>
+
+/** Describes a wait until an instant, with the number of attempts in a row that had failed before it. */
+type Parking = (until: number) => Park & { readonly failed?: number }
+
+/** Leaves a long wait to the journal. If a guard has to see the end of the wait, the run waits in its fiber instead. */
+export type Leave = (park: Park) => Effect.Effect<void, Parked>
+
+/** Shortest wait of a schedule that is left to a journal, in milliseconds. A run waits in memory for shorter ones. */
+const shortest = 5_000
+
+/** Layers of the timeouts and retries around the work of a state, by descriptive names. */
+export type Layers = ReadonlyMap<string, number>
+
+/** The notes of one visit, as data. */
+export interface NotesData {
+  /** Number of ended attempts. */
+  readonly attempt: number
+  /** Number of started attempts. The last one may be waiting. */
+  readonly begun: number
+  /** Number of parts in the journal that belong to ended attempts of the visit. */
+  readonly parts: number
+  /** Those parts that are unfinished work and were not undone, each with the layer that has retried the work since. */
+  readonly over?: Readonly<Record<string, number>>
+  /**
+   * End of each time limit, in milliseconds since the epoch, by layer. The layers around the work are numbered from 1, the innermost first.
+   */
+  readonly limits: Readonly<Record<string, number>>
+  readonly tries: Readonly<Record<string, Tries>>
+  /** Layer of each policy when the notes were written. Notes without `layers` belong to the present policies. */
+  readonly layers?: Readonly<Record<string, number>>
+  /** Times that the visit hears during its work, if there are any. */
+  readonly heard?: HeardNotes | undefined
+  /** Present if the function for the deadline of a wait has let the wait continue. */
+  readonly alarm?: Alarm
+  /** Present if a function has the idempotency key of the visit. Earlier releases read and write this without `keyHolder`. */
+  readonly hasRefused?: true
+  readonly keyHolder?: KeyHolder
+  readonly firstCall?: FirstCall | undefined
+  /** Present if a wait may have called the function for its deadline, and the journal has no result of that call. */
+  readonly isExpiring?: true
+  /** Present if the run was being undone when it was blocked, with the reason of the rollback. */
+  readonly undoing?: { readonly reason?: string | undefined }
+}
+
+/** Notes of the times that a visit hears during its work. */
+export interface HeardNotes {
+  /** Start of the work of the visit, in milliseconds since the epoch. */
+  readonly since: number
+  /** Times by name. */
+  readonly times: Readonly<Record<string, Alarm>>
+}
+
+/** A time that a visit hears. */
+export interface Alarm {
+  /** Instant at which the time comes, in milliseconds since the epoch; `null` if it does not come again. */
+  readonly at: number | null
+  /** Number of calls of its function. */
+  readonly calls: number
+}
+
+/** Data of a wait that lasts through all attempts of its visit. */
+export interface WaitNotes {
+  /** Next call of the function for the deadline, if that function has let the wait continue. */
+  alarm?: Alarm | undefined
+  keyHolder?: KeyHolder | undefined
+  firstCall?: FirstCall | undefined
+}
+
+/** The layer of the work itself. */
+export const work = 0
+
+/** Layer for the time at which a visit starts, or continues with its next attempt. */
+const beginning = -1
+
+/** Notes of a visit that has not started. */
+export const noNotes: NotesData = { attempt: 0, begun: 0, parts: 0, limits: {}, tries: {} }
+
+/** Notes of a visit that starts at an instant, as a journal stores them. */
+export const beginningAt = (instant: number): string =>
+  JSON.stringify({ ...noNotes, limits: { [beginning]: instant } } satisfies NotesData)
+
+/** The notes of one visit. */
+export class Notes implements WaitNotes {
+  attempt: number
+  begun: number
+  parts: number
+  readonly over: Map<number, number>
+  readonly limits: Map<number, number>
+  readonly tries: Map<number, Tries>
+  heard: HeardNotes | undefined
+  alarm: Alarm | undefined
+  keyHolder: KeyHolder | undefined
+  firstCall: FirstCall | undefined
+  isExpiring: boolean
+  /** Last function that a wait has called since the notes were read. The journal has no result of that call yet. */
+  lastCall: "signal" | "time" | undefined
+  /** Whether timeouts start again, because they cannot be matched to the timeouts that had started. */
+  readonly restartsTimeouts: boolean
+  private readonly layers: Layers
+  private readonly left = new Map<number, Left>()
+
+  /** Reads notes for the present layers of the policies. Notes of a removed policy are dropped. */
+  constructor(
+    {
+      alarm,
+      attempt,
+      begun,
+      firstCall,
+      hasRefused,
+      heard,
+      isExpiring,
+      keyHolder,
+      layers: noted,
+      limits,
+      over = {},
+      parts,
+      tries
+    }: NotesData = noNotes,
+    layers: Layers
+  ) {
+    const { layerNow, restartsTimeouts } = noted === undefined ? byPosition : compareLayers(noted, layers, limits)
+    this.restartsTimeouts = restartsTimeouts
+    this.layers = layers
+    this.heard = heard
+    this.alarm = alarm
+    const isForEarlier = keyHolder === "time" && firstCall !== undefined && alarm === undefined
+    this.keyHolder = isForEarlier ? undefined : (keyHolder ?? (hasRefused ? "both" : undefined))
+    this.firstCall = firstCall
+    this.isExpiring = isExpiring === true
+    this.attempt = attempt
+    this.begun = begun
+    this.parts = parts
+    this.over = new Map(Object.entries(over).map(([part, layer]) => [Number(part), layerNow(layer) ?? work]))
+    this.limits = numbered(limits, layerNow)
+    this.tries = numbered(tries, layerNow)
+  }
+
+  get data(): NotesData {
+    const { attempt, begun, limits, over, parts, tries } = this
+    // Infinite limits need not be stored, and JSON cannot represent them.
+    const ends = [...limits].filter(([, end]) => Number.isFinite(end))
+    return {
+      attempt,
+      begun,
+      parts,
+      over: Object.fromEntries(over),
+      limits: Object.fromEntries(ends),
+      tries: Object.fromEntries(tries),
+      ...(this.heard && { heard: this.heard }),
+      ...(this.alarm && { alarm: this.alarm }),
+      ...this.keys,
+      ...(this.isExpiring && { isExpiring: true }),
+      ...(this.layers.size === 0 ? {} : { layers: Object.fromEntries(this.layers) })
+    }
+  }
+
+  /** Data about the functions that have the idempotency key. Earlier releases do not read `firstCall`, and get a key holder in its place. */
+  get keys(): Pick<NotesData, "firstCall" | "hasRefused" | "keyHolder"> {
+    const { firstCall } = this
+    const keyHolder = this.keyHolder ?? (firstCall !== undefined && firstCall.signal === undefined ? "time" : undefined)
+    return { ...(keyHolder && { hasRefused: true, keyHolder }), ...(firstCall && { firstCall }) }
+  }
+
+  /** Postpones the visit until an instant. */
+  putOff(until: number): void {
+    this.limits.set(beginning, until)
+  }
+
+  /** Whether the visit is postponed, and has not continued since. */
+  get isPutOff(): boolean {
+    return this.limits.has(beginning)
+  }
+
+  /** Whether the visit has to continue now, at its time or at one of its deadlines. Otherwise it was woken too early. */
+  isDue(now: number): boolean {
+    const isDue = !this.isPutOff || this.end <= now
+    if (isDue) this.limits.delete(beginning)
+    return isDue
+  }
+
+  /** End of the earliest time limit, in milliseconds since the epoch. */
+  get end(): number {
+    return Math.min(...this.limits.values())
+  }
+
+  /** Earliest time that the visit hears, in milliseconds since the epoch. */
+  get hearsAt(): number {
+    return Math.min(...Object.values(this.heard?.times ?? {}).map(({ at }) => at ?? Number.POSITIVE_INFINITY))
+  }
+
+  /** Start of a postponed visit, in milliseconds since the epoch; `undefined` if the visit is not postponed. */
+  get begins(): number | undefined {
+    return this.limits.get(beginning)
+  }
+
+  /** Executes work within the rest of its time limit. `left` is `undefined` if the limit has passed. */
+  limited(
+    layer: number,
+    duration: Duration.Duration,
+    work: (left: Duration.Duration | undefined) => AnyEffect
+  ): AnyEffect {
+    return Effect.clockWith((clock) => {
+      const now = clock.currentTimeMillisUnsafe()
+      const end = this.limits.get(layer) ?? now + Duration.toMillis(duration)
+      this.limits.set(layer, end)
+      if (end > now) return this.whileParked(layer, work(Duration.millis(end - now)))
+      this.forget(layer)
+      return work(undefined)
+    })
+  }
+
+  /** Notes that a part of the visit is unfinished work. */
+  giveUp(part: number): void {
+    this.over.set(part, work)
+  }
+
+  /** Returns the frame of the attempts of a retry that ended before the visit restarted. */
+  leftBy(layer: number): Left {
+    const left = this.left.get(layer) ?? new Left()
+    this.left.set(layer, left)
+    return left
+  }
+
+  /** Retries attempts by a schedule, within a frame of the visit. */
+  retried(
+    layer: number,
+    options: RetryOptions,
+    attempts: AnyEffect,
+    frame: Frame | undefined,
+    leave: Leave
+  ): AnyEffect {
+    this.left.get(layer)?.place(frame)
+    const schedule = this.scheduled(layer, withConditions(options), (until) => ({ for: "retry", until }), leave)
+    return this.leaving(layer, Effect.retry(attempts, schedule))
+  }
+
+  /** Repeats the function of a poll by a schedule. */
+  repeated(schedule: AnySchedule, park: Parking, asking: AnyEffect, leave: Leave): AnyEffect {
+    return this.leaving(work, Effect.repeat(asking, this.scheduled(work, schedule, park, leave)))
+  }
+
+  /** Returns a schedule that continues from its position before the restart. It leaves long waits to the journal. */
+  private scheduled(layer: number, schedule: AnySchedule, park: Parking, leave: Leave): AnySchedule {
+    return Schedule.fromStep(
+      Effect.map(Schedule.toStep(schedule), (step) => {
+        let { count, since } = this.tries.get(layer) ?? { count: 0, since: Number.NaN }
+        let behind = count
+        // The state of a schedule cannot be stored. Therefore the schedule repeats its earlier steps after a restart.
+        const catchUp = (at: number, input: unknown): AnyEffect =>
+          behind-- > 0
+            ? Effect.flatMap(step(at, input), ([, duration]) => catchUp(at + Duration.toMillis(duration), input))
+            : Effect.void
+        return (now: number, input: unknown) =>
+          Effect.suspend(() => {
+            if (count === 0) since = now
+            count++
+            for (const [part, by] of this.over) this.over.set(part, Math.max(by, layer))
+            return Effect.flatMap(catchUp(since, input), () => step(now, input))
+          }).pipe(
+            Effect.flatMap(([output, duration]) => {
+              const wait = Duration.toMillis(duration)
+              const { failed = 0, ...rest } = park(now + wait)
+              // The next attempt may leave a wait to the journal, too.
+              this.tries.set(layer, { count, since, failed })
+              return wait < shortest
+                ? Effect.succeed<[unknown, Duration.Duration]>([output, duration])
+                : Effect.as(leave(rest), [output, Duration.zero])
+            })
+          )
+      })
+    )
+  }
+
+  private leaving(layer: number, effect: AnyEffect): AnyEffect {
+    const left = Effect.catchIf(
+      effect,
+      (error) => error instanceof Parked,
+      (parked) => Effect.succeed(parked)
+    )
+    return this.whileParked(layer, left)
+  }
+
+  /** Deletes the notes of a layer as soon as the layer has ended. If the layer has left a wait to the journal, its notes stay. */
+  private whileParked(layer: number, effect: AnyEffect): AnyEffect {
+    return Effect.onExitPrimitive(effect, (exit) => {
+      if (exit._tag === "Failure" || !(exit.value instanceof Parked)) this.forget(layer)
+      return undefined
+    })
+  }
+
+  /** Deletes the notes of a layer and of all layers within it, so that they start again. */
+  private forget(layer: number): void {
+    this.isExpiring = false
+    for (const notes of [this.limits, this.tries]) {
+      for (const inner of notes.keys()) if (inner <= layer) notes.delete(inner)
+    }
+  }
+}
+
+/** Converts notes by layer from JSON, which has layers as texts. */
+const numbered = <A>(
+  notes: Readonly<Record<string, A>>,
+  layerNow: (layer: number) => number | undefined
+): Map<number, A> => {
+  const all = new Map<number, A>()
+  for (const [layer, noted] of Object.entries(notes)) {
+    const now = layerNow(Number(layer))
+    if (now !== undefined) all.set(now, noted)
+  }
+  return all
+}
+
+/** Mapping for notes that name no policies: each layer keeps its number. */
+const byPosition = { restartsTimeouts: false, layerNow: Function.identity<number> }
+
+/**
+ * Finds the present layers of policies by their former names. If one timeout with a limit in `limits` is gone, and one timeout is new, they
+ * are the same timeout. A deploy has changed its duration.
+ */
+const compareLayers = (before: NonNullable<NotesData["layers"]>, now: Layers, limits: NotesData["limits"]) => {
+  const names = new Map(Object.entries(before).map(([name, layer]) => [layer, name]))
+  const gone = Object.entries(before).filter(([name, layer]) => !now.has(name) && limits[layer] !== undefined)
+  const added = [...now].filter(([name]) => !Object.hasOwn(before, name) && name.startsWith("timeout"))
+  const isSame = gone.length === 1 && added.length === 1
+  return {
+    restartsTimeouts: !isSame && gone.length > 0 && added.length > 0,
+    layerNow: (layer: number): number | undefined => {
+      if (layer <= work) return layer
+      return isSame && layer === gone[0]![1] ? added[0]![1] : now.get(names.get(layer) ?? "")
+    }
+  }
+}
+
+/** Combines the schedule of a retry with its conditions. Otherwise, a run could leave a wait to a journal although no attempt follows. */
+const withConditions = ({ schedule = Schedule.forever, times, until, while: isWanted }: RetryOptions): AnySchedule =>
+  Schedule.while(schedule, ({ attempt, input }) =>
+    Effect.gen(function* () {
+      if (times !== undefined && attempt > times) return false
+      if (isWanted !== undefined && !(yield* answerOf(isWanted(input)))) return false
+      return until === undefined || !(yield* answerOf(until(input)))
+    })
+  )
+
+const answerOf = (
+  answer: boolean | Effect.Effect<boolean, unknown, unknown>
+): Effect.Effect<boolean, unknown, unknown> => (Effect.isEffect(answer) ? answer : Effect.succeed(answer))

@@ -1,0 +1,48 @@
+/**
+ * Policies of a single branch. They do not affect the other branches. A catch of a branch returns a value, whereas a catch of a state
+ * chooses a transition.
+ */
+import { Effect } from "effect"
+import { BranchTimeout } from "../../base/Errors.ts"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import { GivenVisit } from "../contexts.ts"
+import type { Visit } from "../model.ts"
+import { type Around, type Placed, withPolicies } from "../policies.ts"
+import { tapEffect } from "../result.ts"
+import { type Branch, nameInEvents } from "./items.ts"
+
+/** Executes the work of a branch within its policies. */
+export const withinPolicies = (branch: Branch, visit: Visit, work: Around): AnyEffect => {
+  const { label, policies } = branch
+  const { attempt, node, runtime: run } = visit
+  const inEvents = nameInEvents(branch)
+  // Number of retries of the branch so far. The functions of the branch receive an attempt number that rises with each retry.
+  let retried = 0
+  const contextOf = (visit: Visit, more: object = label) =>
+    new GivenVisit(visit, attempt + retried, visit.frame, visit.named, more)
+  const placed: Omit<Placed, "policy"> = {
+    layer: undefined,
+    contextOf,
+    retries: (_, attempts, retry) =>
+      Effect.suspend(() => {
+        let isAgain = false
+        const counted = Effect.suspend(() => {
+          if (isAgain) retried++
+          isAgain = true
+          return attempts
+        })
+        return run.hooks === undefined ? retry(counted) : run.hooks.branchRetries(attempt, inEvents, counted, retry)
+      }),
+    timedOut: (duration) => new BranchTimeout({ state: node.name, branch: inEvents.branch, duration }),
+    recover: (handle) => (visit, error) =>
+      // The context has what its type promises.
+      tapEffect(handle(contextOf(visit, { ...label, error }).context as never), () =>
+        run.hooks?.branchRecovered(attempt, inEvents, error)
+      )
+  }
+  const once: Around = (visit) => Effect.suspend(() => work(retried === 0 ? visit : contextOf(visit)))
+  return withPolicies(
+    once,
+    policies.map((policy) => ({ ...placed, policy }))
+  )(visit)
+}

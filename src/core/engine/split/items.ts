@@ -1,0 +1,246 @@
+/**
+ * Sources of the branches of a visit: the names of a split, or the `items` of a forEach. Items are read only when another branch may start.
+ */
+import { Effect, Formatter, Iterable, Option, Predicate, Stream } from "effect"
+import type { AnyEffect, ForEachWork } from "../../graph/Spec.ts"
+import type { AnyFunction } from "../../types/Result.ts"
+import { giving } from "../contexts.ts"
+import type { BranchOfEvent, CompletedBranch, Label, Perform, Undo, Visit } from "../model.ts"
+import type { Surrounding } from "../policies.ts"
+import { invalidResult } from "../result.ts"
+import type { Named } from "../run/idempotencyKeys.ts"
+import type { Received } from "../run/mailbox.ts"
+import type { Claims } from "./branchSignals.ts"
+
+/** Branch that may start. */
+export interface Branch extends Pick<CompletedBranch, "label"> {
+  readonly index: number
+  /** Name that identifies the branch, whatever the order of the branches is. */
+  readonly named: Named
+  readonly undo: Undo | undefined
+  /** Compensation of the unfinished branch. */
+  readonly unfinished: Undo | undefined
+  readonly begin: Perform
+  /** Whether the journal of a durable run stores the value of the branch. */
+  readonly isKept: boolean
+  /** Waits for the signal whose payload is the value of the branch; `undefined` for any other branch. */
+  readonly claim: ((claims: Claims, visit: Visit) => Effect.Effect<Received>) | undefined
+  /** Whether the branch calls another workflow, which is undone unless the branch finishes. */
+  readonly calls: boolean
+  /** Policies of this branch alone. */
+  readonly policies: ReadonlyArray<Surrounding>
+}
+
+/** Returns the name of a branch in events, and its index if it is an item. */
+export const nameInEvents = ({ index, label }: Pick<Branch, "index" | "label">): BranchOfEvent =>
+  label.branch === undefined ? { branch: label.name ?? index, index } : { branch: label.branch }
+
+export const labelItem = (visit: Visit, naming: AnyFunction | undefined, item: unknown, index: number): Label => {
+  if (naming === undefined) return { index, item }
+  // The context has what its type promises.
+  const name: unknown = naming(giving(visit, { item, index }).context as never)
+  if (Predicate.isString(name)) return { index, item, name }
+  throw invalidResult(visit.runtime.workflow, visit.node.name, "`name`", name)
+}
+
+/**
+ * Names that identify the items of one visit by their content. An index is not enough, because after a restart other items may come before
+ * them.
+ */
+export class ItemNames {
+  private readonly seen = new Map<string, number>()
+
+  /** Returns the name of an item: its given name, or its content. Equal names are numbered. */
+  nameOf({ item, name }: Label): string {
+    const text = storable(name ?? contentOf(item))
+    const before = this.seen.get(text) ?? 0
+    this.seen.set(text, before + 1)
+    return before === 0 ? text : `${text}~${before + 1}`
+  }
+}
+
+/** Name of an item, made on first use. Most runs in memory never need it. */
+export class ItemName implements Named {
+  private readonly names: ItemNames
+  private readonly label: Label
+  private own: string | undefined = undefined
+
+  constructor(names: ItemNames, label: Label) {
+    this.names = names
+    this.label = label
+  }
+
+  get name(): string {
+    this.own ??= this.names.nameOf(this.label)
+    return this.own
+  }
+}
+
+/** Returns the content of an item as a short text. For long content, this is a hash. */
+const contentOf = (item: unknown): string => {
+  const text = typeof item === "string" ? item : Formatter.formatJson(item)
+  return text.length <= 40 ? text : hash(text)
+}
+
+/**
+ * Returns a text that every journal can store unchanged. PostgreSQL refuses a null character, and UTF-8 cannot represent half a surrogate
+ * pair.
+ */
+const storable = (text: string): string => (/[\0\p{Surrogate}]/u.test(text) ? hash(text) : text)
+
+/**
+ * Returns a 64-bit hash of a text, from two hashes with different factors. The hashes are part of stored keys and may never change. Effect
+ * does not promise that for its `Hash`.
+ */
+const hash = (text: string): string => {
+  let [one, other] = [0x811c9dc5, 0x9e3779b9]
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at)
+    one = Math.imul(one ^ code, 0x01000193)
+    other = Math.imul(other ^ code, 0x85ebca6b)
+    other ^= other >>> 13
+  }
+  return [one, other].map((part) => (part >>> 0).toString(36).padStart(7, "0")).join("")
+}
+
+/** Branches that are taken one by one. */
+export interface Branches {
+  /** Number of branches; `undefined` if it is known only at their end. */
+  readonly size: number | undefined
+  /** Returns the next branch; `undefined` at the end. */
+  next(): Branch | undefined
+  /** Called when no more branches are taken. There may be several calls, also while `next` is running. */
+  close(): void
+  /** Returns the known branches that were not taken. */
+  rest(): ReadonlyArray<Branch>
+}
+
+/** Makes the branch of an item. */
+export type BranchOf = (item: unknown, index: number) => Branch
+
+/** Branches from a list. */
+export class Listed implements Branches {
+  readonly size: number
+  private readonly at: (index: number) => Branch
+  private index = 0
+
+  constructor(size: number, at: (index: number) => Branch) {
+    this.size = size
+    this.at = at
+  }
+
+  next(): Branch | undefined {
+    return this.index < this.size ? this.at(this.index++) : undefined
+  }
+
+  close(): void {}
+
+  rest(): ReadonlyArray<Branch> {
+    return Array.from({ length: this.size - this.index }, (_, i) => this.at(this.index + i))
+  }
+}
+
+/** Items of an iterable whose size is not known. */
+class Iterated implements Branches {
+  readonly size = undefined
+  private readonly iterable: Iterable<unknown>
+  private readonly branchOf: BranchOf
+  private iterator: Iterator<unknown> | undefined
+  private index = 0
+
+  constructor(iterable: Iterable<unknown>, branchOf: BranchOf) {
+    this.iterable = iterable
+    this.branchOf = branchOf
+  }
+
+  next(): Branch | undefined {
+    const iterator = this.iterator ?? this.iterable[Symbol.iterator]()
+    // An iterator that has thrown or ended is not closed.
+    this.iterator = undefined
+    const { done, value } = iterator.next()
+    if (done) return undefined
+    this.iterator = iterator
+    return this.branchOf(value, this.index++)
+  }
+
+  close(): void {
+    const { iterator } = this
+    this.iterator = undefined
+    iterator?.return?.()
+  }
+
+  rest(): ReadonlyArray<Branch> {
+    return []
+  }
+}
+
+/** Items of a stream, which may come at any time. */
+export class Streamed {
+  readonly size = undefined
+  private readonly stream: Stream.Stream<unknown, unknown, unknown>
+  private readonly branchOf: BranchOf
+  private index = 0
+  private proceed: (() => void) | undefined
+
+  constructor(stream: Stream.Stream<unknown, unknown, unknown>, branchOf: BranchOf) {
+    this.stream = stream
+    this.branchOf = branchOf
+  }
+
+  /** Requests the next item. The stream runs in one fiber, which waits between two requests. */
+  next(run: (stream: AnyEffect) => void, arrive: (branch: Branch) => void): void {
+    const { proceed } = this
+    if (proceed !== undefined) {
+      proceed()
+      return
+    }
+    run(
+      Stream.runForEach(this.stream, (item) =>
+        Effect.callback<void>((resume) => {
+          this.proceed = () => resume(Effect.void)
+          arrive(this.branchOf(item, this.index++))
+        })
+      )
+    )
+  }
+
+  /** Does nothing, because the fiber of the stream is interrupted together with the branches. */
+  close(): void {}
+
+  rest(): ReadonlyArray<Branch> {
+    return []
+  }
+}
+
+/** Reads the items that a function of the user returns. Texts and Effects are iterable, too, but are never meant as items. */
+export const itemsFrom = ({ node, runtime: run }: Visit, given: unknown, branchOf: BranchOf): Branches | Streamed => {
+  if (Stream.isStream(given)) return new Streamed(given, branchOf)
+  if (typeof given === "object" && given !== null && !Effect.isEffect(given) && !Predicate.isPromiseLike(given)) {
+    if (Array.isArray(given) || given instanceof Set || given instanceof Map) {
+      const items = Array.from<unknown>(given)
+      return new Listed(items.length, (index) => branchOf(items[index], index))
+    }
+    if (isAsyncIterable(given)) {
+      return new Streamed(Stream.orDie(Stream.fromAsyncIterable(given, (error) => error)), branchOf)
+    }
+    if (Predicate.isIterable(given)) return new Iterated(given, branchOf)
+  }
+  throw invalidResult(run.workflow, node.name, "`items`", given)
+}
+
+const isAsyncIterable = (given: object): given is AsyncIterable<unknown> => Symbol.asyncIterator in given
+
+/** Finds an item by its name. It calls the function of the user again, so the items of a stream cannot be found. */
+export const itemAgain = (visit: Visit, { items, name }: ForEachWork, wanted: string): unknown => {
+  const given: unknown = items(visit.context as never)
+  const names = new ItemNames()
+  const isWanted = (item: unknown, index: number): boolean =>
+    visit.runtime.format === 1 ? String(index) === wanted : names.nameOf(labelItem(visit, name, item, index)) === wanted
+  return Option.getOrThrowWith(
+    Predicate.isIterable(given) ? Iterable.findFirst(given, isWanted) : Option.none(),
+    () =>
+      new Error(
+        `Item '${wanted}' of state '${visit.node.name}' is missing after the restart: \`items\` has to return it again`
+      )
+  )
+}

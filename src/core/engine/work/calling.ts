@@ -1,0 +1,87 @@
+/**
+ * States and branches that run another workflow.
+ */
+import { Cause, Effect, Exit } from "effect"
+import { CompensationFailed } from "../../base/Errors.ts"
+import type { AnyEffect, BranchCall, CallOptions, CallWork, CompletedSteps } from "../../graph/Spec.ts"
+import { allOrNothing, type CalledRun, type Choosing, undoOfRun } from "../compensations.ts"
+import { giving } from "../contexts.ts"
+import type { Perform, Steps, Transition, Undo, Visit } from "../model.ts"
+import { invalidResult, isUsable, toEffect } from "../result.ts"
+import { guardStartOf } from "../run/frame.ts"
+import { Parked } from "../run/visitNotes.ts"
+
+/** Makes the work of a call. In memory, signals find the callee by its id: the id of this run, and the name of the state. */
+export const callWorkflow = (state: string, { callee, cases, input }: CallWork, choosing: Choosing): Perform => {
+  const handlers = new Map(Object.entries(cases).map(([exit, then]) => [exit, choosing(then)]))
+  const undo = undoOfRun(state, callee)
+  const call = (visit: Visit) => {
+    // A guard would take a call that parks for an ended one.
+    const isLeft = guardStartOf(visit.frame) === undefined
+    return Effect.flatMap(running(state, { callee, input }, visit, { name: state, isLeft, undo }), (outcome) => {
+      if (outcome instanceof Parked) return Effect.succeed(outcome)
+      // The outcome of a workflow is the transition to one of its exits. Every exit has a case.
+      const { _tag, payload } = outcome as Transition
+      return toEffect(handlers.get(_tag)!(giving(visit, { result: payload })))
+    })
+  }
+  return (visit) => allOrNothing(visit, call)
+}
+
+/** The work of a branch that is a call. */
+export const callForBranch = (state: string, name: string | number, call: BranchCall): Perform => {
+  const undo = undoOfRun(state, call.callee)
+  return (visit) => running(state, call, visit, { name: `${state}/${name}`, isLeft: false, undo })
+}
+
+/** Runs the callee with the input that a function of the context returns. */
+const running = (
+  state: string,
+  { callee, input }: Pick<BranchCall, "callee" | "input">,
+  visit: Visit,
+  { isLeft, name, undo }: Pick<CallOptions, "isLeft"> & { readonly name: string; readonly undo: Undo }
+): AnyEffect => {
+  const { frame, named, payload, runtime: run } = visit
+  // The context has what its type promises.
+  const given: unknown = input(visit.context as never)
+  if (!isUsable(given)) throw invalidResult(run.workflow, state, `the input of '${callee.name}'`, given)
+  const life = run.lifeOf(named, frame)
+  let called: CalledRun | undefined
+  const calling = callee.run(given, {
+    isLeft,
+    id: `${run.id}/${name}`,
+    get origin() {
+      return run.calleeIdOf(life)
+    },
+    caller: { workflow: run.workflow, runId: run.id, state },
+    compensationTimeout: run.compensationTimeout,
+    // If a callee undoes its own steps, the present life of the caller's work ends.
+    undoing: (cause) => run.endLife(life, cause),
+    adopt: (steps: CompletedSteps) => run.steps.adopt(callee, steps, frame, life),
+    // The journal of the caller has the callee before the callee starts. It is therefore undone even if the caller does not continue the
+    // call.
+    adoptRun: (id) =>
+      Effect.suspend(() => {
+        called = { id, mayBeMissing: true }
+        const step = run.steps.begin(undo, { named: { name: id }, value: called, payload, label: {} }, frame, life)
+        return run.journal?.parts.register(step) ?? Effect.void
+      }),
+    address: run.journal?.address
+  })
+  return Effect.onExitPrimitive(calling, (exit) => {
+    if (Exit.isSuccess(exit)) {
+      if (called !== undefined) called.mayBeMissing = false
+      return undefined
+    }
+    keepFailures(run.steps, exit.cause)
+    if (!Cause.hasInterrupts(exit.cause)) run.failLife(life)
+    return undefined
+  })
+}
+
+/** Stores the failed compensations of an interrupted callee, which reports them by a defect. */
+const keepFailures = (steps: Steps, cause: Cause.Cause<unknown>): void => {
+  for (const reason of cause.reasons) {
+    if (reason._tag === "Die" && reason.defect instanceof CompensationFailed) steps.keep(reason.defect)
+  }
+}

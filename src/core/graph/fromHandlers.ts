@@ -1,0 +1,124 @@
+/** Description of handlers as data for the graph. */
+import { Record, Result } from "effect"
+import { match } from "ts-pattern"
+import { type LimitInput, toLimit } from "../base/numbersAndTimes.ts"
+import type { RuleName, Strategy } from "../types/JoinRule.ts"
+import type { ComputedStrategy, KnownStrategy } from "../types/KnownStrategy.ts"
+import type { AnyFunction } from "../types/Result.ts"
+import type { Graph, GraphPolicy, GraphWork } from "./Graph.ts"
+import { withDeadline } from "./heardSignals.ts"
+import type { BranchWork, PerRun, Policy, SharedPolicy, Spec } from "./Spec.ts"
+import { isKnown } from "./validate.ts"
+
+/** Adds the work of the states, and their shared policies, to the graph of a definition. */
+export const withWork = (
+  definition: Graph,
+  specs: ReadonlyMap<string, Spec>,
+  { except, policies }: SharedPolicy
+): Graph => ({
+  ...definition,
+  places: definition.places.map((place) => {
+    const spec = specs.get(place.name)
+    return spec === undefined ? place : { ...place, work: toGraphWork(spec) }
+  }),
+  policies: toGraphPolicies(policies),
+  ...(except.length === 0 ? {} : { except })
+})
+
+/** Describes a handler without its functions. */
+export const toGraphWork = (spec: Spec): GraphWork => ({
+  ...match(spec.work)
+    .with({ _tag: "task" }, { _tag: "route" }, ({ _tag }) => ({ kind: _tag }))
+    .with({ _tag: "split" }, ({ branches, compensations, concurrency, journal, policies, strategy }) => ({
+      kind: "split" as const,
+      branches: Object.keys(branches),
+      concurrency: orComputed(concurrency),
+      strategy: toGraphStrategy(strategy),
+      compensated: Object.keys(compensations),
+      journaled: Object.keys(journal),
+      ...(Record.isEmptyRecord(journal) ? {} : { kept: journal }),
+      ...calleesOf(branches),
+      ...signalsOf(branches),
+      ...(Record.isEmptyRecord(policies) ? {} : { branchPolicies: Record.map(policies, toGraphPolicies) })
+    }))
+    .with({ _tag: "forEach" }, ({ compensation, concurrency, each, journal, policies, strategy }) => ({
+      kind: "forEach" as const,
+      ...(typeof each === "function"
+        ? {}
+        : each._tag === "call"
+          ? { callee: each.callee.name }
+          : { signals: [each.signal] }),
+      concurrency: orComputed(concurrency),
+      strategy: toGraphStrategy(strategy),
+      compensated: compensation !== undefined,
+      journaled: journal !== undefined,
+      ...(journal === undefined ? {} : { kept: { "": journal } }),
+      ...(policies.length === 0 ? {} : { itemPolicies: toGraphPolicies(policies) })
+    }))
+    .with({ _tag: "wait" }, ({ cases, early, limit }) => ({
+      kind: "wait" as const,
+      signals: Object.keys(cases),
+      ...(early === "drop" ? { early } : {}),
+      ...(limit === undefined || withDeadline(spec) !== spec.policies
+        ? {}
+        : { limit: toGraphLimit(limit.until), ...(limit.since === "first" ? { since: limit.since } : {}) })
+    }))
+    .with({ _tag: "poll" }, ({ failures }) => ({ kind: "poll" as const, failures }))
+    .with({ _tag: "call" }, ({ callee }) => ({ kind: "call" as const, callee: callee.name }))
+    .exhaustive(),
+  policies: toGraphPolicies(withDeadline(spec))
+})
+
+const calleesOf = (branches: Readonly<Record<string, BranchWork>>): Pick<GraphWork, "branchCallees"> => {
+  const calls = Record.filterMap(branches, (branch) =>
+    typeof branch === "function" || branch._tag !== "call" ? Result.failVoid : Result.succeed(branch.callee.name)
+  )
+  return Record.isEmptyRecord(calls) ? {} : { branchCallees: calls }
+}
+
+const signalsOf = (branches: Readonly<Record<string, BranchWork>>): Pick<GraphWork, "branchSignals"> => {
+  const signals = Record.filterMap(branches, (branch) =>
+    typeof branch === "function" || branch._tag !== "signal" ? Result.failVoid : Result.succeed(branch.signal)
+  )
+  return Record.isEmptyRecord(signals) ? {} : { branchSignals: signals }
+}
+
+/** Describes policies without their functions. */
+export const toGraphPolicies = (policies: ReadonlyArray<Policy>): ReadonlyArray<GraphPolicy> =>
+  policies.map(toGraphPolicy)
+
+const orComputed = <A>(given: A): Exclude<A, AnyFunction> | "computed" =>
+  // The check excludes every function type in `A`.
+  typeof given === "function" ? "computed" : (given as Exclude<A, AnyFunction>)
+
+/** Returns the name of a join rule. `fewFailed` has the name `allSettled`. */
+export const ruleName = ({ _tag }: { readonly _tag: Strategy["_tag"] }): RuleName =>
+  _tag === "fewFailed" ? "allSettled" : _tag
+
+const toGraphStrategy = (strategy: Strategy<never>): KnownStrategy | ComputedStrategy =>
+  isKnown(strategy) ? strategy : { _tag: strategy._tag, computed: true }
+
+// A limit that is not a function was checked together with its handler.
+const toGraphLimit = (until: PerRun<LimitInput>): NonNullable<GraphWork["limit"]> =>
+  typeof until === "function" ? "computed" : toLimit(until)
+
+/** Describes a policy without its functions. */
+export const toGraphPolicy = (policy: Policy): GraphPolicy =>
+  match(policy)
+    .with({ _tag: "timeout" }, ({ duration }) => ({ kind: "timeout" as const, duration: orComputed(duration) }))
+    .with({ _tag: "retry" }, () => ({ kind: "retry" as const }))
+    .with({ _tag: "guard" }, () => ({ kind: "guard" as const }))
+    .with({ _tag: "on" }, ({ cases }) => ({ kind: "on" as const, signals: Object.keys(cases) }))
+    .with({ _tag: "after" }, ({ since, until }) => ({
+      kind: "after" as const,
+      limit: toGraphLimit(until),
+      ...(since === "first" ? { since } : {})
+    }))
+    .with({ _tag: "compensate" }, ({ cases, unfinished }) => ({
+      kind: "compensate" as const,
+      targets: Object.keys(cases),
+      unfinished: unfinished !== undefined
+    }))
+    .with({ _tag: "catch" }, () => ({ kind: "catch" as const }))
+    .with({ _tag: "catchTags" }, ({ cases }) => ({ kind: "catch" as const, tags: Object.keys(cases) }))
+    .exhaustive()

@@ -1,0 +1,419 @@
+/** Checks of the types, repeated at run time. They are for workflows that are built in a loop, through `any`, or in plain JavaScript. */
+import { Array, Graph as EffectGraph, Record as EffectRecord, Predicate, Result, Schedule } from "effect"
+import { match } from "ts-pattern"
+import {
+  amountProblems,
+  countProblems,
+  durationProblems,
+  limitProblems,
+  periodProblems
+} from "../base/numbersAndTimes.ts"
+import type { Strategy } from "../types/JoinRule.ts"
+import type { KnownStrategy } from "../types/KnownStrategy.ts"
+import { deprecatedProblems } from "./deprecated.ts"
+import { type Graph, type GraphPlace, type GraphTag, isLimited, targetsOf } from "./Graph.ts"
+import type {
+  BranchCall,
+  BranchSignal,
+  Callee,
+  Compensation,
+  Concurrency,
+  HandlerValue,
+  Policy,
+  RetryOptions,
+  WaitLimit,
+  Work
+} from "./Spec.ts"
+
+/** Returns every problem of a definition once, in the order of its declaration. */
+export const definitionProblems = (graph: Graph): ReadonlyArray<string> => {
+  const names = new Set(graph.places.map((place) => place.name))
+  return Array.dedupe([
+    ...nameProblems("the workflow", graph.name, [""]),
+    ...countProblems("version", graph.version, 1),
+    ...graph.places.flatMap((place) => nameProblems(`the ${place.kind}`, place.name, ["", "*", "__proto__"])),
+    ...graph.signals.flatMap((signal) => nameProblems("the signal", signal.name, ["", "__proto__"])),
+    ...graph.events.flatMap((event) => nameProblems("the event", event.name, ["", "__proto__"])),
+    ...graph.tags.flatMap((tag) => nameProblems("the tag", tag.name, ["", "__proto__"])),
+    ...graph.places.flatMap((place, index) => placeProblems(place, index, graph.places, names)),
+    ...graph.fallback
+      .filter((target) => !names.has(target))
+      .map((target) => `the fallback has the target '${target}', which is not declared`),
+    ...repeated(graph.signals).map((name) => `the signal '${name}' is declared twice`),
+    ...repeated(graph.events).map((name) => `the event '${name}' is declared twice`),
+    ...repeated(graph.tags).map((name) => `the tag '${name}' is declared twice`),
+    ...graph.tags.flatMap(tagProblems),
+    ...sharedLimitProblems(graph.tags.filter(isLimited)),
+    ...graph.entries.flatMap((entry) => startProblems(entry, graph.places)),
+    ...shapeProblems(graph)
+  ])
+}
+
+/** Refuses reserved names. `*` means any state, and no object literal has its own property `__proto__`. */
+const nameProblems = (what: string, name: string, reserved: ReadonlyArray<string>): ReadonlyArray<string> =>
+  reserved.includes(name) ? [`${what} cannot be named '${name}'`] : []
+
+const placeProblems = (
+  place: GraphPlace,
+  index: number,
+  places: ReadonlyArray<GraphPlace>,
+  names: ReadonlySet<string>
+): ReadonlyArray<string> => [
+  ...(places.findIndex((other) => other.name === place.name) < index ? [`'${place.name}' is declared twice`] : []),
+  ...place.targets
+    .filter((target) => !names.has(target))
+    .map((target) => `state '${place.name}' has the target '${target}', which is not declared`),
+  ...(place.kind === "state" && place.rollback === true
+    ? [`state '${place.name}' has 'rollback', which only an exit can have`]
+    : [])
+]
+
+const repeated = (declared: ReadonlyArray<{ readonly name: string }>): ReadonlyArray<string> =>
+  declared.map(({ name }) => name).filter((name, index, names) => names.indexOf(name) < index)
+
+const tagProblems = ({ concurrency = 1, name, rate }: GraphTag): ReadonlyArray<string> =>
+  [
+    ...countProblems("`concurrency`", concurrency, 1),
+    ...(rate === undefined
+      ? []
+      : [...countProblems("`limit`", rate.limit, 1), ...periodProblems("`window`", rate.window)])
+  ].map((problem) => `${problem} (tag '${name}')`)
+
+/** Problems of several tags with limits. Such tags have one common queue, for the runs with equal values of all these tags. */
+const sharedLimitProblems = (tags: ReadonlyArray<GraphTag>): ReadonlyArray<string> =>
+  tags.length < 2 || tags.every(({ concurrency, latest, rate }) => concurrency === 1 && !latest && rate === undefined)
+    ? []
+    : [
+        `the tags ${tags.map(({ name }) => `'${name}'`).join(" and ")} have limits: several tags can only have \`{ concurrency: 1 }\`. Keep the limits of one, and limit the others in a workflow that this one calls`
+      ]
+
+const startProblems = (entry: string, places: ReadonlyArray<GraphPlace>): ReadonlyArray<string> => {
+  const place = places.find((place) => place.name === entry)
+  if (place === undefined) return [`a run cannot start at '${entry}', which is not declared`]
+  return place.kind === "exit" ? [`a run cannot start at '${entry}', which is an exit`] : []
+}
+
+const shapeProblems = ({ entries, fallback, places, start }: Graph): ReadonlyArray<string> => {
+  const exits = places.filter((place) => place.kind === "exit").map((place) => place.name)
+  // Without a valid start, every place would count as unreachable.
+  const hasStart = startProblems(start, places).length === 0
+  const reachable = reach(places, hasStart ? [...entries, ...fallback] : places.map((place) => place.name), "outgoing")
+  const unreachable = places
+    .filter((place) => !reachable.has(place.name))
+    .map((place) => `'${place.name}' cannot be reached from the start`)
+  // Runs of a definition without exits never end.
+  if (exits.length === 0)
+    return [
+      ...unreachable,
+      ...places
+        .filter(({ targets }) => targets.length === 0)
+        .map(({ name }) => `state '${name}' has no target, and no exit is declared`)
+    ]
+  const leaving = reach(places, exits, "incoming")
+  return [
+    ...unreachable,
+    ...places
+      .filter((place) => !leaving.has(place.name))
+      .map((place) => `no exit can be reached from state '${place.name}'`)
+  ]
+}
+
+const reach = (
+  places: ReadonlyArray<GraphPlace>,
+  from: ReadonlyArray<string>,
+  direction: "outgoing" | "incoming"
+): ReadonlySet<string> => {
+  const index = new Map<string, EffectGraph.NodeIndex>()
+  // Undeclared names are reported as separate problems.
+  const nodesOf = (names: ReadonlyArray<string>) =>
+    Array.filterMap(names, (name) => Result.fromNullishOr(index.get(name), () => name))
+  const graph = EffectGraph.directed<string, void>((mutable) => {
+    for (const { name } of places) index.set(name, EffectGraph.addNode(mutable, name))
+    for (const { name, targets } of places) {
+      for (const target of nodesOf(targets)) EffectGraph.addEdge(mutable, index.get(name)!, target, undefined)
+    }
+    return undefined
+  })
+  const start = nodesOf(from)
+  return new Set(EffectGraph.values(EffectGraph.bfs(graph, { start, direction })))
+}
+
+/** Returns every problem of the handlers of a definition. `undefined` stands for a value that is not a handler. */
+export const handlerProblems = (
+  graph: Graph,
+  handlers: ReadonlyMap<string, HandlerValue | undefined>,
+  policies: ReadonlyArray<Policy> | undefined
+): ReadonlyArray<string> => {
+  const places = new Map(graph.places.map((place) => [place.name, place]))
+  const missing = graph.places.filter((place) => place.kind === "state" && !handlers.has(place.name))
+  return [
+    ...sharedProblems(graph, policies),
+    ...missing.map((place) => `state '${place.name}' has no handler`),
+    ...[...handlers].flatMap(([name, handler]) => {
+      const place = places.get(name)
+      if (place === undefined) return [`'${name}' is not a state`]
+      if (place.kind === "exit") return [`'${name}' is an exit and takes no handler`]
+      return handler === undefined
+        ? [
+            `the value for state '${name}' is not a handler: use a function, or a method of the definition such as \`.task\``
+          ]
+        : handlerProblem(graph, place, handler)
+    })
+  ]
+}
+
+/** Returns every problem of the shared policies. `policies` is `undefined` if the option `policy` does not return a handler. */
+const sharedProblems = (graph: Graph, policies: ReadonlyArray<Policy> | undefined): ReadonlyArray<string> => {
+  if (policies === undefined) return ["`policy` must return the handler that it is given: `(step) => step.retry(...)`"]
+  const compensates = policies.some((policy) => policy._tag === "compensate")
+  const chooses = policies.some(({ _tag }) => ["catch", "catchTags", "on", "after"].includes(_tag))
+  return [
+    ...(chooses
+      ? []
+      : graph.fallback.map(
+          (name) =>
+            `no policy goes to the fallback '${name}': use \`{ policy: (step) => step.catch(({ to }) => to.${name}(...)) }\``
+        )),
+    ...(compensates ? ["the shared `policy` cannot compensate: call `.compensate` on the handlers"] : []),
+    ...policies.flatMap((policy) => policyProblems(policy, graph)).map((problem) => `the shared \`policy\`: ${problem}`)
+  ]
+}
+
+const handlerProblem = (graph: Graph, place: GraphPlace, handler: HandlerValue): ReadonlyArray<string> => {
+  const { name } = place
+  if (handler.definition !== graph) return [`this handler of state '${name}' belongs to another definition`]
+  if (handler.state !== name) return [`this handler is for state '${handler.state}', not for '${name}'`]
+  const { policies, work } = handler.spec
+  return [
+    ...workProblems(work, graph),
+    ...policies.flatMap((policy) => policyProblems(policy, graph)),
+    ...compensatedProblems(policies, targetsOf(graph, place)),
+    ...unfinishedProblems(policies)
+  ].map((problem) => `state '${name}': ${problem}`)
+}
+
+/** Problems of compensated targets. Each one must be a target of the state, and may have only one compensation. */
+const compensatedProblems = (
+  policies: ReadonlyArray<Policy>,
+  targets: ReadonlyArray<string>
+): ReadonlyArray<string> => {
+  const compensated = policies
+    .filter((policy) => policy._tag === "compensate")
+    .flatMap(({ cases }) => Object.keys(cases))
+  return compensated.flatMap((target, index) => [
+    ...(targets.includes(target) ? [] : [`it compensates '${target}', which is not one of the state's targets`]),
+    ...(compensated.indexOf(target) < index ? [`there are two compensations for '${target}': remove one`] : [])
+  ])
+}
+
+/** Problems of `unfinished`. It may occur only once, and not for a state that always finishes once it has started. */
+const unfinishedProblems = (policies: ReadonlyArray<Policy>): ReadonlyArray<string> => {
+  const compensating = policies.filter((policy) => policy._tag === "compensate")
+  const unfinished = compensating.flatMap(({ unfinished = [] }) => unfinished)
+  const all = compensating.flatMap(({ cases }) => Object.values(cases)).concat(unfinished)
+  return [
+    ...(unfinished.length > 1 ? ["`unfinished` is given twice: keep one"] : []),
+    ...(unfinished.length > 0 && all.some(({ uninterruptible }) => uninterruptible)
+      ? ["`uninterruptible` and `unfinished` exclude each other: remove one"]
+      : [])
+  ]
+}
+
+const workProblems = (work: Work, graph: Graph): ReadonlyArray<string> =>
+  match(work)
+    .with({ _tag: "task" }, ({ run }) => functionProblems({ "the task": run }))
+    .with({ _tag: "route" }, ({ choose }) => functionProblems({ "the route": choose }))
+    .with({ _tag: "split" }, ({ branches, compensations, concurrency, join, journal, policies, strategy }) => [
+      ...branchProblems(branches, graph),
+      ...strangers(branches, compensations).map((name) => `\`.compensate\` names '${name}', which is not a branch`),
+      ...strangers(branches, journal).map((name) => `\`.journal\` names '${name}', which is not a branch`),
+      ...strangers(branches, policies).map((name) => `\`.policy\` names '${name}', which is not a branch`),
+      ...undoProblems(compensations),
+      ...Object.entries(policies).flatMap(([name, around]) => branchPolicyProblems(`branch '${name}'`, around, graph)),
+      ...(Predicate.isFunction(concurrency) ? [] : concurrencyProblems(concurrency)),
+      ...(isKnown(strategy)
+        ? strategyProblems(strategy, Predicate.isObject(branches) ? Object.keys(branches).length : 0)
+        : []),
+      ...functionProblems({ "its join": join })
+    ])
+    .with({ _tag: "forEach" }, ({ compensation, concurrency, each, items, join, name, policies, strategy }) => [
+      ...undoProblems(compensation === undefined ? {} : { "each item": compensation }),
+      ...branchPolicyProblems("each item", policies, graph),
+      ...(name === undefined ? [] : functionProblems({ "`name`": name })),
+      ...(Predicate.isFunction(concurrency) ? [] : concurrencyProblems(concurrency)),
+      ...(isKnown(strategy) ? strategyProblems(strategy, Number.POSITIVE_INFINITY) : []),
+      ...functionProblems({ "`items`": items }),
+      ...branchWorkProblems("the work for each item", each, graph),
+      ...functionProblems({ "its join": join })
+    ])
+    .with({ _tag: "wait" }, ({ cases, early, limit }) => [
+      ...signalProblems(cases, graph),
+      ...(Object.keys(cases).length === 0 && limit === undefined
+        ? ["the wait has neither a signal nor a deadline: add one"]
+        : []),
+      ...(early === "keep" || early === "drop" ? [] : [`\`early\` must be 'keep' or 'drop', not ${early}`]),
+      ...(limit === undefined ? [] : deadlineProblems(limit))
+    ])
+    .with({ _tag: "poll" }, ({ ask, failures, schedule }) => [
+      ...functionProblems({ "the work of the poll": ask }),
+      ...countProblems("failures", failures, 0),
+      ...(Schedule.isSchedule(schedule) ? [] : ["`schedule` of the poll is not a Schedule: use `Schedule.spaced(...)`"])
+    ])
+    .with({ _tag: "call" }, ({ callee, cases, input }) => [
+      ...functionProblems({ "the input of the call": input }),
+      ...(callee === undefined ? ["the callee is not a definition"] : exitProblems(callee, cases)),
+      ...functionProblems(named(cases, (name) => `the value for exit '${name}'`))
+    ])
+    .exhaustive()
+
+const exitProblems = (callee: Callee, cases: Readonly<Record<string, unknown>>): ReadonlyArray<string> => [
+  ...callee.exits
+    .filter((exit) => !Object.hasOwn(cases, exit))
+    .map((exit) => `no function for exit '${exit}' of '${callee.name}': add one`),
+  ...Object.keys(cases)
+    .filter((exit) => !callee.exits.includes(exit))
+    .map((exit) => `'${exit}' is not an exit of '${callee.name}'`)
+]
+
+const undoProblems = (compensations: Readonly<Record<string, Compensation>>): ReadonlyArray<string> =>
+  Object.entries(compensations).flatMap(([name, { retry, timeout, undo, unfinished }]) => [
+    ...functionProblems({ [`the compensation of '${name}'`]: undo }),
+    ...(unfinished === undefined
+      ? []
+      : functionProblems({ [`\`unfinished\` of the compensation of '${name}'`]: unfinished })),
+    ...(retry === undefined ? [] : retryProblems(`the retry of the compensation of '${name}'`, retry)),
+    ...(timeout === undefined ? [] : durationProblems(`the timeout of the compensation of '${name}'`, timeout))
+  ])
+
+/** Problems of a retry. The types accept an invalid number of `times`. */
+const retryProblems = (what: string, options: RetryOptions): ReadonlyArray<string> => {
+  if (!Predicate.isObject(options)) return [`${what} needs options or a schedule`]
+  const { schedule, times } = options
+  return [
+    ...(times === undefined || times === Number.POSITIVE_INFINITY
+      ? []
+      : countProblems(`\`times\` of ${what}`, times, 0)),
+    ...(schedule === undefined || Schedule.isSchedule(schedule) || typeof schedule === "function"
+      ? []
+      : [`\`schedule\` of ${what} is not a Schedule`])
+  ]
+}
+
+const named = <A>(cases: Readonly<Record<string, A>>, name: (key: string) => string): Readonly<Record<string, A>> =>
+  EffectRecord.mapKeys(cases, name)
+
+/** Problems of functions for signals, by the names of the signals. */
+const signalProblems = (cases: Readonly<Record<string, unknown>>, { signals }: Graph): ReadonlyArray<string> => [
+  ...Object.keys(cases)
+    .filter((name) => !signals.some((signal) => signal.name === name))
+    .map((name) => `'${name}' is not a signal`),
+  ...functionProblems(named(cases, (name) => `the value for signal '${name}'`))
+]
+
+const deadlineProblems = ({ since, then, until }: WaitLimit): ReadonlyArray<string> => [
+  ...(typeof until === "function" ? [] : limitProblems("the deadline", until)),
+  ...(since === "first" || since === "last" ? [] : [`\`since\` must be 'first' or 'last', not ${since}`]),
+  ...functionProblems({ "the value for the deadline": then })
+]
+
+const policyProblems = (policy: Policy, graph: Graph): ReadonlyArray<string> =>
+  match(policy)
+    .with({ _tag: "timeout" }, ({ duration }) =>
+      Predicate.isFunction(duration) ? [] : durationProblems("`timeout`", duration)
+    )
+    .with({ _tag: "retry" }, ({ options }) => retryProblems("the retry", options))
+    .with({ _tag: "guard" }, ({ guard }) => functionProblems({ "the guard": guard }))
+    .with({ _tag: "on" }, ({ cases }) => signalProblems(cases, graph))
+    .with({ _tag: "after" }, deadlineProblems)
+    .with({ _tag: "compensate" }, ({ cases, unfinished }) => [
+      ...undoProblems(cases),
+      ...(unfinished === undefined ? [] : functionProblems({ "`unfinished`": unfinished.undo }))
+    ])
+    .with({ _tag: "catch" }, ({ handle }) => functionProblems({ "the catch": handle }))
+    .with({ _tag: "catchTags" }, ({ cases }) => functionProblems(named(cases, (tag) => `the catch of '${tag}'`)))
+    .exhaustive()
+
+const branchPolicyProblems = (what: string, policies: ReadonlyArray<Policy>, graph: Graph): ReadonlyArray<string> => [
+  ...policies.flatMap((policy) => policyProblems(policy, graph)).map((problem) => `the policy of ${what}: ${problem}`),
+  ...(policies.some(({ _tag }) => _tag === "on" || _tag === "after")
+    ? [
+        `the policy of ${what} cannot handle signals or deadlines: use \`.join(...).on(...)\` or \`.join(...).after(...)\``
+      ]
+    : []),
+  ...(policies.some((policy) => policy._tag === "compensate")
+    ? [
+        `the policy of ${what} cannot compensate: call \`.compensate\` on the ${what.startsWith("branch") ? "split" : "forEach"}`
+      ]
+    : [])
+]
+
+const branchProblems = (branches: Readonly<Record<string, unknown>>, graph: Graph): ReadonlyArray<string> =>
+  Predicate.isObject(branches)
+    ? Object.entries(branches).flatMap(([name, branch]) => branchWorkProblems(`branch '${name}'`, branch, graph))
+    : ["the branches are not a record of functions"]
+
+/** Problems of the work of a branch. A branch that calls another workflow, or waits for a signal, is no function at this point. */
+const branchWorkProblems = (what: string, work: unknown, { signals }: Graph): ReadonlyArray<string> => {
+  if (isSignal(work)) {
+    const signal = signals.find(({ name }) => name === work.signal)
+    return [
+      ...(signal === undefined ? [`${what} waits for '${work.signal}', which is not a signal`] : []),
+      ...(signal?.reply === undefined
+        ? []
+        : [`${what} waits for '${work.signal}', which has a reply: use \`.on\` or \`.wait\``]),
+      ...(work.accepts === undefined ? [] : functionProblems({ [`what ${what} accepts`]: work.accepts }))
+    ]
+  }
+  if (!isCall(work)) return functionProblems({ [what]: work })
+  return [
+    ...("cases" in work ? [`${what} has functions for the exits of its callee, which only a state can have`] : []),
+    ...(work.callee === undefined ? [`the callee of ${what} is not a definition`] : []),
+    ...(Predicate.isFunction(work.input) ? [] : [`${what} has no function for the input of its callee`])
+  ]
+}
+
+const isSignal = (work: unknown): work is BranchSignal => Predicate.hasProperty(work, "_tag") && work._tag === "signal"
+
+const isCall = (work: unknown): work is BranchCall => Predicate.hasProperty(work, "_tag") && work._tag === "call"
+
+/** Returns the names in a record that are not branches. */
+const strangers = (
+  branches: Readonly<Record<string, unknown>>,
+  record: Readonly<Record<string, unknown>>
+): ReadonlyArray<string> =>
+  Object.keys(record).filter((name) => !(Predicate.isObject(branches) && Object.hasOwn(branches, name)))
+
+const functionProblems = (functions: Readonly<Record<string, unknown>>): ReadonlyArray<string> =>
+  Object.entries(functions)
+    .filter(([, value]) => !Predicate.isFunction(value))
+    .map(([what]) => `${what} is not a function`)
+
+/** Problem of the number of branches that run at once. */
+export const concurrencyProblems = (concurrency: Concurrency): ReadonlyArray<string> =>
+  concurrency === "unbounded" ? [] : countProblems("concurrency", concurrency, 1)
+
+/** Whether a join rule is the same for every run: none of its parts is a function of the context. */
+export const isKnown = (strategy: Strategy<never>): strategy is KnownStrategy =>
+  !Object.values(strategy ?? {}).some(Predicate.isFunction)
+
+/**
+ * Problems of a join rule for a number of branches. For a forEach, `branches` is infinite, because the number of items is known only at run
+ * time.
+ */
+export const strategyProblems = (strategy: KnownStrategy, branches: number): ReadonlyArray<string> =>
+  match(strategy)
+    .with({ _tag: "all" }, { _tag: "any" }, () => [])
+    .with({ _tag: "atLeast" }, ({ successes }) =>
+      Predicate.isNumber(successes) && successes > branches
+        ? [`atLeast(${successes}) can never be reached: the split has ${branches} branches`]
+        : amountProblems("atLeast", successes, 1)
+    )
+    .with({ _tag: "allSettled" }, ({ within }) => withinProblems(within))
+    .with({ _tag: "fewFailed" }, ({ failures, within }) => [
+      ...amountProblems("failures", failures, 0),
+      ...withinProblems(within)
+    ])
+    .otherwise((strategy) => deprecatedProblems(strategy, branches))
+
+const withinProblems = (within: unknown): ReadonlyArray<string> =>
+  within === undefined ? [] : durationProblems("within", within)

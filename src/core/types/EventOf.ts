@@ -1,0 +1,30 @@
+/** Events of the runs of one definition, with the types of its names and payloads. */
+import type { Emitted, Occurrence, RunFinished, RunStarted, Signalled, StateEntered, TransitionTaken } from "./Event.ts"
+import type {
+  AnyDefinition,
+  EntryName,
+  ExitName,
+  Input,
+  Outcome,
+  OwnEventName,
+  OwnEventPayload,
+  Payload,
+  SignalName,
+  SignalPayload,
+  StateName
+} from "./Table.ts"
+
+/**
+ * Any event of a run of the definition `D`, which can fail with `E`. The type of the payload depends on the state, the target, the signal
+ * or the declared event.
+ */
+export type EventOf<D extends AnyDefinition, E = unknown> =
+  | Occurrence<StateName<D>, ExitName<D>>
+  | RunStarted<EntryName<D>, Input<D>>
+  | { [N in StateName<D>]: StateEntered<N, Payload<D, N>> }[StateName<D>]
+  | {
+      [N in StateName<D> | ExitName<D>]: TransitionTaken<StateName<D>, N, Payload<D, N>>
+    }[StateName<D> | ExitName<D>]
+  | { [S in SignalName<D>]: Signalled<StateName<D> | ExitName<D>, S, SignalPayload<D, S>> }[SignalName<D>]
+  | { [N in OwnEventName<D>]: Emitted<StateName<D>, N, OwnEventPayload<D, N>> }[OwnEventName<D>]
+  | RunFinished<StateName<D> | ExitName<D>, Outcome<D>, E>

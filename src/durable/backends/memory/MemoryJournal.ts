@@ -1,0 +1,692 @@
+/**
+ * Journal in memory.
+ *
+ * A `Memory` has the same role as the file of another journal. Several journals on one memory behave like several processes: one of them
+ * owns the runs at a time, and the next owner continues them.
+ */
+import { Array, Effect, Latch } from "effect"
+import { EndWaiters } from "../../journal/EndWaiters.ts"
+import {
+  type Change,
+  type Committed,
+  type Counts,
+  elsewhere,
+  firstSignals,
+  isEnded,
+  type Journal,
+  type LoadedRun,
+  longestBacklog,
+  type Message,
+  type Move,
+  mostSignals,
+  type NamedSignal,
+  type NewRun,
+  type Part,
+  type PartKey,
+  type RunFilter,
+  type RunRecord,
+  type Served,
+  type Standing,
+  type Step,
+  type Visit
+} from "../../journal/Journal.ts"
+import {
+  dueAt,
+  dueWhenLeft,
+  endsAtExit,
+  isInQueue,
+  isSignal,
+  isWorkedOn,
+  letsOthersGoOn,
+  mayBeTrimmed,
+  standingOf
+} from "../../journal/runStatus.ts"
+import { admit, limitsName, moveOf, type Queue, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
+
+/** Run in the memory. */
+interface Kept {
+  readonly key: number
+  record: RunRecord
+  standing: Standing
+  isFirst: boolean
+  /** Whether a start may replace the run while it waits to begin. */
+  readonly latest: boolean
+  /** Time at which the run began in a queue with a rate. */
+  began: number | undefined
+  /** Turn of the process that owns the run; `undefined` without an owner. */
+  holder: Turn | undefined
+  recoveries: number
+  visits: Array<Visit>
+  /** Values that each visit wrote into the store; `null` if it emptied a key. */
+  writes: Array<{ readonly seq: number; readonly name: string; readonly value: string | null }>
+  parts: ReadonlyArray<Part>
+  inbox: ReadonlyArray<Message>
+  /** All messages that have an id, by id. If another signal has the same id, the second one is under `<signal>/<id>`. */
+  readonly known: Map<string, Known>
+  /** Signals whose operator has a name; absent if there are none. */
+  named?: ReadonlyArray<NamedSignal & Pick<Message, "n">>
+}
+
+/** Message with an id. Browser storages of earlier releases have no names. */
+type Known = Pick<Message, "n" | "at"> & Partial<Pick<Message, "name">>
+
+/** Turn of a process to execute runs, with its owners. The turn lasts until the last owner has left. */
+type Turn = Set<{ readonly changed: () => void }>
+
+/** Memory of journals. It lasts as long as there is a reference to it, even if the journals are closed. */
+export class Memory {
+  readonly runs = new Map<number, Kept>()
+  /** Keys of the runs, by workflow and id. */
+  readonly keys = new Map<string, number>()
+  readonly notes = new Map<string, string>()
+  readonly ends = new EndWaiters()
+  /** Present turn to execute runs; `undefined` if no process executes them. */
+  turn: Turn | undefined
+  /** Open when there is no owner. */
+  readonly isFree = Latch.makeUnsafe(true)
+  private count = 0
+
+  /** Returns a number above all earlier ones. */
+  next(): number {
+    return ++this.count
+  }
+
+  /** Text with all runs and notes. */
+  get text(): string {
+    const runs = [...this.runs.values()].map(({ holder, known, ...run }) => ({
+      ...run,
+      isHeld: holder !== undefined,
+      known: [...known]
+    }))
+    // Infinity is left out, as JSON has no such number.
+    return JSON.stringify({ format, count: this.count, notes: [...this.notes], runs }, (_, value) =>
+      value === Number.POSITIVE_INFINITY ? undefined : value
+    )
+  }
+
+  /** Replaces the content of the memory by the runs and notes of a text. The present owner keeps the runs that it executes. */
+  read(text: string): void {
+    const written: Written = JSON.parse(text)
+    if (written.format !== format) throw new Error(`its format is ${written.format}, and this release reads ${format}`)
+    this.count = written.count
+    this.notes.clear()
+    this.runs.clear()
+    this.keys.clear()
+    for (const [name, note] of written.notes) this.notes.set(name, note)
+    for (const { isHeld, known, ...run } of written.runs) {
+      const holder = isHeld ? (this.turn ?? new Set()) : undefined
+      this.runs.set(run.key, { ...run, holder, known: new Map(known) })
+      this.keys.set(nameOf(run.record.workflow, run.record.id), run.key)
+    }
+  }
+}
+
+/** Format of the text of a memory. A change of the format has a new number. */
+const format = 1
+
+/** Content of the text of a memory. */
+interface Written {
+  readonly format: number
+  readonly count: number
+  readonly notes: ReadonlyArray<readonly [name: string, text: string]>
+  readonly runs: ReadonlyArray<
+    Omit<Kept, "holder" | "known"> & {
+      readonly isHeld: boolean
+      readonly known: ReadonlyArray<readonly [id: string, message: Known]>
+    }
+  >
+}
+
+/** Makes a journal on a memory. Default: a memory of its own. */
+export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "requeue">> => {
+  const { keys, notes, runs } = memory
+  let own: Turn | undefined
+
+  const find = (workflow: string, id: string): Kept | undefined => runs.get(keys.get(nameOf(workflow, id)) ?? 0)
+
+  /** Notifies the process that executes the runs that this one has written something, unless they are the same. */
+  const ring = () => {
+    if (memory.turn !== own) for (const { changed } of memory.turn ?? []) changed()
+  }
+
+  const begin = () => {
+    for (const run of runs.values()) if (run.holder !== undefined) recover(run)
+    own = memory.turn = new Set()
+    memory.isFree.closeUnsafe()
+  }
+
+  const end = () => {
+    own = memory.turn = undefined
+    memory.isFree.openUnsafe()
+  }
+
+  const deliver = (run: Kept, message: Omit<Message, "n" | "run">): Message => {
+    const delivered = { ...message, n: memory.next(), run: run.key }
+    run.inbox = [...run.inbox, delivered]
+    if (run.holder === undefined) run.standing = { ...run.standing, wakeAt: dueAt(run.standing, [delivered]) }
+    return delivered
+  }
+
+  const inQueue = (workflow: string, queue: string): ReadonlyArray<Kept> =>
+    [...runs.values()].filter(({ record }) => record.workflow === workflow && record.queue === queue)
+
+  /** Lets the next runs of a queue begin. */
+  const admitNext = ({ queue, workflow }: RunRecord, since: number) => {
+    if (queue === undefined) return
+    const all = inQueue(workflow, queue)
+    const limits = readLimits(notes.get(limitsName(workflow)))
+    const isDue = ({ isFirst, standing }: Kept) => isFirst && standing.status === "queued"
+    const access: Queue = {
+      places: () => all.filter(({ isFirst }) => isFirst).length,
+      next: () => {
+        const next = all.find(({ isFirst, standing }) => !isFirst && isInQueue(standing))
+        return next?.standing.status === "queued" ? next.key : undefined
+      },
+      due: () => all.filter(isDue).length,
+      begun: (n, after) =>
+        all
+          .flatMap(({ began = after }) => (began > after ? began : []))
+          .sort((one, other) => other - one)
+          .at(n - 1),
+      admit: (key) => {
+        const run = runs.get(key)!
+        run.isFirst = true
+        run.standing = { ...run.standing, status: limits.rate ? "queued" : "running", since, wakeAt: since }
+      },
+      putOff: (key, until) => {
+        const run = runs.get(key)!
+        run.standing = { ...run.standing, wakeAt: Math.min(until, run.record.deadline ?? until) }
+      }
+    }
+    admit(limits, access, since)
+  }
+
+  const requeue = ({ hasBegun, queue, run: key }: Move): void => {
+    const run = runs.get(key)
+    if (run === undefined || isEnded(run.standing.status)) return
+    run.record = { ...run.record, queue }
+    run.isFirst ||= hasBegun
+  }
+
+  /** Replaces the run of the same queue that waits to begin by a new run. Returns the replaced run; `undefined` if there is none. */
+  const replace = (run: NewRun): Kept | undefined => {
+    const { deadline, payload, place, queue, version, workflow } = run
+    const waiting = run.latest === true && queue !== undefined ? inQueue(workflow, queue) : []
+    const replaced = waiting.findLast((one) => isReplaceable(one, run.startedAt))
+    if (replaced === undefined) return undefined
+    const { id, origin, startedAt } = replaced.record
+    replaced.record = { ...recordOf(run), id, origin, startedAt }
+    replaced.visits[0] = { ...replaced.visits[0]!, payload, place, version }
+    const { standing } = replaced
+    if (standing.status === "queued" && deadline !== undefined)
+      replaced.standing = { ...standing, wakeAt: Math.min(deadline, standing.wakeAt ?? deadline) }
+    return replaced
+  }
+
+  /** Whether a run may be deleted: it has ended, and its caller, if any, is deleted. */
+  const isOver = ({ record, standing }: Kept): boolean =>
+    isEnded(standing.status) && record.caller !== elsewhere && !runs.has(record.caller ?? 0)
+
+  const remove = (some: ReadonlyArray<Kept>): number => {
+    for (const { key, record } of some) {
+      runs.delete(key)
+      keys.delete(nameOf(record.workflow, record.id))
+    }
+    return some.length
+  }
+
+  /** Writes the standing of a run. Returns whether a message in its inbox makes the parked run due. */
+  const stand = (run: Kept, standing: Standing): boolean => {
+    run.standing = standing
+    if (!isWorkedOn(standing)) {
+      run.holder = undefined
+      if (standing.status !== "blocked") run.recoveries = 0
+    }
+    leave(run)
+    const isDue = run.standing.wakeAt !== standing.wakeAt
+    if (isEnded(standing.status)) {
+      run.isFirst = false
+      memory.ends.notify(run.key)
+    }
+    if (letsOthersGoOn(standing)) admitNext(run.record, standing.since)
+    const caller = isEnded(standing.status) ? runs.get(run.record.caller ?? 0) : undefined
+    if (caller !== undefined && !isEnded(caller.standing.status))
+      deliver(caller, { kind: "ended", name: run.record.id, payload: "null", at: standing.since })
+    return isDue
+  }
+
+  /** Writes a change of a run, which must still be in the visit of the change. */
+  const write = (run: Kept, change: Change): Committed => {
+    const { cells = {}, deadline, input, next, parts = [], seq, settled = [], standing, taken = [] } = change
+    if (endsAtExit(change) && run.inbox.some(({ kind }) => kind === "cancel" || kind === "terminate")) return "Told"
+    for (const [name, value] of Object.entries(cells)) run.writes.push({ seq, name, value })
+    run.parts = [...run.parts, ...parts]
+      .filter((part) => !settled.some((key) => compareParts(key, part) === 0))
+      .sort(compareParts)
+    run.inbox = run.inbox.filter(({ n }) => !taken.includes(n))
+    if (input !== undefined) run.record = { ...run.record, input }
+    if (parts.length + settled.length > 0) run.recoveries = 0
+    if (deadline !== undefined) run.record = { ...run.record, deadline }
+    if (next !== undefined) {
+      run.record = { ...run.record, version: next.version }
+      run.visits.push({ ...next, seq: seq + 1 })
+      run.standing = { ...run.standing, notes: undefined }
+      run.recoveries = 0
+    }
+    return standing !== undefined && stand(run, standing) ? "Due" : "Written"
+  }
+
+  return {
+    create: (run) =>
+      Effect.sync(() => {
+        const known = find(run.workflow, run.id)
+        if (known !== undefined) return { key: known.key, isNew: false, isHeld: false }
+        const replaced = replace(run)
+        if (replaced !== undefined)
+          return { key: replaced.key, isNew: false, isHeld: false, replaced: replaced.record.id }
+        const created = keep(memory.next(), run, own)
+        runs.set(created.key, created)
+        keys.set(nameOf(run.workflow, run.id), created.key)
+        // Another process may take the run as soon as `ring` wakes it.
+        const isHeld = created.holder !== undefined
+        ring()
+        return { key: created.key, isNew: true, isHeld }
+      }),
+
+    commit: (change) =>
+      Effect.sync((): Committed => {
+        const run = runs.get(change.run)
+        if (run === undefined || own === undefined || run.holder !== own || seqOf(run) !== change.seq) return "Lost"
+        return write(run, change)
+      }),
+
+    take: (served, now, limit) =>
+      Effect.sync(() => {
+        if (own === undefined) return []
+        const due = dueRuns(runs, served)
+          .filter(({ standing }) => standing.wakeAt! <= now)
+          .sort((one, other) => one.record.priority - other.record.priority)
+        return due.slice(0, limit).map((run) => {
+          run.holder = own
+          const standing = { ...run.standing, wakeAt: undefined, waitsFor: [] }
+          if (run.isFirst && standing.status === "queued") run.began = now
+          const hasWaited = standing.status === "waiting" || standing.status === "queued"
+          run.standing = hasWaited ? { ...standing, status: "running", since: now } : standing
+          const taken = load(run)
+          const move = waitsForSlot(taken) && moveOf(readLimits(notes.get(limitsName(taken.workflow))), taken)
+          if (move) requeue(move)
+          return { ...taken, queue: run.record.queue, inbox: firstOf(run.inbox) }
+        })
+      }),
+
+    putOff: (keys, until) =>
+      Effect.sync(() => {
+        for (const run of keys.flatMap((key) => runs.get(key) ?? [])) {
+          if (own === undefined || run.holder !== own) continue
+          run.holder = undefined
+          run.standing = { ...run.standing, wakeAt: until }
+        }
+      }),
+
+    bringForward: (key, at) =>
+      Effect.sync(() => {
+        const run = runs.get(key)
+        if (run?.holder === undefined && run?.standing.wakeAt !== undefined && run.recoveries > 0)
+          run.standing = { ...run.standing, wakeAt: at }
+      }),
+
+    wakeWaiting: ({ signals, states, workflow }, at, after, limit) =>
+      Effect.sync(() => {
+        const page = [...runs.values()]
+          .filter(
+            ({ key, record, standing: { status } }) =>
+              key > after && record.workflow === workflow && status === "waiting"
+          )
+          .slice(0, limit)
+        for (const run of page) {
+          const { waitsFor } = run.standing
+          if (states.includes(run.visits.at(-1)!.place) || waitsFor.some((name) => signals.includes(name)))
+            run.standing = { ...run.standing, wakeAt: at }
+        }
+        return page.length < limit ? undefined : page.at(-1)?.key
+      }),
+
+    requeue: (moves) => Effect.sync(() => moves.forEach(requeue)),
+
+    nextDue: (served) => Effect.sync(() => dueRuns(runs, served)[0]?.standing.wakeAt),
+
+    backlog: (workflow, now) =>
+      Effect.sync(() => {
+        const times = [...runs.values()].flatMap(({ record, standing: { wakeAt } }) =>
+          record.workflow === workflow && wakeAt !== undefined && wakeAt <= now ? wakeAt : []
+        )
+        return {
+          length: Math.min(times.length, longestBacklog),
+          since: times.length === 0 ? undefined : Math.min(...times)
+        }
+      }),
+
+    send: ({ workflow, id }, { by, id: messageId, ...message }) =>
+      Effect.sync(() => {
+        const run = find(workflow, id)
+        if (run === undefined) return { _tag: "NotFound" }
+        const { kind, name } = message
+        if (messageId !== undefined && knownOf(run, name, messageId) !== undefined) return { _tag: "Known" }
+        if (isEnded(run.standing.status)) return { _tag: "Ended" }
+        if (
+          isSignal(message) &&
+          run.inbox.filter((one) => one.kind === kind && one.name === name).length >= mostSignals
+        )
+          return { _tag: "Full" }
+        const sent = deliver(run, message)
+        if (messageId !== undefined) {
+          const key = run.known.has(messageId) ? `${name}/${messageId}` : messageId
+          run.known.set(key, { n: sent.n, at: sent.at, name })
+        }
+        if (by !== undefined) run.named = [...(run.named ?? []), { n: sent.n, name, by, at: sent.at }]
+        ring()
+        return { _tag: "Sent", message: sent }
+      }),
+
+    inbox: (keys) => Effect.sync(() => keys.flatMap((key) => runs.get(key)?.inbox ?? [])),
+
+    asked: (key, signal, id) =>
+      Effect.sync(() => {
+        const run = runs.get(key)
+        const message = run && knownOf(run, signal, id)?.n
+        if (run === undefined || message === undefined) return undefined
+        const reply = run.parts.find(({ kind, name }) => kind === "reply" && name === String(message))
+        return { n: message, isTaken: !run.inbox.some(({ n }) => n === message), reply: reply?.value }
+      }),
+
+    withdraw: (key, n) =>
+      Effect.sync(() => {
+        const run = runs.get(key)
+        if (run === undefined || (run.holder !== undefined && run.standing.status !== "undoing")) return false
+        const isThere = run.inbox.some((message) => message.n === n)
+        run.inbox = run.inbox.filter((message) => message.n !== n)
+        if (isThere && run.named !== undefined) run.named = run.named.filter((signal) => signal.n !== n)
+        return isThere
+      }),
+
+    lastMessage: Effect.succeed(0),
+    messagesSince: (last) =>
+      Effect.sync(() =>
+        [...runs.values()]
+          .filter(({ holder }) => holder !== undefined && holder === own)
+          .flatMap(({ inbox }) => inbox.filter(({ n }) => n > last))
+          .sort((one, other) => one.n - other.n)
+      ),
+
+    hasWorkers: Effect.sync(() => memory.turn !== undefined),
+
+    find: (workflow, id) =>
+      Effect.sync(() => {
+        const run = find(workflow, id)
+        return run && load(run)
+      }),
+
+    awaitEnd: (run) =>
+      memory.ends.wait(
+        run,
+        Effect.sync(() => isEnded(runs.get(run)?.standing.status ?? "done"))
+      ),
+
+    visits: (run, from, limit) =>
+      Effect.sync(() => {
+        const visits = runs.get(run)?.visits ?? []
+        const first = visits.findIndex(({ seq }) => seq >= from)
+        return first < 0 ? [] : visits.slice(first, first + limit)
+      }),
+
+    firstVisit: (run, places, from) =>
+      Effect.sync(() => runs.get(run)?.visits.find(({ place, seq }) => seq >= from && places.includes(place))),
+
+    toUndo: (run, before, limit) =>
+      Effect.sync(() => {
+        const parts = runs.get(run)?.parts ?? []
+        return parts
+          .filter((part): part is Step => part.undo && (before === undefined || compareParts(part, before) < 0))
+          .reverse()
+          .slice(0, limit)
+      }),
+
+    namedSignals: (run) =>
+      Effect.sync(() => (runs.get(run)?.named ?? []).map(({ at, by, name }) => ({ name, by, at }))),
+
+    list: (filter, before = Number.POSITIVE_INFINITY, limit) =>
+      Effect.sync(() =>
+        [...runs.values()]
+          .filter((run) => run.key < before && matches(run, filter))
+          .reverse()
+          .slice(0, limit)
+          .map(load)
+      ),
+
+    counts: (workflow, statuses, { limit = Number.POSITIVE_INFINITY, place } = {}) =>
+      Effect.sync(() => {
+        const counts: { -readonly [S in keyof Counts]: Counts[S] } = {}
+        for (const run of runs.values()) {
+          const { status } = run.standing
+          if (matches(run, { workflow, statuses, place })) counts[status] = Math.min(limit, (counts[status] ?? 0) + 1)
+        }
+        return counts
+      }),
+
+    versions: (workflow, status, after, limit) =>
+      Effect.sync(() => {
+        const page = [...runs.values()].filter(
+          (run) => run.key > after && matches(run, { workflow, statuses: [status] })
+        )
+        const byVersion = Array.groupBy(page.slice(0, limit), ({ record }) => String(record.version))
+        return Object.values(byVersion).map((some) => ({
+          version: some[0].record.version,
+          count: some.length,
+          last: some.at(-1)!.key
+        }))
+      }),
+
+    cellsAt: (run, seq) => Effect.sync(() => cellsOf(runs.get(run)?.writes.filter((write) => write.seq < seq) ?? [])),
+
+    revise: (change, from) =>
+      Effect.sync(() => {
+        const run = runs.get(change.run)
+        if (run === undefined || run.holder !== undefined || seqOf(run) !== change.seq) return false
+        if (!from.includes(run.standing.status)) return false
+        write(run, change)
+        ring()
+        return true
+      }),
+
+    purge: (workflow, status, endedBefore, limit) =>
+      Effect.sync(() => {
+        const old = [...runs.values()].filter(
+          (run) =>
+            run.record.workflow === workflow &&
+            run.standing.status === status &&
+            run.standing.since < endedBefore &&
+            isOver(run)
+        )
+        return remove(old.sort((one, other) => one.standing.since - other.standing.since).slice(0, limit))
+      }),
+
+    trim: (key, before, limit) =>
+      Effect.sync(() => {
+        const run = runs.get(key)
+        return run !== undefined && mayBeTrimmed(run.standing) ? trim(run, before, limit) : 0
+      }),
+
+    remove: (some) => Effect.sync(() => remove(some.flatMap((key) => runs.get(key) ?? []).filter(isOver))),
+
+    note: (name, text) =>
+      Effect.sync(() => {
+        const before = notes.get(name)
+        if (text !== undefined) notes.set(name, text)
+        return before
+      }),
+
+    replaceNote: (name, before, text) =>
+      Effect.sync(() => {
+        const isBefore = notes.get(name) === before
+        if (isBefore) notes.set(name, text)
+        return isBefore
+      }),
+
+    own: (changed) =>
+      Effect.gen(function* () {
+        while (own === undefined) {
+          if (memory.turn === undefined) begin()
+          else yield* memory.isFree.await
+        }
+        const turn = own
+        const owner = { changed }
+        turn.add(owner)
+        yield* Effect.addFinalizer(() =>
+          Effect.sync(() => {
+            turn.delete(owner)
+            if (turn.size === 0) end()
+          })
+        )
+      })
+  }
+}
+
+/** Returns the message with this name and id that a run was sent; `undefined` if there is none. */
+const knownOf = ({ known }: Kept, name: string, id: string): Known | undefined =>
+  [known.get(id), known.get(`${name}/${id}`)].find((message) => message && (message.name ?? name) === name)
+
+/** Returns an inbox with only its first signals. */
+const firstOf = (inbox: ReadonlyArray<Message>): ReadonlyArray<Message> => {
+  let signals = 0
+  return inbox.filter(({ kind }) => kind !== "signal" || ++signals <= firstSignals)
+}
+
+/** Returns a unique name for a workflow and an id. */
+const nameOf = (workflow: string, of: string | number): string => JSON.stringify([workflow, of])
+
+const recordOf = ({ cells: _, latest: __, payload: ___, place: ____, wakeAt: _____, ...record }: NewRun): RunRecord =>
+  record
+
+/** Makes a new run. `holder` becomes its owner if the run begins at once. */
+const keep = (key: number, run: NewRun, holder: Turn | undefined): Kept => {
+  const { cells = {}, latest = false, payload, place, wakeAt } = run
+  const kept: Kept = {
+    key,
+    record: recordOf(run),
+    standing: standingOf(run),
+    isFirst: false,
+    latest,
+    began: undefined,
+    holder: wakeAt === undefined ? holder : undefined,
+    recoveries: 0,
+    visits: [{ seq: 0, place, payload, at: run.startedAt, version: run.version }],
+    writes: Object.entries(cells).map(([name, value]) => ({ seq: -1, name, value })),
+    parts: [],
+    inbox: [],
+    known: new Map()
+  }
+  leave(kept)
+  return kept
+}
+
+/** Whether a new run may replace this one: it waits to begin, no operator has changed it, and it is not about to end. */
+const isReplaceable = (run: Kept, now: number): boolean => {
+  const { holder, inbox, isFirst, latest, record, standing, writes } = run
+  const { deadline = Number.POSITIVE_INFINITY } = record
+  return (
+    latest &&
+    !isFirst &&
+    (isInQueue(standing) || standing.status === "waiting") &&
+    seqOf(run) === 0 &&
+    writes.length === 0 &&
+    inbox.every(isSignal) &&
+    (holder === undefined ? deadline > now : record.deadline === undefined)
+  )
+}
+
+/** Sets the time at which a run without an owner is due, from its standing and its inbox. */
+const leave = (run: Kept): void => {
+  const { holder, inbox, standing } = run
+  if (holder === undefined) run.standing = { ...standing, wakeAt: dueWhenLeft(standing, inbox) }
+}
+
+/** Deletes old visits of a run, with their parts, values and messages. */
+const trim = (run: Kept, before: number, limit: number): number => {
+  const undone = new Set(run.parts.flatMap(({ seq, undo }) => (undo ? seq : [])))
+  const old = run.visits.filter(({ seq }) => seq < before && !undone.has(seq)).slice(0, limit)
+  const last = old.at(-1)
+  if (last === undefined) return 0
+  const isOld = new Set(old.map(({ seq }) => seq))
+  const first = run.visits.find(({ seq }) => seq > last.seq)!
+  run.visits = run.visits.filter(({ seq }) => !isOld.has(seq))
+  run.parts = run.parts.filter(({ seq }) => !isOld.has(seq))
+  // A value is deleted if another one was written before the next remaining visit.
+  run.writes = run.writes.filter(({ name, seq }, index) => {
+    const next = run.writes.slice(index + 1).find((write) => write.name === name && write.seq > seq)
+    return next === undefined || run.visits.some((visit) => visit.seq > seq && visit.seq <= next.seq)
+  })
+  const kept = new Set([
+    ...run.inbox.map(({ n }) => n),
+    ...run.parts.flatMap(({ kind, name }) => (kind === "reply" ? Number(name) : []))
+  ])
+  for (const [id, { at, n }] of run.known) if (at < first.at && !kept.has(n)) run.known.delete(id)
+  if (run.named !== undefined) run.named = run.named.filter(({ at }) => at >= first.at)
+  return old.length
+}
+
+/** Takes a run from an owner that has died or has lost its turn. */
+const recover = (run: Kept): void => {
+  run.holder = undefined
+  run.recoveries++
+  run.standing = { ...run.standing, wakeAt: run.standing.since }
+}
+
+/** Returns the runs that a process can take, the longest due first. */
+const dueRuns = (runs: ReadonlyMap<number, Kept>, served: Served): ReadonlyArray<Kept> =>
+  [...runs.values()]
+    .filter(({ record, standing }) => standing.wakeAt !== undefined && isServed(served, record))
+    .sort((one, other) => one.standing.wakeAt! - other.standing.wakeAt!)
+
+const isServed = (served: Served, { version, workflow }: RunRecord): boolean =>
+  Object.hasOwn(served, workflow) && served[workflow]!.includes(version)
+
+const matches = ({ record, standing, visits }: Kept, filter: RunFilter): boolean => {
+  const { idPrefix = "", place, statuses, tags = {}, workflow } = filter
+  return (
+    (workflow === undefined || record.workflow === workflow) &&
+    (statuses === undefined || statuses.includes(standing.status)) &&
+    (place === undefined || visits.at(-1)!.place === place) &&
+    record.id.startsWith(idPrefix) &&
+    Object.entries(tags).every(([name, value]) => record.tags[name] === value)
+  )
+}
+
+/** Compares two parts by the order of their completion. */
+const compareParts = (one: PartKey, other: PartKey): number => one.seq - other.seq || one.n - other.n
+
+const seqOf = ({ visits }: Kept): number => visits.at(-1)!.seq
+
+const load = (run: Kept): LoadedRun => {
+  const visit = run.visits.at(-1)!
+  return {
+    ...run.record,
+    ...run.standing,
+    key: run.key,
+    isFirst: run.isFirst,
+    visit,
+    cells: cellsOf(run.writes),
+    parts: run.parts.filter(({ seq }) => seq === visit.seq),
+    inbox: [],
+    recoveries: run.recoveries
+  }
+}
+
+/** Returns the values of the store after the given writes. */
+const cellsOf = (writes: Kept["writes"]): Readonly<Record<string, string>> => {
+  const cells = new Map<string, string>()
+  for (const { name, value } of writes) {
+    if (value === null) cells.delete(name)
+    else cells.set(name, value)
+  }
+  return Object.fromEntries(cells)
+}

@@ -1,0 +1,564 @@
+/**
+ * Journal in a PostgreSQL server, for the runs of many machines.
+ *
+ * Any number of processes may use the journal. All of them execute runs, and each run has one owner. When a process dies, the others
+ * continue its runs at once.
+ *
+ * The journal needs `@effect/sql-pg`, and connections that keep their session: configure a pooler in between accordingly. Beside the
+ * connections of the program, the journal has up to four connections. It has two more while this process executes runs, and one more while
+ * this process waits for the end of runs.
+ */
+import { PgClient } from "@effect/sql-pg/PgClient"
+import { Clock, Duration, Effect, Function, Latch, Layer, Queue, RcRef, Schedule, type Scope, Semaphore } from "effect"
+import { InvalidOptions } from "../../../core/base/Errors.ts"
+import { periodProblems } from "../../../core/base/numbersAndTimes.ts"
+import type { JournalUnavailable } from "../../journal/durableErrors.ts"
+import { EndWaiters } from "../../journal/EndWaiters.ts"
+import { type Codecs, codecProblems, encoded } from "../../journal/encodedJournal.ts"
+import {
+  type Change,
+  type Committed,
+  type Created,
+  Journal,
+  type LoadedRun,
+  type Message,
+  type Move,
+  type NamedSignal,
+  type NewRun,
+  type Part,
+  type RunStatus,
+  type Served,
+  type Step,
+  type VersionCount,
+  type Visit
+} from "../../journal/Journal.ts"
+import { isWorkedOn, trimmedStatuses } from "../../journal/runStatus.ts"
+import { limitsName, moveOf, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
+import type { PostgresOptions } from "../journalOptions.ts"
+import { Batches } from "./Batches.ts"
+import { ClockCheck } from "./ClockCheck.ts"
+import { ask, askOnce, askWithin, isTooLong, ownPool, type Pool } from "./connection.ts"
+import { countQuery, listKeys } from "./list.ts"
+import { canBeKept, checkTexts, explainLong, identifier, schemaProblems } from "./names.ts"
+import { Owner } from "./Owner.ts"
+import {
+  type CreatedRow,
+  fromChange,
+  fromNewRun,
+  isAddition,
+  type PartRow,
+  type RunRow,
+  type SentRow,
+  sizeOfChange,
+  sizeOfRun,
+  toCommitted,
+  toCreated,
+  toPart,
+  toRun,
+  type WrittenRow
+} from "./rows.ts"
+import { keepSession, Session } from "./Session.ts"
+import { statementsOf } from "./statements.ts"
+import { newest, prepare } from "./tables.ts"
+
+export type { Codec } from "../../journal/encodedJournal.ts"
+export type * from "./deprecated.ts"
+
+/** Change to be written. */
+interface Writing {
+  readonly change: Change
+  readonly mark: string | undefined
+  /**
+   * Runs of this process when the change was made. If the process has lost its runs since, this is not its present set, and the change is
+   * lost.
+   */
+  readonly held: Set<number> | undefined
+}
+
+const make = (
+  schema: string,
+  lease: number,
+  codec: Codecs | undefined
+): Effect.Effect<Journal, JournalUnavailable, PgClient | Scope.Scope> =>
+  Effect.gen(function* () {
+    /** Client of the program, for statements within its transactions. */
+    const program = yield* PgClient
+    const client = yield* ownPool(program)
+    let format = yield* prepare(client, schema, false)
+    let sql = statementsOf(schema, format)
+    const tables = identifier(schema)
+    const ownTime = new ClockCheck(yield* Clock.Clock)
+    const origin = crypto.randomUUID()
+
+    /** Callers of `own` in this process. The process is a member of the owners as long as there is one. */
+    const owners = new Set<{ readonly changed: (blocked?: number) => void; readonly lost: () => void }>()
+    const notifyOwners = (blocked?: number) => {
+      for (const { changed } of owners) changed(blocked)
+    }
+    const stopOwners = () => {
+      for (const { lost } of owners) lost()
+    }
+    const member = new Owner(client, statementsOf(schema, newest), schema, lease, notifyOwners, stopOwners)
+    /** Reads the present format of the tables. A process that `works` on runs upgrades them to the format of this release. */
+    const upgraded = (works: boolean) =>
+      Effect.gen(function* () {
+        if (format === newest) return
+        format = yield* prepare(client, schema, works)
+        sql = statementsOf(schema, format)
+      })
+    const membership = yield* RcRef.make({ acquire: Effect.andThen(upgraded(true), member.join) })
+
+    /** Operations that change the runs of this process execute one at a time, so that `held` has the same runs as the server. */
+    const oneAtATime = Semaphore.makeUnsafe(1).withPermits(1)
+    /** Whether the server may have given this process runs that it does not know of, because the connection was lost. */
+    let isUnsure = false
+    const doubt = () => {
+      isUnsure = true
+      notifyOwners()
+    }
+    const gives = <A>(effect: Effect.Effect<A, JournalUnavailable>) => Effect.tapError(effect, () => Effect.sync(doubt))
+
+    /** Finds out which runs this process has created, after a creation was repeated. */
+    const findOwn = (runs: ReadonlyArray<NewRun>, created: ReadonlyArray<Created>) =>
+      Effect.map(load(created.map(({ key }) => key)), (found) => {
+        const origins = new Map(found.map(({ key, origin }) => [key, origin]))
+        return created.map((one, i) => {
+          const { origin } = runs[i]!
+          return { ...one, isNew: one.isNew || (origin !== undefined && origins.get(one.key) === origin) }
+        })
+      })
+
+    /** Starts runs for a process with or without runs of its own. */
+    const start = (runs: ReadonlyArray<NewRun>, { held, n }: Pick<Owner, "held" | "n">) =>
+      Effect.gen(function* () {
+        const given = runs.map((run) => fromNewRun(run, held !== undefined && run.wakeAt === undefined))
+        let isRepeated = false
+        const repeated = () => {
+          isRepeated = true
+          doubt()
+        }
+        const rows = yield* gives(askOnce<CreatedRow>(client, repeated, sql.create, n ?? noProcess, numbered(given)))
+        if (rows.length === 0) return yield* Effect.die(isBeingStarted)
+        const created = isRepeated ? yield* findOwn(runs, toCreated(rows)) : toCreated(rows)
+        // This process may have been declared dead meanwhile.
+        const isPresent = held === member.held
+        for (const { isHeld, key } of created) if (isHeld) held?.add(key)
+        return isPresent ? created : created.map((one) => ({ ...one, isHeld: false }))
+      })
+    const creations = new Batches<NewRun, Created>(
+      (runs) => oneAtATime(Effect.suspend(() => start(runs, member))),
+      ({ id, workflow }) => JSON.stringify([workflow, id])
+    )
+    /** Creations that wait for the end of a transaction execute two at a time, so that other operations have connections. */
+    const twoAtATime = Semaphore.makeUnsafe(2).withPermits(1)
+    const create = (
+      run: NewRun,
+      starting = creations.add(run, sizeOfRun(run))
+    ): Effect.Effect<Created, JournalUnavailable> =>
+      Effect.catchDefect(starting, (defect) => {
+        if (defect !== isBeingStarted) return Effect.die(defect)
+        const alone = Effect.map(start([run], { held: undefined, n: null }), ([created]) => created!)
+        return create(run, twoAtATime(alone))
+      })
+
+    /** Starts a run that may replace another one. Any process may take it. */
+    const startLatest = (run: NewRun): Effect.Effect<Created, JournalUnavailable> =>
+      Effect.map(
+        askOnce<{ key: number; is_new: boolean; replaced: string | null }>(
+          client,
+          notifyOwners,
+          sql.startLatest,
+          member.n ?? noProcess,
+          JSON.stringify({ i: 0, ...fromNewRun(run, false) })
+        ),
+        ([started]) => {
+          const { is_new, key, replaced } = started!
+          return { key, isNew: is_new, isHeld: false, ...(replaced === null ? {} : { replaced }) }
+        }
+      )
+
+    const changes = new Batches<Writing, Committed>(
+      (batch) =>
+        Effect.gen(function* (): Effect.fn.Return<ReadonlyArray<Committed>, JournalUnavailable> {
+          const { held, n } = member
+          const present = batch.filter((writing) => writing.held === held && held?.has(writing.change.run))
+          if (present.length === 0) return batch.map(() => "Lost")
+          const given = present.map(({ change, mark }) => fromChange(change, mark))
+          const write = present.some(({ change }) => isLeftDue(change)) ? sql.revise : sql.write
+          const written = toCommitted(yield* ask<WrittenRow>(client, write, n, numbered(given)))
+          const committed = new Map(present.map((writing, i) => [writing, written.get(i)]))
+          return batch.map((writing) => {
+            const { change } = writing
+            const what = committed.get(writing) ?? "Lost"
+            if (what !== "Lost" && what !== "Told" && change.standing !== undefined && !isWorkedOn(change.standing))
+              held?.delete(change.run)
+            return what
+          })
+        }).pipe(oneAtATime),
+      ({ change }) => (isAddition(change) ? undefined : change.run)
+    )
+    let marks = 0
+    const newMark = () => `${origin} ${++marks}`
+
+    const load = (
+      keys: ReadonlyArray<number>,
+      withInbox = false
+    ): Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable> =>
+      Effect.map(ask<RunRow>(client, sql.load, keys, withInbox), (rows) => {
+        const runs = new Map(rows.map((row) => [row.key, toRun(row)]))
+        return keys.flatMap((key) => runs.get(key) ?? [])
+      })
+
+    /** Moves runs to other queues. A run stays where it is if its new queue is too long for an index. */
+    const requeue = (moves: ReadonlyArray<Move>): Effect.Effect<void, JournalUnavailable> =>
+      Effect.catchDefect(Effect.asVoid(ask(client, sql.requeue, JSON.stringify(moves))), (defect) => {
+        if (!isTooLong(defect)) return Effect.die(defect)
+        return moves.length === 1 ? Effect.void : Effect.forEach(moves, (move) => requeue([move]), { discard: true })
+      })
+
+    /** Moves taken runs that wait for a slot to the queues of the present limits. */
+    const inPresentQueues = (
+      runs: ReadonlyArray<LoadedRun>
+    ): Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable> =>
+      Effect.gen(function* () {
+        const moves: Array<Move> = []
+        const waiting = runs.filter(waitsForSlot)
+        for (const workflow of new Set(waiting.map((run) => run.workflow))) {
+          const limits = readLimits(yield* journal.note(limitsName(workflow)))
+          moves.push(...waiting.flatMap((run) => (run.workflow === workflow && moveOf(limits, run)) || []))
+        }
+        if (moves.length === 0) return runs
+        yield* requeue(moves)
+        return yield* load(
+          runs.map(({ key }) => key),
+          true
+        )
+      })
+
+    const ends = new EndWaiters()
+    /** Opened when this journal closes. This ends a query for ended runs whose answer the network may have lost. */
+    const closing = Latch.makeUnsafe()
+    yield* Effect.addFinalizer(() => closing.open)
+    const endings = new Batches<number, boolean>(
+      (runs) =>
+        Effect.raceFirst(
+          Effect.as(
+            closing.await,
+            runs.map(() => false)
+          ),
+          Effect.map(ask<{ n: number }>(client, sql.awaitRuns, runs), (rows) => {
+            const open = new Set(rows.map(({ n }) => n))
+            return runs.map((run) => !open.has(run))
+          })
+        ),
+      Function.constUndefined
+    )
+    const lookForEnds = Effect.suspend(() =>
+      Effect.forEach(ends.runs, (run) => Effect.map(endings.add(run), (hasEnded) => hasEnded && ends.notify(run)), {
+        concurrency: "unbounded",
+        discard: true
+      })
+    )
+    /** This process receives notifications of ended runs as long as one of its callers waits for the end of a run. */
+    const hearing = yield* RcRef.make({
+      acquire: hearEnds(client, schema, ends, lookForEnds),
+      idleTimeToLive: "10 seconds"
+    })
+
+    const journal: Journal = {
+      create: (run) => {
+        const tags = Object.entries(run.tags).map(([name, text]) => [`tag '${name}'`, text] as const)
+        const texts = [["id", run.id] as const, ...tags]
+        return Effect.gen(function* () {
+          checkTexts("a run", texts)
+          const given = numbered([fromNewRun(run, false)])
+          const created = yield* askWithin<CreatedRow>(program, sql.create, null, given)
+          if (created !== undefined) return toCreated(created)[0]!
+          if (run.latest === true) yield* upgraded(false)
+          return yield* run.latest === true && format >= 4 ? startLatest(run) : create(run)
+        }).pipe(explainLong("a run", texts, run.queue))
+      },
+
+      commit: (change) => {
+        const { held } = member
+        return changes.add({ change, held, mark: isAddition(change) ? undefined : newMark() }, sizeOfChange(change))
+      },
+
+      take: (served, now, limit) =>
+        Effect.gen(function* () {
+          const { held, n } = member
+          if (held === undefined) return []
+          if (isUnsure) {
+            yield* ask(client, sql.release, n, [...held])
+            isUnsure = false
+          }
+          const taken = yield* gives(
+            ask<{ n: number; priority: number; wake_at: number }>(
+              client,
+              sql.take,
+              n,
+              ...pairs(served),
+              now,
+              limit,
+              ownTime.has(yield* Clock.Clock)
+            )
+          )
+          const keys = taken
+            .toSorted((one, other) => one.priority - other.priority || one.wake_at - other.wake_at || one.n - other.n)
+            .map(({ n }) => n)
+          const runs = yield* gives(Effect.flatMap(load(keys, true), inPresentQueues))
+          for (const key of keys) held.add(key)
+          return held === member.held ? runs : []
+        }).pipe(oneAtATime, Effect.uninterruptible),
+
+      putOff: (keys, until) =>
+        Effect.gen(function* () {
+          const { held, n } = member
+          yield* ask(client, sql.putOff, n, keys, until)
+          for (const key of keys) held?.delete(key)
+        }).pipe(oneAtATime, Effect.uninterruptible),
+
+      bringForward: (key, at) => Effect.asVoid(ask(client, sql.bringForward, key, at)),
+
+      wakeWaiting: ({ signals, states, workflow }, at, after, limit) =>
+        Effect.map(
+          ask<{ count: number; last: number }>(client, sql.wakeWaiting, workflow, signals, states, at, after, limit),
+          ([page]) => (page!.count < limit ? undefined : page!.last)
+        ),
+
+      requeue,
+
+      nextDue: (served) =>
+        Clock.clockWith((clock) => {
+          const now = clock.currentTimeMillisUnsafe()
+          const asked = ask<{ wake_at: number | null; server_time: number }>(client, sql.nextDue, ...pairs(served))
+          return Effect.map(asked, ([due]) => {
+            const ahead = ownTime.has(clock) ? 0 : Math.max(0, now - due!.server_time)
+            return due!.wake_at === null ? undefined : due!.wake_at + ahead
+          })
+        }),
+
+      backlog: (workflow, now) =>
+        Effect.map(ask<{ length: number; since: number | null }>(client, sql.backlog, workflow, now), ([row]) => ({
+          length: row!.length,
+          since: row!.since ?? undefined
+        })),
+
+      send: ({ id, workflow }, { by, id: messageId = crypto.randomUUID(), ...message }) => {
+        const { at, kind, name, payload } = message
+        const given = [workflow, id, messageId, kind, name, payload, at, ...(by === undefined ? [] : [by])]
+        const send = by === undefined ? sql.send : sql.sendNamed
+        return Effect.gen(function* () {
+          const texts = [["id", messageId]] as const
+          checkTexts("a signal", texts)
+          if (!canBeKept(id)) return { _tag: "NotFound" }
+          const sending = Effect.gen(function* () {
+            const within = yield* askWithin<SentRow>(program, send, null, ...given)
+            // This process receives notifications of the messages that others send. If it does not know the number of its own message, it
+            // has to ask for it.
+            const [sent] = within ?? (yield* askOnce<SentRow>(client, notifyOwners, send, member.n, ...given))
+            return { ...sent!, isWithin: within !== undefined }
+          }).pipe(explainLong("a signal", texts))
+          const first = yield* sending
+          // Another signal with the same id may have come in the same moment. The second attempt finds it, and compares the names.
+          const { isWithin, n, run, tag } = first.tag === "Known" ? yield* sending : first
+          if (tag !== "Sent") return { _tag: tag }
+          // No process may receive the message before the transaction has ended.
+          return isWithin ? { _tag: "Known" } : { _tag: tag, message: { ...message, n, run } }
+        })
+      },
+
+      inbox: (runs) => ask<Message>(client, sql.inbox, runs),
+      asked: (run, signal, id) =>
+        Effect.map(
+          ask<{ n: number; isTaken: boolean; reply: string | null }>(client, sql.asked, run, signal, id),
+          ([asked]) => asked && { ...asked, reply: asked.reply ?? undefined }
+        ),
+      withdraw: (run, n) => Effect.map(ask(client, sql.withdraw, run, n), ({ length }) => length === 1),
+
+      // A transaction gets the number of a message before it ends, so a later message may have a lower number. Messages are found by their
+      // runs.
+      lastMessage: Effect.succeed(0),
+      messagesSince: (n) =>
+        Effect.suspend(() =>
+          member.n === null
+            ? Effect.succeed([])
+            : ask<Message>(client, sql.messagesSince, member.n, n, [...member.late])
+        ),
+
+      hasWorkers: Effect.suspend(() =>
+        member.n === null
+          ? Effect.map(ask<{ found: boolean }>(client, sql.hasWorkers), ([row]) => row!.found)
+          : Effect.succeed(true)
+      ),
+
+      find: (workflow, id) =>
+        Effect.gen(function* () {
+          if (!canBeKept(id)) return undefined
+          const found = yield* ask<{ n: number }>(client, sql.key, workflow, id)
+          return (yield* load(found.map(({ n }) => n)))[0]
+        }),
+
+      awaitEnd: (run) => Effect.scoped(Effect.andThen(RcRef.get(hearing), ends.wait(run, endings.add(run)))),
+
+      stamps: (runs) =>
+        Effect.map(
+          ask<{ n: number; stamp: string }>(client, sql.stamps, runs),
+          (rows) => new Map(rows.map(({ n, stamp }) => [n, stamp]))
+        ),
+
+      visits: (run, from, limit) => ask<Visit>(client, sql.visits, run, from, limit),
+      firstVisit: (run, places, from) =>
+        Effect.map(ask<Visit>(client, sql.firstVisit, run, places, from), ([visit]) => visit),
+      namedSignals: (run) => ask<NamedSignal>(client, sql.namedSignals, run),
+      past: (run) =>
+        Effect.all({
+          parts: Effect.map(ask<PartRow<Part>>(client, sql.done, run), (rows) => rows.map(toPart)),
+          signals: ask<Message>(client, sql.taken, run)
+        }),
+      toUndo: (run, before, limit) =>
+        Effect.map(
+          ask<PartRow<Step>>(client, sql.toUndo, run, before?.seq ?? afterAll, before?.n ?? afterAll, limit),
+          (rows) => rows.map(toPart)
+        ),
+
+      list: (filter, before, limit) =>
+        [filter.idPrefix ?? "", ...Object.values(filter.tags ?? {})].every(canBeKept)
+          ? Effect.flatMap(listKeys(client, tables, filter, before, limit), load)
+          : Effect.succeed([]),
+
+      counts: (workflow, statuses, options = {}) =>
+        statuses.length === 0
+          ? Effect.succeed({})
+          : Effect.map(
+              ask<{ status: RunStatus; count: number }>(client, ...countQuery(tables, workflow, statuses, options)),
+              (rows) => Object.fromEntries(rows.map(({ count, status }) => [status, count]))
+            ),
+
+      versions: (workflow, status, after, limit) =>
+        ask<VersionCount>(client, sql.versions, workflow, status, after, limit),
+      cellsAt: (run, seq) =>
+        Effect.map(ask<{ cells: LoadedRun["cells"] }>(client, sql.cells, run, seq), ([row]) => row!.cells),
+
+      revise: (change, expected) => {
+        const given = numbered([{ ...fromChange(change, newMark()), expected }])
+        return Effect.gen(function* () {
+          const within = yield* askWithin<WrittenRow>(program, sql.revise, null, given)
+          const written = within ?? (yield* askOnce<WrittenRow>(client, notifyOwners, sql.revise, member.n, given))
+          return toCommitted(written).size > 0
+        })
+      },
+
+      purge: (workflow, status, endedBefore, limit) =>
+        Effect.map(ask(client, sql.purge, workflow, status, endedBefore, limit), ({ length }) => length),
+      trim: (run, before, limit) =>
+        Effect.map(
+          ask<{ count: number }>(client, sql.trim, run, before, limit, trimmedStatuses),
+          ([row]) => row!.count
+        ),
+      remove: (runs) => Effect.map(ask(client, sql.remove, runs), ({ length }) => length),
+
+      note: (name, text) =>
+        Effect.map(
+          text === undefined
+            ? ask<{ text: string }>(client, sql.note, name)
+            : ask<{ text: string }>(client, sql.writeNote, name, text),
+          ([before]) => before?.text
+        ),
+      replaceNote: (name, before, text) =>
+        Effect.map(ask(client, sql.replaceNote, name, text, before), ({ length }) => length === 1),
+
+      own: (changed, lost = Function.constVoid) =>
+        Effect.gen(function* () {
+          yield* RcRef.get(membership)
+          const owner = { changed, lost }
+          owners.add(owner)
+          yield* Effect.addFinalizer(() => Effect.sync(() => owners.delete(owner)))
+        })
+    }
+    return codec === undefined ? journal : encoded(journal, codec)
+  })
+
+/** Defect of a batch that starts a run whose id belongs to a run in another open transaction. */
+const isBeingStarted = Symbol("isBeingStarted")
+
+/**
+ * Number that belongs to no process. A start with `null` waits for open transactions of the program, and a start with this number does not.
+ */
+const noProcess = 0
+
+/** Time between two checks for ended runs without a notification. */
+const lookEvery = "30 seconds"
+
+/** Receives the notifications of ended runs until the scope closes. */
+const hearEnds = (
+  client: Pool,
+  schema: string,
+  ends: EndWaiters,
+  look: Effect.Effect<void, JournalUnavailable>
+): Effect.Effect<void, JournalUnavailable, Scope.Scope> =>
+  keepSession((begun) =>
+    Effect.gen(function* () {
+      const session = yield* Session.open(client)
+      const notifications = yield* session.listen(schema)
+      yield* begun
+      const hear = Effect.map(Queue.take(notifications), ({ payload }) => {
+        const [what, run] = payload.split(" ")
+        if (what === "ended") ends.notify(Number(run))
+      })
+      // This process got no notifications of the runs that have ended since the last session.
+      const looking = Effect.repeat(Effect.ignore(look), Schedule.spaced(lookEvery))
+      yield* Effect.raceFirst(Effect.forever(hear), looking)
+    }).pipe(Effect.scoped)
+  )
+
+/** Whether a run is due as soon as the change is written. Its process is about to stop, and another one has to take the run. */
+const isLeftDue = ({ standing }: Change): boolean => standing?.wakeAt !== undefined && standing.wakeAt <= standing.since
+
+/** Returns a list as JSON for the server. Each item has its number. */
+const numbered = (all: ReadonlyArray<object>): string => JSON.stringify(all.map((one, i) => ({ i, ...one })))
+
+/** Number above all numbers of visits. */
+const afterAll = 2 ** 31 - 1
+
+/** Returns the supported workflows and versions as two columns. */
+const pairs = (served: Served): readonly [ReadonlyArray<string>, ReadonlyArray<number>] => {
+  const all = Object.entries(served).flatMap(([workflow, versions]) =>
+    versions.map((version) => [workflow, version] as const)
+  )
+  return [all.map(([workflow]) => workflow), all.map(([, version]) => version)]
+}
+
+/**
+ * Journal in a PostgreSQL server.
+ *
+ * Fails with `JournalUnavailable` if the server cannot be reached, or if the role has no right to create missing tables. It also fails if a
+ * newer release has upgraded the tables so that this release cannot write them. If that happens later, each write fails in the same way.
+ * Throws `InvalidOptions` for an invalid `schema`, `lease` or `codec`.
+ *
+ * ```ts
+ * import { PgClient } from "@effect/sql-pg"
+ * import { Layer, Redacted, Schema } from "effect"
+ * import { Workflow } from "sluice"
+ * import * as Durable from "sluice/durable"
+ * import * as PostgresJournal from "sluice/durable/postgres"
+ *
+ * class Greeting extends Workflow.define("Greeting")
+ *   .state("Greet", Schema.String, ["Greeted"])
+ *   .exit("Greeted", Schema.String)
+ *   .start("Greet") {}
+ *
+ * const greeting = Greeting.implement({ Greet: ({ payload, to }) => to.Greeted(`Hello ${payload}`) })
+ * const server = PgClient.layer({ url: Redacted.make("postgres://sluice@db.example.com/greetings") })
+ * const live = Durable.layer(greeting).pipe(Layer.provide(PostgresJournal.layer()), Layer.provide(server))
+ * ```
+ */
+export const layer = ({
+  codec,
+  lease = "10 seconds",
+  schema = "sluice"
+}: PostgresOptions = {}): Layer.Layer<Journal, JournalUnavailable, PgClient> => {
+  const problems = [...schemaProblems(schema), ...periodProblems("lease", lease), ...codecProblems(codec)]
+  if (problems.length > 0) throw new InvalidOptions({ of: "PostgresJournal.layer", problems })
+  return Layer.effect(Journal, make(schema, Duration.toMillis(Duration.fromInputUnsafe(lease)), codec))
+}

@@ -1,0 +1,151 @@
+/**
+ * Conversion between runs in the server and runs of a journal.
+ */
+import type { Change, Committed, Created, Delivery, LoadedRun, NewRun, Part, RunStatus } from "../../journal/Journal.ts"
+import { dueAt, endsAtExit, isWorkedOn, standingOf } from "../../journal/runStatus.ts"
+
+/** Row of a run from `load`. */
+export interface RunRow extends Pick<LoadedRun, "key" | "workflow" | "version" | "id" | "input" | "tags" | "priority"> {
+  readonly started_at: number
+  readonly deadline: number | null
+  readonly compensation_timeout: number | null
+  readonly caller: number | null
+  readonly queue: string | null
+  readonly is_first: boolean
+  readonly trace: string | null
+  readonly origin: string | null
+  readonly status: RunStatus
+  readonly since: number
+  readonly wake_at: number | null
+  readonly waits_for: ReadonlyArray<string>
+  readonly notes: string | null
+  readonly reason: string | null
+  readonly recoveries: number
+  readonly visit: LoadedRun["visit"]
+  readonly cells: LoadedRun["cells"]
+  readonly parts: ReadonlyArray<PartRow<Part>>
+  readonly inbox: LoadedRun["inbox"]
+}
+
+/** Part in the server. */
+export type PartRow<P extends Part> = Omit<P, "life"> & { readonly life: string | null }
+
+export const toPart = <P extends Part>({ life, ...part }: PartRow<P>) => ({ ...part, life: life ?? undefined })
+
+export const toRun = ({
+  compensation_timeout,
+  is_first,
+  started_at,
+  wake_at,
+  waits_for,
+  caller,
+  deadline,
+  notes,
+  origin,
+  parts,
+  queue,
+  reason,
+  trace,
+  ...row
+}: RunRow): LoadedRun => ({
+  ...row,
+  origin: origin ?? undefined,
+  parts: parts.map(toPart),
+  startedAt: started_at,
+  deadline: deadline ?? undefined,
+  compensationTimeout: compensation_timeout ?? undefined,
+  caller: caller ?? undefined,
+  queue: queue ?? undefined,
+  isFirst: is_first,
+  trace: trace ?? undefined,
+  wakeAt: wake_at ?? undefined,
+  waitsFor: waits_for,
+  notes: notes ?? undefined,
+  reason: reason ?? undefined
+})
+
+/** Argument of `sluice_create`. `isHeld` says whether the process that creates the run becomes its owner. */
+export const fromNewRun = (run: NewRun, isHeld: boolean) => {
+  const { compensationTimeout, latest: _latest, startedAt, wakeAt: _wakeAt, ...rest } = run
+  const standing = standingOf(run)
+  return {
+    ...rest,
+    started_at: startedAt,
+    compensation_timeout: compensationTimeout,
+    status: standing.status,
+    since: standing.since,
+    wake_at: isHeld ? undefined : dueAt(standing, []),
+    notes: standing.notes
+  }
+}
+
+/** Row of `sluice_create` for each run. */
+export interface CreatedRow {
+  readonly i: number
+  readonly key: number
+  readonly is_new: boolean
+  readonly is_held: boolean
+}
+
+export const toCreated = (rows: ReadonlyArray<CreatedRow>): ReadonlyArray<Created> =>
+  rows
+    .toSorted((one, other) => one.i - other.i)
+    .map(({ is_held, is_new, key }) => ({ key, isNew: is_new, isHeld: is_held }))
+
+/** Row of `sluice_send`. */
+export interface SentRow {
+  readonly tag: Delivery["_tag"]
+  readonly n: number
+  readonly run: number
+}
+
+/** Row of `sluice_write`: the numbers of the written changes, and of the changes whose run is due because of a message. */
+export interface WrittenRow {
+  readonly written: ReadonlyArray<number>
+  readonly woken: ReadonlyArray<number> | null
+}
+
+/** Returns the results of the changes, by number. Lost changes are missing. */
+export const toCommitted = (rows: ReadonlyArray<WrittenRow>): ReadonlyMap<number, Committed> =>
+  new Map(
+    rows.flatMap(({ written, woken }) => [
+      ...written.map((i) => [i, "Written"] as const),
+      ...(woken ?? []).map((i) => [i, written.includes(i) ? "Due" : "Told"] as const)
+    ])
+  )
+
+/** Argument of `sluice_write`. If the writer got no answer and repeats a change, `mark` shows whether the change is already written. */
+export const fromChange = (whole: Change, mark: string | undefined) => {
+  const { next, standing, ...change } = whole
+  return {
+    // `next` may be a whole visit with its own `seq`, which `change` has to replace.
+    ...next,
+    ...change,
+    obeys: endsAtExit(whole) || undefined,
+    ...(standing && {
+      status: standing.status,
+      since: standing.since,
+      wake_at: standing.wakeAt,
+      waits_for: standing.waitsFor,
+      notes: standing.notes,
+      reason: standing.reason,
+      parks: !isWorkedOn(standing)
+    }),
+    mark
+  }
+}
+
+/** Whether a change only adds data to a run or removes some. Such a change can be written twice, and together with others. */
+export const isAddition = ({ cells, deadline, input, next, standing }: Change): boolean =>
+  [cells, deadline, input, next, standing].every((part) => part === undefined)
+
+const bytesOf = (texts: ReadonlyArray<string | null | undefined>): number =>
+  texts.reduce((sum: number, text) => sum + Buffer.byteLength(text ?? ""), 0)
+
+/** Returns the size of the data of a new run, in bytes. */
+export const sizeOfRun = ({ cells = {}, input, payload }: NewRun): number =>
+  bytesOf([input, payload, ...Object.values(cells)])
+
+/** Returns the size of the data of a change, in bytes. */
+export const sizeOfChange = ({ cells = {}, input, next, parts = [], standing }: Change): number =>
+  bytesOf([input, next?.payload, standing?.reason, ...Object.values(cells), ...parts.map(({ value }) => value)])

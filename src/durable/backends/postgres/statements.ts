@@ -1,0 +1,301 @@
+/**
+ * Statements for the server, except those for lists. Each one finds its rows by an index, however many there are. Each one that writes runs
+ * or notes has the condition `mayWrite`.
+ */
+
+import { elsewhere, firstSignals, longestBacklog, mostSignals, priorities } from "../../journal/Journal.ts"
+import { constant, identifier } from "./names.ts"
+import { mayWrite } from "./tables.ts"
+
+/** Format of runs that this release supports. */
+const known = 2
+
+const levels = `array[${priorities}]`
+
+const ended = "('done', 'undone', 'failed', 'cancelled')"
+
+/** Table of the processes. Its number is the class of their locks. */
+const processes = (schema: string) => `${constant(`${schema}.sluice_process`)}::regclass`
+
+/** Locks that processes hold, without those of other databases. */
+const held = (schema: string) => `(
+    select pid, objid from pg_locks
+    where locktype = 'advisory' and classid = ${processes(schema)} and mode = 'ExclusiveLock' and granted
+      and database = (select oid from pg_database where datname = current_database())
+  ) as held`
+
+/** Arguments of a lock of a process. The first lock has the number of the process, and the second one the negative number. */
+const lock = (schema: string, n: string) => `${processes(schema)}::oid::integer, ${n}`
+
+/** Columns of a message. */
+const message = "n::float8 as n, run::float8 as run, kind, name, payload, at"
+
+/** Milliseconds since the epoch, by the clock of the server. */
+const serverTime = "extract(epoch from clock_timestamp())::float8 * 1000"
+
+/** Columns of a part and of a run that format 1 does not have. */
+const later = (format: number) =>
+  format === 1 ? { life: "null::text as life", origin: "null::text as origin" } : { life: "life", origin: "origin" }
+
+const visit = "seq, place, payload, at, version"
+
+/** Returns the statement that deletes ended runs and returns a row for each. A callee stays as long as its caller. */
+const deleting = (schema: string, which: string, first = "") => `with old as (
+      select n, tags from ${schema}.sluice_run as old
+      where ${which} and status in ${ended} and ${mayWrite(schema)}
+        and not exists (select from ${schema}.sluice_run as caller where caller.n = old.caller)
+        and caller is distinct from ${elsewhere}
+      ${first} for update skip locked
+    ),
+    tags as (
+      delete from ${schema}.sluice_tag where (name, value, run) in (select tag.key, tag.value, n from old, jsonb_each_text(tags) as tag)
+    ),
+    steps as (delete from ${schema}.sluice_step where run in (select n from old)),
+    parts as (delete from ${schema}.sluice_part where run in (select n from old)),
+    cells as (delete from ${schema}.sluice_cell where run in (select n from old)),
+    messages as (delete from ${schema}.sluice_message where run in (select n from old))
+    delete from ${schema}.sluice_run where n in (select n from old) returning 1`
+
+/** Id under which a signal is stored if another signal has the same id. */
+const namedId = "concat($6::text, '/', $4::text)"
+
+/** Returns the statements for the tables in a schema. Processes are notified of changes on a channel with the name of the schema. */
+const statementsIn = (schema: string, channel: string, { life, origin }: ReturnType<typeof later>) => ({
+  create: `select * from ${schema}.sluice_create($1, $2) where ${mayWrite(schema)}`,
+  startLatest: `select key, is_new, replaced from ${schema}.sluice_start_latest($1, $2) where ${mayWrite(schema)}`,
+  write: `select written, woken from ${schema}.sluice_write($1, $2) where ${mayWrite(schema)}`,
+  // The processes are notified, as one of them may have to take the run now.
+  revise: `select written, woken, (select pg_notify(${channel}, concat($1::integer)) where cardinality(written) > 0)
+    from ${schema}.sluice_write($1, $2) where ${mayWrite(schema)}`,
+  // The function is called only if the inbox is not full. Processes of earlier releases do not know a full inbox, so the function itself
+  // cannot return this result. If another signal has the same id, this one is stored with its name before the id.
+  send: `select sent->>'tag' as tag, (sent->>'message')::float8 as n, (sent->>'run')::float8 as run from (
+      select case
+        when $5 in ('signal', 'ask') and exists (
+          select from ${schema}.sluice_run as run
+          where workflow = $2 and id = $3 and status not in ${ended}
+            and not exists (select from ${schema}.sluice_message as known where known.run = run.n and known.id = stored.id)
+            and exists (
+              select from ${schema}.sluice_message as untaken
+              where untaken.run = run.n and not taken and kind = $5 and name = $6 offset ${mostSignals - 1}
+            )
+        ) then '{"tag": "Full"}'
+        else to_jsonb(${schema}.sluice_send($1, $2, $3, stored.id, $5, $6, $7, $8))
+      end as sent
+      from (
+        select case when exists (
+          select from ${schema}.sluice_message as known
+          where run = (select n from ${schema}.sluice_run where workflow = $2 and id = $3)
+            and id in ($4::text, ${namedId}) and (id = $4::text) = (name <> $6::text)
+        ) then ${namedId} else $4::text end as id offset 0
+      ) as stored
+      offset 0
+    ) as sending where ${mayWrite(schema)}`,
+
+  // The clocks of two machines differ. A wait for a time may therefore end late, but never early.
+  take: `select run as n, level as priority, due as wake_at
+    from ${schema}.sluice_take($1, $2, $3, case when $6 then $4::float8 else least($4, ${serverTime}) end, $5, ${known})
+    where ${mayWrite(schema)}`,
+  nextDue: `select min(run.wake_at) as wake_at, ${serverTime} as server_time
+    from unnest($1::text[], $2::integer[]) as served (workflow, version)
+    cross join unnest(${levels}) as level (priority) cross join lateral (
+      select wake_at from ${schema}.sluice_run
+      where workflow = served.workflow and version = served.version and priority = level.priority and wake_at is not null
+      order by wake_at limit 1
+    ) as run`,
+  // This goes from one version to the next, as most runs that wait for a time are not due.
+  backlog: `with recursive known (version) as (
+      select min(version) from ${schema}.sluice_run where workflow = $1 and wake_at is not null
+      union all
+      select (
+        select min(version) from ${schema}.sluice_run as run
+        where workflow = $1 and run.version > known.version and wake_at is not null
+      ) from known where version is not null
+    )
+    select least(count(wake_at), ${longestBacklog})::float8 as length, min(wake_at) as since
+    from known cross join unnest(${levels}) as level (priority) cross join lateral (
+      select wake_at from ${schema}.sluice_run as run
+      where workflow = $1 and run.version = known.version and run.priority = level.priority and wake_at <= $2
+      order by wake_at limit ${longestBacklog}
+    ) as due`,
+  release: `update ${schema}.sluice_run as run set owner = null, wake_at = since,
+      place = (select place from ${schema}.sluice_step as visit where visit.run = run.n and visit.seq = run.seq)
+    where owner = $1 and n <> all ($2::bigint[]) and ${mayWrite(schema)}`,
+
+  putOff: `update ${schema}.sluice_run as run set owner = null, wake_at = $3,
+      place = (select place from ${schema}.sluice_step as visit where visit.run = run.n and visit.seq = run.seq)
+    where n = any ($2::bigint[]) and owner = $1 and ${mayWrite(schema)}`,
+  bringForward: `update ${schema}.sluice_run set wake_at = $2
+    where n = $1 and owner is null and wake_at is not null and recoveries > 0 and ${mayWrite(schema)}`,
+
+  wakeWaiting: `with page as (
+      select n, place, waits_for from ${schema}.sluice_run where status = 'waiting' and workflow = $1 and n > $5 order by n limit $6
+    ),
+    woken as (
+      update ${schema}.sluice_run as run set wake_at = $4 from page
+      where run.n = page.n and run.status = 'waiting' and owner is null and (page.place = any ($3::text[]) or page.waits_for && $2::text[])
+    )
+    select count(*)::float8 as count, max(n)::float8 as last from page where ${mayWrite(schema)}`,
+  // The runs are locked in the order in which `sluice_write` locks them.
+  requeue: `with moved as materialized (
+      select n, move.queue, "hasBegun" from jsonb_to_recordset($1) as move (run bigint, queue text, "hasBegun" boolean)
+      join ${schema}.sluice_run as run on n = move.run
+      where status not in ${ended} order by n for no key update of run
+    )
+    update ${schema}.sluice_run as run set queue = moved.queue, is_first = is_first or "hasBegun" from moved
+    where run.n = moved.n and ${mayWrite(schema)}`,
+
+  key: `select n::float8 as n from ${schema}.sluice_run where workflow = $1 and id = $2`,
+  load: `select run.n::float8 as key, workflow, run.version, id, input, started_at, deadline, compensation_timeout,
+      caller::float8 as caller, tags, queue, priority, is_first, trace, ${origin}, status, since, wake_at, waits_for, notes, reason, recoveries,
+      json_build_object('seq', run.seq, 'place', visit.place, 'payload', payload, 'at', at, 'version', visit.version) as visit,
+      ${schema}.sluice_cells(run.n, run.seq + 1) as cells,
+      (select coalesce(json_agg(part), '[]') from (
+        select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part where run = run.n and seq = run.seq order by n
+      ) as part) as parts,
+      (select coalesce(json_agg(message), '[]') from (
+        select ${message} from ${schema}.sluice_message
+        where $2 and run = run.n and not taken and (kind <> 'signal' or n <= coalesce((
+          select n from ${schema}.sluice_message where run = run.n and not taken and kind = 'signal'
+          order by n limit 1 offset ${firstSignals - 1}
+        ), n))
+        order by n
+      ) as message) as inbox
+    from ${schema}.sluice_run as run join ${schema}.sluice_step as visit on visit.run = run.n and visit.seq = run.seq
+    where run.n = any ($1::bigint[])`,
+
+  inbox: `select ${message} from ${schema}.sluice_message where run = any ($1::bigint[]) and not taken order by run, n`,
+  // Runs that are already marked as awaited are not written again.
+  awaitRuns: `with told as (
+      update ${schema}.sluice_run set is_awaited = true
+      where n = any ($1::bigint[]) and not is_awaited and status not in ${ended} and ${mayWrite(schema)} returning n
+    )
+    select n::float8 as n from told union all
+    select n::float8 from ${schema}.sluice_run where n = any ($1::bigint[]) and is_awaited and status not in ${ended}`,
+  stamps: `select n::float8 as n, concat_ws(' ', status, since, waits_for::text, seq, (
+      select concat(count(*), ' ', max(n)) from ${schema}.sluice_message where run = run.n and not taken
+    )) as stamp
+    from ${schema}.sluice_run as run where n = any ($1::bigint[])`,
+  asked: `select n::float8 as n, taken as "isTaken", (
+      select value from ${schema}.sluice_part where run = message.run and kind = 'reply' and name = message.n::text
+    ) as reply
+    from ${schema}.sluice_message as message where run = $1 and name = $2 and id in ($3, concat($2::text, '/', $3::text))`,
+  // A process that takes the run at the same time has locked it, or waits for this lock.
+  withdraw: `with run as (
+      select n from ${schema}.sluice_run where n = $1 and (owner is null or status = 'undoing') for no key update
+    )
+    update ${schema}.sluice_message as message set taken = true, kind = 'withdrawn' from run
+    where message.n = $2 and message.run = run.n and not taken and ${mayWrite(schema)} returning 1`,
+  messagesSince: `select message.n::float8 as n, run::float8 as run, kind, name, payload, at
+    from ${schema}.sluice_run as run join ${schema}.sluice_message as message on message.run = run.n
+    where run.owner = $1 and not taken and (message.n > $2 or message.n = any ($3::bigint[])) order by message.n`,
+  visits: `select ${visit} from ${schema}.sluice_step where run = $1 and seq >= $2 order by seq limit $3`,
+  firstVisit: `select ${visit} from ${schema}.sluice_step where run = $1 and place = any ($2::text[]) and seq >= $3 order by seq limit 1`,
+  namedSignals: `select message.name, sender.payload as by, message.at from ${schema}.sluice_message as sender
+    join ${schema}.sluice_message as message on message.n = sender.name::bigint
+    where sender.run = $1 and sender.kind = 'by' and message.kind <> 'withdrawn' order by message.n`,
+  done: `select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part
+    where run = $1 and kind in ('branch', 'item') order by seq, n`,
+  taken: `select ${message} from ${schema}.sluice_message where run = $1 and taken and kind in ('signal', 'ask') order by n`,
+  toUndo: `select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part where run = $1 and (seq, n) < ($2, $3) and undo
+    order by seq desc, n desc limit $4`,
+  versions: `select version, count(*)::float8 as count, max(n)::float8 as last from (
+      select n, version from ${schema}.sluice_run where workflow = $1 and status = $2 and n > $3 order by n limit $4
+    ) as page group by version`,
+  cells: `select ${schema}.sluice_cells($1, $2) as cells`,
+  purge: deleting(schema, `workflow = $1 and status = $2 and since < $3`, "order by since, n limit $4"),
+  remove: deleting(schema, "n = any ($1::bigint[])"),
+  // Each part of the statement reads the tables as they were before it. A value of a cell is deleted if another one was written before the
+  // next remaining visit.
+  trim: `with old as materialized (
+      select seq from ${schema}.sluice_step as visit where run = $1 and seq < $2
+        and exists (select from ${schema}.sluice_run where n = $1 and status = any ($4::text[]))
+        and not exists (select from ${schema}.sluice_part where run = $1 and seq = visit.seq and undo)
+      order by seq limit $3
+    ),
+    steps as (delete from ${schema}.sluice_step where run = $1 and seq in (select seq from old)),
+    parts as (delete from ${schema}.sluice_part where run = $1 and seq in (select seq from old)),
+    cells as (
+      delete from ${schema}.sluice_cell as cell where run = $1 and seq <= (select max(seq) from old)
+        and (select min(seq) from ${schema}.sluice_cell as next where run = $1 and name = cell.name and seq > cell.seq) < (
+          select min(seq) from ${schema}.sluice_step as visit
+          where run = $1 and seq > cell.seq and seq not in (select seq from old)
+        )
+    ),
+    messages as (
+      delete from ${schema}.sluice_message where run = $1 and taken
+        and at < (
+          select at from ${schema}.sluice_step where run = $1 and seq > (select max(seq) from old) order by seq limit 1
+        )
+        and n::text not in (
+          select name from ${schema}.sluice_part where run = $1 and kind = 'reply' and seq not in (select seq from old)
+        )
+    )
+    select count(*)::float8 as count from old where ${mayWrite(schema)}`,
+
+  note: `select text from ${schema}.sluice_note where name = $1`,
+  writeNote: `with before as (select text from ${schema}.sluice_note where name = $1),
+    written as (
+      insert into ${schema}.sluice_note (name, text) select $1, $2 where ${mayWrite(schema)}
+      on conflict (name) do update set text = excluded.text
+    )
+    select text from before`,
+  replaceNote: `insert into ${schema}.sluice_note as note (name, text) select $1, $2 where ${mayWrite(schema)}
+    on conflict (name) do update set text = excluded.text where note.text = $3 returning 1`,
+
+  join: `with me as (
+      insert into ${schema}.sluice_process (beats, beats_every, server, knows)
+        values (0, $1, pg_postmaster_start_time(), ${known}) returning n
+    )
+    select n, pg_advisory_lock(${lock(schema, "n")}) from me`,
+  appear: `select pg_notify(${channel}, $1::integer::text)`,
+  rejoin: `with me as (
+      update ${schema}.sluice_process set beats = beats + 1, server = pg_postmaster_start_time() where n = $1 returning n
+    )
+    select pg_try_advisory_lock(${lock(schema, "n")}) as is_held from me`,
+  beat: `update ${schema}.sluice_process set beats = beats + 1 where n = $1`,
+  // A process of the previous release has only one lock.
+  peer: `with peer as materialized (
+      select n, beats, beats_every, server = pg_postmaster_start_time() as is_known
+      from ${schema}.sluice_process
+      where n <> $1 order by n < $1 desc, n desc limit 1
+    )
+    select *, not pg_try_advisory_xact_lock_shared(${lock(schema, "-n")}) as has_two from peer`,
+  hasWorkers: `select exists (select from ${schema}.sluice_process join ${held(schema)} on abs(objid::integer) = n) as found`,
+
+  // Without this setting, a session that waits for a lock does not notice that its process has died.
+  noticeEnd: `select set_config(name, '20', false) from pg_settings where name = 'client_connection_check_interval'`,
+  holder: `select pid from ${held(schema)} where objid::integer = $1 and pid <> pg_backend_pid()`,
+  hold: `select pg_advisory_lock(${lock(schema, "$1")})`,
+  tryToHold: `select pg_try_advisory_lock(${lock(schema, "$1")}) as is_held`,
+  // Neither the end of the wait nor the end of this process may be an error, as the server would log it.
+  awaitEnd: (n: number, wait: number) =>
+    `do ${constant(`begin
+      set local lock_timeout = ${wait};
+      perform pg_advisory_xact_lock_shared(${lock(schema, `${n}`)});
+    exception when lock_not_available or query_canceled then null;
+    end`)}`,
+  locks: `select not pg_try_advisory_xact_lock_shared(${lock(schema, "$1")}) as listens,
+    not pg_try_advisory_xact_lock_shared(${lock(schema, "-$1::integer")}) as watches`,
+  look: `select ${schema}.sluice_look() as is_left where ${mayWrite(schema)}`,
+  leave: `select ${schema}.sluice_leave($1)`
+})
+
+/**
+ * Adds the statement that sends a signal with the name of its operator. The name is a message that is already taken, so that earlier
+ * releases ignore it.
+ */
+const withSender = (schema: string, statements: ReturnType<typeof statementsIn>) => ({
+  ...statements,
+  sendNamed: `with sent as materialized (${statements.send}),
+    sender as (
+      insert into ${schema}.sluice_message (run, kind, name, payload, at, taken)
+        select run, 'by', n::text, $9, $8, true from sent where tag = 'Sent'
+    )
+    select * from sent`
+})
+
+export const statementsOf = (schema: string, format: number) =>
+  withSender(identifier(schema), statementsIn(identifier(schema), constant(schema), later(format)))
+
+export type Statements = ReturnType<typeof statementsOf>

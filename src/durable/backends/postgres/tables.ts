@@ -1,0 +1,171 @@
+/**
+ * Tables of a journal in a server, and the server functions that write them. They can be in the same database as the tables of a program.
+ *
+ * Writes that have to be correct despite concurrent writers are functions of the server. Such a function first locks the runs, then reads
+ * them, and takes one round trip. A process that stops, or has a slow connection, therefore does not keep a run locked.
+ *
+ * The `owner` of a run is the process that executes it. Only the row of a run without an owner has the place of the run. Otherwise, each
+ * transition would have to change the indexes, and the present visit has the place, too.
+ */
+import { Clock, Effect, type Scope } from "effect"
+import type { SqlError } from "effect/sql/SqlError"
+import { JournalUnavailable } from "../../journal/durableErrors.ts"
+import { oldestWriter, oldestWriterName, refusalOf } from "../../journal/oldestWriter.ts"
+import { despiteLimits, failure, isForbidden, isLocked, type Pool, refused, withoutLimits } from "./connection.ts"
+import { format1 } from "./formats/format1.ts"
+import { format2 } from "./formats/format2.ts"
+import { format3 } from "./formats/format3.ts"
+import { format4 } from "./formats/format4.ts"
+import { constant, identifier } from "./names.ts"
+
+/**
+ * Statements for each format that upgrade the tables of the format before it. Published statements never change: a change is a further
+ * format.
+ */
+const upgrades: ReadonlyArray<ReadonlyArray<string>> = [format1, format2, format3, format4]
+
+/** Format of the tables in this release. */
+export const newest = upgrades.length
+
+/** Name of the table with the formats that were installed. */
+const made = "sluice_migration"
+
+/**
+ * Longest wait of an upgrade for a table, in milliseconds. An open transaction may use the table, and all later statements for the table wait
+ * behind the upgrade. The server needs a second to stop an automatic vacuum of the table.
+ */
+const longestWait = 2000
+
+/** Pause after such a wait, in which other processes continue their runs. */
+const pause = "5 seconds"
+
+/** Longest time for which a frozen process keeps its turn to upgrade, in milliseconds. */
+const longestTurn = 60_000
+
+/** Executes statements on one connection. `Row` describes the columns, and the statement has to return them. */
+type Query = <Row>(sql: string, ...parameters: ReadonlyArray<unknown>) => Effect.Effect<ReadonlyArray<Row>, SqlError>
+
+const reserve = (client: Pool): Effect.Effect<Query, SqlError, Scope.Scope> =>
+  Effect.map(
+    client.reserve,
+    (connection): Query =>
+      (sql, ...parameters) =>
+        connection.execute(sql, parameters, undefined)
+  )
+
+/**
+ * Creates the tables if there are none, and returns their format. Tables of an older release stay unchanged until a process `works` on
+ * runs, as processes of that release may still use them. If there is nothing to create, the role needs no right to do so.
+ */
+export const prepare = (client: Pool, schema: string, works: boolean): Effect.Effect<number, JournalUnavailable> =>
+  Effect.gen(function* () {
+    const query = yield* reserve(client)
+    const rollback = Effect.ignore(despiteLimits(query("rollback")))
+    // Each statement has to read the changes that others have committed before it.
+    const begin = Effect.andThen(query("begin isolation level read committed"), query(withoutLimits("transaction")))
+    yield* despiteLimits(Effect.onError(begin, () => rollback))
+    return yield* Effect.gen(function* () {
+      yield* query(`set local idle_in_transaction_session_timeout = ${longestTurn}`)
+      // One process tries the upgrade, and keeps this turn during its pauses. Otherwise the next one would hold up all runs in each pause.
+      if (works) yield* query("select pg_advisory_xact_lock(hashtextextended($1, 0))", `upgrade of ${schema}`)
+      const format = yield* whenUnlocked(query, upgrade(query, schema, works))
+      yield* query("commit")
+      return format
+    }).pipe(Effect.onError(() => rollback))
+  }).pipe(
+    Effect.scoped,
+    Effect.catchIf(isForbidden, ({ reason }) => new JournalUnavailable({ reason: whatIsMissing(schema, reason) })),
+    Effect.catch(failure)
+  )
+
+/** Creates or upgrades the tables within a transaction, and returns their format. */
+const upgrade = (query: Query, schema: string, works: boolean): Effect.Effect<number, JournalUnavailable | SqlError> =>
+  Effect.gen(function* () {
+    // Several processes may start at once. If this one read the tables before it has the lock, the process that creates them would wait for
+    // it.
+    yield* query("select pg_advisory_xact_lock(hashtext($1))", made)
+    yield* query(`set local lock_timeout = ${longestWait}`)
+    const format = yield* readFormat(query, schema)
+    if (format > newest) yield* checkNewer(query, schema, format)
+    if (format >= newest || (format > 0 && !works)) return Math.min(format, newest)
+    const [found] = yield* query("select from pg_namespace where nspname = $1", schema)
+    if (found === undefined) yield* query(`create schema ${identifier(schema)}`)
+    yield* query(`set local search_path = ${identifier(schema)}`)
+    if (format === 0)
+      yield* query(`create table ${made} (
+        migration_id integer primary key, created_at timestamptz not null default now(), name text not null
+      )`)
+    for (const [at, statements] of upgrades.entries()) {
+      if (at < format) continue
+      for (const statement of statements) yield* query(statement)
+      yield* query(`insert into ${made} (migration_id, name) values (${at + 1}, 'sluice')`)
+    }
+    yield* query(
+      "insert into sluice_note (name, text) values ($1, $2) on conflict (name) do update set text = excluded.text",
+      oldestWriterName,
+      oldestWriter
+    )
+    return newest
+  })
+
+/** Repeats an upgrade until no open transaction uses the tables. A failed attempt frees its locks before the pause. */
+const whenUnlocked = (
+  query: Query,
+  upgrading: Effect.Effect<number, JournalUnavailable | SqlError>
+): Effect.Effect<number, JournalUnavailable | SqlError> => {
+  const attempt = Effect.tapError(upgrading, (error) => (isLocked(error) ? query("rollback to upgrade") : Effect.void))
+  return Effect.andThen(query("savepoint upgrade"), attempt).pipe(
+    Effect.catchIf(isLocked, () =>
+      Effect.andThen(Effect.logWarning(inUse), Effect.retry(Effect.delay(attempt, pause), { while: isLocked }))
+    ),
+    Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
+  )
+}
+
+const inUse =
+  "The tables of the journal cannot be upgraded while an open transaction uses them: end it. The upgrade is tried again every few seconds"
+
+/** Returns the statements that upgrade the tables of a format to those of this release. */
+export const statementsFrom = (format: number): ReadonlyArray<string> => upgrades.slice(format).flat()
+
+/** Returns the query for the oldest format whose release may write. `tables` is the quoted name of the schema. */
+const oldestIn = (tables: string): string =>
+  `select text from ${tables}.sluice_note where name = ${constant(oldestWriterName)}`
+
+/** Fails for tables of a newer release that this one may not use. */
+const checkNewer = (query: Query, schema: string, format: number): Effect.Effect<void, JournalUnavailable | SqlError> =>
+  Effect.flatMap(
+    query<{ text: string }>(oldestIn(identifier(schema))),
+    ([note]) => refusalOf(format, newest, note?.text) ?? Effect.void
+  )
+
+/**
+ * Returns the same check as a condition for statements that write. It is true, or it fails the statement. Plain SQL cannot raise an error,
+ * so the condition casts a text that `failure` recognises. An upgrade can wait for all checked writes by locking `sluice_migration`.
+ */
+export const mayWrite = (tables: string): string => `(
+      select case
+        when format <= ${newest} then true
+        when (${oldestIn(tables)})::integer <= ${newest} then true
+        else concat_ws(' ', '${refused}', format, ${newest})::boolean
+      end
+      from (select max(migration_id) as format from ${tables}.${made}) as present
+    )`
+
+/** Returns the format of the tables in a schema; 0 if there are none. */
+export const formatOf = (client: Pool, schema: string): Effect.Effect<number, SqlError> =>
+  Effect.scoped(Effect.flatMap(reserve(client), (query) => readFormat(query, schema)))
+
+const readFormat = (query: Query, schema: string): Effect.Effect<number, SqlError> =>
+  Effect.gen(function* () {
+    const table = `${identifier(schema)}.${made}`
+    const found = yield* query(`select where to_regclass(${constant(table)}) is not null`)
+    if (found.length === 0) return 0
+    const [last] = yield* query<{ version: number }>(`select max(migration_id) as version from ${table}`)
+    return Number(last?.version)
+  })
+
+const whatIsMissing = (schema: string, { cause }: SqlError["reason"]): string =>
+  `The role needs the right to use the tables in schema '${schema}', and to create them if they are missing or of an older version: ${
+    cause instanceof Error ? cause.message : cause
+  }`

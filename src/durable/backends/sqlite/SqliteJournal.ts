@@ -1,0 +1,340 @@
+/**
+ * Journal in a file, for the runs of one machine. It needs Node 24 or later, and uses Node's own SQLite.
+ *
+ * Any number of processes may use the file to start runs, to send signals and to read runs. One process at a time executes the runs. When
+ * it dies, another one continues them at once.
+ *
+ * The file may also have tables of the program. There are further files with its name beside it. `-wal` and `-shm` belong to SQLite and to
+ * the database. `-owner0`, `-owner1` and `-bell` have no data.
+ *
+ * All these files have to be on a disk of this machine, as locks on network disks are not reliable. In a process that uses the files, only
+ * SQLite may open them. If other code opens and closes one, for example to copy it, the process loses its locks.
+ */
+import { utimes, watch, writeFileSync } from "node:fs"
+import { Duration, Effect, Function, Layer, Option, RcRef, type Scope } from "effect"
+import { InvalidOptions } from "../../../core/base/Errors.ts"
+import { periodProblems } from "../../../core/base/numbersAndTimes.ts"
+import type { JournalUnavailable } from "../../journal/durableErrors.ts"
+import { EndWaiters } from "../../journal/EndWaiters.ts"
+import { areAlike, type Codecs, codecProblems, encoded } from "../../journal/encodedJournal.ts"
+import { type Counts, isEnded, Journal } from "../../journal/Journal.ts"
+import { isWorkedOn } from "../../journal/runStatus.ts"
+import type { SqliteOptions } from "../journalOptions.ts"
+import { attempt } from "./connection.ts"
+import { Database } from "./Database.ts"
+import { filenameProblems, realPath } from "./fileProblems.ts"
+import { Owner } from "./Owner.ts"
+import { Runs } from "./Runs.ts"
+import { transactionIn } from "./sqlClient.ts"
+
+export type { Codec } from "../../journal/encodedJournal.ts"
+export type * from "./deprecated.ts"
+export { sqlClient } from "./sqlClient.ts"
+
+const make = (
+  filename: string,
+  lease: number,
+  codec: Codecs | undefined
+): Effect.Effect<Journal, JournalUnavailable, Scope.Scope> =>
+  Effect.gen(function* () {
+    const database = yield* Database.open(
+      filename,
+      () => begun(),
+      () => runs.epoch()
+    )
+    const runs = new Runs(database.db, () => database.afterCommit(ring))
+    const turns = new Owner(filename, lease, database, runs)
+
+    const bell = `${filename}-bell`
+    /** Called at the start of each transaction that writes. Notifies the owner after the commit, if that is another process. */
+    const begun = () => {
+      turns.check()
+      if (turns.held === undefined) database.afterCommit(ring)
+    }
+    const ring = () => {
+      const now = new Date()
+      utimes(bell, now, now, () => {})
+    }
+
+    /** Callers of `own` in this process. The process stays the owner as long as there is one. */
+    const owners = new Set<{ readonly changed: () => void; readonly lost: () => void }>()
+    const notifyOwners = () => {
+      for (const { changed } of owners) changed()
+    }
+    const stopOwners = () => {
+      for (const { lost } of owners) lost()
+    }
+
+    const ends = new EndWaiters()
+    /** Checks whether awaited runs have ended that another process executes. */
+    const lookForEnds = () => {
+      const awaited = turns.held === undefined ? ends.runs : []
+      if (awaited.length === 0) return
+      Effect.runFork(
+        Effect.ignore(
+          Effect.map(
+            database.read(() => runs.ended(awaited)),
+            (ended) => {
+              for (const run of ended) ends.notify(run)
+            }
+          )
+        )
+      )
+    }
+
+    /** This process receives notifications as long as one of its callers executes runs, or waits for the end of a run. */
+    const hearing = yield* RcRef.make({
+      acquire: listen(bell, () => {
+        notifyOwners()
+        lookForEnds()
+      })
+    })
+    const turn = yield* RcRef.make({ acquire: Effect.andThen(RcRef.get(hearing), turns.own(notifyOwners, stopOwners)) })
+
+    /**
+     * Executes a write operation in the transaction of the caller, if it has one on this file. The owner of the runs is notified after the
+     * commit.
+     */
+    const join = <A>(write: (runs: Runs) => A, otherwise: Effect.Effect<A, JournalUnavailable>) =>
+      Effect.withFiber<A, JournalUnavailable>((fiber) => {
+        const transaction = transactionIn(fiber.context, filename)
+        if (transaction === undefined) return otherwise
+        transaction.afterCommit(turns.held === undefined ? ring : notifyOwners)
+        return attempt(filename, () => write(transaction.runs))
+      })
+
+    const journal: Journal = {
+      create: (run) =>
+        join(
+          (runs) => runs.start({ ...run, wakeAt: run.wakeAt ?? run.startedAt }, false),
+          database.write(() => {
+            const { held } = turns
+            const created = runs.start(run, held !== undefined && run.wakeAt === undefined)
+            if (created.isHeld) database.afterCommit(() => held?.add(created.key))
+            return created
+          })
+        ),
+
+      commit: (change) => {
+        const { held } = turns
+        return database.write(() => {
+          // If this process has lost its runs since, changes from before are lost, even if it owns the runs again.
+          if (held !== turns.held || !held?.has(change.run)) return "Lost"
+          const committed = runs.write(change, true)
+          const { standing } = change
+          if (committed !== "Lost" && committed !== "Told" && standing !== undefined && !isWorkedOn(standing))
+            database.afterCommit(() => {
+              held.delete(change.run)
+              if (isEnded(standing.status)) ends.notify(change.run)
+            })
+          return committed
+        })
+      },
+
+      take: (served, now, limit) =>
+        database.write(() => {
+          const { held } = turns
+          if (held === undefined) return []
+          const taken = runs.take(served, now, limit)
+          database.afterCommit(() => {
+            for (const { key } of taken) held.add(key)
+          })
+          return taken
+        }),
+
+      putOff: (keys, until) =>
+        database.write(() => {
+          const { held } = turns
+          if (held === undefined) return
+          runs.putOff(keys, until)
+          database.afterCommit(() => {
+            for (const key of keys) held.delete(key)
+          })
+        }),
+
+      bringForward: (key, at) => database.write(() => runs.bringForward(key, at)),
+
+      wakeWaiting: (which, at, after, limit) => database.write(() => runs.wakeWaiting(which, at, after, limit)),
+
+      requeue: (moves) => database.write(() => runs.requeue(moves)),
+
+      nextDue: (served) => database.read(() => runs.nextDue(served)),
+      backlog: (workflow, now) => database.read(() => runs.backlog(workflow, now)),
+      send: ({ id, workflow }, message) =>
+        join(
+          (runs) => {
+            const delivery = runs.send(workflow, id, message)
+            // No process may receive the message before the transaction has ended.
+            return delivery._tag === "Sent" ? { _tag: "Known" } : delivery
+          },
+          database.write(() => runs.send(workflow, id, message))
+        ),
+      inbox: (keys) => database.read(() => runs.inbox(keys)),
+      asked: (run, signal, id) => database.read(() => runs.asked(run, signal, id)),
+      withdraw: (run, n) => database.write(() => runs.withdraw(run, n)),
+      lastMessage: database.read(() => runs.lastMessage()),
+      messagesSince: (n) => database.read(() => (turns.held === undefined ? [] : runs.messagesSince(n))),
+      hasWorkers: database.read(() => turns.hasOwner),
+      find: (workflow, id) =>
+        database.read(() => {
+          const run = runs.find(workflow, id)
+          return run && runs.load(run)
+        }),
+      awaitEnd: (run) =>
+        Effect.andThen(
+          RcRef.get(hearing),
+          ends.wait(
+            run,
+            Effect.suspend(() =>
+              turns.held === undefined
+                ? database.write(() => runs.awaitEnd(run))
+                : database.read(() => runs.ended([run]).length > 0)
+            )
+          )
+        ).pipe(Effect.scoped),
+      stamps: (keys) => database.read(() => runs.stamps(keys)),
+      visits: (run, from, limit) => database.read(() => runs.visits(run, from, limit)),
+      firstVisit: (run, places, from) => database.read(() => runs.firstVisit(run, places, from)),
+      namedSignals: (run) => database.read(() => runs.namedSignals(run)),
+      past: (run) => database.read(() => runs.past(run)),
+      toUndo: (run, before, limit) => database.read(() => runs.toUndo(run, before, limit)),
+      list: (filter, before, limit) =>
+        database.read(() => runs.list(filter, before ?? Number.POSITIVE_INFINITY, limit)),
+      counts: (workflow, statuses, { limit = Number.POSITIVE_INFINITY, place } = {}) =>
+        Effect.gen(function* () {
+          const counts: { -readonly [S in keyof Counts]: Counts[S] } = {}
+          for (let rest = statuses.map((status) => ({ status, before: Number.POSITIVE_INFINITY })); rest.length > 0; ) {
+            const pages = yield* database.read(() =>
+              rest.map(({ before, status }) => {
+                const most = Math.min(countedAtOnce, limit - (counts[status] ?? 0))
+                return { status, most, ...runs.count(workflow, status, place, before, most) }
+              })
+            )
+            for (const { count, status } of pages) if (count > 0) counts[status] = (counts[status] ?? 0) + count
+            rest = pages.flatMap(({ count, last, most, status }) =>
+              count === most && counts[status]! < limit ? [{ status, before: last }] : []
+            )
+            if (rest.length > 0) yield* Effect.yieldNow
+          }
+          return counts
+        }),
+      versions: (workflow, status, after, limit) => database.read(() => runs.versions(workflow, status, after, limit)),
+      cellsAt: (run, seq) => database.read(() => runs.cells(run, seq)),
+      revise: (change, from) =>
+        join(
+          (runs) => runs.revise(change, from),
+          database.write(() => runs.revise(change, from))
+        ),
+      purge: (workflow, status, endedBefore, limit) =>
+        database.write(() => runs.purge(workflow, status, endedBefore, limit)),
+      trim: (run, before, limit) => database.write(() => runs.trim(run, before, limit)),
+      remove: (keys) => database.write(() => runs.remove(keys)),
+      note: (name, text) =>
+        text === undefined
+          ? database.read(() => runs.note(name, undefined))
+          : database.write(() => runs.note(name, text)),
+      replaceNote: (name, before, text) => database.write(() => runs.replaceNote(name, before, text)),
+
+      own: (changed, lost = Function.constVoid) =>
+        Effect.gen(function* () {
+          yield* RcRef.get(turn)
+          const owner = { changed, lost }
+          owners.add(owner)
+          yield* Effect.addFinalizer(() => Effect.sync(() => owners.delete(owner)))
+        })
+    }
+    return codec === undefined ? journal : encoded(journal, codec)
+  })
+
+/** Number of runs that are counted at once, as counting blocks the event loop. */
+const countedAtOnce = 10_000
+
+/** Time between two checks for changes without a notification, in milliseconds. */
+const lookEvery = 30_000
+
+/**
+ * Calls a function whenever a file was touched. Also calls it at regular intervals, as the system may not be able to watch further files.
+ */
+const listen = (bell: string, rung: () => void): Effect.Effect<void, JournalUnavailable, Scope.Scope> =>
+  Effect.gen(function* () {
+    yield* attempt(bell, () => writeFileSync(bell, ""))
+    const watching = attempt(bell, () => watch(bell, { persistent: false }, rung).on("error", () => {}))
+    const watcher = yield* Effect.option(watching)
+    const timer = setInterval(rung, lookEvery).unref()
+    yield* Effect.addFinalizer(() =>
+      Effect.sync(() => {
+        clearInterval(timer)
+        Option.map(watcher, (watcher) => watcher.close())
+      })
+    )
+  })
+
+/** Layers of one file in this process. */
+interface Shared {
+  /** One Layer for each codec, the oldest first. */
+  readonly layers: Array<{ readonly codec: Codecs | undefined; readonly layer: JournalLayer }>
+  /** The Layer of each open journal. All of them are the same one. */
+  readonly open: Array<JournalLayer>
+}
+
+type JournalLayer = Layer.Layer<Journal, JournalUnavailable>
+
+/**
+ * Layers by their files. Layers of workflows with the same file share its journal. Otherwise, a second journal in the same process could
+ * only execute runs after the first one has closed.
+ */
+const files = new Map<string, Shared>()
+
+/** Returns the Layer of a file for a codec. Without a codec, it is the Layer that is open, or else the one with the latest codec. */
+const sharedLayer = (path: string, lease: number, codec: Codecs | undefined): JournalLayer => {
+  const { layers, open } = files.get(path) ?? { layers: [], open: [] }
+  files.set(path, { layers, open })
+  const known = codec === undefined ? layers.at(-1) : layers.find((known) => areAlike(known.codec, codec))
+  if (known !== undefined)
+    return codec === undefined && layers.length > 1 ? Layer.suspend(() => open[0] ?? known.layer) : known.layer
+  const opening = Effect.acquireRelease(
+    Effect.sync(() => {
+      if (open.every((other) => other === layer)) return open.push(layer)
+      const problem = `'${path}' is open in this process with another \`codec\`, or without one: give all its Layers the same \`codec\`, or close the other Layer first`
+      throw new InvalidOptions({ of: "SqliteJournal.layer", problems: [problem] })
+    }),
+    () => Effect.sync(() => open.pop())
+  )
+  const layer: JournalLayer = Layer.effect(Journal, Effect.andThen(opening, make(path, lease, codec)))
+  layers.push({ codec, layer })
+  return layer
+}
+
+/**
+ * Journal in a file. Workflows of one program may share the file, with the same Layer or with one Layer each. The options of the first
+ * Layer for a file apply to all later ones that have no `codec`, or one with the same effect. A Layer with another `codec` has its own
+ * options. It dies with `InvalidOptions` if it is built while the file is open with the earlier `codec`, or without one.
+ *
+ * Fails with `JournalUnavailable` if the file cannot be opened or is not a SQLite database, and on a Node without SQLite. It also fails if
+ * a newer release has upgraded the file so that this release cannot write it. Throws `InvalidOptions` for a `filename` that is not a path,
+ * such as `:memory:`, and for an invalid `lease` or `codec`.
+ *
+ * ```ts
+ * import { Layer, Schema } from "effect"
+ * import { Workflow } from "sluice"
+ * import * as Durable from "sluice/durable"
+ * import * as SqliteJournal from "sluice/durable/sqlite"
+ *
+ * class Greeting extends Workflow.define("Greeting")
+ *   .state("Greet", Schema.String, ["Greeted"])
+ *   .exit("Greeted", Schema.String)
+ *   .start("Greet") {}
+ *
+ * const greeting = Greeting.implement({ Greet: ({ payload, to }) => to.Greeted(`Hello ${payload}`) })
+ * const live = Durable.layer(greeting).pipe(Layer.provide(SqliteJournal.layer({ filename: "greetings.db" })))
+ * ```
+ */
+export const layer = ({
+  codec,
+  filename,
+  lease = "10 seconds"
+}: SqliteOptions): Layer.Layer<Journal, JournalUnavailable> => {
+  const problems = [...filenameProblems(filename), ...periodProblems("lease", lease), ...codecProblems(codec)]
+  if (problems.length > 0) throw new InvalidOptions({ of: "SqliteJournal.layer", problems })
+  return sharedLayer(realPath(filename), Duration.toMillis(Duration.fromInputUnsafe(lease)), codec)
+}

@@ -1,0 +1,149 @@
+/**
+ * Effect's `SqlClient` on the file of a journal. A program can have its own tables beside the runs, and write both in one transaction.
+ */
+import type { DatabaseSync } from "node:sqlite"
+import { Context, Effect, Function, Layer, Option, Semaphore, Stream } from "effect"
+import * as Reactivity from "effect/reactivity/Reactivity"
+import { SqlClient, type SqlConnection, SqlError, Statement } from "effect/sql"
+import { InvalidOptions } from "../../../core/base/Errors.ts"
+import type { JournalUnavailable } from "../../journal/durableErrors.ts"
+import { connect, whileLocked } from "./connection.ts"
+import { filenameProblems, realPath } from "./fileProblems.ts"
+import { Runs } from "./Runs.ts"
+import { valuesOf } from "./values.ts"
+
+/** Connection to the file of a journal. */
+export class Connection implements SqlConnection.Connection {
+  readonly filename: string
+  readonly db: DatabaseSync
+  /** Functions to call when the present transaction is on disk. */
+  private followUps: Array<() => void> = []
+  private ownRuns: Runs | undefined
+
+  constructor(db: DatabaseSync, filename: string) {
+    this.db = db
+    this.filename = filename
+  }
+
+  /** Runs in the file, in the state that the present transaction reads. */
+  get runs(): Runs {
+    this.ownRuns ??= new Runs(this.db, Function.constVoid)
+    this.ownRuns.epoch()
+    return this.ownRuns
+  }
+
+  afterCommit(followUp: () => void): void {
+    this.followUps.push(followUp)
+  }
+
+  execute(
+    sql: string,
+    params: ReadonlyArray<unknown>,
+    transformRows: (<A extends object>(row: ReadonlyArray<A>) => ReadonlyArray<A>) | undefined
+  ) {
+    const rows = this.all<object>(sql, params, false)
+    return transformRows === undefined ? rows : Effect.map(rows, transformRows)
+  }
+
+  executeRaw(sql: string, params: ReadonlyArray<unknown>) {
+    return this.all(sql, params, false)
+  }
+
+  executeStream(sql: string, params: ReadonlyArray<unknown>, transformRows: Parameters<Connection["execute"]>[2]) {
+    return Stream.fromIterableEffect(this.execute(sql, params, transformRows))
+  }
+
+  executeValues(sql: string, params: ReadonlyArray<unknown>) {
+    return this.all<ReadonlyArray<unknown>>(sql, params, true)
+  }
+
+  executeValuesUnprepared(sql: string, params: ReadonlyArray<unknown>) {
+    return this.executeValues(sql, params)
+  }
+
+  executeUnprepared(sql: string, params: ReadonlyArray<unknown>, transformRows: Parameters<Connection["execute"]>[2]) {
+    return Effect.tap(this.execute(sql, params, transformRows), () =>
+      Effect.sync(() => {
+        if (this.db.isTransaction) return
+        const followUps = this.followUps.splice(0)
+        if (sql === "COMMIT") for (const followUp of followUps) followUp()
+      })
+    )
+  }
+
+  private all<Row>(
+    sql: string,
+    params: ReadonlyArray<unknown>,
+    asArrays: boolean
+  ): Effect.Effect<ReadonlyArray<Row>, SqlError.SqlError> {
+    return Effect.withFiber((fiber) => {
+      const readsBigInts = fiber.getRef(SqlClient.SafeIntegers)
+      const result = whileLocked(() => {
+        const values = valuesOf(sql, params)
+        const statement = this.db.prepare(sql)
+        statement.setReturnArrays(asArrays)
+        statement.setReadBigInts(readsBigInts)
+        // Only the program knows the type of the rows.
+        return statement.all(...values) as ReadonlyArray<unknown> as ReadonlyArray<Row>
+      })
+      return Effect.mapError(result, sqlError)
+    })
+  }
+}
+
+const sqlError = (cause: unknown): SqlError.SqlError => {
+  // Effect expects the error code of SQLite under the name that other drivers use.
+  const error = cause instanceof Error && "errcode" in cause ? Object.assign(cause, { errno: cause.errcode }) : cause
+  const message = cause instanceof Error ? cause.message : "The statement failed"
+  return new SqlError.SqlError({ reason: SqlError.classifySqliteError(error, { message, operation: "execute" }) })
+}
+
+/** Present transaction of an Effect, for all clients of this module. */
+const Transaction = Context.Service<SqlClient.TransactionConnection, SqlClient.TransactionConnection.Service>(
+  "sluice/SqliteTransaction"
+)
+
+/** Returns the connection of the transaction on a file that an Effect is in; `undefined` if it is in none. */
+export const transactionIn = (context: Context.Context<never>, filename: string): Connection | undefined => {
+  const [connection] = Option.getOrElse(Context.getOption(context, Transaction), () => [])
+  return connection instanceof Connection && connection.filename === filename ? connection : undefined
+}
+
+/**
+ * Provides Effect's `SqlClient` on the file of a journal. Within `sql.withTransaction`, starts, signals and cancellations of runs are part
+ * of the transaction. For example, an order is never stored without its run, and no run starts without its order.
+ *
+ * While a transaction is open, all runs in the file wait for its end. Use it for SQL only, and not for calls to other systems.
+ *
+ * A statement accepts text, numbers, bytes and `null`. A `Date` is written as text in ISO 8601, `true` as 1, `false` as 0 and `undefined`
+ * as `null`. Any other value fails with `SqlError`.
+ */
+export const sqlClient = ({
+  filename
+}: {
+  readonly filename: string
+}): Layer.Layer<SqlClient.SqlClient, JournalUnavailable> => {
+  const problems = filenameProblems(filename)
+  if (problems.length > 0) throw new InvalidOptions({ of: "SqliteJournal.sqlClient", problems })
+  const path = realPath(filename)
+  return Layer.effect(
+    SqlClient.SqlClient,
+    Effect.gen(function* () {
+      const connection = new Connection(yield* connect(path), path)
+      const acquirers = SqlClient.makeSqliteAcquirers({
+        connection: Effect.succeed(connection),
+        semaphore: yield* Semaphore.make(1),
+        isTransaction: ({ db }) => db.isTransaction
+      })
+      return yield* SqlClient.make({
+        ...acquirers,
+        compiler: Statement.makeCompilerSqlite(),
+        driver: "node:sqlite",
+        spanAttributes: [["db.system.name", "sqlite"]],
+        transactionService: Transaction,
+        beginTransaction: "BEGIN IMMEDIATE",
+        releaseSavepoint: (name) => `RELEASE SAVEPOINT ${name}`
+      })
+    })
+  ).pipe(Layer.provide(Reactivity.layer))
+}

@@ -1,0 +1,271 @@
+/** Statements for SQLite, except those for lists. Each one finds its rows by an index, however many there are. */
+import type { DatabaseSync, StatementSync } from "node:sqlite"
+import { firstSignals, longestBacklog, mostSignals, priorities } from "../../journal/Journal.ts"
+import { presentPlace } from "../list.ts"
+
+/** Returns the statement that writes the row of a run. Format 1 does not have `column`. */
+const insertRun = (
+  column = "",
+  value = ""
+): string => `insert into sluice_run (workflow, id, version, input, started_at,
+      deadline, compensation_timeout, caller, tags, queue, priority, trace, status, since, wake_at, waits_for, notes, held, seq,
+      place, recoveries${column})
+    values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, '[]', ?, ?, 0, ?, 0${value})
+    on conflict do nothing`
+
+/** Returns the statement that writes a part, in the same way. */
+const insertPart = (
+  column = "",
+  value = ""
+): string => `insert into sluice_part (run, seq, n, state, kind, name, value, undo${column})
+    values (?, ?, ?, ?, ?, ?, ?, ?${value})`
+
+/** Returns the statement that gives a run to its owner. Formats before 4 do not have the column `began`. */
+const takeRun = (
+  began = ""
+): string => `update sluice_run set status = iif(status in ('waiting', 'queued'), 'running', status),
+      since = iif(status in ('waiting', 'queued'), ?1, since), wake_at = null, waits_for = '[]', held = 1${began}
+    where n = ?2`
+
+/**
+ * Condition that a run may be deleted: it has ended, and its caller, if any, is deleted. SQLite only uses an index with a condition if the
+ * query repeats this condition. The index of the first two formats has the list, and the index of the third one has the comparisons.
+ */
+const isOver = `status in ('done', 'undone', 'failed', 'cancelled')
+      and (status = 'done' or status = 'undone' or status = 'failed' or status = 'cancelled')
+      and not exists (select 1 from sluice_run as caller where caller.n = old.caller) and old.caller is not -1`
+
+export const statements = {
+  owner: "select epoch, version from sluice_journal",
+  prepareEpoch: "update sluice_owner set epoch = ?",
+  nextEpoch: "update sluice_journal set epoch = ? where epoch = ?",
+
+  // As long as a process of the first release executes the runs, new runs have the format of that release.
+  createRun: insertRun(", origin", ", iif((select epoch from sluice_owner) >= 0, ?, null)"),
+  createTag: "insert into sluice_tag (name, value, run) values (?, ?, ?)",
+  find: "select * from sluice_run where workflow = ? and id = ?",
+  run: "select * from sluice_run where n = ?",
+  // Most runs have no rows in the other tables, so these tables are not read for them. Cross joins keep the order of the keys.
+  listed: `select run.*, visit.seq as visit_seq, visit.place as visit_place, visit.payload, visit.at,
+      visit.version as visit_version,
+      exists (select 1 from sluice_cell where run = run.n) as has_cells,
+      exists (select 1 from sluice_part where run = run.n and seq = visit.seq) as has_parts
+    from json_each(?) as listed
+    cross join sluice_run as run on run.n = listed.value
+    cross join sluice_step as visit on visit.run = run.n
+      and visit.seq = (select max(seq) from sluice_step where run = run.n)`,
+  stand: `update sluice_run set status = ?2, since = ?3, wake_at = ?4, waits_for = ?5, notes = ?6, reason = ?7, held = ?8,
+      seq = ?9, place = ?10, version = ?11,
+      recoveries = iif((?8 = 1 or ?2 = 'blocked') and seq = ?9, recoveries, 0)
+    where n = ?1`,
+  // Most runs have no other column to reset at their end, and nothing waits for them. A change of fewer columns changes fewer indexes.
+  end: `update sluice_run set status = ?, since = ?, held = 0, seq = ?, place = ?
+    where n = ? and version = ? and wake_at is null and waits_for = '[]' and notes is null and reason is null
+      and recoveries = 0 and caller is null and queue is null and is_awaited = 0`,
+  others: `select id, caller, workflow, queue, is_awaited from sluice_run
+    where n = ? and (caller is not null or queue is not null or is_awaited = 1)`,
+  awaitEnd: "update sluice_run set is_awaited = 1 where n = ? returning status",
+  open: `select n from json_each(?) as listed cross join sluice_run on n = listed.value
+    where status not in ('done', 'undone', 'failed', 'cancelled')`,
+  stamps: `select run.n, concat_ws(' ', status, since, waits_for,
+      (select max(seq) from sluice_step where run = run.n),
+      (select concat(count(*), ' ', max(n)) from sluice_message where run = run.n and taken = 0)) as stamp
+    from json_each(?) as listed cross join sluice_run as run on run.n = listed.value`,
+  leaveQueue: "update sluice_run set is_first = 0 where n = ?",
+  requeue: `update sluice_run set queue = ?, is_first = max(is_first, ?)
+    where n = ? and status not in ('done', 'undone', 'failed', 'cancelled')`,
+  places: "select count(*) as count from sluice_run where workflow = ? and queue = ? and is_first = 1",
+  nextInQueue: `select n from sluice_run where status = 'queued' and n = (
+      select min(n) from (
+        select min(n) as n from sluice_run where workflow = ?1 and queue = ?2 and is_first = 0 and status = 'queued'
+        union all
+        select min(n) from sluice_run where workflow = ?1 and queue = ?2 and is_first = 0 and status = 'running'
+      )
+    )`,
+  dueInQueue:
+    "select count(*) as count from sluice_run where workflow = ? and queue = ? and is_first = 1 and status = 'queued'",
+  begun: `select began from sluice_run where workflow = ? and queue = ? and began > ?
+    order by began desc limit 1 offset ? - 1`,
+  admit: "update sluice_run set status = ?1, since = ?2, wake_at = ?2, is_first = 1 where n = ?3",
+  delay: "update sluice_run set wake_at = min(?1, ifnull(deadline, ?1)) where n = ?2",
+  setLatest: "update sluice_run set latest = 1 where n = ?",
+  // A run that an operator has changed has a cell with the name of the operator.
+  replaceable: `select * from sluice_run where n = (select max(n) from sluice_run as run
+    where workflow = ?1 and queue = ?2 and is_first = 0 and status in ('running', 'queued', 'waiting') and latest = 1
+      and iif(held = 0, ifnull(deadline > ?3, 1), deadline is null)
+      and not exists (select 1 from sluice_step where run = run.n and seq > 0)
+      and not exists (select 1 from sluice_cell where run = run.n)
+      and not exists (select 1 from sluice_message where run = run.n and taken = 0 and kind not in ('signal', 'ask')))`,
+  replace: `update sluice_run set version = ?2, input = ?3, deadline = ?4, compensation_timeout = ?5, tags = ?6, priority = ?7,
+      trace = ?8, place = ?9, wake_at = iif(status = 'queued', min(ifnull(wake_at, ?4), ifnull(?4, wake_at)), wake_at)
+    where n = ?1`,
+  replaceVisit: "update sluice_step set version = ?, place = ?, payload = ? where run = ? and seq = 0",
+  versions: `select version, count(*) as count, max(n) as last from (
+      select n, version from sluice_run where workflow = ? and status = ? and n > ? order by n limit ?
+    ) group by version`,
+  count: `select count(*) as count, min(n) as last from (
+      select n from sluice_run where workflow = ? and status = ? and n < ? order by n desc limit ?
+    )`,
+  countAt: `select count(*) as count, min(n) as last from (
+      select n from sluice_run where workflow = ?1 and status = ?2 and held = 0 and place = ?5 and n < ?3
+      union all
+      select n from sluice_run as run
+      where held = 1 and +workflow = ?1 and +status = ?2 and ${presentPlace("main")} = ?5 and n < ?3
+      order by n desc limit ?4
+    )`,
+  changeInput: "update sluice_run set input = ? where n = ?",
+  changeDeadline: "update sluice_run set deadline = ? where n = ?",
+  getOn: "update sluice_run set recoveries = 0 where n = ? and recoveries > 0",
+  wake: "update sluice_run set wake_at = ? where n = ?",
+
+  toTake: `select n, wake_at from sluice_run where workflow = ? and version = ? and priority = ? and wake_at <= ?
+    order by wake_at, n limit ?`,
+  // This goes from one version to the next, as most runs that wait for a time are not due.
+  backlog: `with recursive known (version) as (
+      select min(version) from sluice_run where workflow = ?1 and wake_at is not null
+      union all
+      select (select min(version) from sluice_run where workflow = ?1 and version > known.version and wake_at is not null)
+      from known where version is not null
+    ),
+    part (version, priority) as (select version, value from known cross join json_each('[${priorities}]'))
+    select (
+      select count(*) from (
+        select 1 from part cross join sluice_run as run
+          on workflow = ?1 and run.version = part.version and run.priority = part.priority and wake_at <= ?2
+        limit ${longestBacklog}
+      )
+    ) as length, (
+      select min((
+        select min(wake_at) from sluice_run as run
+        where workflow = ?1 and run.version = part.version and run.priority = part.priority and wake_at <= ?2
+      )) from part
+    ) as since`,
+  take: takeRun(", began = iif(is_first = 1 and status = 'queued', ?1, began)"),
+  putOff: "update sluice_run set held = 0, wake_at = ? where n = ? and held = 1",
+  bringForward: `update sluice_run set wake_at = ?
+    where n = ? and held = 0 and wake_at is not null and recoveries > 0`,
+  waiting: `select count(*) as count, max(n) as last, json_group_array(n) filter (where
+      place in (select value from json_each(?) as listed) or exists (select 1 from json_each(?) as listed where instr(waits_for, value) > 0)) as found
+    from (select n, place, waits_for from sluice_run where workflow = ? and status = 'waiting' and n > ? order by n limit ?)`,
+  // The columns about the visit are out of date if the run has continued since.
+  recover: `update sluice_run set held = 0, wake_at = since, seq = visit.seq, place = visit.place, version = visit.version,
+      notes = iif(sluice_run.seq = visit.seq, notes, null),
+      recoveries = iif(sluice_run.seq = visit.seq, recoveries, 0) + 1
+    from sluice_step as visit
+    where held = 1 and visit.run = sluice_run.n
+      and visit.seq = (select max(seq) from sluice_step where run = sluice_run.n)`,
+
+  createVisit: `insert into sluice_step (run, seq, place, payload, at, version) values (?, ?, ?, ?, ?, ?)
+    on conflict do nothing`,
+  visit: "select seq, place, payload, at, version from sluice_step where run = ? order by seq desc limit 1",
+  visits: "select seq, place, payload, at, version from sluice_step where run = ? and seq >= ? order by seq limit ?",
+  firstVisit: `select seq, place, payload, at, version from sluice_step
+    where run = ? and seq >= ? and place in (select value from json_each(?) as listed) order by seq limit 1`,
+
+  createPart: insertPart(", life", ", ?"),
+  parts: "select * from sluice_part where run = ? and seq = ? order by n",
+  done: "select * from sluice_part where run = ? and kind in ('branch', 'item') order by seq, n",
+  toUndo:
+    "select * from sluice_part where run = ? and (seq, n) < (?, ?) and undo = 1 order by seq desc, n desc limit ?",
+  settle: "delete from sluice_part where run = ? and seq = ? and n = ?",
+
+  writeCell: `insert into sluice_cell (run, name, seq, value) values (?, ?, ?, ?)
+    on conflict (run, name, seq) do update set value = excluded.value`,
+  cells: `with recursive known (run, name) as (
+      select ?, (select min(name) from sluice_cell where run = ?)
+      union all
+      select run, (select min(name) from sluice_cell as cell where cell.run = known.run and cell.name > known.name)
+      from known where name is not null
+    )
+    select name, (
+      select value from sluice_cell as cell where cell.run = known.run and cell.name = known.name and seq < ?
+      order by seq desc limit 1
+    ) as value
+    from known where name is not null`,
+
+  createMessage: "insert into sluice_message (run, id, kind, name, payload, at, taken) values (?, ?, ?, ?, ?, ?, 0)",
+  // These messages are already taken, so that earlier releases ignore them.
+  createSender: "insert into sluice_message (run, kind, name, payload, at, taken) values (?, 'by', ?, ?, ?, 1)",
+  namedSignals: `select message.name, sender.payload as "by", message.at from sluice_message as sender
+    cross join sluice_message as message on message.n = cast(sender.name as integer)
+    where sender.run = ? and sender.taken = 1 and sender.kind = 'by' and message.kind <> 'withdrawn' order by sender.n`,
+  isIdTaken: "select 1 from sluice_message where run = ? and id = ?",
+  asked: `select n, taken, (
+      select value from sluice_part where run = message.run and kind = 'reply' and name = cast(message.n as text)
+    ) as reply
+    from sluice_message as message where run = ?1 and name = ?2 and id in (?3, ?2 || '/' || ?3)`,
+  taken: `select n, run, kind, name, payload, at from sluice_message
+    where run = ? and taken = 1 and kind in ('signal', 'ask') order by n`,
+  isFull: `select 1 from sluice_message where run = ? and taken = 0 and kind = ? and name = ?
+    limit 1 offset ${mostSignals - 1}`,
+  inbox: "select n, run, kind, name, payload, at from sluice_message where run = ? and taken = 0 order by n",
+  firstMessages: `select n, run, kind, name, payload, at from sluice_message
+    where run = ?1 and taken = 0 and (kind <> 'signal' or n <= ifnull((
+      select n from sluice_message where run = ?1 and taken = 0 and kind = 'signal'
+      order by n limit 1 offset ${firstSignals - 1}
+    ), n))
+    order by n`,
+  waking: "select kind, name, at from sluice_message where run = ? and taken = 0 order by n",
+  isToEnd: "select 1 from sluice_message where run = ? and taken = 0 and kind in ('cancel', 'terminate') limit 1",
+  withdraw: `update sluice_message set taken = 1, kind = 'withdrawn' where n = ? and run = ? and taken = 0
+    and exists (select 1 from sluice_run where n = sluice_message.run and (held = 0 or status = 'undoing'))`,
+  takeMessage: "update sluice_message set taken = 1 where n = ? and run = ?",
+  lastMessage: "select max(n) as n from sluice_message",
+  messagesSince: `select message.n, run, kind, name, payload, at from sluice_message as message
+    cross join sluice_run as run on run.n = message.run
+    where message.n > ? and taken = 0 and held = 1 order by message.n`,
+
+  old: `select n from sluice_run as old where workflow = ? and status = ? and ${isOver} and since < ? order by since limit ?`,
+  over: `select n from sluice_run as old where n in (select value from json_each(?) as listed) and ${isOver}`,
+  deleteTags: `delete from sluice_tag where (name, value, run) in (
+      select tag.key, tag.value, n from sluice_run, json_each(tags) as tag where n = ?
+    )`,
+  // The data of visits is deleted after the visits. A value of a cell is deleted if another one was written before the next remaining
+  // visit.
+  oldVisits: `select count(*) as count, max(seq) as last from (
+      select seq from sluice_step as visit where run = ?1 and seq < ?2
+        and not exists (select 1 from sluice_part where run = ?1 and seq = visit.seq and undo = 1)
+      order by seq limit ?3
+    )`,
+  trimVisits: `delete from sluice_step where run = ?1 and seq <= ?2
+    and not exists (select 1 from sluice_part where run = ?1 and seq = sluice_step.seq and undo = 1)`,
+  trimParts: `delete from sluice_part where run = ?1 and seq <= ?2
+    and not exists (select 1 from sluice_step where run = ?1 and seq = sluice_part.seq)`,
+  trimCells: `delete from sluice_cell as old where run = ?1 and seq <= ?2
+    and (select min(seq) from sluice_cell as next where run = ?1 and name = old.name and seq > old.seq)
+      < (select min(seq) from sluice_step as visit where run = ?1 and seq > old.seq)`,
+  trimMessages: `delete from sluice_message where run = ?1 and taken = 1
+    and at < (select at from sluice_step where run = ?1 and seq > ?2 order by seq limit 1)
+    and cast(n as text) not in (select name from sluice_part where run = ?1 and kind = 'reply')`,
+
+  deleteVisits: "delete from sluice_step where run = ?",
+  deleteParts: "delete from sluice_part where run = ?",
+  deleteCells: "delete from sluice_cell where run = ?",
+  deleteMessages: "delete from sluice_message where run = ?",
+  deleteRun: "delete from sluice_run where n = ?",
+
+  note: "select text from sluice_note where name = ?",
+  writeNote: "insert into sluice_note (name, text) values (?, ?) on conflict (name) do update set text = excluded.text",
+  replaceNote: `insert into sluice_note (name, text) values (?, ?)
+    on conflict (name) do update set text = excluded.text where sluice_note.text = ?`
+} as const
+
+export type Statements = Readonly<Record<keyof typeof statements, StatementSync>>
+
+/** Statements that are different for tables of format 1. This release does not execute runs in such tables. */
+const inFormat1 = { prepareEpoch: "select 1", createRun: insertRun(), createPart: insertPart() }
+
+/** Replacements for statements that need format 4. Before this format, no start replaces another one, and no queue has a rate. */
+const notBefore4 = {
+  take: takeRun(),
+  begun: "select ?, ?, ?, ? where false",
+  setLatest: "select ?",
+  replaceable: "select ?, ?, ? where false"
+}
+
+/** Prepares all statements for tables of a format. */
+export const prepare = (db: DatabaseSync, format: number): Statements => {
+  const texts = { ...statements, ...(format < 4 ? notBefore4 : {}), ...(format === 1 ? inFormat1 : {}) }
+  // The object has a statement for each name.
+  return Object.fromEntries(Object.entries(texts).map(([name, sql]) => [name, db.prepare(sql)])) as Statements
+}

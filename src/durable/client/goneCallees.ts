@@ -1,0 +1,29 @@
+/**
+ * Ends callees of states that were removed, or that call another workflow now. The present definition does not know the workflow of these
+ * callees.
+ */
+import type { Graph } from "../../core/graph/Graph.ts"
+import type { Journal } from "../journal/Journal.ts"
+import type { EndingOf } from "../versions/completedParts.ts"
+import { driverOf } from "../worker/Driver.ts"
+import { Client } from "./Client.ts"
+
+/** Returns the functions that end callees of `caller` in another workflow. The owners of the callees execute that. */
+export const endingIn =
+  (journal: Journal, caller: string): EndingOf =>
+  (workflow) => {
+    const driver = driverOf(journal, workflow)
+    const graph = driver?.machine.graph ?? { ...unknown, name: workflow, version: 1 }
+    // If another process executes the callees, the driver of the caller waits for them.
+    const client = new Client(graph, journal, () => ({}), driver ?? driverOf(journal, caller))
+    return {
+      undo: (...given) => client.undo(...given),
+      terminate: (id) => client.terminate(id)
+    }
+  }
+
+/** Empty definition of a workflow that only another process knows. */
+export const unknown = {
+  ...{ start: "", entries: [], places: [], fallback: [], signals: [], events: [], tags: [], cells: {} },
+  failure: undefined
+} satisfies Omit<Graph, "name" | "version">

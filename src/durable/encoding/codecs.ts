@@ -1,0 +1,170 @@
+/**
+ * Codecs that write payloads, signals, store values and failures as texts, and read them, by the schemas of a definition.
+ */
+import { Cause, Schema } from "effect"
+import { Anything } from "../../core/base/causeJson.ts"
+import { CompensationFailed, RunTimeout } from "../../core/base/Errors.ts"
+import { causeLine, errorLine } from "../../core/base/errorLine.ts"
+import { type Graph, type GraphTag, isLimited } from "../../core/graph/Graph.ts"
+import { schemaOf } from "../../core/graph/Store.ts"
+import type { PayloadSchema } from "../../core/types/Place.ts"
+import { queueOf } from "../journal/tagLimits.ts"
+
+/**
+ * Codec that writes values of one type as texts, and reads them. If a value or a text does not match, both methods throw an error that says
+ * what is wrong, and where.
+ */
+export interface TextCodec<A = unknown> {
+  readonly encode: (value: A) => string
+  readonly decode: (text: string) => A
+}
+
+/** Codecs by schema, as many places have the same schema. */
+const made = new WeakMap<PayloadSchema, TextCodec>()
+
+/** Returns the codec of a schema. The Layer has checked that the schema exists, and needs no services. */
+export const textCodec = (schema: PayloadSchema): TextCodec => {
+  const codec = made.get(schema) ?? makeTextCodec(schema)
+  made.set(schema, codec)
+  return codec
+}
+
+const makeTextCodec = (schema: PayloadSchema): TextCodec => {
+  const json = Schema.toCodecJson(schema as Schema.Codec<unknown, unknown>)
+  const encode = Schema.encodeUnknownSync(json)
+  const decode = Schema.decodeUnknownSync(json)
+  return { encode: (value) => JSON.stringify(encode(value)), decode: (text) => decode(JSON.parse(text)) }
+}
+
+/** Name of the cell that has the last payload of a kept event. No store declares it, and older releases leave it unchanged. */
+export const eventCell = (name: string): string => `event ${name}`
+
+/** Name of the event that a cell belongs to, if it belongs to one. */
+export const eventIn = (cell: string): string | undefined => /^event (.*)$/s.exec(cell)?.[1]
+
+/** Codecs of a definition. Each one is made at its first use, as a large definition has many. */
+export class Codecs {
+  readonly payload: (place: string) => TextCodec
+  readonly signal: (name: string) => TextCodec
+  /** Codecs of the replies, by signal. */
+  readonly reply: (name: string) => TextCodec
+  /** Codecs of the cells, by name: store values and kept events. */
+  readonly cell: (name: string) => TextCodec
+  readonly tags: TagCodec
+  private readonly failure: PayloadSchema | undefined
+  private causes: TextCodec<Cause.Cause<unknown>> | undefined
+
+  constructor({ cells, events, failure, places, signals, tags }: Graph) {
+    this.payload = byName(places)
+    this.signal = byName(signals)
+    this.reply = byName(signals.flatMap(({ name, reply }) => (reply === undefined ? [] : [{ name, payload: reply }])))
+    this.cell = byName([
+      ...Object.entries(cells).map(([name, cell]) => ({ name, payload: schemaOf(cell) })),
+      ...events.filter(({ keep }) => keep).map(({ name, payload }) => ({ name: eventCell(name), payload }))
+    ])
+    this.tags = new TagCodec(tags)
+    this.failure = failure
+  }
+
+  get cause(): TextCodec<Cause.Cause<unknown>> {
+    this.causes ??= causeCodec(this.failure)
+    return this.causes
+  }
+}
+
+const codecsByGraph = new WeakMap<Graph, Codecs>()
+
+/** Returns the codecs of a definition. All callers share them. */
+export const codecsOf = (graph: Graph): Codecs => {
+  const codecs = codecsByGraph.get(graph) ?? new Codecs(graph)
+  codecsByGraph.set(graph, codecs)
+  return codecs
+}
+
+/** Codec of tags. Tags are stored as texts, so that a journal can search for them. */
+export class TagCodec {
+  private readonly codecs: ReadonlyMap<string, TextCodec>
+  /** Names of the tags with limits. */
+  private readonly queues: ReadonlyArray<string>
+  /** Whether a start replaces the input of the run that waits to begin. */
+  readonly isLatest: boolean
+
+  constructor(tags: ReadonlyArray<GraphTag>) {
+    this.codecs = new Map(tags.map(({ name, schema }) => [name, textCodec(schema)]))
+    this.queues = tags.filter(isLimited).map(({ name }) => name)
+    this.isLatest = tags.some(({ latest }) => latest)
+  }
+
+  /** Returns the queue of a run with these tags; `undefined` if the definition has no limited tags. */
+  queueOf(texts: Readonly<Record<string, string>>): string | undefined {
+    return this.queues.length === 0 ? undefined : queueOf(this.queues, texts)
+  }
+
+  encode(tags: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {
+    const texts = [...this.codecs].filter(([name]) => tags[name] !== undefined)
+    return Object.fromEntries(texts.map(([name, codec]) => [name, codec.encode(tags[name])]))
+  }
+
+  /** Reads the tags that the definition declares, and ignores others. */
+  decode(texts: Readonly<Record<string, string>>): Readonly<Record<string, unknown>> {
+    const known = [...this.codecs].filter(([name]) => Object.hasOwn(texts, name))
+    return Object.fromEntries(known.map(([name, codec]) => [name, codec.decode(texts[name]!)]))
+  }
+}
+
+const byName = (
+  named: ReadonlyArray<{ readonly name: string; readonly payload: PayloadSchema }>
+): ((name: string) => TextCodec) => {
+  const schemas = new Map(named.map(({ name, payload }) => [name, payload]))
+  const codecs = new Map<string, TextCodec>()
+  return (name) => {
+    const known = codecs.get(name)
+    if (known !== undefined) return known
+    const schema = schemas.get(name)
+    if (schema === undefined) throw new Error(`'${name}' is not declared`)
+    const made = withName(name, textCodec(schema))
+    codecs.set(name, made)
+    return made
+  }
+}
+
+/** Returns a codec whose errors name the value that a text was stored for. */
+export const withName = (name: string, { decode, encode }: TextCodec): TextCodec => ({
+  encode,
+  decode: (text) => {
+    try {
+      return decode(text)
+    } catch (error) {
+      throw new Error(`The stored value of '${name}' does not match its schema: ${errorLine(error)}`, { cause: error })
+    }
+  }
+})
+
+/** Codec for the causes of failed runs. Declared failures use their schema, and anything else is written as JSON. */
+export const causeCodec = (failure?: PayloadSchema): TextCodec<Cause.Cause<unknown>> => {
+  const declared = failure === undefined ? [] : [failure as Schema.Codec<unknown, unknown>]
+  const known = codecOfCauses(declared)
+  const any = codecOfCauses([])
+  // A failure may contain a value that no schema can write. The run still has to end and to be undone, so the failure is written as JSON,
+  // or as a message.
+  const encode = (cause: Cause.Cause<unknown>): string => {
+    for (const write of [known.encode, any.encode]) {
+      try {
+        return write(cause)
+      } catch {
+        // The next codec keeps less of the type, but accepts more values.
+      }
+    }
+    return any.encode(Cause.die(causeLine(cause)))
+  }
+  return { encode, decode: known.decode }
+}
+
+/** Returns a codec that writes and reads causes with the declared failures. */
+const codecOfCauses = (declared: ReadonlyArray<Schema.Codec<unknown, unknown>>): TextCodec<Cause.Cause<unknown>> => {
+  // A declared schema may accept any JSON, so it comes after the errors of this library.
+  const error = Schema.Union([RunTimeout, CompensationFailed, ...declared, Anything])
+  return makeTextCodec(Schema.Cause(error, Schema.Union([CompensationFailed, Anything]))) as TextCodec<
+    Cause.Cause<unknown>
+  >
+}

@@ -1,0 +1,191 @@
+/**
+ * The store of a durable run: its values by key, and the keys that have changed since the last write.
+ */
+import { Option, Record } from "effect"
+import type { CellRecord } from "../../core/types/Store.ts"
+import type { TextCodec } from "./codecs.ts"
+
+/** Name under which the journal keeps the `endings`. No key of a store has this name. */
+export const endingsCell = ""
+
+/**
+ * Name under which the journal keeps values that a migrated run has stored before its next transition. Until then, the run has its old
+ * version, whose processes could not read these values. No key of a store has this name.
+ */
+export const separateCell = "migrated store"
+
+/** Values of some store `keys` as texts, with their version and the number of their visit. A key without a value was removed. */
+export interface SeparateStore {
+  readonly version: number
+  readonly seq: number
+  readonly keys: ReadonlyArray<string>
+  readonly cells: Readonly<Record<string, string>>
+}
+
+/** Returns the change that makes a store from another one. It also removes values, unless the store of `keys` does not know them. */
+export const storeChange = (
+  before: Readonly<Record<string, string>>,
+  now: Readonly<Record<string, string>>,
+  keys: object
+): Readonly<Record<string, string | null>> => {
+  const isRemoved = (name: string) => !Object.hasOwn(now, name) && (name === separateCell || Object.hasOwn(keys, name))
+  return {
+    ...Record.map(
+      Record.filter(before, (_, name) => isRemoved(name)),
+      () => null
+    ),
+    ...now
+  }
+}
+
+/** Encodes an event for the journal. Returns `undefined` if that fails: the run continues without the event. */
+export type WriteEvent = () => string | undefined
+
+/** Returns events as texts, by their keys in the store. Events that cannot be encoded are missing. */
+export const writeEvents = (events: ReadonlyMap<string, WriteEvent>): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Array.from(events).flatMap(([cell, write]) => {
+      const text = write()
+      return text === undefined ? [] : [[cell, text]]
+    })
+  )
+
+/** Values of a store, by key, with a record of the changes since the last write. */
+export class Cells extends Map<string, unknown> {
+  /** Keys that have changed since the last write, with the value that the journal has of each, if any. */
+  private readonly written = new Map<string, Option.Option<unknown>>()
+  private keptEndings: string
+  private ownEndings: Map<string, number> | undefined
+  /** Actions of operators on the run, as the store keeps them, until they are written. */
+  private actions: Readonly<Record<string, string>> | undefined
+  /** The last event of each key, until it is written. */
+  private events: Map<string, WriteEvent> | undefined
+
+  constructor(kept: Readonly<Record<string, string>>) {
+    super()
+    this.keptEndings = kept[endingsCell] ?? "{}"
+  }
+
+  /** The `endings` of the run. Beside the store, they are the only data that a run takes from visit to visit. */
+  get endings(): Map<string, number> {
+    this.ownEndings ??= new Map(Object.entries(JSON.parse(this.keptEndings)))
+    return this.ownEndings
+  }
+
+  override set(name: string, value: unknown): this {
+    this.note(name)
+    return super.set(name, value)
+  }
+
+  override delete(name: string): boolean {
+    this.note(name)
+    return super.delete(name)
+  }
+
+  override clear(): void {
+    for (const name of this.keys()) this.note(name)
+    super.clear()
+  }
+
+  private note(name: string): void {
+    if (!this.written.has(name)) this.written.set(name, this.has(name) ? Option.some(this.get(name)) : Option.none())
+  }
+
+  /** Values of the store as the journal has them. */
+  get kept(): Map<string, unknown> {
+    const kept = new Map(this)
+    for (const [name, before] of this.written) {
+      if (Option.isSome(before)) kept.set(name, before.value)
+      else kept.delete(name)
+    }
+    return kept
+  }
+
+  /** Records that the journal has these values. Returns the texts of those that have changed; `null` for a removed value. */
+  keep(
+    now: ReadonlyMap<string, unknown>,
+    encode: (name: string, value: unknown) => string
+  ): Readonly<Record<string, string | null>> {
+    const before = this.kept
+    const changed = [...new Set([...before.keys(), ...now.keys()])].filter(
+      (name) => before.has(name) !== now.has(name) || before.get(name) !== now.get(name)
+    )
+    const texts = changed.map((name) => [name, now.has(name) ? encode(name, now.get(name)) : null] as const)
+    for (const name of changed) {
+      const isEqual = this.has(name) === now.has(name) && this.get(name) === now.get(name)
+      if (isEqual) this.written.delete(name)
+      else this.written.set(name, now.has(name) ? Option.some(now.get(name)) : Option.none())
+    }
+    return Object.fromEntries(texts)
+  }
+
+  /** Forgets all changes: the journal has the values, or must not get them. */
+  settle(): void {
+    this.written.clear()
+  }
+
+  /** Records an action of an operator on the run. */
+  addAction(cell: Readonly<Record<string, string>>): void {
+    this.actions = { ...this.actions, ...cell }
+  }
+
+  /** Keeps an event until it is written. It replaces the previous event with the same key. */
+  keepEvent(cell: string, write: WriteEvent): void {
+    this.events ??= new Map()
+    this.events.set(cell, write)
+  }
+
+  /** Events that are not written yet, by key. */
+  get unwritten(): ReadonlyMap<string, WriteEvent> {
+    return new Map(this.events)
+  }
+
+  /** Records that events are written. Later events with the same keys are kept. */
+  forget(written: ReadonlyMap<string, WriteEvent>): void {
+    for (const [cell, write] of written) if (this.events?.get(cell) === write) this.events.delete(cell)
+  }
+
+  /**
+   * Returns the changes since the last call, encoded by `encode`; `null` for a removed value. If a value cannot be encoded, a run that
+   * continues fails with the error. The value then leaves the list of changes, so that it does not block later writes.
+   */
+  takeWritten(
+    encode: (name: string, value: unknown) => string,
+    isGoingOn: boolean
+  ): Readonly<Record<string, string | null>> | undefined {
+    const { actions, events } = this
+    if (this.written.size === 0 && this.ownEndings === undefined && actions === undefined && events === undefined)
+      return undefined
+    const texts: Array<[string, string | null]> = Object.entries({ ...actions, ...(events && writeEvents(events)) })
+    this.actions = undefined
+    for (const name of this.written.keys()) {
+      try {
+        texts.push([name, this.has(name) ? encode(name, this.get(name)) : null])
+      } catch (error) {
+        this.written.delete(name)
+        if (isGoingOn) throw error
+      }
+    }
+    const endings = this.endings.size === 0 ? "{}" : JSON.stringify(Object.fromEntries(this.endings))
+    if (endings !== this.keptEndings) texts.push([endingsCell, endings])
+    this.written.clear()
+    this.events = undefined
+    this.keptEndings = endings
+    return texts.length === 0 ? undefined : Object.fromEntries(texts)
+  }
+}
+
+/** Reads the store of a run. A key without a stored value has its initial value. */
+export const readCells = (
+  declared: CellRecord,
+  kept: Readonly<Record<string, string>>,
+  codecOf: (name: string) => TextCodec
+): Cells => {
+  const cells = new Cells(kept)
+  for (const [name, cell] of Object.entries(declared)) {
+    if (Object.hasOwn(kept, name)) cells.set(name, codecOf(name).decode(kept[name]!))
+    else if ("_tag" in cell && cell._tag === "Cell") cells.set(name, cell.initial)
+  }
+  cells.settle()
+  return cells
+}

@@ -1,0 +1,558 @@
+/**
+ * Durable runs, which outlive their process. They use the same definitions and handlers as other runs, and a journal stores them.
+ *
+ * ```ts
+ * import { DateTime, Effect, Layer, Schema } from "effect"
+ * import { Workflow } from "sluice"
+ * import * as Durable from "sluice/durable"
+ * import * as SqliteJournal from "sluice/durable/sqlite"
+ *
+ * declare const charge: (item: string, idempotencyKey: string) => Effect.Effect<string>
+ *
+ * class Order extends Workflow.define("Order")
+ *   .signal("Approval", Schema.Struct({ by: Schema.String }))
+ *   .state("Charge", Schema.Struct({ item: Schema.String }), ["Approve"])
+ *   .state("Approve", Schema.Struct({ receipt: Schema.String }), ["Shipped", "Expired"])
+ *   .exit("Shipped", Schema.String)
+ *   .exit("Expired", Schema.Void)
+ *   .start("Charge") {}
+ *
+ * const order = Order.implement({
+ *   Charge: ({ payload, run, to }) => Effect.map(charge(payload.item, run.idempotencyKey), (receipt) => to.Approve({ receipt })),
+ *   Approve: Order.wait("Approve", { Approval: ({ payload, to }) => to.Shipped(payload.receipt) })
+ *     .after("3 days", ({ to }) => to.Expired())
+ * })
+ *
+ * const orders = Durable.layer(order).pipe(Layer.provide(SqliteJournal.layer({ filename: "orders.db" })))
+ *
+ * const program = Effect.gen(function* () {
+ *   const id = yield* Durable.start(Order, { item: "lamp" })
+ *   yield* Order.signal(id, "Approval", { by: "Ada" })
+ *   return yield* Durable.wait(Order, id)
+ * }).pipe(Effect.provide(orders))
+ * ```
+ */
+import {
+  Clock,
+  Context,
+  DateTime,
+  type Duration,
+  Effect,
+  Layer,
+  type Record,
+  Schedule,
+  Scope,
+  Stream,
+  Tracer
+} from "effect"
+import { type RunIdInUse, type RunNotFound, WorkflowDefinitionError } from "../core/base/Errors.ts"
+import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
+import { serviceOf } from "../core/builder/service.ts"
+import { makeRunId } from "../core/engine/run/runId.ts"
+import { watchOf } from "../core/engine/watch/Observation.ts"
+import type { Graph, HasGraph } from "../core/graph/Graph.ts"
+import type { Storable } from "../core/types/Storable.ts"
+import type {
+  Answer,
+  AnyDefinition,
+  Failure,
+  Input,
+  Outcome,
+  ServiceOf,
+  SignalError,
+  SignalName,
+  StateName
+} from "../core/types/Table.ts"
+import { Client, type TagsOf } from "./client/Client.ts"
+import type {
+  CancelOptions,
+  CompletedStep,
+  DurableStartOptions,
+  Entry,
+  PlaceName,
+  Reached,
+  RetryOptions,
+  Run,
+  RunFilter,
+  SentSignal,
+  Summary,
+  Visit,
+  VisitNotFoundOf,
+  WaitOptions
+} from "./client/DurableRun.ts"
+import { endingIn } from "./client/goneCallees.ts"
+import * as operations from "./client/operations.ts"
+import { waitUntil } from "./client/reachedStates.ts"
+import { type DurableService, makeService, using } from "./client/service.ts"
+import { summarize } from "./client/summary.ts"
+import { actionsOf, type OperatorAction } from "./encoding/actions.ts"
+import type { JournalUnavailable, RunNotReady, VisitNotFound } from "./journal/durableErrors.ts"
+import { type Counts, Journal, runStatuses } from "./journal/Journal.ts"
+import type { AnyMigration } from "./versions/Migration.ts"
+import { migrationProblems } from "./versions/migrationProblems.ts"
+import { storageProblems } from "./versions/storageProblems.ts"
+import { Driver } from "./worker/Driver.ts"
+import type {
+  ClientArguments,
+  DurableArguments,
+  DurableOptions,
+  ServicesOfMigrations,
+  TagOptions
+} from "./worker/DurableOptions.ts"
+import { measureRuns } from "./worker/measureRuns.ts"
+import { optionProblems, settingsOf } from "./worker/options.ts"
+
+export type { Run, Visit } from "./client/DurableRun.ts"
+export * from "./deprecated.ts"
+export { Operator } from "./encoding/actions.ts"
+export {
+  InboxFull,
+  JournalUnavailable,
+  NotDurable,
+  PayloadNotStorable,
+  PayloadTooLarge,
+  RunNotReady,
+  StepsNotKept,
+  VisitNotFound
+} from "./journal/durableErrors.ts"
+export { Journal, type RunStatus } from "./journal/Journal.ts"
+export { migrate } from "./versions/Migration.ts"
+export { once } from "./worker/once.ts"
+
+/**
+ * Provides a workflow as the service of its definition, like `Workflow.layer`, but stores its runs in a journal. The runs continue
+ * after a crash, a deploy, or months of waiting.
+ *
+ * Every transition is written before the next state starts. If the process dies, the next process restarts the state. The work of a state
+ * is therefore done at least once. `run.idempotencyKey` in its context is the same for each attempt.
+ *
+ * When the Layer closes, states in progress have time to end: see `shutdownTimeout`. The next process continues the other runs. Closing
+ * undoes nothing.
+ *
+ * The types reject a workflow if a payload, a signal or a store value has no schema. They also reject failures that `.failure` does not
+ * declare.
+ *
+ * ```ts
+ * const live = Durable.layer(order, { concurrency: 100, shutdownTimeout: "10 seconds" })
+ * ```
+ */
+export const layer = <D extends AnyDefinition, E, R, const M extends ReadonlyArray<AnyMigration> = readonly []>(
+  workflow: Workflow<D, E, R> & Storable<D, E>,
+  ...[options]: DurableArguments<D, M>
+): Layer.Layer<ServiceOf<D>, never, Journal | Exclude<R | ServicesOfMigrations<M>, ServiceOf<D>>> => {
+  // The code that executes workflows does not use their types.
+  const parts = (workflow as unknown as AnyWorkflow)[PartsKey]
+  const { definition } = parts
+  const given: DurableOptions & Partial<TagOptions<D>> = options ?? {}
+  const problems = [
+    ...storageProblems(workflow.graph),
+    ...migrationProblems(definition, given.migrations ?? []),
+    ...optionProblems(given)
+  ]
+  if (problems.length > 0) throw new WorkflowDefinitionError({ workflow: definition.name, problems })
+  const service = Effect.gen(function* () {
+    const journal = yield* Journal
+    const watch = yield* Effect.withFiber((fiber) => Effect.succeed(watchOf(fiber)))
+    const clock = yield* Clock.Clock
+    const outer = Context.omit(Tracer.ParentSpan, Scope.Scope)(yield* Effect.context<never>())
+    const driver = new Driver(journal, parts, settingsOf(given), endingIn(journal, definition.name), watch, clock)
+    const client = new Client(definition, journal, tagsOf(given), driver)
+    const self = makeService(client)
+    // The handlers receive the service of their own workflow, as a workflow can call itself.
+    yield* driver.start(Context.add(outer, serviceOf(definition), self))
+    return self
+  })
+  return provide(definition, service)
+}
+
+/**
+ * Provides the service of a definition to a process that does not execute its runs, and needs no handlers. The process can start runs,
+ * send signals and read runs.
+ *
+ * ```ts
+ * const approve = Order.signal("o-1", "Approval", { by: "Ada" }).pipe(
+ *   Effect.provide(Durable.client(Order)),
+ *   Effect.provide(SqliteJournal.layer({ filename: "orders.db" }))
+ * )
+ * ```
+ */
+export const client = <D extends AnyDefinition>(
+  { graph }: D & HasGraph,
+  ...[options]: ClientArguments<D>
+): Layer.Layer<ServiceOf<D>, never, Journal> =>
+  provide(
+    graph,
+    Effect.map(Journal, (journal) => makeService(new Client(graph, journal, tagsOf(options ?? {}))))
+  )
+
+/**
+ * Starts a run and returns its id, without waiting for its end. Repeated calls with the same `id` start only one run.
+ *
+ * When `start` succeeds, the run is in the journal. Fails with `RunIdInUse` if a run with this id has another input.
+ *
+ * If a tag has `latest`, and a run with an equal tag waits to begin, that run receives the input. `start` then returns the id of that run.
+ *
+ * ```ts
+ * const tomorrow = Effect.flatMap(DateTime.now, (now) =>
+ *   Durable.start(Order, { item: "lamp" }, { id: "o-1", at: DateTime.add(now, { days: 1 }) })
+ * )
+ * ```
+ */
+export const start = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  input: Input<D>,
+  { at, ...options }: DurableStartOptions = {}
+): Effect.Effect<string, JournalUnavailable | RunIdInUse, ServiceOf<D>> =>
+  using(definition, (client) =>
+    client.begin(input, { ...options, at: at === undefined ? undefined : DateTime.toEpochMillis(at) })
+  )
+
+/**
+ * Reads a run in its present state. The `state` determines the type of the `payload`. The run has an `outcome` if it has ended at an exit.
+ *
+ * Fails with `RunNotFound` if there is no run with this id, or if the run was deleted.
+ *
+ * ```ts
+ * const receipt = Effect.map(Durable.get(Order, "o-1"), (run) =>
+ *   run.state === "Approve" ? run.payload.receipt : undefined
+ * )
+ * ```
+ */
+export const get = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  id: string
+): Effect.Effect<Run<D>, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
+  using(definition, (client) =>
+    Effect.map(
+      Effect.flatMap(client.find(id), (run) => client.view<D>([run])),
+      ([run]) => run!
+    )
+  )
+
+/**
+ * Lists runs, the newest first, one page at a time. Fails with `RunNotFound` if there is no run with the id `after`.
+ *
+ * ```ts
+ * const late = Durable.list(Order, { status: ["waiting", "blocked"], state: "Approve", limit: 20 })
+ * ```
+ */
+export const list = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  filter: RunFilter<D> = {}
+): Effect.Effect<ReadonlyArray<Run<D>>, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
+  using(definition, (client) => Effect.flatMap(client.list(filter), (runs) => client.view<D>(runs)))
+
+/**
+ * Returns the visits of a run, the oldest first. These are the states and the exit that it has entered, with their payloads. `limit` is the
+ * largest number of visits. Default: all. `from` is the number of the first visit. Default: 0.
+ *
+ * ```ts
+ * const path = Effect.map(Durable.history(Order, "o-1"), (visits) => visits.map(({ state }) => state))
+ * ```
+ */
+export const history = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  id: string,
+  { from, limit }: { readonly from?: number | undefined; readonly limit?: number | undefined } = {}
+): Effect.Effect<ReadonlyArray<Visit<D>>, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
+  using(definition, (client) =>
+    Effect.map(client.visits(id, from, limit), (visits) => visits.map((visit) => client.views.visit<D>(visit)))
+  )
+
+/**
+ * Streams the visits of a run as they begin, until the run has ended. Any process may execute the run. `from` is the number of the first
+ * visit. Default: 0. After an interruption, continue with the number after the last visit that you received.
+ *
+ * ```ts
+ * const visits = Durable.follow(Order, "o-1", { from: 3 })
+ * ```
+ */
+export const follow = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  id: string,
+  { from = 0 }: { readonly from?: number | undefined } = {}
+): Stream.Stream<Visit<D>, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
+  Stream.unwrap(
+    using(definition, (client) =>
+      Effect.succeed(Stream.map(client.follow(id, from), (visit) => client.views.visit<D>(visit)))
+    )
+  )
+
+/**
+ * Waits for the end of a run, and returns its outcome. Any process may execute the run. If the run fails, `wait` fails with the same
+ * failure. If the caller is interrupted, it stops waiting, and the run continues.
+ *
+ * With `until`, it waits until the run has entered a state, and returns that state with its first payload. It returns at once if the run
+ * entered the state earlier. If the run ends without entering the state, the result is that of a `wait` without `until`.
+ *
+ * ```ts
+ * const receipt = Effect.map(Durable.wait(Order, "o-1", { until: "Approve" }), (reached) =>
+ *   reached._tag === "Approve" ? reached.payload.receipt : undefined
+ * )
+ * ```
+ */
+export const wait: {
+  <D extends AnyDefinition, const N extends StateName<D>>(
+    definition: D & HasGraph,
+    id: string,
+    options: WaitOptions<N>
+  ): Effect.Effect<Outcome<D> | Reached<D, N>, Failure<D> | JournalUnavailable | RunNotFound, ServiceOf<D>>
+  <D extends AnyDefinition>(
+    definition: D & HasGraph,
+    id: string
+  ): Effect.Effect<Outcome<D>, Failure<D> | JournalUnavailable | RunNotFound, ServiceOf<D>>
+} = <D extends AnyDefinition>(definition: D & HasGraph, id: string, options?: WaitOptions<string>) =>
+  using(definition, (client) => {
+    const waiting = options === undefined ? client.wait(id) : waitUntil(client, id, options.until)
+    // The type of a definition has the outcomes and the states of its runs.
+    return waiting as Effect.Effect<Outcome<D>, Failure<D>>
+  })
+
+/**
+ * Sends a signal, like `signal` of the definition. The run takes a signal with an `id` only once, however often it is sent. `signal`
+ * succeeds as soon as the signal is in the journal. Fails with `RunNotFound` if the run has ended. Fails with `InboxFull` if the run has
+ * 1,000 signals of this name that it has not taken. This error is a `JournalUnavailable`.
+ *
+ * If the signal has a reply, `signal` waits for the reply and returns it. The journal stores the reply together with the changes that the
+ * run makes then. After a crash of the sender or of the run, repeat the signal with the same `id`. The reply is the same.
+ *
+ * ```ts
+ * const approved = Durable.signal(Order, "o-1", { signal: "Approval", payload: { by: "Ada" }, id: "mail-17" })
+ * ```
+ */
+export const signal = <D extends AnyDefinition, const S extends SignalName<D>>(
+  definition: D & HasGraph,
+  id: string,
+  { id: messageId, payload, signal }: SentSignal<D> & { readonly signal: S }
+): Effect.Effect<Answer<D, S>, JournalUnavailable | SignalError<D, S>, ServiceOf<D>> =>
+  using(
+    definition,
+    // The type of the definition has the type of the reply.
+    (client) => client.signal(id, signal, payload, messageId) as Effect.Effect<Answer<D, S>, SignalError<D, S>>
+  )
+
+/**
+ * Counts runs by status: all runs, or those in one `state`. With a `limit`, it counts each status only up to this number. Millions of runs
+ * then take no more time. Default: no limit.
+ *
+ * ```ts
+ * const blocked = Effect.map(Durable.counts(Order), ({ blocked = 0 }) => blocked)
+ * ```
+ */
+export const counts = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  { limit, state: place }: { readonly state?: PlaceName<D> | undefined; readonly limit?: number | undefined } = {}
+): Effect.Effect<Counts, JournalUnavailable, ServiceOf<D>> =>
+  using(definition, ({ graph, journal }) => journal.counts(graph.name, runStatuses, { limit, place }))
+
+/**
+ * Summarizes a workflow from its newest runs: durations and failures by state, and reasons of blocked runs. It reads the last 100 visits
+ * of the newest 200 runs, however many runs there are.
+ *
+ * ```ts
+ * const reasons = Effect.map(Durable.summary(Order), ({ blocked }) => Object.keys(blocked))
+ * ```
+ */
+export const summary = <D extends AnyDefinition>(
+  definition: D & HasGraph
+): Effect.Effect<Summary<D>, JournalUnavailable, ServiceOf<D>> =>
+  // The graph has the same states as its definition.
+  using(definition, (client) => summarize(client) as Effect.Effect<Summary<D>, JournalUnavailable>)
+
+/**
+ * Updates the gauges for the durable runs of a workflow. `every` is the time between two updates. Default: 1 minute.
+ *
+ * `workflow.durable_runs` is the number of runs, by `workflow.name` and `workflow.status`. Runs that have not ended are counted in the
+ * journal. Of the ended runs, each process counts those that it has ended since its start.
+ *
+ * `workflow.backlog` is the number of runs that are due and have no owner yet, up to 1,000. `workflow.backlog.age` is the time for which
+ * the first of them has been due.
+ *
+ * ```ts
+ * const metrics = Durable.metrics(Order).pipe(Layer.provide(orders))
+ * ```
+ */
+export const metrics = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  { every = "1 minute" }: { readonly every?: Duration.Input | undefined } = {}
+): Layer.Layer<never, never, ServiceOf<D>> => {
+  const measure = using(definition, ({ journal }) => measureRuns(journal, definition.graph.name))
+  return Layer.effectDiscard(Effect.forkScoped(Effect.repeat(Effect.ignore(measure), Schedule.spaced(every))))
+}
+
+/**
+ * Cancels a run: interrupts it, and undoes its completed steps unless `compensate` is `false`. Succeeds as soon as the cancellation is in
+ * the journal. To wait for the end of the run, use `wait`. Fails with `RunNotFound` if the run has ended.
+ *
+ * ```ts
+ * Durable.cancel(Order, "o-1")
+ * Durable.cancel(Order, "o-2", { compensate: false })
+ * ```
+ */
+export const cancel = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  id: string,
+  { compensate = true }: CancelOptions = {}
+): Effect.Effect<void, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
+  using(definition, (client) => operations.command(client, id, compensate ? "cancel" : "terminate"))
+
+/**
+ * Pauses a run until `resume` is called. The run stops as soon as its present state has ended or waits. The journal keeps signals for it.
+ *
+ * ```ts
+ * Durable.pause(Order, "o-1")
+ * ```
+ */
+export const pause = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  id: string
+): Effect.Effect<void, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
+  using(definition, (client) => operations.command(client, id, "pause"))
+
+/**
+ * Continues a paused run. Fails with `RunNotReady` if the run is not paused.
+ *
+ * ```ts
+ * Durable.resume(Order, "o-1")
+ * ```
+ */
+export const resume = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  id: string
+): Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady, ServiceOf<D>> =>
+  using(definition, (client) => operations.resume(client, id))
+
+/**
+ * Continues a run that has failed, was cancelled or is blocked, in its present state. A run that was rolled back restarts in the first
+ * state that was undone. Its store is as it was then.
+ *
+ * With `from`, the run continues in the given state, with the given payload. With `visit`, it goes back to an earlier visit, with the
+ * payload and the store as they were then. The number of the visit is that in the `history`. `visit` works for every run that no process
+ * executes.
+ *
+ * Fails with `RunNotReady` if the run has another status. Also fails with it if the run was only rolled back in part: call `undoAgain` or
+ * `resolve` first.
+ *
+ * ```ts
+ * Durable.retry(Order, "o-1")
+ * Durable.retry(Order, "o-2", { from: { Charge: { item: "green lamp" } } })
+ * Durable.retry(Order, "o-3", { visit: 0 })
+ * ```
+ */
+export const retry = <D extends AnyDefinition, const V extends number | undefined = undefined>(
+  definition: D & HasGraph,
+  id: string,
+  options?: RetryOptions<D, V> | Entry<D>
+): Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady | VisitNotFoundOf<V>, ServiceOf<D>> =>
+  using(definition, (client) => {
+    const { from, payload, state, visit }: AnyRetryOptions = options ?? {}
+    const retried: Effect.Effect<void, RetryError | VisitNotFound> =
+      visit === undefined
+        ? operations.retry(client, id, state === undefined ? entryOf(from) : { state, payload })
+        : operations.rewind(client, id, visit)
+    // Only a retry with `visit` can fail with `VisitNotFound`.
+    return retried as Effect.Effect<void, RetryError | VisitNotFoundOf<V>>
+  })
+
+type RetryError = JournalUnavailable | RunNotFound | RunNotReady
+
+/** Options of `retry` for any definition, in the present and in the older form. */
+interface AnyRetryOptions {
+  readonly from?: Readonly<Record<string, unknown>> | undefined
+  readonly visit?: number | undefined
+  readonly state?: string | undefined
+  readonly payload?: unknown
+}
+
+/** State that `from` names, with its payload. */
+const entryOf = (from: AnyRetryOptions["from"]) => {
+  const [entry] = Object.entries(from ?? {})
+  return entry && { state: entry[0], payload: entry[1] }
+}
+
+/**
+ * Starts a new run from a visit of another run, and returns the id of the new run. `from` is the number of the visit in the `history`. The
+ * new run has the payload and the store as they were then. It does not undo steps of the other run.
+ *
+ * ```ts
+ * Durable.fork(Order, "o-1", { from: 1, id: "o-1-again" })
+ * ```
+ */
+export const fork = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  id: string,
+  options: { readonly from: number; readonly id?: string | undefined }
+): Effect.Effect<string, JournalUnavailable | RunIdInUse | RunNotFound | VisitNotFound, ServiceOf<D>> =>
+  using(definition, (client) => {
+    const { from, id: newId = makeRunId() } = options
+    return Effect.as(operations.fork(client, id, from, newId), newId)
+  })
+
+/**
+ * Returns the actions of operators on a run, the oldest first, such as starts, signals, cancellations and retries. Each action has its time
+ * and the name of its operator. Actions without the name of an `Operator` are not stored. If a tag has `latest`, starts are not stored.
+ *
+ * ```ts
+ * const names = Effect.map(Durable.actions(Order, "o-1"), (actions) => actions.map(({ by }) => by))
+ * ```
+ */
+export const actions = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  id: string
+): Effect.Effect<ReadonlyArray<OperatorAction>, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
+  using(definition, (client) => Effect.flatMap(client.find(id), (run) => actionsOf(client.journal, run)))
+
+/**
+ * Returns the steps that are undone if a run fails or is cancelled, the last step first. If the run has failed, these are the steps that
+ * could not be undone.
+ *
+ * ```ts
+ * const states = Effect.map(Durable.toUndo(Order, "o-1"), (steps) => steps.map(({ state }) => state))
+ * ```
+ */
+export const toUndo = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  id: string
+): Effect.Effect<ReadonlyArray<CompletedStep>, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
+  using(definition, (client) =>
+    Effect.flatMap(client.find(id), ({ key }) =>
+      Effect.map(client.journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER), (parts) =>
+        parts.map(({ kind, name, seq, state }) => ({ kind, name, seq, state }))
+      )
+    )
+  )
+
+/**
+ * Tries again to undo the steps that a failed run could not undo.
+ *
+ * ```ts
+ * Durable.undoAgain(Order, "o-1")
+ * ```
+ */
+export const undoAgain = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  id: string
+): Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady, ServiceOf<D>> =>
+  using(definition, (client) => operations.undoAgain(client, id))
+
+/**
+ * Records that an operator has undone by hand the steps that a failed run could not undo. `why` is the reason that is stored. The status of
+ * the run is `undone` then.
+ *
+ * ```ts
+ * Durable.resolve(Order, "o-1", "The bank has refunded it: ticket 4711")
+ * ```
+ */
+export const resolve = <D extends AnyDefinition>(
+  definition: D & HasGraph,
+  id: string,
+  why: string
+): Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady, ServiceOf<D>> =>
+  using(definition, (client) => operations.resolve(client, id, why))
+
+/** Makes the Layer that provides a service under its definition. */
+const provide = <D extends AnyDefinition, R>(graph: Graph, service: Effect.Effect<DurableService, never, R>) =>
+  // The type of the definition has the type of its service.
+  Layer.effect(serviceOf(graph), service) as Layer.Layer<ServiceOf<D>, never, never>
+
+const tagsOf = ({ tags = () => ({}) }: Partial<TagOptions<AnyDefinition>>): TagsOf => tags as TagsOf

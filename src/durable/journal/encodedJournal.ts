@@ -1,0 +1,191 @@
+/**
+ * Journal that stores the data of runs through a codec: payloads, inputs, store values, results, signals and reasons.
+ */
+import { Array, Effect, Record } from "effect"
+import type { NotesData } from "../../core/engine/run/visitNotes.ts"
+import type { JournalUnavailable } from "./durableErrors.ts"
+import type {
+  Change,
+  Journal,
+  LoadedRun,
+  Message,
+  NamedSignal,
+  NewMessage,
+  NewRun,
+  Part,
+  Standing,
+  Step,
+  Visit
+} from "./Journal.ts"
+
+/** Codec that encrypts or compresses stored data. */
+export interface Codec {
+  /**
+   * Name of the key that the codec encrypts with. It is stored with each text, and has 1 to 32 letters, digits, dots, dashes and
+   * underscores. The name is needed to change keys. In a list of codecs, the first one writes, and each one reads the texts with the name
+   * of its key.
+   */
+  readonly key?: string | undefined
+  readonly encode: (text: string) => string
+  /** Reads a text that `encode` has written, perhaps years ago. If it throws, the run is blocked. */
+  readonly decode: (text: string) => string
+}
+
+/** One codec, or the present codec followed by earlier ones. */
+export type Codecs = Codec | readonly [Codec, ...ReadonlyArray<Codec>]
+
+/** Returns the problems with the names of keys. */
+export const codecProblems = (codecs: Codecs | undefined): ReadonlyArray<string> => {
+  const keys = Array.ensure(codecs ?? []).flatMap(({ key }) => key ?? [])
+  return [
+    ...keys
+      .filter((key) => !/^[\w.-]{1,32}$/.test(key))
+      .map((key) => `\`key\` of a codec must have 1 to 32 letters, digits, dots, dashes and underscores, not '${key}'`),
+    ...Array.dedupe(keys.filter((key, i) => keys.indexOf(key) !== i)).map(
+      (key) => `two codecs have the \`key\` '${key}': change one`
+    )
+  ]
+}
+
+/** Whether two lists of codecs have the same effect: their keys are equal, and each codec reads what its counterpart writes. */
+export const areAlike = (one: Codecs | undefined, other: Codecs | undefined): boolean => {
+  const [ones, others] = [Array.ensure(one ?? []), Array.ensure(other ?? [])]
+  const isAlike = (a: Codec, b: Codec): boolean => a === b || (a.key === b.key && reads(a, b) && reads(b, a))
+  return ones.length === others.length && ones.every((codec, i) => isAlike(codec, others[i]!))
+}
+
+const reads = (reader: Codec, writer: Codec): boolean => {
+  const sample = JSON.stringify({ sample: "The quick brown fox jumps over 13 lazy dogs" })
+  try {
+    return reader.decode(writer.encode(sample)) === sample
+  } catch {
+    return false
+  }
+}
+
+/** Prefix of each encoded text. No schema reads a text with this prefix. */
+const mark = "encoded:"
+
+/** Whether a codec has written a text. */
+export const isEncoded = (text: string): boolean => text.startsWith(mark)
+
+/** Wraps a journal so that its data passes through codecs. Texts that were written without a codec are read as they are. */
+export const encoded = (journal: Journal, codecs: Codecs): Journal => {
+  const all = Array.ensure(codecs)
+  const [present] = all
+  const prefix = present!.key === undefined ? mark : `${mark}${present!.key}:`
+  // A text that could not be decoded is written back unchanged.
+  const write = (text: string): string => (isEncoded(text) ? text : prefix + present!.encode(text))
+  const read = (text: string): string => {
+    if (!isEncoded(text)) return text
+    const written = text.slice(mark.length)
+    const end = written.indexOf(":")
+    const codec = end < 0 ? undefined : all.find(({ key }) => key === written.slice(0, end))
+    try {
+      // Texts without the name of a known key are read by the last codec, which is the oldest.
+      return codec === undefined ? all.at(-1)!.decode(written) : codec.decode(written.slice(end + 1))
+    } catch {
+      return text
+    }
+  }
+
+  const writeChange = <C extends Change>(change: C): C => ({
+    ...change,
+    next: change.next && { ...change.next, payload: write(change.next.payload) },
+    input: change.input && write(change.input),
+    cells: change.cells && Record.map(change.cells, (text) => (text === null ? null : write(text))),
+    parts: change.parts?.map((part) => ({ ...part, value: write(part.value) })),
+    standing: change.standing && through(change.standing, write)
+  })
+  const readVisit = <V extends Visit>(visit: V): V => ({ ...visit, payload: read(visit.payload) })
+  const readPart = <P extends Part>(part: P): P => ({ ...part, value: read(part.value) })
+  const readMessage = (message: Message): Message => ({ ...message, payload: read(message.payload) })
+  const readRun = (run: LoadedRun): LoadedRun => ({
+    ...through(run, read),
+    input: read(run.input),
+    visit: readVisit(run.visit),
+    cells: Record.map(run.cells, read),
+    parts: run.parts.map(readPart),
+    inbox: run.inbox.map(readMessage)
+  })
+  const each =
+    <A>(one: (a: A) => A) =>
+    (many: ReadonlyArray<A>): ReadonlyArray<A> =>
+      many.map(one)
+
+  return {
+    ...journal,
+    create: (run: NewRun) =>
+      calledOnce(() =>
+        journal.create({
+          ...run,
+          input: write(run.input),
+          payload: write(run.payload),
+          cells: run.cells && Record.map(run.cells, write)
+        })
+      ),
+    commit: (change) => calledOnce(() => journal.commit(writeChange(change))),
+    revise: (change, from) => calledOnce(() => journal.revise(writeChange(change), from)),
+    send: (run, message: NewMessage) =>
+      Effect.map(
+        calledOnce(() =>
+          journal.send(run, { ...message, payload: write(message.payload), by: message.by && write(message.by) })
+        ),
+        (delivery) => (delivery._tag === "Sent" ? { ...delivery, message: readMessage(delivery.message) } : delivery)
+      ),
+    take: (served, now, limit) => Effect.map(journal.take(served, now, limit), each(readRun)),
+    inbox: (runs) => Effect.map(journal.inbox(runs), each(readMessage)),
+    find: (workflow, id) => Effect.map(journal.find(workflow, id), (run) => run && readRun(run)),
+    list: (filter, before, limit) => Effect.map(journal.list(filter, before, limit), each(readRun)),
+    asked: (run, signal, id) =>
+      Effect.map(
+        journal.asked(run, signal, id),
+        (asked) => asked && { ...asked, reply: asked.reply && read(asked.reply) }
+      ),
+    messagesSince: (n) => Effect.map(journal.messagesSince(n), each(readMessage)),
+    visits: (run, from, limit) => Effect.map(journal.visits(run, from, limit), each(readVisit)),
+    firstVisit: (run, places, from) =>
+      Effect.map(journal.firstVisit(run, places, from), (visit) => visit && readVisit(visit)),
+    namedSignals: (run) =>
+      Effect.map(
+        journal.namedSignals(run),
+        each((signal: NamedSignal) => ({ ...signal, by: read(signal.by) }))
+      ),
+    ...(journal.past && {
+      past: (run) =>
+        Effect.map(journal.past!(run), ({ parts, signals }) => ({
+          parts: parts.map(readPart),
+          signals: signals.map(readMessage)
+        }))
+    }),
+    toUndo: (run, before, limit) => Effect.map(journal.toUndo(run, before, limit), each(readPart<Step>)),
+    cellsAt: (run, seq) => Effect.map(journal.cellsAt(run, seq), Record.map(read))
+  }
+}
+
+/**
+ * Defers the call of a method until its Effect is executed, as a codec may throw. A repetition executes the same Effect of the journal again.
+ * The journal then recognises a write whose answer was lost.
+ */
+const calledOnce = <A>(call: () => Effect.Effect<A, JournalUnavailable>): Effect.Effect<A, JournalUnavailable> => {
+  let called: Effect.Effect<A, JournalUnavailable> | undefined
+  return Effect.suspend(() => {
+    called ??= call()
+    return called
+  })
+}
+
+/**
+ * Applies a codec to the reason of a standing, as the reason may contain parts of a payload. If a run was blocked while it was undone, its
+ * notes also have a reason.
+ */
+const through = <S extends Standing>(standing: S, codec: (text: string) => string): S => {
+  const { notes, reason } = standing
+  const { undoing, ...rest } = JSON.parse(notes ?? "{}") as Partial<NotesData>
+  const why = undoing?.reason
+  return {
+    ...standing,
+    notes: why === undefined ? notes : JSON.stringify({ ...rest, undoing: { reason: codec(why) } }),
+    reason: reason && codec(reason)
+  }
+}

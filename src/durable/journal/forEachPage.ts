@@ -1,0 +1,22 @@
+/**
+ * Reads all runs that match a filter, one page at a time. Other operations can use the journal between two pages.
+ */
+import { Effect } from "effect"
+import type { JournalUnavailable } from "./durableErrors.ts"
+import type { Journal, LoadedRun, RunFilter } from "./Journal.ts"
+
+/** Number of runs that are read at once. */
+const page = 200
+
+/** Calls `use` with each page of runs, the newest first. */
+export const forEachPage = <E = never>(
+  journal: Journal,
+  filter: RunFilter,
+  use: (runs: ReadonlyArray<LoadedRun>) => Effect.Effect<void, E>
+): Effect.Effect<void, E | JournalUnavailable> => {
+  const next = (last: number | undefined): Effect.Effect<void, E | JournalUnavailable> =>
+    Effect.flatMap(journal.list(filter, last, page), (runs) =>
+      Effect.andThen(use(runs), runs.length < page ? Effect.void : Effect.suspend(() => next(runs.at(-1)!.key)))
+    )
+  return next(undefined)
+}

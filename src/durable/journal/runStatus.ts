@@ -1,0 +1,111 @@
+/** Rules for the status of a run and for the time when it is due, shared by all journals. */
+import { beginningAt, type NotesData, noNotes } from "../../core/engine/run/visitNotes.ts"
+import {
+  type Change,
+  isEnded,
+  type LoadedRun,
+  type Message,
+  type NewRun,
+  type RunStatus,
+  type Standing
+} from "./Journal.ts"
+
+export const standingOf = ({ startedAt, wakeAt }: NewRun): Standing => {
+  const rest = { since: startedAt, wakeAt, waitsFor: [], reason: undefined }
+  return wakeAt === undefined || wakeAt <= startedAt
+    ? { ...rest, status: "running", notes: undefined }
+    : { ...rest, status: "waiting", notes: beginningAt(wakeAt) }
+}
+
+/** Standing of a run that the present code cannot continue. */
+export const blocked = ({ notes, reason, status }: LoadedRun, since: number, why: string): Standing => {
+  const undoing: NotesData = { ...noNotes, undoing: { reason } }
+  const kept = status === "undoing" ? JSON.stringify(undoing) : notes
+  return { status: "blocked", since, wakeAt: undefined, waitsFor: [], notes: kept, reason: why }
+}
+
+/** Standing of a run that was terminated. */
+export const terminated = (since: number): Standing => ({
+  ...{ status: "cancelled", since, wakeAt: undefined, waitsFor: [], notes: undefined, reason: undefined }
+})
+
+/** Standing with which a blocked run continues: the one that it had before. */
+export const unblocked = ({ notes }: LoadedRun, now: number): Standing => {
+  const { undoing } = JSON.parse(notes ?? "{}") as Partial<NotesData>
+  const due = { since: now, wakeAt: now, waitsFor: [] }
+  return undoing === undefined
+    ? { ...due, status: "running", notes, reason: undefined }
+    : { ...due, status: "undoing", notes: undefined, reason: undoing.reason }
+}
+
+/** Standing of a run that waits behind other runs of its queue. It wakes at its deadline, which may come first. */
+export const queued = ({ deadline, notes }: LoadedRun, since: number): Standing => ({
+  ...{ status: "queued", since, wakeAt: deadline, waitsFor: [], notes, reason: undefined }
+})
+
+/** Whether a run has to wait for other runs of its queue. A run that is about to end or to stop does not have to: it has no more work. */
+export const hasToQueue = ({ deadline, inbox, isFirst, queue, status }: LoadedRun, now: number): boolean =>
+  queue !== undefined &&
+  !isFirst &&
+  status !== "undoing" &&
+  (deadline === undefined || deadline > now) &&
+  inbox.every(({ kind }) => kind === "signal" || kind === "ended")
+
+/** Whether a process has executed any part of a run, as far as the journal shows it. */
+export const hasBegun = (run: LoadedRun): boolean =>
+  run.visit.seq > 0 ||
+  run.recoveries > 0 ||
+  isWorkedOn(run) ||
+  (run.status === "waiting" && (run.wakeAt === undefined || run.notes !== beginningAt(run.wakeAt)))
+
+/** Whether a change ends its run at an exit. A run that was cancelled before does not, as the cancellation was confirmed. */
+export const endsAtExit = ({ standing }: Change): boolean => standing?.status === "done"
+
+/** Whether old visits of a run with this status may be deleted. A retry goes back to the first visit with an undone step. */
+export const mayBeTrimmed = ({ status }: Pick<Standing, "status">): boolean => trimmedStatuses.includes(status)
+
+/** Statuses of runs whose old visits may be deleted. */
+export const trimmedStatuses: ReadonlyArray<RunStatus> = ["running", "waiting", "queued", "paused"]
+
+/** Whether a run with this status continues as soon as it gets a slot of its queue. */
+export const isInQueue = ({ status }: Standing): boolean => status === "queued" || status === "running"
+
+/** Whether a run with this status lets other runs of its queue begin. */
+export const letsOthersGoOn = ({ status }: Standing): boolean =>
+  isEnded(status) || status === "queued" || status === "paused" || status === "blocked"
+
+/** Standing of a waiting run that has to check again what it waits for. */
+export const woken = ({ notes, reason, since, status, waitsFor }: LoadedRun, now: number): Standing => ({
+  ...{ status, since, waitsFor, notes, reason },
+  wakeAt: now
+})
+
+/** Whether a run with this standing has an owner, or needs one to continue. */
+export const isWorkedOn = ({ status, wakeAt }: Standing): boolean =>
+  wakeAt === undefined && (status === "running" || status === "undoing")
+
+/** Whether a message is a signal, with or without a reply. */
+export const isSignal = ({ kind }: Pick<Message, "kind">): boolean => kind === "signal" || kind === "ask"
+
+/** Properties of a message that decide whether it wakes a run. */
+export type Waking = Pick<Message, "kind" | "name" | "at">
+
+/**
+ * Time at which a run is due that its owner has just given up, with these messages in its inbox. The messages of a blocked run do not
+ * count: they have not helped it.
+ */
+export const dueWhenLeft = (standing: Standing, inbox: ReadonlyArray<Waking>): number | undefined =>
+  dueAt(standing, standing.status === "blocked" ? [] : inbox)
+
+/** Time at which a run without an owner is due, from its standing and its messages. */
+export const dueAt = (standing: Standing, inbox: ReadonlyArray<Waking>): number | undefined => {
+  const { since, wakeAt } = standing
+  const at = isWorkedOn(standing) ? since : inbox.find((message) => wakes(standing, message))?.at
+  return at === undefined || wakeAt === undefined ? (at ?? wakeAt) : Math.min(at, wakeAt)
+}
+
+const wakes = ({ status, waitsFor }: Standing, { kind, name }: Waking): boolean => {
+  if (isEnded(status)) return false
+  if (status === "paused" || status === "blocked") return kind === "cancel" || kind === "terminate"
+  return (kind !== "signal" && kind !== "ended") || waitsFor.includes(name)
+}

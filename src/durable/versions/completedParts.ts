@@ -1,0 +1,222 @@
+/**
+ * Conversion between completed steps, branches and callees and their parts in a journal. When a part is read, its compensation is found by
+ * name.
+ */
+import { Effect, Function } from "effect"
+import { type CalledRun, calleesOf, findUndo, undoOfRun } from "../../core/engine/compensations.ts"
+import { StateVisit } from "../../core/engine/contexts.ts"
+import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
+import { restored } from "../../core/engine/run/frame.ts"
+import { type Life, lifeOfCallee } from "../../core/engine/run/idempotencyKeys.ts"
+import { itemAgain, labelItem } from "../../core/engine/split/items.ts"
+import type { GraphWork } from "../../core/graph/Graph.ts"
+import type { Callee, Compensation, Spec } from "../../core/graph/Spec.ts"
+import type { AnyFunction } from "../../core/types/Result.ts"
+import { type Codecs, type TextCodec, textCodec, withName } from "../encoding/codecs.ts"
+import { isDone, type KeptItem, readItem, textOf, writeItem } from "../encoding/keptItems.ts"
+import type { Part, PartKey, Step, Visit } from "../journal/Journal.ts"
+import type { Migrations } from "./Migrations.ts"
+
+/** Functions that end the runs of a callee for its caller. */
+export type Ending = Pick<Callee, "undo" | "terminate">
+
+/** Returns the `Ending` of any workflow in the same journal. */
+export type EndingOf = (workflow: string) => Ending
+
+/** Writes and reads the parts of the runs of one workflow. */
+export class Parts {
+  private readonly specs: ReadonlyMap<string, Spec>
+  private readonly codecs: Codecs
+  private readonly branches = new Map<string, TextCodec>()
+
+  private readonly migrations: Migrations
+  private readonly endingOf: EndingOf
+
+  constructor(specs: ReadonlyMap<string, Spec>, codecs: Codecs, migrations: Migrations, endingOf: EndingOf) {
+    this.specs = specs
+    this.codecs = codecs
+    this.migrations = migrations
+    this.endingOf = endingOf
+  }
+
+  /** Writes a step that may have to be undone. */
+  write({ life, produced, undo: { callee, kind, state, target } }: CompletedStep, key: PartKey, run: Run): Step {
+    const part = { ...key, state, kind, life: writeLife(life), undo: true }
+    if (target !== undefined) {
+      const value = this.codecs.payload(target).encode(produced)
+      // The visit may be of an older version than the payload that its step has produced.
+      const [version, ...older] = this.migrations.versions
+      return { ...part, name: target, value, life: writeLife(life, older.length > 0 ? version : undefined) }
+    }
+    // Without a target, the step is a branch, a callee, or unfinished work. All of these have the form of a branch.
+    const branch = produced as CompletedBranch
+    const name = branch.named?.name ?? ""
+    if (kind === "run") return { ...part, name, value: JSON.stringify(callee) }
+    if (kind === "branch") return { ...this.writeBranch(state, branch, life, key, run), undo: true }
+    return {
+      ...part,
+      name,
+      value: isItem(branch, run) ? writeItem(branch) : JSON.stringify(branch.named?.name ?? null)
+    }
+  }
+
+  /** Writes a branch whose value is stored, whether or not the branch may have to be undone. */
+  writeBranch(state: string, branch: CompletedBranch, life: Life | undefined, key: PartKey, run: Run): Step {
+    const name = branch.named!.name
+    const undo = findUndo(state, this.specs.get(state)!, "branch", name) !== undefined
+    const text = this.codecOf(state, name).encode(branch.value)
+    const kept = isItem(branch, run)
+      ? ({ kind: "item", value: writeItem(branch, text) } as const)
+      : ({ kind: "branch", value: text } as const)
+    return { ...key, ...kept, state, name, life: writeLife(life), undo }
+  }
+
+  valueOf(part: Part): unknown {
+    return this.codecOf(part.state, part.name).decode(textOf(part))
+  }
+
+  /** Whether reading a part needs the visit that it belongs to. */
+  needsVisit({ kind }: Part): boolean {
+    return kind !== "target" || this.migrations.versions.length > 1
+  }
+
+  /** Reads a step of a run. `visit` is the visit that the step belongs to. If the step cannot be read, its compensation fails. */
+  read(stored: Step, visit: Visit | undefined, run: Run): CompletedStep {
+    const { kind, n, seq } = stored
+    const place = { kept: { seq, n }, frame: restored, life: readLife(stored) }
+    if (kind === "run") {
+      const { name: id } = stored
+      const value: CalledRun = { id, mayBeMissing: seq === run.seq }
+      return {
+        ...place,
+        undo: this.undoOf(stored),
+        produced: { named: { name: id }, payload: undefined, value, label: {} }
+      }
+    }
+    try {
+      return { ...place, ...this.readMigrated(stored, visit, run) }
+    } catch (error) {
+      return { ...place, undo: dying(this.undoOf(stored), error), produced: stored.value }
+    }
+  }
+
+  /** Reads a step in the present version: its compensation, and what it produced. */
+  private readMigrated(stored: Step, visit: Visit | undefined, run: Run): Pick<CompletedStep, "undo" | "produced"> {
+    const { kind } = stored
+    const part =
+      visit === undefined
+        ? stored
+        : this.migrations.part(stored, { ...visit, version: versionOf(stored) ?? visit.version })
+    if ("produced" in part) {
+      const { produced, undo } = part
+      const target = kind === "target" ? stored.name : undefined
+      return { undo: { kind: kindOf(stored), state: stored.state, target, compensation: plain(undo) }, produced }
+    }
+    const undo = this.undoOf(part)
+    if (kind === "target") return { undo, produced: this.codecs.payload(part.name).decode(part.value) }
+    const { payload: text, place } = this.migrations.visit(visit!)
+    const payload = this.codecs.payload(place).decode(text)
+    const value = isDone(part) ? this.valueOf(part) : undefined
+    const called = isWhole(part) ? { named: undefined, label: {} } : this.branchOf(part, payload, run)
+    return { undo, produced: { payload, value, ...called } satisfies CompletedBranch }
+  }
+
+  /** Functions that end the callee of a step. */
+  endingOfRun({ state, value }: Step): Ending {
+    const workflow: string = JSON.parse(value)
+    const spec = this.specs.get(state)
+    // The present version may not have this state any more, or the state may call another workflow.
+    return (spec && calleesOf(spec.work).find(({ name }) => name === workflow)) ?? this.endingOf(workflow)
+  }
+
+  /** Name and label of a branch. An item that is not stored is read again from the `items` of its state. */
+  private branchOf({ name, state, value }: Part, payload: unknown, run: Run): Pick<CompletedBranch, "named" | "label"> {
+    const named = { name }
+    const work = this.specs.get(state)?.work
+    if (work?._tag !== "forEach") return { named, label: { branch: name } }
+    const visit = new StateVisit(run, run.machine.nodes.get(state)!, payload, 1, undefined)
+    const kept: KeptItem = run.format === 1 ? { index: Number(name) } : readItem(value)
+    const item = "item" in kept ? kept.item : itemAgain(visit, work, name)
+    return { named, label: labelItem(visit, work.name, item, kept.index) }
+  }
+
+  private codecOf(state: string, name: string | number): TextCodec {
+    const work = this.specs.get(state)?.work
+    const key = work?._tag === "forEach" ? state : `${state}/${name}`
+    const known = this.branches.get(key)
+    if (known !== undefined) return known
+    const schema = work?._tag === "forEach" ? work.journal : work?._tag === "split" ? work.journal[name] : undefined
+    if (schema === undefined)
+      throw new Error(
+        `The journal has a value of branch '${name}', but state '${state}' has no \`.journal\` schema for it: restore the schema`
+      )
+    const codec = textCodec(schema)
+    this.branches.set(key, codec)
+    return codec
+  }
+
+  private undoOf(part: Step): Undo {
+    const { name, state, value } = part
+    const kind = kindOf(part)
+    const spec = this.specs.get(state)
+    if (kind === "run") return undoOfRun(state, { name: JSON.parse(value), ...this.endingOfRun(part) })
+    const undo = spec === undefined ? undefined : findUndo(state, spec, kind, isWhole(part) ? undefined : name)
+    if (undo !== undefined) return undo
+    return dying(
+      { kind, state, target: name, compensation: plain(Function.constVoid) },
+      new Error(
+        `The code has no compensation for '${name}' of state '${state}' any more: restore it, or add \`undo\` to the migration`
+      )
+    )
+  }
+}
+
+/** Throws if the present schema of a branch cannot read its stored value. A branch that has no schema any more is executed again. */
+export const checkValue = (part: Part, work: GraphWork | undefined): void => {
+  const { name } = part
+  const schema = isDone(part) ? work?.kept?.[work.kind === "forEach" ? "" : name] : undefined
+  if (schema !== undefined) withName(name, textCodec(schema)).decode(textOf(part))
+}
+
+/** Kind of a step for its compensation, which treats an item as a branch. */
+const kindOf = ({ kind }: Step): Undo["kind"] => (kind === "item" ? "branch" : kind)
+
+const isItem = ({ label }: CompletedBranch, { format }: Run): boolean => label.index !== undefined && format > 1
+
+/** Whether a part is the whole work of its state, without a name. */
+const isWhole = ({ kind, value }: Pick<Part, "kind" | "value">): boolean => kind === "unfinished" && value === "null"
+
+/** Writes the life that a step belongs to; `undefined` for the first life. The life may have the version of the step behind it. */
+const writeLife = ({ branch, number, state }: Life = { state: 1, number: 1 }, version?: number): string | undefined => {
+  if (version !== undefined) return `${state}.${number}.${version}`
+  if (state === 1 && number === 1) return undefined
+  return branch === undefined ? String(number) : `${state}.${number}`
+}
+
+/** Version in which a step was completed, if the step has one. Otherwise, it is that of its visit. */
+const versionOf = ({ life }: Step): number | undefined => {
+  const version = life?.split(".")[2]
+  return version === undefined ? undefined : Number(version)
+}
+
+/** Reads the life that a part belongs to. */
+export const readLife = (part: Part): Life => {
+  const { kind, life = "1.1", name } = part
+  if (kind === "run") return lifeOfCallee(name)
+  const [state = 1, number = state] = life.split(".").map(Number)
+  return kind === "target" || isWhole(part) ? { state, number } : { state, branch: { name }, number }
+}
+
+/** A compensation without options. */
+const plain = (undo: AnyFunction): Compensation => ({
+  undo,
+  retry: undefined,
+  timeout: undefined,
+  uninterruptible: false
+})
+
+/** Replaces a compensation that cannot be called by one that dies with `error`. */
+const dying = (undo: Undo, error: unknown): Undo => ({
+  ...undo,
+  compensation: { ...undo.compensation, undo: () => Effect.die(error) }
+})

@@ -1,0 +1,103 @@
+/**
+ * Guards between a handler and a dependency: circuit breakers, rate limiters, bulkheads.
+ *
+ * A guard is a function from Effect to Effect. Such functions of Effect itself are guards, too: `semaphore.withPermits(1)` is a bulkhead
+ * for all work that uses the same semaphore.
+ *
+ * The circuit breaker and the rate limiter here are those of Effect. They come from the context when the handler runs, so that a Layer
+ * determines their policy and their store.
+ *
+ * A guard can be used in `.guard(...)` of a handler, and in a branch, as `effect.pipe(guard)`. A branch that its join rule interrupts does
+ * not count as a failure of the dependency.
+ */
+import { type Context, Effect, type Semaphore } from "effect"
+import { CircuitBreaker, RateLimiter } from "effect/persistence"
+import { InvalidOptions } from "../core/base/Errors.ts"
+import { countProblems, periodProblems } from "../core/base/numbersAndTimes.ts"
+import type { CircuitBreakerOptions, Guard, RateLimiterOptions } from "./options.ts"
+
+export * from "./deprecated.ts"
+
+/**
+ * Rejects calls at once while a dependency is failing, with Effect's `CircuitBreaker`.
+ *
+ * Fails with `CircuitBreakerError`, whose `reason` says why; a `.catchTag("CircuitBreakerError", ...)` turns it into a
+ * transition. The policy and the store are those of the Layer: `CircuitBreaker.layer({ ... })` over
+ * `CircuitBreaker.layerStoreMemory()`. With `CircuitBreaker.layerStoreRedis()`, circuits are shared between processes.
+ *
+ * ```ts
+ * import { Data, Effect, Layer, Schema } from "effect"
+ * import { CircuitBreaker } from "effect/persistence"
+ * import { Workflow } from "sluice"
+ * import * as Guard from "sluice/guard"
+ *
+ * class Quote extends Workflow.define("Quote")
+ *   .state("Ask", Schema.String, ["Quoted", "Unavailable"])
+ *   .exit("Quoted", Schema.Number)
+ *   .exit("Unavailable", Schema.String)
+ *   .start("Ask") {}
+ *
+ * class NoQuote extends Data.TaggedError("NoQuote") {}
+ * declare const ask: (symbol: string) => Effect.Effect<number, NoQuote>
+ *
+ * const Ask = Quote.task("Ask", ({ payload, to }) => Effect.map(ask(payload), to.Quoted))
+ *   .guard(Guard.circuitBreaker({ key: "quotes" }))
+ *   .catch(({ error, to }) => to.Unavailable(error._tag))
+ *
+ * const program = Quote.implement({ Ask }).run("ACME").pipe(
+ *   Effect.provide(
+ *     CircuitBreaker.layer({ tripPolicy: CircuitBreaker.consecutive(5), openDuration: "30 seconds" }).pipe(
+ *       Layer.provide(CircuitBreaker.layerStoreMemory())
+ *     )
+ *   )
+ * )
+ * ```
+ */
+export const circuitBreaker =
+  <In extends ReadonlyArray<unknown> = ReadonlyArray<unknown>, Id = CircuitBreaker.CircuitBreaker>(
+    options: CircuitBreakerOptions<string | ((...context: In) => string), Id>
+  ): Guard<CircuitBreaker.CircuitBreakerError, Id, In> =>
+  (effect, ...context) => {
+    const { breaker, classify, key } = options
+    // `Id` is Effect's own service unless another one is given.
+    const service = (breaker ?? CircuitBreaker.CircuitBreaker) as Context.Key<Id, CircuitBreaker.CircuitBreaker>
+    return Effect.flatMap(service, ({ execute }) => execute(effect, { key: keyIn(key, context), classify }))
+  }
+
+/**
+ * Limits the number of calls in a window of time, with Effect's `RateLimiter`.
+ *
+ * Fails with `RateLimiterError`, whose `reason` says why, unless `onExceeded` is `delay`. The store is that of the Layer:
+ * `RateLimiter.layer` over `RateLimiter.layerStoreMemory`, or over `RateLimiter.layerStoreRedis(...)` to share limits
+ * between processes.
+ *
+ * It throws `InvalidOptions` if `limit` or `tokens` is not a whole number of at least 1. It does the same for an invalid `window`.
+ */
+export const rateLimiter = <const Limit extends number, In extends ReadonlyArray<unknown> = ReadonlyArray<unknown>>(
+  options: RateLimiterOptions<string | ((...context: In) => string), Limit>
+): Guard<RateLimiter.RateLimiterError, RateLimiter.RateLimiter, In> => {
+  // If the call compiles, the limit is the number itself.
+  const limit = options.limit as number
+  const problems = [
+    ...countProblems("limit", limit, 1),
+    ...periodProblems("window", options.window),
+    ...(options.tokens === undefined ? [] : countProblems("tokens", options.tokens, 1))
+  ]
+  if (problems.length > 0) throw new InvalidOptions({ of: "Guard.rateLimiter", problems })
+  return (effect, ...context) =>
+    Effect.flatMap(RateLimiter.makeWithRateLimiter, (limited) =>
+      limited({ ...options, limit, key: keyIn(options.key, context) })(effect)
+    )
+}
+
+/**
+ * Limits the number of calls that run at once, with a semaphore that is a service. All handlers, branches and workflows with the same
+ * semaphore share the limit. Further calls wait. If you have the semaphore itself, `semaphore.withPermits(1)` is enough.
+ */
+export const bulkhead =
+  <Id>(semaphore: Context.Key<Id, Semaphore.Semaphore>): Guard<never, Id> =>
+  (effect) =>
+    Effect.flatMap(semaphore, ({ withPermit }) => withPermit(effect))
+
+const keyIn = <In extends ReadonlyArray<unknown>>(key: string | ((...context: In) => string), context: In): string =>
+  typeof key === "string" ? key : key(...context)

@@ -1,0 +1,53 @@
+/** Calls an observer with the events of runs, in its own fiber. */
+import { type Cause, Effect, Fiber, type Layer, Queue, type Scope } from "effect"
+import { InvalidOptions } from "../../core/base/Errors.ts"
+import { countProblems, durationProblems } from "../../core/base/numbersAndTimes.ts"
+import { observerLayer } from "../../core/engine/watch/observers.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import type { RunEvent } from "../../core/types/Event.ts"
+import type { ObserverOptions } from "./options.ts"
+
+/** Layer of an observer for the runs of some definitions. `of` is the name of the function with which the program made the observer. */
+export const observing = <E, R>(
+  of: string,
+  isObserved: (definition: Graph) => boolean,
+  observe: (event: RunEvent) => Effect.Effect<unknown, E, R>,
+  { capacity = 16_384, shutdownTimeout = "3 seconds" }: ObserverOptions = {}
+): Layer.Layer<never, never, Exclude<R, Scope.Scope>> => {
+  const problems = [...countProblems("capacity", capacity, 1), ...durationProblems("shutdownTimeout", shutdownTimeout)]
+  if (problems.length > 0) throw new InvalidOptions({ of, problems })
+  return observerLayer(
+    Effect.gen(function* () {
+      const waiting = yield* Queue.sliding<RunEvent, Cause.Done>(capacity)
+      let missed = 0
+      const warn = Effect.suspend(() => {
+        if (missed === 0) return Effect.void
+        const warning = Effect.logWarning(`Observer is too slow. Missed events: ${missed}`)
+        missed = 0
+        return warning
+      })
+      const deliver = (event: RunEvent) =>
+        Effect.suspend(() => observe(event)).pipe(
+          Effect.scoped,
+          Effect.catchCause((cause) => Effect.logError("Observer failed. It receives the next events", cause))
+        )
+      const deliverNext = Effect.flatMap(Queue.take(waiting), (event) => Effect.andThen(warn, deliver(event)))
+      const delivering = yield* Effect.forkScoped(Effect.ignore(Effect.forever(deliverNext, { disableYield: true })))
+      yield* Effect.addFinalizer(() =>
+        Queue.end(waiting).pipe(
+          Effect.andThen(Fiber.await(delivering)),
+          Effect.timeoutOption(shutdownTimeout),
+          Effect.andThen(() => {
+            missed += Queue.sizeUnsafe(waiting)
+            return warn
+          })
+        )
+      )
+      return (event, definition) => {
+        if (!isObserved(definition)) return
+        if (Queue.isFullUnsafe(waiting)) missed++
+        Queue.offerUnsafe(waiting, event)
+      }
+    })
+  )
+}

@@ -1,0 +1,70 @@
+/**
+ * Observers: functions that receive the events of every run in the program that a Layer is provided to.
+ */
+import type { Effect, Layer, Scope } from "effect"
+import type { HasGraph } from "../../core/graph/Graph.ts"
+import type { RunEvent } from "../../core/types/Event.ts"
+import type { EventOf } from "../../core/types/EventOf.ts"
+import type { AnyDefinition } from "../../core/types/Table.ts"
+import { observing } from "./callObserver.ts"
+import type { ObserverOptions } from "./options.ts"
+
+export * from "./deprecated.ts"
+
+/**
+ * Adds an observer for every run in the program that the Layer is provided to. The observer returns an Effect for each event. The Effects
+ * run one after another, in the order of the events.
+ *
+ * Several observers can be used together, by Layers side by side or one within another.
+ *
+ * The observer has a fiber of its own, so that it never changes a run, however long it takes. If it fails or dies, this is logged, and it
+ * continues with the next event. If it has missed events, a warning says how many. Resources that it acquires for an event are released
+ * before the next one.
+ *
+ * It throws `InvalidOptions` if a capacity or a duration is invalid.
+ *
+ * ```ts
+ * import { Effect, Layer, Schema } from "effect"
+ * import { Workflow } from "sluice"
+ * import * as Observer from "sluice/observer"
+ *
+ * class Greeting extends Workflow.define("Greeting")
+ *   .state("Greet", Schema.String, ["Done"])
+ *   .exit("Done", Schema.String)
+ *   .start("Greet") {}
+ *
+ * const greeting = Greeting.implement({ Greet: ({ payload, to }) => to.Done(`Hello, ${payload}`) })
+ *
+ * const journal = Observer.layer((event) =>
+ *   event._tag === "RunFinished" ? Effect.log(`${event.workflow} took ${event.duration} ms`) : Effect.void
+ * )
+ *
+ * const program = Effect.provide(greeting.run("Ada"), journal)
+ * ```
+ */
+export const layer = <E = never, R = never>(
+  observe: (event: RunEvent) => Effect.Effect<unknown, E, R>,
+  options?: ObserverOptions
+): Layer.Layer<never, never, Exclude<R, Scope.Scope>> => observing("Observer.layer", () => true, observe, options)
+
+/**
+ * As `layer`, for the runs of one definition, so that names and payloads have their types.
+ *
+ * ```ts
+ * const log = Observer.of(Greeting, (event) =>
+ *   event._tag === "TransitionTaken" && event.target === "Done" ? Effect.log(event.payload.length) : Effect.void
+ * )
+ * ```
+ */
+export const of = <D extends AnyDefinition, E = never, R = never>(
+  { graph }: D & HasGraph,
+  observe: (event: EventOf<D>) => Effect.Effect<unknown, E, R>,
+  options?: ObserverOptions
+): Layer.Layer<never, never, Exclude<R, Scope.Scope>> =>
+  observing(
+    "Observer.of",
+    (definition) => definition === graph,
+    // The events of a definition's runs have the types that it declares.
+    observe as (event: RunEvent) => Effect.Effect<unknown, E, R>,
+    options
+  )

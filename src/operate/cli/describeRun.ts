@@ -1,0 +1,126 @@
+/** Durable runs as text and as JSON. */
+import { Array, Cause, DateTime, Effect, Order, Predicate, Result } from "effect"
+import { causeLine, messageOf, nameOf } from "../../core/base/errorLine.ts"
+import { visible } from "../../core/base/visible.ts"
+import type { WhyStill } from "../../durable/client/whyStalled.ts"
+import { describeAction, type OperatorAction, withoutActions } from "../../durable/encoding/actions.ts"
+import { causeCodec, eventIn } from "../../durable/encoding/codecs.ts"
+import { hidden } from "../../durable/encoding/redaction.ts"
+import { endingsCell, separateCell } from "../../durable/encoding/runStore.ts"
+import type { JournalUnavailable } from "../../durable/journal/durableErrors.ts"
+import { isEncoded } from "../../durable/journal/encodedJournal.ts"
+import type { Journal, LoadedRun, Visit } from "../../durable/journal/Journal.ts"
+import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
+
+export const runJson = (run: LoadedRun, { queuedFor, stalled }: WhyStill = {}) => ({
+  workflow: run.workflow,
+  id: run.id,
+  version: run.version,
+  status: run.status,
+  state: run.visit.place,
+  startedAt: isoOf(run.startedAt),
+  since: isoOf(run.since),
+  wakeAt: run.wakeAt === undefined ? null : isoOf(run.wakeAt),
+  waitsFor: run.waitsFor,
+  reason: reasonOf(run) ?? null,
+  stalled: stalled ?? null,
+  queuedFor: queuedFor ?? null
+})
+
+export const runLine = (run: LoadedRun, { queuedFor, stalled }: WhyStill = {}): string => {
+  const { id, since, status, version, visit, waitsFor, wakeAt, workflow } = run
+  const reason = reasonOf(run)
+  return [
+    `${visible(id)} (${visible(workflow)}, version ${version}): ${status} at ${visible(visit.place)} since ${isoOf(since)}`,
+    ...(waitsFor.length === 0
+      ? []
+      : [`${status === "running" ? "accepts" : "waits for"} ${waitsFor.map(visible).join(", ")}`]),
+    ...(queuedFor === undefined ? [] : [`waits for ${visible(queuedFor)}`]),
+    ...(wakeAt === undefined ? [] : [`continues at ${isoOf(wakeAt)}`]),
+    ...[reason, stalled].flatMap((why) => (why === undefined ? [] : [visible(why)]))
+  ].join("; ")
+}
+
+/** Returns the reason why a run is undone, has failed or is blocked. */
+export const reasonOf = ({ reason, status }: LoadedRun): string | undefined => {
+  if (reason === undefined) return undefined
+  if (isEncoded(reason)) return hidden
+  return status === "blocked" ? reason : causeLine(Cause.map(causes.decode(reason), inWords))
+}
+
+/**
+ * Returns a failure if it is a text, or has a name or a message. Any other failure is hidden, because it may contain `Redacted` values.
+ * Only its schema would show them.
+ */
+export const inWords = (error: unknown): unknown =>
+  Predicate.isString(error) || (nameOf(error) ?? messageOf(error)) !== undefined ? error : hidden
+
+/** Reads failures of any workflow. */
+const causes = causeCodec()
+
+const isoOf = (at: number): string => new Date(at).toISOString()
+
+/** Visit with its stored payload. */
+export interface ShownVisit {
+  readonly seq: number
+  readonly at: string
+  readonly version: number
+  readonly state: string
+  readonly payload: unknown
+}
+
+/** Returns a function that reads visits of a run. The owner of the run has recorded in the journal which payloads may be shown. */
+export const visitReader = (
+  journal: Journal,
+  { workflow }: LoadedRun
+): ((visit: Visit) => Effect.Effect<ShownVisit, JournalUnavailable>) => {
+  const versions = new Map<number, Fingerprint | undefined>()
+  return Effect.fnUntraced(function* ({ at, payload, place, seq, version }) {
+    if (!versions.has(version)) versions.set(version, yield* readFingerprint(journal, workflow, version))
+    const shown = shownOf(payload, versions.get(version)?.places[place])
+    return { seq, at: isoOf(at), version, state: place, payload: shown }
+  })
+}
+
+/** Returns a stored value if it is known to contain nothing secret; otherwise the text that replaces hidden values. */
+const shownOf = (text: string, known: { readonly redacted?: boolean } | undefined): unknown =>
+  !isEncoded(text) && known?.redacted === false ? JSON.parse(text) : hidden
+
+/** Data of a run except its payloads, by name. */
+export interface ShownData {
+  /** Last payloads of the events that the run stores. */
+  readonly events: Readonly<Record<string, unknown>>
+  readonly store: Readonly<Record<string, unknown>>
+}
+
+/** Reads the data of a run. Hides values by the same rule as `visitReader`. */
+export const readData = (
+  journal: Journal,
+  { cells, version, workflow }: LoadedRun
+): Effect.Effect<ShownData, JournalUnavailable> =>
+  Effect.map(readFingerprint(journal, workflow, version), (known) => {
+    const { [endingsCell]: _, [separateCell]: __, ...all } = withoutActions(cells)
+    const [events, store] = Array.partition(Object.entries(all).sort(byName), ([cell, text]) => {
+      const event = eventIn(cell)
+      return event === undefined
+        ? Result.fail([cell, shownOf(text, known?.cells[cell])] as const)
+        : Result.succeed([event, shownOf(text, known?.events?.[event])] as const)
+    })
+    return { events: Object.fromEntries(events), store: Object.fromEntries(store) }
+  })
+
+const byName = Order.mapInput(Order.String, ([name]: readonly [string, string]) => name)
+
+/** Returns the data of a run, one line for each value. */
+export const dataLines = ({ events, store }: ShownData): ReadonlyArray<string> =>
+  Object.entries({ event: events, store }).flatMap(([kind, values]) =>
+    Object.entries(values).map(([name, value]) => `  ${kind} ${visible(name)}  ${valueText(value)}`)
+  )
+
+const valueText = (value: unknown): string => (value === hidden ? hidden : visible(JSON.stringify(value)))
+
+export const visitLine = ({ at, payload, seq, state }: ShownVisit): string =>
+  `  ${seq}  ${at}  ${visible(state)}  ${valueText(payload)}`
+
+export const actionLine = (action: OperatorAction): string =>
+  `  ${DateTime.formatIso(action.at)}  ${visible(describeAction(action))}`

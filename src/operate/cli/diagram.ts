@@ -1,0 +1,94 @@
+/** `sluice diagram`: draws a definition or a workflow, or writes it as data. */
+import { Console, Effect, FileSystem, Option, Path } from "effect"
+import { CliError, Command, Flag } from "effect/cli"
+import { visible } from "../../core/base/visible.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import * as Diagram from "../../observe/diagram/index.ts"
+import { mermaidNotes } from "../../observe/diagram/mermaid.ts"
+import { writeJson } from "./graphJson.ts"
+import { source } from "./loadModule.ts"
+import { choose, findIn } from "./moduleExports.ts"
+import { refusal, type UserError, userErrors } from "./userErrors.ts"
+
+const formats = ["mermaid", "dot", "svg", "json"] as const
+
+type Format = (typeof formats)[number]
+
+/** File endings by format. */
+const endings = {
+  mermaid: [".mermaid", ".mmd"],
+  dot: [".dot", ".gv"],
+  svg: [".svg"],
+  json: [".json"]
+} as const satisfies Record<Format, ReadonlyArray<string>>
+
+const draw = (graph: Graph, format: Format): Effect.Effect<string, Diagram.GraphvizUnavailable | UserError> => {
+  switch (format) {
+    case "mermaid":
+      return Effect.tap(Effect.succeed(Diagram.mermaid({ graph })), (chart) =>
+        Effect.forEach(mermaidNotes(chart), (note) => Console.error(`Note: ${note}`))
+      )
+    case "dot":
+      return Effect.succeed(Diagram.dot({ graph }))
+    case "svg":
+      return Diagram.svg({ graph })
+    case "json":
+      return writeJson(graph)
+  }
+}
+
+/** `sluice diagram FILE` */
+export const diagram = Command.make(
+  "diagram",
+  {
+    ...source,
+    name: Flag.String("export").pipe(
+      Flag.withDescription("Name of the export to draw, if there are several"),
+      Flag.optional
+    ),
+    format: Flag.Literals("format", formats).pipe(
+      Flag.withDescription("Format to write. Default: by the file extension in --out, otherwise mermaid"),
+      Flag.optional
+    ),
+    out: Flag.Path("out").pipe(Flag.withDescription("File to write. Default: `-`, the standard output"), Flag.optional)
+  },
+  Effect.fnUntraced(function* ({ format, name, out, ...source }) {
+    const path = yield* Path.Path
+    const file = Option.filter(out, (file) => file !== path.resolve("-"))
+    const chosen = yield* Option.match(
+      Option.orElse(format, () => formatOf(path, file)),
+      {
+        onSome: Effect.succeed,
+        onNone: () => unknownEnding(file)
+      }
+    )
+    const { graph } = yield* choose(yield* findIn(source), name)
+    const drawn = yield* draw(graph, chosen)
+    if (Option.isNone(file)) return yield* Console.log(drawn.trimEnd())
+    const fs = yield* FileSystem.FileSystem
+    yield* Effect.mapError(fs.writeFileString(file.value, drawn), (cause) => refusal.writeFailed(file.value, cause))
+  }, userErrors)
+).pipe(
+  Command.withDescription("Draws a definition or a workflow of a module, or writes its graph as JSON"),
+  Command.withExamples([
+    { command: "sluice diagram src/checkout.ts", description: "Print a Mermaid flowchart" },
+    { command: "sluice diagram src/orders.ts --export refund --out refund.svg", description: "Draw one of several" }
+  ])
+)
+
+/** Returns the format for the extension of the output file, if there is one. */
+const formatOf = (path: Path.Path, out: Option.Option<string>): Option.Option<Format> =>
+  Option.match(out, {
+    onNone: () => Option.some("mermaid"),
+    onSome: (file) => {
+      const ending = path.extname(file).toLowerCase()
+      return Option.fromUndefinedOr(formats.find((format) => endings[format].some((known) => known === ending)))
+    }
+  })
+
+const unknownEnding = (out: Option.Option<string>) => {
+  const expected = `a file that ends in ${formats.flatMap((format) => endings[format]).join(", ")}, or --format`
+  const value = Option.getOrElse(out, () => "")
+  const error = new CliError.InvalidValue({ option: "out", value: visible(value), expected, kind: "flag" })
+  return Effect.fail(new CliError.ShowHelp({ commandPath: ["sluice", "diagram"], errors: [error] }))
+}

@@ -1,0 +1,35 @@
+/**
+ * Journal in a PostgreSQL server. This module is loaded only if a user names a server, because other users need not install the PostgreSQL
+ * client.
+ */
+import { PgClient } from "@effect/sql-pg"
+import { Context, Effect, Layer, Redacted } from "effect"
+import { failure } from "../../durable/backends/postgres/connection.ts"
+import * as PostgresJournal from "../../durable/backends/postgres/PostgresJournal.ts"
+import { formatOf, newest, prepare, statementsFrom } from "../../durable/backends/postgres/tables.ts"
+import { Journal } from "../../durable/journal/Journal.ts"
+import { refusal } from "./userErrors.ts"
+
+const connect = (url: string) => Effect.catch(Layer.build(PgClient.layer({ url: Redacted.make(url) })), failure)
+
+/** Upgrades the tables of a schema to the format of this release. A dry run only returns the statements. */
+export const upgrade = (url: string, schema: string, isDry: boolean) =>
+  Effect.gen(function* () {
+    const sql = Context.get(yield* connect(url), PgClient.PgClient)
+    const from = yield* Effect.catch(formatOf(sql, schema), failure)
+    if (!isDry) yield* prepare(sql, schema, true)
+    return { from, to: Math.max(from, newest), statements: statementsFrom(from) }
+  }).pipe(Effect.scoped)
+
+/** Opens the journal of a schema, until the scope closes. To start a run, it creates missing tables, but not a missing schema. */
+export const open = Effect.fnUntraced(function* (name: string, url: string, schema: string, toStart: boolean) {
+  const server = yield* connect(url)
+  const sql = Context.get(server, PgClient.PgClient)
+  const schemas = sql`select from pg_namespace where nspname = ${schema}`
+  const isThere = toStart
+    ? Effect.map(schemas, ({ length }) => length > 0)
+    : Effect.map(formatOf(sql, schema), (format) => format > 0)
+  if (!(yield* Effect.catch(isThere, failure))) return yield* refusal.journalNotFound(name, schema)
+  const journal = yield* Effect.provideContext(Layer.build(PostgresJournal.layer({ schema })), server)
+  return Context.get(journal, Journal)
+})

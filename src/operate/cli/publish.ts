@@ -1,0 +1,75 @@
+/** `sluice publish`: writes the definitions of a module's workflows to a file beside it. A later change can be checked against this file. */
+import { Console, Effect, FileSystem, Option, Schema } from "effect"
+import { Command, Flag } from "effect/cli"
+import { visible } from "../../core/base/visible.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import type { Deployed } from "../deploy/compareDefinition.ts"
+import { type Published, publishedOf, writeDefinitions } from "../deploy/publishedDefinitions.ts"
+import { source } from "./loadModule.ts"
+import { findIn } from "./moduleExports.ts"
+import { publishedIn, publishedPath } from "./publishedFile.ts"
+import { servedBy } from "./servedWorkflows.ts"
+import { refusal, userErrors } from "./userErrors.ts"
+
+/** `sluice publish FILE` */
+export const publish = Command.make(
+  "publish",
+  {
+    ...source,
+    out: Flag.Path("out").pipe(
+      Flag.withDescription("File to write. Default: `order.published.ts` for `order.ts`"),
+      Flag.optional
+    )
+  },
+  Effect.fnUntraced(function* ({ out, ...source }) {
+    const served = yield* servedBy(yield* findIn(source))
+    const file = Option.getOrElse(out, () => publishedPath(source.file))
+    const earlier = yield* publishedIn({ ...source, file })
+    const definitions = definitionsToPublish(served, earlier)
+    if (definitions.length === 0) return yield* refusal.nothingToPublish(source.file)
+    for (const definition of definitions) {
+      const before = sameVersion(earlier, definition.graph)
+      if (before !== undefined && !isSameDefinition(before, definition))
+        yield* Console.error(warnOf(definition.graph, file))
+    }
+    const fs = yield* FileSystem.FileSystem
+    yield* Effect.mapError(fs.writeFileString(file, writeDefinitions(definitions, isTypeScript(file))), (cause) =>
+      refusal.writeFailed(file, cause)
+    )
+  }, userErrors)
+).pipe(
+  Command.withDescription("Writes the definitions of a module to a file beside it, for `sluice check --against`"),
+  Command.withExamples([{ command: "sluice publish src/order.ts", description: "Write src/order.published.ts" }])
+)
+
+/**
+ * Returns the definitions of the workflows of a module: the present ones, and the earlier ones from which a migration leads. A workflow runs
+ * only in memory if a payload has no schema. It is not published then.
+ */
+export const definitionsToPublish = (
+  served: ReadonlyArray<Deployed>,
+  earlier: ReadonlyArray<Published>
+): ReadonlyArray<Published> =>
+  served
+    .filter(({ graph }) => graph.places.every(({ payload }) => Schema.isSchema(payload)))
+    .flatMap(({ graph, migrations }) => [
+      ...migrations
+        .toSorted((one, other) => one.from.version - other.from.version)
+        .map(({ from }) => ({ undone: {}, kept: {}, ...sameVersion(earlier, from), graph: from })),
+      publishedOf(graph)
+    ])
+
+const sameVersion = (definitions: ReadonlyArray<Published>, { name, version }: Graph): Published | undefined =>
+  definitions.find(({ graph }) => graph.name === name && graph.version === version)
+
+/** Returns whether two published definitions have the same content, regardless of the format of their files. */
+export const isSameDefinition = (one: Published, other: Published): boolean =>
+  writeDefinitions([one], true) === writeDefinitions([other], true)
+
+const isTypeScript = (file: string): boolean => /\.[cm]?ts$/.test(file)
+
+const warnOf = ({ name, version }: Graph, file: string): string =>
+  [
+    `The definition of '${visible(name)}' changed, but its version is still ${version}.`,
+    `If runs of it are in progress: restore '${visible(file)}', use { version: ${version + 1} }, and add a migration`
+  ].join("\n")

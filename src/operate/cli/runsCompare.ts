@@ -1,0 +1,72 @@
+/** `sluice runs compare`: finds past decisions that the code of a module would take differently. */
+import { Console, Effect } from "effect"
+import { Command, Flag } from "effect/cli"
+import { firstOf } from "../../core/base/errorLine.ts"
+import { visible } from "../../core/base/visible.ts"
+import { count } from "../../core/base/words.ts"
+import { compareDecisions, type Decisions, type Difference, waysOf } from "../deploy/compareDecisions.ts"
+import { wayOf } from "../deploy/report.ts"
+import { place } from "./journal.ts"
+import { source } from "./loadModule.ts"
+import { findIn } from "./moduleExports.ts"
+import { servedBy } from "./servedWorkflows.ts"
+import { refusal, refusing, userErrors } from "./userErrors.ts"
+
+/** `sluice runs compare FILE` */
+export const compare = Command.make(
+  "compare",
+  {
+    ...source,
+    place,
+    last: Flag.Int("last").pipe(
+      Flag.withDescription("Number of ended runs to compare for each workflow, the newest first. Default: 1000"),
+      Flag.filter(
+        (last) => last > 0,
+        (last) => `Expected a number above 0, not ${last}`
+      ),
+      Flag.withDefault(1000)
+    ),
+    showsPayloads: Flag.Boolean("show").pipe(
+      Flag.withDescription("Writes the stored payloads of the first differences, too"),
+      Flag.withDefault(false)
+    )
+  },
+  Effect.fnUntraced(function* ({ last, place, showsPayloads, ...source }) {
+    const served = yield* servedBy(yield* findIn(source))
+    const deciding = served.flatMap(({ specs, ...deployed }) => (specs === undefined ? [] : [{ ...deployed, specs }]))
+    if (deciding.length === 0) return yield* refusal.nothingDecides(source.file)
+    const journal = yield* place.open
+    for (const deployed of deciding) {
+      const decisions = yield* refusing(compareDecisions(journal, deployed, last))
+      yield* Console.log(report(deployed.graph.name, decisions, showsPayloads))
+    }
+  }, userErrors)
+).pipe(
+  Command.withDescription("Repeats past decisions with the code of a module, and lists those that would differ"),
+  Command.withExamples([{ command: "sluice runs compare src/orders.ts --db orders.db --last 1000" }])
+)
+
+const report = (workflow: string, decisions: Decisions, showsPayloads: boolean): string => {
+  const { asked, differences, notAsked, random, runs } = decisions
+  const different = new Set(differences.map(({ runId }) => runId)).size
+  const sum = [...asked.values()].reduce((sum, number) => sum + number, 0)
+  const open = [...notAsked.keys()].filter((state) => !asked.has(state))
+  return [
+    `${visible(workflow)}: ${count(runs, "run")}, ${different} would now take a different transition`,
+    ...waysOf(differences).flatMap((alike) => [
+      `  ${wayOf(alike[0])}: ${alike.length}`,
+      `    ${firstOf(alike, ({ runId }) => visible(runId)).join(", ")}`,
+      ...(showsPayloads ? alike.slice(0, 3).map(payloadsOf) : [])
+    ]),
+    `  ${count(sum, "decision")} repeated`,
+    ...(random.size === 0
+      ? []
+      : [`  not comparable, since the result is random: ${[...random].map(visible).join(", ")}`]),
+    ...(open.length === 0
+      ? []
+      : [`  not comparable, since they need an Effect or fail: ${open.map(visible).join(", ")}`])
+  ].join("\n")
+}
+
+const payloadsOf = ({ before, now, payload }: Difference): string =>
+  [`    with ${visible(payload)}`, `      was ${visible(before)}`, `      is  ${visible(now)}`].join("\n")

@@ -1,0 +1,60 @@
+/**
+ * `sluice runs test`: writes a test for the state in which a run has failed.
+ */
+import { Console, Effect, Option, Schema } from "effect"
+import { Argument, Command } from "effect/cli"
+import { visible } from "../../core/base/visible.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import { hasRedacted } from "../../durable/encoding/redaction.ts"
+import { smallestFailure } from "../deploy/smallestPayload.ts"
+import { locate, place, workflow } from "./journal.ts"
+import { source } from "./loadModule.ts"
+import { findIn } from "./moduleExports.ts"
+import { servedBy } from "./servedWorkflows.ts"
+import { refusal, refusing, userErrors } from "./userErrors.ts"
+
+/** `sluice runs test FILE ID` */
+export const testRun = Command.make(
+  "test",
+  {
+    ...source,
+    id: Argument.String("id").pipe(Argument.withDescription("Id of a failed run")),
+    place,
+    workflow
+  },
+  Effect.fnUntraced(function* ({ id, place, workflow, ...source }) {
+    const exports = yield* findIn(source)
+    const journal = yield* place.open
+    const { run } = yield* locate(journal, place, id, workflow)
+    const served = (yield* servedBy(exports)).find(({ graph }) => graph.name === run.workflow)
+    if (served?.specs === undefined) return yield* refusal.workflowMissing(exports.file, run.workflow)
+    const { graph } = served
+    if ([run.visit.place, graph.start].some((name) => isHidden(graph, name))) return yield* refusal.payloadHidden(id)
+    const found = yield* refusing(smallestFailure(journal, { ...served, specs: served.specs }, run))
+    if (Option.isNone(found)) return yield* refusal.failsInEffect(id, run.visit.place)
+    const { error, input, payload, state } = found.value
+    const name = exports.found.find((one) => one.graph === graph)!.name
+    const options = Option.match(input, {
+      onNone: () => "",
+      onSome: (input) => `, { input: ${JSON.stringify(input)} }`
+    })
+    yield* Console.log(
+      [
+        `// Run ${visible(id)} failed in state ${visible(state)}: ${visible(error)}`,
+        "// Its payload has only what the failure needs.",
+        `it.effect(${JSON.stringify(`${state}, as in ${id}`)}, () =>`,
+        `  ${name}.step(${JSON.stringify(state)}, ${JSON.stringify(payload)}${options}))`
+      ].join("\n")
+    )
+  }, userErrors)
+).pipe(
+  Command.withDescription(
+    "Writes a test for the state in which a run has failed, with the smallest payload that fails"
+  ),
+  Command.withExamples([{ command: "sluice runs test src/orders.ts o-17 --db orders.db" }])
+)
+
+const isHidden = ({ places }: Graph, name: string): boolean => {
+  const payload = places.find((place) => place.name === name)?.payload
+  return payload !== undefined && Schema.isSchema(payload) && hasRedacted(payload)
+}

@@ -1,0 +1,96 @@
+/** Selection of the runs for a command: one run by its id, or all runs with common properties. */
+import { Array, Console, Effect, Option, type Scope } from "effect"
+import { Argument, type Command, Flag } from "effect/cli"
+import type { RunNotFound } from "../../core/base/Errors.ts"
+import { describeSteered, steerAll } from "../../durable/client/bulkOperations.ts"
+import type { Client } from "../../durable/client/Client.ts"
+import type { JournalUnavailable, RunNotReady } from "../../durable/journal/durableErrors.ts"
+import { forEachPage } from "../../durable/journal/forEachPage.ts"
+import { type Journal, type LoadedRun, type RunStatus, runStatuses } from "../../durable/journal/Journal.ts"
+import { reasonOf, runLine } from "./describeRun.ts"
+import { clientOf, type Located, locate, place, workflow } from "./journal.ts"
+import { refusal, refusing, type UserError } from "./userErrors.ts"
+/** Argument and flags that select runs. */
+export const selection = {
+  id: Argument.String("id").pipe(Argument.withDescription("Id of a single run"), Argument.optional),
+  place,
+  workflow,
+  status: Flag.Literals("status", runStatuses).pipe(Flag.withDescription("Runs with this status"), Flag.optional),
+  state: Flag.String("state").pipe(Flag.withDescription("Runs at this state"), Flag.optional),
+  reason: Flag.String("reason").pipe(Flag.withDescription("Runs whose reason has these words"), Flag.optional),
+  tags: Flag.KeyValuePair("tag").pipe(
+    Flag.withDescription("Runs with this tag, such as customer=c-7"),
+    Flag.withDefault({})
+  ),
+  isDry: Flag.Boolean("dry-run").pipe(
+    Flag.withDescription("Lists the runs, and changes nothing"),
+    Flag.withDefault(false)
+  )
+}
+
+export type Selected = Command.Command.Config.Infer<typeof selection>
+
+/** Whether the user has selected runs by common properties. */
+const hasFilter = ({ reason, state, status, tags }: Selected): boolean =>
+  [status, state, reason].some(Option.isSome) || Object.keys(tags).length > 0
+
+/** Finds the run whose id the user has given; `undefined` without an id. */
+export const locateSelected = (journal: Journal, selected: Selected): Effect.Effect<Located | undefined, UserError> => {
+  const { id, place, workflow } = selected
+  if (Option.isNone(id)) return Effect.undefined
+  // The filters would be ignored, and the run may not be one that the user means.
+  return hasFilter(selected) ? Effect.fail(refusal.idWithFilter(id.value)) : locate(journal, place, id.value, workflow)
+}
+
+/** Calls a function with each page of the selected runs. They have one of `statuses`, unless the user has selected a status. */
+export const forEachSelected = <E extends Error>(
+  journal: Journal,
+  selected: Selected,
+  statuses: ReadonlyArray<RunStatus>,
+  use: (runs: ReadonlyArray<LoadedRun>) => Effect.Effect<void, E>
+): Effect.Effect<void, UserError> => {
+  if (!hasFilter(selected)) return Effect.fail(refusal.noRunNamed())
+  const { reason, state, status, tags, workflow } = selected
+  const filter = {
+    workflow: Option.getOrUndefined(workflow),
+    statuses: Option.match(status, { onNone: () => statuses, onSome: Array.of }),
+    place: Option.getOrUndefined(state)
+  }
+  const isMeant = (run: LoadedRun) =>
+    Option.match(reason, { onNone: () => true, onSome: (words) => reasonOf(run)?.includes(words) === true }) &&
+    Object.entries(tags).every(([name, value]) => [value, JSON.stringify(value)].includes(run.tags[name] ?? ""))
+  return refusing(forEachPage(journal, filter, (runs) => use(runs.filter(isMeant))))
+}
+
+export const writeLines = (runs: ReadonlyArray<LoadedRun>): Effect.Effect<void> =>
+  Effect.forEach(runs, (run) => Console.log(runLine(run)), { discard: true })
+
+/** Calls a function for each selected run, or lists the runs. */
+export const steerSelected = (
+  selected: Selected,
+  statuses: ReadonlyArray<RunStatus>,
+  use: (located: Located) => Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady>
+): Effect.Effect<void, UserError, Scope.Scope> =>
+  Effect.gen(function* () {
+    const { isDry, place } = selected
+    const journal = yield* place.open
+    const located = yield* locateSelected(journal, selected)
+    if (located !== undefined) return yield* isDry ? writeLines([located.run]) : refusing(use(located))
+    if (isDry) return yield* forEachSelected(journal, selected, statuses, writeLines)
+    const clients = new Map<string, Client>()
+    let done = 0
+    let all = 0
+    yield* forEachSelected(journal, selected, statuses, (runs) =>
+      Effect.gen(function* () {
+        for (const run of runs) {
+          const name = versionOf(run)
+          if (!clients.has(name)) clients.set(name, yield* clientOf(journal, run))
+        }
+        all += runs.length
+        done += yield* steerAll(runs, (run) => use({ run, client: clients.get(versionOf(run))! }))
+      })
+    )
+    yield* Console.log(describeSteered(done, all))
+  })
+
+const versionOf = ({ version, workflow }: LoadedRun): string => JSON.stringify([workflow, version])

@@ -1,0 +1,126 @@
+/** Errors of the command, with messages for its user. */
+import { Duration, Effect, type PlatformError, type Scope } from "effect"
+import { CliError } from "effect/cli"
+import { messageOf, withReasons } from "../../core/base/errorLine.ts"
+import { visible, visibleLines } from "../../core/base/visible.ts"
+import { count } from "../../core/base/words.ts"
+
+/** Error whose message the command prints before it ends with exit code 1. */
+export type UserError = CliError.UserError
+
+/**
+ * Gives a command its scope, and makes it print the messages of its errors and end with exit code 1. Errors in the arguments stay as they
+ * are.
+ */
+export const userErrors = <A, E, R>(
+  command: Effect.Effect<A, E, R>
+): Effect.Effect<A, CliError.CliError, Exclude<R, Scope.Scope>> =>
+  Effect.mapError(Effect.scoped(command), (cause) =>
+    CliError.isCliError(cause) ? cause : new CliError.UserError({ cause })
+  )
+
+/** Converts other errors to errors that the command prints. Escapes characters that would control the terminal. */
+export const refusing = <A, E extends Error, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, UserError, R> =>
+  Effect.mapError(effect, ({ message }) => refuse(visibleLines(message)))
+
+const refuse = (message: string): UserError => new CliError.UserError({ cause: message })
+
+/** Errors for each reason to reject a command. */
+export const refusal = {
+  fileNotFound: (file: string): UserError => refuse(`There is no file '${visible(file)}'`),
+  notAFile: (file: string): UserError =>
+    refuse(`'${visible(file)}' is a folder: name the file that exports the workflow`),
+  loadFailed: (file: string, issue: string): UserError =>
+    refuse(`'${visible(file)}' could not be loaded:\n  ${visibleLines(issue).replaceAll("\n", "\n  ")}`),
+  loadTimeout: (file: string, duration: Duration.Duration): UserError =>
+    refuse(
+      [
+        `'${visible(file)}' did not load within ${Duration.format(duration)}: the module, or one that it imports, has an \`await\``,
+        "at its top level that does not end. Remove it, or allow more time with `--timeout`"
+      ].join("\n  ")
+    ),
+  nothingFound: (file: string, exports: ReadonlyArray<string>): UserError =>
+    refuse(
+      `'${visible(file)}' exports neither a definition nor a workflow: ${
+        exports.length === 0 ? "it exports nothing" : `its exports are ${listOf(exports)}`
+      }`
+    ),
+  /** `found` describes the exports. Its texts are already escaped. */
+  severalFound: (file: string, found: ReadonlyArray<string>): UserError =>
+    refuse(`'${visible(file)}' exports ${found.join(", ")}: choose one with \`--export\``),
+  exportNotFound: (file: string, name: string, exists: boolean, found: ReadonlyArray<string>): UserError => {
+    const problem = exists
+      ? `The export '${visible(name)}' of '${visible(file)}' is neither a definition nor a workflow`
+      : `'${visible(file)}' has no export '${visible(name)}'`
+    return refuse(`${problem}: there is ${found.join(", ")}`)
+  },
+  writeFailed: (file: string, { reason: { _tag, cause } }: PlatformError.PlatformError): UserError => {
+    const why = _tag === "NotFound" ? "its folder does not exist" : (messageOf(cause) ?? _tag)
+    return refuse(`'${visible(file)}' could not be written: ${visible(why)}`)
+  },
+  noJson: (workflow: string, cause: unknown): UserError =>
+    refuse(
+      `The graph of '${visible(workflow)}' cannot be written as JSON: ${visibleLines(messageOf(cause) ?? String(cause))}`
+    ),
+  notSound: (file: string, names: ReadonlyArray<string>): UserError =>
+    refuse(`'${visible(file)}' exports workflows with problems: ${listOf(names)}`),
+  portUnavailable: (port: number, cause: Error): UserError =>
+    refuse(`Port ${port} is not available: ${visible(cause.message)}. Choose another one with \`--port\``),
+  journalNotFound: (name: string, schema: string): UserError =>
+    refuse(`Schema '${schema}' of '${name}' has no journal: ${otherSchema}`),
+  stillWorkedOn: (file: string): UserError =>
+    refuse(`A service executes the runs in '${visible(file)}': stop the service first`),
+  runsInTheWay: (schema: string): UserError => refuse(`Schema '${schema}' already has runs: ${otherSchema}`),
+  noRunNamed: (): UserError =>
+    refuse(
+      "No run is selected: give the id of one, or select several with `--status`, `--state`, `--reason` or `--tag`"
+    ),
+  idWithFilter: (id: string): UserError =>
+    refuse(
+      `'${visible(id)}' selects a single run: remove it, or remove \`--status\`, \`--state\`, \`--reason\` and \`--tag\``
+    ),
+  noRunsKept: (file: string): UserError =>
+    refuse(`'${visible(file)}' has no journal: choose another file with \`--db\``),
+  clientMissing: (): UserError => refuse("PostgreSQL needs another package: run `npm install @effect/sql-pg`"),
+  noSuchRun: (place: string, id: string): UserError =>
+    refuse(`There is no run '${visible(id)}' in '${visible(place)}'`),
+  severalRuns: (id: string, workflows: ReadonlyArray<string>): UserError =>
+    refuse(`'${visible(id)}' is a run of ${workflows.map(visible).join(" and of ")}: choose one with \`--workflow\``),
+  inputRefused: (workflow: string, issue: string): UserError =>
+    refuse(`The input does not match the schema of '${visible(workflow)}': ${visible(issue)}`),
+  noSuchSignal: (workflow: string, version: number, name: string, signals: ReadonlyArray<string>): UserError => {
+    const known =
+      signals.length === 0 ? `the journal knows no signals of version ${version}` : `its signals are ${listOf(signals)}`
+    return refuse(`'${visible(workflow)}' has no signal '${visible(name)}': ${known}`)
+  },
+  payloadRefused: (signal: string, issue: string): UserError =>
+    refuse(`The payload does not match the schema of signal '${visible(signal)}': ${visible(issue)}`),
+  migrationsRefused: (workflow: string, problems: ReadonlyArray<string>): UserError =>
+    refuse(visibleLines(withReasons(`The migrations of '${workflow}' have these problems`, problems))),
+  runsStranded: (file: string, runs: number): UserError =>
+    refuse(`${count(runs, "run")} in progress would stop if you deployed '${visible(file)}'`),
+  revisionNotFound: (revision: string): UserError =>
+    refuse(`'${visible(revision)}' is neither a file nor a Git revision: fetch it first, or check its name`),
+  nothingToPublish: (file: string): UserError =>
+    refuse(
+      `'${visible(file)}' has no workflow to publish: runs can be stored only if all payloads of their workflow have schemas`
+    ),
+  nothingDecides: (file: string): UserError =>
+    refuse(`'${visible(file)}' exports no workflow with handlers: export the result of \`implement\``),
+  workflowMissing: (file: string, workflow: string): UserError =>
+    refuse(`'${visible(file)}' exports no workflow '${visible(workflow)}' with handlers`),
+  payloadHidden: (id: string): UserError =>
+    refuse(`The payload of run '${visible(id)}' has a \`Redacted\` value, which must not be written to a test`),
+  failsInEffect: (id: string, state: string): UserError =>
+    refuse(
+      `The payload alone does not make state '${visible(state)}' fail: run '${visible(id)}' failed in an Effect, or by a signal or a time, which this command does not repeat`
+    ),
+  publishedOutdated: (file: string, module: string): UserError =>
+    refuse(`'${visible(file)}' is out of date: run \`npx sluice publish ${visible(module)}\`, and commit it`),
+  runsWouldStop: (file: string, workflows: ReadonlyArray<string>): UserError =>
+    refuse(`'${visible(file)}' could not continue runs of ${listOf(workflows)}`)
+}
+
+const otherSchema = "choose another schema with `?schema=NAME` at the end of the URL"
+
+const listOf = (names: ReadonlyArray<string>): string => names.map(visible).join(", ")

@@ -1,0 +1,131 @@
+/** Report on the effects of a change on the runs of a published definition. It is text for a terminal, or Markdown for a pull request. */
+
+import { visible } from "../../core/base/visible.ts"
+import { count } from "../../core/base/words.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import { drawChange } from "../../observe/diagram/changeDiagram.ts"
+import { type Decisions, type Difference, waysOf } from "./compareDecisions.ts"
+import type { Compared, Problem } from "./compareDefinition.ts"
+import { writeMigration } from "./missingMigration.ts"
+
+/** Published definition, and the result of its comparison with the present code. */
+export interface Reported {
+  /** Source of the definition: a revision or a file. */
+  readonly source: string
+  readonly before: Graph
+  readonly now: Graph
+  /** Exported name of the present definition. */
+  readonly definition: string
+  readonly compared: Compared
+  /** Whether a migration leads from the version of the definition, or none is needed. */
+  readonly isCovered: boolean
+  /** Number of runs in progress by state, if a journal was read. */
+  readonly runs?: ReadonlyMap<string, number>
+  /** Past decisions that the present code would take differently, if a journal was read. */
+  readonly decisions?: Pick<Decisions, "runs" | "differences">
+}
+
+/** Returns whether some runs could not continue. */
+export const hasProblems = ({ compared, isCovered }: Reported): boolean => !isCovered || compared.problems.length > 0
+
+export const writeReport = (reported: Reported): string => {
+  const { before, compared, source } = reported
+  const width = Math.max(0, ...compared.problems.map((problem) => partOf(problem).length))
+  return [
+    `${visible(before.name)}, version ${before.version} of ${visible(source)}: ${verdict(reported)}`,
+    ...compared.problems.flatMap((problem) => [
+      `  ${visible(partOf(problem)).padEnd(width)}  ${visible(problem.problem)}`,
+      `  ${"".padEnd(width)}  example: ${visible(problem.example)}`
+    ]),
+    `  ${basis(compared)}`,
+    ...adviceOn(reported).flatMap((paragraph) => ["", paragraph])
+  ].join("\n")
+}
+
+/** Writes a report as Markdown. It contains names, numbers and generated values, but no data of a run. */
+export const writeMarkdown = (reported: Reported): string => {
+  const { before, compared, now, runs } = reported
+  const total = [...(runs?.values() ?? [])].reduce((sum, number) => sum + number, 0)
+  const numberOf = ({ kind, name }: Problem) => (kind === "state" ? String(runs?.get(name) ?? 0) : "")
+  const code = (text: string) => `\`${visible(text).replaceAll("`", "'").replaceAll("|", "\\|")}\``
+  const row = (cells: ReadonlyArray<string>) => `| ${cells.join(" | ")} |`
+  const columns = ["part of a run", "problem", "example", ...(runs === undefined ? [] : ["runs in this state"])]
+  const [first = "", migration] = adviceOn(reported)
+  const notes = Object.fromEntries([...(runs ?? [])].map(([place, number]) => [place, count(number, "run")]))
+  return [
+    `### ${visible(before.name)}: this change, and ${runs === undefined ? `runs of version ${before.version}` : `${count(total, "run")} in progress`}`,
+    `${verdict(reported).replace(/^./, (letter) => letter.toUpperCase())}.`,
+    ...(compared.problems.length === 0
+      ? []
+      : [
+          [
+            row(columns),
+            row(columns.map(() => "---")),
+            ...compared.problems.map((problem) =>
+              row([
+                code(partOf(problem)),
+                visible(problem.problem).replaceAll("|", "\\|"),
+                code(problem.example),
+                ...(runs === undefined ? [] : [numberOf(problem)])
+              ])
+            )
+          ].join("\n")
+        ]),
+    ...waysOf(reported.decisions?.differences ?? []).map(
+      (alike) =>
+        `**${alike.length} of the last ${count(reported.decisions!.runs, "run")}** would now take a different transition: ${wayOf(alike[0])}.`
+    ),
+    ...(migration === undefined ? [] : [first, `\`\`\`ts\n${migration}\n\`\`\``]),
+    `\`\`\`mermaid\n${drawChange(before, now, notes).trimEnd()}\n\`\`\``
+  ].join("\n\n")
+}
+
+const verdict = ({ before, compared, isCovered, now }: Reported): string => {
+  const { length } = compared.problems
+  if (length > 0) return `its runs could not continue, for ${count(length, "reason")}`
+  return isCovered
+    ? "all its runs can continue"
+    : `its runs could not continue: there is no migration from version ${before.version} to ${now.version}`
+}
+
+/** Describes a decision that would be different. */
+export const wayOf = ({ is, state, was }: Difference): string =>
+  is === was
+    ? `${visible(state)} to ${visible(is)}, with a different payload`
+    : `${visible(state)} to ${visible(is)}, not to ${visible(was)}`
+
+/** Describes the part of a run that has a problem. */
+const partOf = ({ kind, name, part }: Problem): string => {
+  switch (kind) {
+    case "input":
+      return "the input"
+    case "state":
+      return `at ${name}`
+    case "signal":
+      return `signal ${name}`
+    case "cell":
+      return `store key ${name}`
+    case "step":
+      return `transition from ${name} to ${part}`
+    case "branch":
+      return part === undefined ? `items of ${name}` : `branch ${part} of ${name}`
+  }
+}
+
+const basis = ({ known, tried, unknown }: Compared): string =>
+  [
+    `${known} of ${count(known + tried + unknown, "part")} match by their schemas`,
+    `${tried} ${tried === 1 ? "was" : "were"} tested with example values`,
+    ...(unknown === 0 ? [] : [`${unknown} could not be tested: run \`sluice runs check\``])
+  ].join(", ")
+
+/** Returns advice on the change, with code. */
+const adviceOn = ({ before, compared, definition, isCovered, now }: Reported): ReadonlyArray<string> => {
+  const isSame = before.version === now.version
+  if (isCovered && !(isSame && compared.problems.length > 0)) return []
+  const version = isSame ? `Give '${visible(now.name)}' \`{ version: ${now.version + 1} }\`, and add` : "Add"
+  return [
+    `${version} this migration to the option \`migrations\` of \`Durable.layer\`:`,
+    writeMigration(before, now, definition, compared.problems)
+  ]
+}

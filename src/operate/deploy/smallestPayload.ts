@@ -1,0 +1,109 @@
+/**
+ * Finds the smallest payload with which a state still fails as it did for a run. This removes personal data that does not matter for the
+ * failure.
+ */
+import { Effect, Option, Predicate, Result } from "effect"
+import { type Codecs, codecsOf } from "../../durable/encoding/codecs.ts"
+import type { JournalUnavailable } from "../../durable/journal/durableErrors.ts"
+import type { Journal, LoadedRun } from "../../durable/journal/Journal.ts"
+import { pastOf } from "./compareDecisions.ts"
+import { Decider, type Deciding } from "./Decider.ts"
+
+/** State that fails with a payload. */
+export interface Failing {
+  readonly state: string
+  readonly error: string
+  readonly payload: unknown
+  /** Input of the run, if the state reads it. */
+  readonly input: Option.Option<unknown>
+}
+
+/** Finds the smallest payload for the last visit of a run. It finds none if the state fails only because of the world. */
+export const smallestFailure = (
+  journal: Journal,
+  deployed: Deciding,
+  run: LoadedRun
+): Effect.Effect<Option.Option<Failing>, JournalUnavailable> =>
+  Effect.gen(function* () {
+    const decider = new Decider(deployed)
+    const codecs = codecsOf(deployed.graph)
+    const { visit } = run
+    const { parts } = yield* pastOf(journal, run)
+    const stored = {
+      cells: yield* journal.cellsAt(run.key, visit.seq),
+      parts: parts.filter(({ seq }) => seq === visit.seq),
+      // The test contains only the payload.
+      signals: [],
+      end: undefined
+    }
+    const failure = (payload: unknown, input: unknown, hasInput: boolean) =>
+      decider.failure(
+        { ...run, input: JSON.stringify(input) },
+        { ...visit, payload: JSON.stringify(payload) },
+        stored,
+        hasInput
+      )
+    const [payload, input]: ReadonlyArray<unknown> = [JSON.parse(visit.payload), JSON.parse(run.input)]
+    const error = yield* failure(payload, input, true)
+    if (error === undefined) return Option.none()
+    const needsInput = (yield* failure(payload, input, false)) !== error
+    const { start } = deployed.graph
+    const smallest = yield* shrink(payload, (less) =>
+      isOf(codecs, visit.place, less) ? Effect.map(failure(less, input, needsInput), (now) => now === error) : no
+    )
+    const smallestInput = needsInput
+      ? Option.some(
+          yield* shrink(input, (less) =>
+            isOf(codecs, start, less) ? Effect.map(failure(smallest, less, true), (now) => now === error) : no
+          )
+        )
+      : Option.none()
+    return Option.some({ state: visit.place, error, payload: smallest, input: smallestInput })
+  })
+
+const no = Effect.succeed(false)
+
+const isOf = (codecs: Codecs, place: string, json: unknown): boolean =>
+  Result.isSuccess(Result.try(() => codecs.payload(place).decode(JSON.stringify(json))))
+
+/** Replaces a value by smaller ones, as long as a condition holds for one of them. */
+const shrink = (value: unknown, holds: (value: unknown) => Effect.Effect<boolean>): Effect.Effect<unknown> =>
+  Effect.gen(function* () {
+    let smallest = value
+    search: while (true) {
+      for (const less of smallerThan(smallest)) {
+        if (!(yield* holds(less))) continue
+        smallest = less
+        continue search
+      }
+      return smallest
+    }
+  })
+
+/** Returns smaller values for a value, the smallest first. Letters become `a`, and digits `0`. */
+const smallerThan = function* (value: unknown): Generator<unknown> {
+  if (typeof value === "string") yield* shorterThan(value)
+  else if (typeof value === "number") {
+    for (const less of [0, 1, Math.trunc(value / 2), Math.trunc(value)])
+      if (Math.abs(less) < Math.abs(value)) yield less
+  } else if (value === true) yield false
+  else if (Array.isArray(value)) {
+    for (const at of value.keys()) yield value.toSpliced(at, 1)
+    for (const [at, item] of value.entries()) for (const less of smallerThan(item)) yield value.with(at, less)
+  } else if (Predicate.isObject(value)) {
+    const properties = Object.entries(value)
+    for (const at of properties.keys()) yield Object.fromEntries(properties.toSpliced(at, 1))
+    for (const [key, part] of properties) for (const less of smallerThan(part)) yield { ...value, [key]: less }
+  }
+}
+
+const shorterThan = function* (text: string): Generator<string> {
+  if (text !== "") yield ""
+  for (let size = Math.ceil(text.length / 2); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let at = 0; at < text.length; at += size) yield text.slice(0, at) + text.slice(at + size)
+  }
+  for (const [at, letter] of [...text].entries()) {
+    const plain = /\p{L}/u.test(letter) ? "a" : /\d/.test(letter) ? "0" : letter
+    if (plain !== letter) yield [...text].with(at, plain).join("")
+  }
+}

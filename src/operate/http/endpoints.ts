@@ -1,0 +1,122 @@
+/** Endpoints of a workflow, made from its graph. `types/HttpGroup` contains their types. */
+import { Schema, SchemaAST, String } from "effect"
+import type { HttpRouter } from "effect/http"
+import { HttpApi, HttpApiEndpoint, HttpApiGroup, HttpApiMiddleware, HttpApiSchema, OpenApi } from "effect/http-api"
+import type { Graph, GraphSignal } from "../../core/graph/Graph.ts"
+import type { PayloadSchema } from "../../core/types/Place.ts"
+import * as problems from "./errorSchemas.ts"
+import { declared } from "./payloadSchemas.ts"
+import * as requests from "./requestSchemas.ts"
+import * as answers from "./responseSchemas.ts"
+
+/** Returns all endpoints of a workflow, below a path. */
+export const makeGroup = (graph: Graph, path: HttpRouter.PathInput) =>
+  HttpApiGroup.make(graph.name)
+    .add(...endpointsOf(graph), ...graph.signals.map((signal) => signalEndpoint(graph, signal)))
+    .prefix(path)
+    .middleware(HttpApiMiddleware.ProblemDetails)
+    .annotateEndpoints(HttpApi.PayloadParseOptions, strictly)
+    .annotateEndpoints(HttpApi.QueryParseOptions, strictly)
+    .annotateEndpoints(HttpApi.ParamsParseOptions, { errors: "all" })
+    .annotateEndpoints(HttpApi.HeadersParseOptions, { errors: "all" })
+
+/**
+ * Options that report all problems of a request at once, including unknown fields. They do not apply to headers, because other programs
+ * may add some.
+ */
+const strictly = { errors: "all", onExcessProperty: "error" } as const
+
+const notFound = [problems.RunNotFound, problems.JournalUnavailable] as const
+const notReady = [...notFound, problems.RunNotReady] as const
+
+/** Returns the endpoints that every workflow has. */
+const endpointsOf = (graph: Graph) => {
+  const run = answers.runOf(graph)
+  return [
+    HttpApiEndpoint.post("start", "/", {
+      payload: requests.startRequest(graph),
+      headers: requests.startHeaders,
+      query: requests.startQuery,
+      success: [run, run.pipe(HttpApiSchema.status(202))],
+      error: [problems.RunIdInUse, problems.JournalUnavailable]
+    }).annotate(OpenApi.Summary, "Starts a run. Requests with the same id start it once"),
+
+    HttpApiEndpoint.get("list", "/", {
+      query: requests.listQuery(graph),
+      success: answers.runPageOf(graph),
+      error: notFound
+    }).annotate(OpenApi.Summary, "Lists runs, the newest first"),
+
+    HttpApiEndpoint.get("get", "/:id", {
+      params: requests.byId,
+      query: requests.getQuery(graph),
+      success: [run, run.pipe(HttpApiSchema.status(202))],
+      error: notFound
+    }).annotate(
+      OpenApi.Summary,
+      "Reads the present state of a run, at once or as soon as it has ended or reached a state"
+    ),
+
+    HttpApiEndpoint.get("history", "/:id/history", {
+      params: requests.byId,
+      query: requests.historyQuery,
+      success: Schema.Array(answers.listedVisitOf(graph)),
+      error: notFound
+    }).annotate(OpenApi.Summary, "Lists the visits of a run, the oldest first"),
+
+    HttpApiEndpoint.get("visit", "/:id/history/:seq", {
+      params: requests.bySeq,
+      success: answers.visitOf(graph),
+      error: [...notFound, problems.VisitNotFound]
+    }).annotate(OpenApi.Summary, "Reads a visit of a run with its payload, however large"),
+
+    HttpApiEndpoint.get("events", "/:id/events", {
+      params: requests.byId,
+      headers: requests.eventsHeaders,
+      query: requests.eventsQuery,
+      success: HttpApiSchema.StreamSse({ events: answers.eventOf(graph) }),
+      error: notFound
+    }).annotate(OpenApi.Summary, "Streams the visits of a run as they begin, and its end"),
+
+    HttpApiEndpoint.post("cancel", "/:id/cancel", {
+      params: requests.byId,
+      success: HttpApiSchema.Accepted,
+      error: notReady
+    }).annotate(OpenApi.Summary, "Cancels a run, and undoes its completed steps"),
+
+    HttpApiEndpoint.post("retry", "/:id/retry", {
+      params: requests.byId,
+      payload: requests.retryRequest(graph),
+      success: HttpApiSchema.Accepted,
+      error: notReady
+    }).annotate(OpenApi.Summary, "Retries a run that is failed, cancelled or blocked")
+  ] as const
+}
+
+/** Returns the name of the endpoint that sends a signal. */
+export const endpointOf = (signal: string) => `signal${String.capitalize(signal)}` as const
+
+const signalEndpoint = (graph: Graph, { name, payload: schema, reply }: GraphSignal) => {
+  const payload = declared(`${graph.name}${name}`, schema)
+  // `InboxFull` is also a `JournalUnavailable`. The first matching schema writes the error, so `InboxFull` comes first.
+  const refused = [problems.InboxFull, ...notReady]
+  const errors: ReadonlyArray<Schema.Top> = reply === undefined ? refused : [...refused, problems.NotWaiting]
+  // Characters that have a meaning in a path cannot be part of a name there.
+  return HttpApiEndpoint.post(endpointOf(name), `/:id/signals/${name.replaceAll(/[^\p{L}\p{N}._~-]/gu, "-")}`, {
+    params: requests.byId,
+    headers: requests.signalHeaders,
+    ...(SchemaAST.isVoid(payload.ast) ? {} : { payload }),
+    success: reply === undefined ? [HttpApiSchema.Accepted] : repliesOf(`${graph.name}${name}Reply`, reply),
+    error: errors
+  }).annotate(OpenApi.Summary, `Sends a run the signal '${name}'`)
+}
+
+/** Returns the schemas of the replies to a signal. Each of several replies can have its own HTTP status. */
+const repliesOf = (name: string, schema: PayloadSchema): ReadonlyArray<Schema.Top> => {
+  const reply = declared(name, schema)
+  if (SchemaAST.isVoid(reply.ast)) return [HttpApiSchema.NoContent]
+  return isUnion(reply) ? reply.members : [reply]
+}
+
+const isUnion = (schema: Schema.Top): schema is Schema.Union<ReadonlyArray<Schema.Top>> =>
+  "members" in schema && Array.isArray(schema.members) && schema.members.every(Schema.isSchema)

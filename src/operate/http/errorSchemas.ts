@@ -1,0 +1,47 @@
+/** Errors as the bodies of responses, in the format of RFC 9457 (problem details). A client decodes the original error from the body. */
+import { Function, Schema, SchemaTransformation } from "effect"
+import { ProblemDetails } from "effect/http"
+import { HttpApiSchema } from "effect/http-api"
+import * as Errors from "../../core/base/Errors.ts"
+import * as durable from "../../durable/journal/durableErrors.ts"
+
+const asProblem = <E extends Error>(
+  error: Schema.Codec<E, unknown> & { readonly identifier: string },
+  status: number,
+  title: string,
+  shown: (error: E) => E = Function.identity
+) => {
+  const type = `urn:sluice:${error.identifier}`
+  return Schema.Struct({
+    type: Schema.tag(type),
+    status: Schema.Literal(status),
+    title: Schema.String,
+    detail: Schema.String,
+    error
+  }).pipe(
+    Schema.annotate({ identifier: `${error.identifier}Problem`, description: title }),
+    Schema.decodeTo(
+      Schema.toType(error),
+      SchemaTransformation.transform({
+        decode: ({ error }) => error,
+        encode: (error) => ({ type, status, title, detail: shown(error).message, error: shown(error) })
+      })
+    ),
+    HttpApiSchema.asJson({ contentType: ProblemDetails.contentType }),
+    HttpApiSchema.status(status)
+  )
+}
+
+export const RunNotFound = asProblem(Errors.RunNotFound, 404, "The run does not exist")
+export const VisitNotFound = asProblem(durable.VisitNotFound, 404, "The run has no visit of this number")
+export const RunIdInUse = asProblem(Errors.RunIdInUse, 409, "A run with another input has this id")
+export const RunNotReady = asProblem(durable.RunNotReady, 409, "The status of the run does not allow this")
+export const NotWaiting = asProblem(Errors.NotWaiting, 409, "The run does not wait for this signal now")
+export const InboxFull = asProblem(durable.InboxFull, 429, "Too many signals wait for the run")
+export const JournalUnavailable = asProblem(
+  durable.JournalUnavailable,
+  503,
+  "The journal is not available",
+  // The reason contains names of files and servers.
+  () => new durable.JournalUnavailable({ reason: "try again later" })
+)

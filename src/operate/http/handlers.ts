@@ -1,0 +1,171 @@
+/** Handlers for the endpoints of a workflow. They call the functions of `sluice/durable`. */
+import { Duration, Effect, Record } from "effect"
+import { HttpEffect, type HttpServerRequest, HttpServerResponse } from "effect/http"
+import { type HttpApi, HttpApiBuilder } from "effect/http-api"
+import type { NotWaiting, RunNotFound } from "../../core/base/Errors.ts"
+import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
+import type { Run } from "../../durable/client/DurableRun.ts"
+import { findReached } from "../../durable/client/reachedStates.ts"
+import { using } from "../../durable/client/service.ts"
+import * as Durable from "../../durable/index.ts"
+import { type JournalUnavailable, type RunNotReady, VisitNotFound } from "../../durable/journal/durableErrors.ts"
+import { isEnded } from "../../durable/journal/Journal.ts"
+import { endpointOf } from "./endpoints.ts"
+import type { ListQuery } from "./HttpData.ts"
+import type { HttpGroup } from "./HttpGroup.ts"
+import { getRun, listed, listRuns, type Served, unlessEnded } from "./readRuns.ts"
+import { hasLatest } from "./requestSchemas.ts"
+import { eventsOf } from "./runEvents.ts"
+
+/**
+ * Headers and query parameters for clients without types. The schemas of the endpoints contain them, but their types do not. Otherwise a
+ * typed client would have to pass them each time.
+ */
+interface Aside {
+  readonly headers: { readonly "idempotency-key"?: string; readonly "last-event-id"?: string }
+  readonly query: { readonly until?: string; readonly wait?: string }
+}
+
+/** Longest time that a response waits, in seconds. Common proxies give up after 50 or 60 seconds without a response. */
+const longestWait = 45
+
+const asideOf = (request: object) => request as Aside
+
+/** Makes the handlers for the endpoints of a definition. */
+export const handlersOf = (
+  api: HttpApi.HttpApi<string, HttpGroup<AnyDefinition>>,
+  name: string,
+  definition: Served
+) => {
+  const { graph } = definition
+  return HttpApiBuilder.group(api, name, (handlers) =>
+    handlers
+      .handleAll({
+        start: (asked) => {
+          const { headers, query } = asideOf(asked)
+          const key = hasLatest(graph) ? undefined : headers["idempotency-key"]
+          const { id = key, input, priority, wait = query.wait } = asked.payload ?? {}
+          return Effect.flatMap(refusingLarge(Durable.start(definition, input, { id, priority })), (id) =>
+            startedRun(definition, id, wait, asked.request)
+          )
+        },
+
+        list: ({ query }) => {
+          const { limit = 100 } = query
+          return Effect.map(listRuns(definition, { ...filterOf(query), limit: limit + 1 }), (runs) => ({
+            runs: runs.slice(0, limit),
+            ...(runs.length > limit ? { next: runs[limit - 1]!.id } : {})
+          }))
+        },
+
+        get: (asked) => {
+          const { id } = asked.params
+          const { until, wait } = asideOf(asked).query
+          return until === undefined
+            ? Effect.andThen(waitFor(Durable.wait(definition, id), wait), getRun(definition, id))
+            : runUntil(definition, id, until, wait)
+        },
+
+        history: ({ params: { id }, query: { from, limit = 100 } }) =>
+          Effect.map(Durable.history(definition, id, { from, limit }), (visits) =>
+            visits.map((visit) => listed(definition, visit))
+          ),
+
+        visit: ({ params: { id, seq } }) =>
+          Effect.flatMap(Durable.history(definition, id, { from: seq, limit: 1 }), ([visit]) =>
+            visit === undefined
+              ? Effect.fail(new VisitNotFound({ workflow: graph.name, runId: id, visit: seq }))
+              : Effect.succeed(visit)
+          ),
+
+        events: (asked) =>
+          eventsOf(definition, asked.params.id, asked.query.from, asideOf(asked).headers["last-event-id"]),
+
+        cancel: ({ params: { id } }) => unlessEnded(definition, id, Durable.cancel(definition, id)),
+
+        retry: ({ params: { id }, payload: entry }) =>
+          refusingLarge(Durable.retry(definition, id, entry && { from: { [entry.state]: entry.payload } }))
+      })
+      .handleAll(signalHandlersOf(definition))
+  )
+}
+
+type SignalHandlers = Record<
+  ReturnType<typeof endpointOf>,
+  (
+    asked: SignalRequest
+  ) => Effect.Effect<unknown, JournalUnavailable | NotWaiting | RunNotFound | RunNotReady, ServiceOf<AnyDefinition>>
+>
+
+const signalHandlersOf = (definition: Served): SignalHandlers =>
+  Record.fromIterableWith(definition.graph.signals, ({ name: signal }) => [
+    endpointOf(signal),
+    (asked: SignalRequest) => {
+      const { id } = asked.params
+      const sent = { signal, payload: asked.payload, id: asideOf(asked).headers["idempotency-key"] }
+      return unlessEnded(definition, id, refusingLarge(Durable.signal(definition, id, sent)))
+    }
+  ])
+
+/** Responds with status 413 if a payload is larger than the runs of a workflow accept. The program may accept larger bodies than that. */
+const refusingLarge = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
+  Effect.catchDefect(effect, (defect) =>
+    Effect.die(defect instanceof Durable.PayloadTooLarge ? HttpServerResponse.empty({ status: 413 }) : defect)
+  )
+
+/** Request that sends a signal. */
+interface SignalRequest {
+  readonly params: { readonly id: string }
+  readonly payload?: unknown
+}
+
+/** Waits for a run, for a time such as `"10s"`. Default: no wait. */
+const waitFor = <R>(waiting: Effect.Effect<unknown, unknown, R>, wait = "0s"): Effect.Effect<unknown, never, R> => {
+  const seconds = Math.min(Number.parseInt(wait, 10), longestWait)
+  return seconds === 0 ? Effect.void : Effect.timeoutOption(Effect.exit(waiting), Duration.seconds(seconds))
+}
+
+/** Returns a run that has reached a state or has ended. If the time to wait passes first, the response has status 202. */
+const runUntil = (definition: Served, id: string, until: string, wait: string | undefined) =>
+  Effect.gen(function* () {
+    yield* waitFor(Durable.wait(definition, id, { until }), wait)
+    const run = yield* getRun(definition, id)
+    const isThere = isEnded(run.status) || (yield* using(definition, (client) => findReached(client, id, until)))
+    if (!isThere) yield* answerWith((response) => HttpServerResponse.setStatus(response, 202))
+    return run
+  })
+
+/** Changes the response before it is sent. */
+const answerWith = (
+  change: (response: HttpServerResponse.HttpServerResponse) => HttpServerResponse.HttpServerResponse
+) => HttpEffect.appendPreResponseHandler((_, response) => Effect.succeed(change(response)))
+
+/** Returns a started run, as soon as it has ended or the time to wait has passed. */
+const startedRun = (
+  definition: Served,
+  id: string,
+  wait: string | undefined,
+  request: HttpServerRequest.HttpServerRequest
+): Effect.Effect<
+  Run<AnyDefinition>,
+  JournalUnavailable,
+  ServiceOf<AnyDefinition> | HttpServerRequest.HttpServerRequest
+> =>
+  Effect.gen(function* () {
+    yield* waitFor(Durable.wait(definition, id), wait)
+    const run = yield* getRun(definition, id)
+    // Behind a proxy, the server knows neither its public scheme nor its public host.
+    const { pathname } = new URL(request.originalUrl, "http://localhost")
+    const location = `${pathname.replace(/\/$/, "")}/${encodeURIComponent(id)}`
+    if (!isEnded(run.status)) {
+      yield* answerWith((response) =>
+        HttpServerResponse.setHeader(HttpServerResponse.setStatus(response, 202), "location", location)
+      )
+    }
+    return run
+  }).pipe(Effect.catchTag("RunNotFound", Effect.die))
+
+const filterOf = (query: ListQuery<AnyDefinition>) => {
+  const tags = Object.entries(query).filter(([name]) => name.startsWith("tag."))
+  return { ...query, tags: Object.fromEntries(tags.map(([name, value]) => [name.slice("tag.".length), value])) }
+}

@@ -1,0 +1,95 @@
+/** Schemas of responses about the runs of a workflow. `types/HttpGroup` and `types/DurableRun` contain their types. */
+import { Function, Schema, SchemaTransformation } from "effect"
+import type { Graph, GraphPlace } from "../../core/graph/Graph.ts"
+import type { AnyDefinition } from "../../core/types/Table.ts"
+import { runStatuses } from "../../durable/journal/Journal.ts"
+import type { HttpEvent } from "./HttpData.ts"
+import { dataFields, named, shownPayloadOf, tagFields } from "./payloadSchemas.ts"
+
+const Time = Schema.String.annotate({ format: "date-time" }).pipe(
+  Schema.decodeTo(Schema.DateTimeUtc, SchemaTransformation.dateTimeUtcFromString)
+)
+
+/** Statuses of runs that have an outcome. */
+const WithOutcome = Schema.Literals(["done", "undone"])
+const Status = Schema.Literals(runStatuses)
+
+/** State or exit that the present definition cannot read. Its payload is not shown, because the definition does not say what to hide. */
+const unread = { state: Schema.Undefined, stored: Schema.Struct({ state: Schema.String }) }
+
+/** Returns the fields of a run. `where` contains the fields for its status and its state or exit. */
+const runFields = (graph: Graph, where: Schema.Struct.Fields) => ({
+  id: Schema.String,
+  ...where,
+  tags: Schema.Struct(tagFields(graph)),
+  seq: Schema.Int,
+  waitsFor: Schema.Array(Schema.String),
+  callee: Schema.UndefinedOr(Schema.String),
+  wakeAt: Schema.UndefinedOr(Time),
+  reason: Schema.UndefinedOr(Schema.String),
+  stalled: Schema.UndefinedOr(Schema.String),
+  queuedFor: Schema.optional(Schema.String),
+  attempt: Schema.Int,
+  since: Time,
+  startedAt: Time,
+  version: Schema.Int
+})
+
+/** Returns the schema of a run in its present state, with its data. */
+export const runOf = (graph: Graph): Schema.Top => {
+  const { name: workflow, places, start } = graph
+  const input = shownPayloadOf(graph, start)
+  const data = dataFields(graph)
+  const run = (name: string, where: Schema.Struct.Fields) =>
+    named(`${workflow}${name}`, Schema.Struct(runFields(graph, { ...where, ...data })))
+  const runsAt = ({ kind, name }: GraphPlace) => {
+    const payload = shownPayloadOf(graph, name)
+    const state = Schema.Literal(name)
+    const other = run(`At${name}`, { status: Status, state, payload, input })
+    if (kind === "state") return [other]
+    const outcome = Schema.Struct({ _tag: Schema.Literal(name), payload })
+    return [run(`EndedAt${name}`, { status: WithOutcome, state, payload, outcome, input }), other]
+  }
+  const foreign = run("Unread", { status: Status, ...unread })
+  return named(`${workflow}Run`, Schema.Union([...places.flatMap(runsAt), foreign]))
+}
+
+/** Returns the schema of a run in a list. */
+export const listedRunOf = Function.memoize((graph: Graph): Schema.Top => {
+  const state = Schema.UndefinedOr(Schema.Literals(graph.places.map(({ name }) => name)))
+  return named(`${graph.name}Listed`, Schema.Struct(runFields(graph, { status: Status, state })))
+})
+
+/** Returns the schema of a page of runs. */
+export const runPageOf = (graph: Graph) =>
+  Schema.Struct({ runs: Schema.Array(listedRunOf(graph)), next: Schema.optionalKey(Schema.String) })
+
+/** Returns the schema of a visit with its payload. */
+export const visitOf = (graph: Graph) => visits(graph, "Visit", (payload) => payload)
+
+/** Returns the schema of a visit in a list. */
+export const listedVisitOf = Function.memoize((graph: Graph) => visits(graph, "ListedVisit", Schema.optionalKey))
+
+const visits = (graph: Graph, name: string, property: (payload: Schema.Top) => Schema.Top): Schema.Top => {
+  const visit = (where: Schema.Struct.Fields) =>
+    Schema.Struct({ seq: Schema.Int, ...where, at: Time, version: Schema.Int })
+  const members = graph.places.map(({ name }) =>
+    visit({ state: Schema.Literal(name), payload: property(shownPayloadOf(graph, name)) })
+  )
+  return named(`${graph.name}${name}`, Schema.Union([...members, visit(unread)]))
+}
+
+/** Schema of an event, with the types before and after encoding. */
+export interface EventSchema
+  extends Schema.Codec<HttpEvent<AnyDefinition>, { id: string; event: string; data: string }> {}
+
+/** Returns the schema of an event of a run, in the format of server-sent events. */
+export const eventOf = Function.memoize((graph: Graph): EventSchema => {
+  const events = { visit: listedVisitOf(graph), ended: listedRunOf(graph) }
+  const members = Object.entries(events).map(([event, data]) => {
+    const json = Schema.fromJsonString(Schema.toCodecJson(data))
+    return Schema.Struct({ id: Schema.String, event: Schema.Literal(event), data: json })
+  })
+  // The schemas of stored values need no services.
+  return Schema.Union(members) as Schema.Top as EventSchema
+})

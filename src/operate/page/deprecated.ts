@@ -1,0 +1,6 @@
+/** Older names of `sluice/page`. */
+
+export type {
+  /** @deprecated Write `import type { RunsOf } from "sluice/types"`. */
+  RunsOf
+} from "../../types.ts"

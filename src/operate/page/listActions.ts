@@ -1,0 +1,175 @@
+/** Actions for all runs of a list: a view that first shows the number of these runs, and its form. */
+import { Clock, Effect, Option, Struct } from "effect"
+import { count } from "../../core/base/words.ts"
+import {
+  describeRemoved,
+  describeSteered,
+  type EndedRun,
+  removable,
+  removeAll,
+  steerAll
+} from "../../durable/client/bulkOperations.ts"
+import type { Client } from "../../durable/client/Client.ts"
+import * as operations from "../../durable/client/operations.ts"
+import { using } from "../../durable/client/service.ts"
+import { endedStatuses, type LoadedRun, openStatuses, type RunStatus } from "../../durable/journal/Journal.ts"
+import type { Served } from "../http/readRuns.ts"
+import { type Found, filterOf, findRuns, reasonIn, workflowsOf } from "./filter.ts"
+import { type Html, html } from "./html.ts"
+import { type Asking, addressOf, type Site } from "./Site.ts"
+
+/** Operation on all runs of a list. */
+interface Action {
+  readonly words: string
+  /** Description of the effect on the runs. */
+  readonly explained: string
+  /** Statuses of the runs that it can change. */
+  readonly statuses: ReadonlyArray<RunStatus>
+  /** Status that the action skips, unless the filter selects it. */
+  readonly except?: RunStatus
+  /** Returns the time since which a run has been in the list. The form changes only the runs that were in it before. */
+  readonly listedSince: (run: LoadedRun, query: URLSearchParams) => number
+  /** Changes the runs, and returns how many it has changed. */
+  readonly steer: (client: Client, runs: ReadonlyArray<Chosen>) => ReturnType<typeof steerAll>
+  /** Describes the result for `all` runs, of which `done` were changed. */
+  readonly describe: (done: number, all: number) => string
+}
+
+type Chosen = EndedRun & Pick<LoadedRun, "id">
+
+const actions: Readonly<Record<string, Action>> = {
+  retry: {
+    words: "Retry",
+    explained: "Each run continues in its present state, or in the first one that was undone.",
+    statuses: ["failed", "blocked", "cancelled"],
+    except: "cancelled",
+    listedSince: ({ since }) => since,
+    steer: (client, runs) => steerAll(runs, ({ id }) => operations.retry(client, id, undefined)),
+    describe: describeSteered
+  },
+  cancel: {
+    words: "Cancel",
+    explained: "Each run ends in its present state, and undoes its completed steps.",
+    statuses: openStatuses,
+    // An open run changes its status and its state by itself. That matters only if the list has a filter for it.
+    listedSince: ({ since, startedAt, visit }, query) =>
+      Math.max(startedAt, query.get("status") || reasonIn(query) ? since : 0, query.get("state") ? visit.at : 0),
+    steer: (client, runs) => steerAll(runs, ({ id }) => operations.command(client, id, "cancel")),
+    describe: describeSteered
+  },
+  delete: {
+    words: "Delete",
+    explained:
+      "The runs are deleted for good. Runs that have steps to undo, count for a rate limit or have a caller are kept.",
+    statuses: endedStatuses,
+    listedSince: ({ since }) => since,
+    steer: ({ journal }, runs) =>
+      Effect.flatMap(removable(journal, runs), (found) =>
+        removeAll(
+          journal,
+          found.map(({ key }) => key)
+        )
+      ),
+    describe: describeRemoved
+  }
+}
+
+/** Largest number of runs that one form changes. */
+const most = 10_000
+
+/** Number of runs that are read at once. */
+const page = 200
+
+/** Parameter of an address that selects one of the `actions`. */
+const parameter = "do"
+
+const actionOf = (name: string | null): Action | undefined =>
+  name !== null && Object.hasOwn(actions, name) ? actions[name] : undefined
+
+/** Returns the statuses of the listed runs that an action can change. */
+const statusesOf = ({ except, statuses }: Action, chosen: string | null): ReadonlyArray<RunStatus> =>
+  statuses.filter((status) => (chosen ? status === chosen : status !== except))
+
+/** Returns whether a list has a filter. Actions need a filter, so that no form changes all existing runs. */
+const isFiltered = (query: URLSearchParams): boolean =>
+  ["status", "state", "reason", "search"].some((name) => (query.get(name) ?? "").trim() !== "")
+
+/** Links to the actions for the runs of a list. */
+export const drawActions = (site: Site, query: URLSearchParams): Html | false => {
+  const possible = Object.entries(actions).filter(([, action]) => statusesOf(action, query.get("status")).length > 0)
+  const link = (name: string) => addressOf(site, [], new URLSearchParams([...query, [parameter, name]]))
+  return (
+    isFiltered(query) &&
+    html`<nav class="row" aria-label="With all of these runs">${possible.map(
+      ([name, { words }]) => html`<a class="button" href="${link(name)}">${words} all…</a>`
+    )}</nav>`
+  )
+}
+
+/** Asks for confirmation if an address selects an action. Shows its effect and the number of runs. */
+export const confirmation = (site: Site, query: URLSearchParams): Asking<Html> | undefined => {
+  const name = query.get(parameter)
+  const action = actionOf(name)
+  if (action === undefined || site.isReadOnly || !isFiltered(query)) return undefined
+  return Effect.gen(function* () {
+    const now = yield* Clock.currentTimeMillis
+    const chosen = yield* choose(site, query, action, now)
+    const length = chosen.reduce((sum, { runs }) => sum + runs.length, 0)
+    const list = new URLSearchParams([...query].filter(([key]) => key !== parameter))
+    const { explained, words } = action
+    return html`<h1>${words} ${count(length, "run")}?</h1>
+<section class="card"><p>${explained}</p>
+${length === most && html`<p>There may be more: repeat this for the others.</p>`}
+<form method="post"><input type="hidden" name="until" value="${now}">
+<div class="row"><a class="button" href="${addressOf(site, [], list)}">Back to the list</a>${
+      length > 0 &&
+      html`<button class="primary" name="do" value="${name!}" formaction="${addressOf(site, [], list)}">${words} ${count(length, "run")}</button>`
+    }</div></form></section>`
+  })
+}
+
+/** Executes the action of a form for the runs that the list had when the form was made. Returns a text with their number. */
+export const steerList = (site: Site, query: URLSearchParams, form: URLSearchParams): Asking<string | undefined> => {
+  const action = actionOf(form.get(parameter))
+  if (action === undefined || !isFiltered(query)) return Effect.undefined
+  return Effect.gen(function* () {
+    const chosen = yield* choose(site, query, action, Number(form.get("until")))
+    let done = 0
+    let all = 0
+    for (const { runs, workflow } of chosen) {
+      done += yield* using(workflow, (client) => action.steer(client, runs))
+      all += runs.length
+    }
+    return action.describe(done, all)
+  })
+}
+
+/** Returns the listed runs that an action can change, by workflow. Runs that joined the list after `until` are left out. */
+const choose = (
+  site: Site,
+  query: URLSearchParams,
+  action: Action,
+  until: number
+): Asking<ReadonlyArray<{ readonly workflow: Served; readonly runs: ReadonlyArray<Chosen> }>> =>
+  Effect.gen(function* () {
+    const status = statusesOf(action, query.get("status"))
+    const chosen: Array<{ readonly workflow: Served; readonly runs: ReadonlyArray<Chosen> }> = []
+    let room = most
+    for (const workflow of workflowsOf(site, query)) {
+      const filter = Option.getOrUndefined(filterOf(workflow, query))
+      if (filter === undefined || status.length === 0) continue
+      const runs: Array<Chosen> = []
+      for (let after: string | undefined, rest = true; rest && room > 0; ) {
+        const found: Found = yield* using(workflow, (client) =>
+          findRuns(client, { ...filter, status, after, limit: page }, query)
+        )
+        const old = found.runs.filter((run) => action.listedSince(run, query) <= until).slice(0, room)
+        runs.push(...old.map((run) => Struct.pick(run, ["id", "key", "since", "status", "workflow"])))
+        room -= old.length
+        after = found.last
+        rest = after !== undefined
+      }
+      chosen.push({ workflow, runs })
+    }
+    return chosen
+  })

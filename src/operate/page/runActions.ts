@@ -1,0 +1,215 @@
+/** Actions on a run from its page: forms that first say what will happen, and their results. */
+import { Effect, Result, type Schema } from "effect"
+import type { NotWaiting, RunIdInUse } from "../../core/base/Errors.ts"
+import type { GraphPlace } from "../../core/graph/Graph.ts"
+import type { AnyDefinition } from "../../core/types/Table.ts"
+import type { CompletedStep, Run } from "../../durable/client/DurableRun.ts"
+import { firstUndone } from "../../durable/client/operations.ts"
+import { using } from "../../durable/client/service.ts"
+import { textCodec } from "../../durable/encoding/codecs.ts"
+import { masked } from "../../durable/encoding/redaction.ts"
+import * as Durable from "../../durable/index.ts"
+import { isEnded } from "../../durable/journal/Journal.ts"
+import { type Served, unlessEnded } from "../http/readRuns.ts"
+import { type Content, type Html, html, short, typed } from "./html.ts"
+import { drawFields, type Filled, filledWith, hasFields, presentOf, readPayload } from "./payloadFields.ts"
+import { placeOf, reasonOf } from "./runTexts.ts"
+import type { Asking } from "./Site.ts"
+
+/** Reason why an action on a run is impossible. */
+type NotDone = Durable.RunNotReady | Durable.VisitNotFound | NotWaiting | RunIdInUse
+
+/** Result of an action: the run to show next, and the reply, if there is one. */
+interface Done {
+  readonly id: string
+  readonly reply?: string
+}
+
+/** Executes the action of a form, or returns the form if its payload is invalid. */
+export const act = (
+  workflow: Served,
+  id: string,
+  form: URLSearchParams
+): Asking<Result.Result<Done, Filled>, NotDone> => {
+  const value = (name: string) => form.get(name)?.trim() ?? ""
+  const done = Effect.as(Result.succeed({ id }))
+  switch (form.get("do")) {
+    case "signal":
+      return sendSignal(workflow, id, form)
+    case "cancel":
+      return done(unlessEnded(workflow, id, Durable.cancel(workflow, id)))
+    case "retry":
+      return form.has("state") ? retryWith(workflow, id, form) : done(Durable.retry(workflow, id))
+    case "undo":
+      return done(Durable.undoAgain(workflow, id))
+    case "resolve":
+      return done(Durable.resolve(workflow, id, value("why")))
+    case "fork": {
+      const options = { from: Number(value("from")), id: value("id") || undefined }
+      return Effect.map(Durable.fork(workflow, id, options), (id) => Result.succeed({ id }))
+    }
+    default:
+      return Effect.succeed(Result.succeed({ id }))
+  }
+}
+
+const sendSignal = (
+  workflow: Served,
+  id: string,
+  form: URLSearchParams
+): Asking<Result.Result<Done, Filled>, NotDone> => {
+  const signal = workflow.graph.signals.find(({ name }) => name === form.get("signal"))
+  return withPayload(signal, id, form, (name, payload) =>
+    Effect.map(unlessEnded(workflow, id, Durable.signal(workflow, id, { signal: name, payload })), (reply) =>
+      // A reply without a payload only confirms that the run has accepted the signal.
+      signal?.reply === undefined || reply === undefined
+        ? { id }
+        : { id, reply: textCodec(masked(signal.reply as Schema.Top)).encode(reply) }
+    )
+  )
+}
+
+const retryWith = (workflow: Served, id: string, form: URLSearchParams): Asking<Result.Result<Done, Filled>, NotDone> =>
+  Effect.gen(function* () {
+    const run = yield* Durable.get(workflow, id)
+    if (!(yield* canContinueHere(workflow, id)))
+      return yield* new Durable.RunNotReady({
+        workflow: workflow.graph.name,
+        runId: id,
+        status: run.status,
+        needs:
+          "with another payload, it would continue without the steps that were undone. Use 'Retry', which repeats them"
+      })
+    const state = stateOf(workflow, run)
+    const isSame = state?.name === form.get("state")
+    return yield* withPayload(
+      isSame ? state : undefined,
+      id,
+      form,
+      (state, payload) => Effect.as(Durable.retry(workflow, id, { from: { [state]: payload } }), { id }),
+      state && presentIn(state, run)
+    )
+  })
+
+/** Whether a run can continue in its present state. It cannot if steps of earlier states were undone: they have to be repeated. */
+export const canContinueHere = (workflow: Served, id: string): Asking<boolean> =>
+  using(workflow, (client) => Effect.map(client.find(id), (run) => firstUndone(run) === run.visit.seq))
+
+/** Returns the present state of a run, if the definition has this state. */
+const stateOf = ({ graph }: Served, run: Run<AnyDefinition>): GraphPlace | undefined =>
+  // The definition cannot read runs of another version that no migration leads from.
+  run.state === undefined && run.version !== graph.version
+    ? undefined
+    : graph.places.find(({ kind, name }) => kind === "state" && name === placeOf(run))
+
+/** Returns the payload of a run, if it can be read. */
+const presentIn = (state: GraphPlace, run: Run<AnyDefinition>) =>
+  run.state === undefined ? undefined : presentOf(state, run.payload)
+
+/** Calls a function with the payload of a form, if the payload is valid. Without `given`, it does nothing. */
+const withPayload = <E>(
+  given: Parameters<typeof readPayload>[0] | undefined,
+  id: string,
+  form: URLSearchParams,
+  use: (name: string, payload: unknown) => Asking<Done, E>,
+  present?: ReturnType<typeof presentOf>
+): Asking<Result.Result<Done, Filled>, E> =>
+  given === undefined
+    ? Effect.succeed(Result.succeed({ id }))
+    : Result.match(readPayload(given, form, present), {
+        onFailure: (filled) => Effect.succeed(Result.fail(filled)),
+        onSuccess: (payload) => Effect.map(use(given.name, payload), Result.succeed)
+      })
+
+/** Forms for the actions that the status of a run allows. `canContinue` is the result of `canContinueHere`. */
+export const drawForms = (
+  workflow: Served,
+  run: Run<AnyDefinition>,
+  toUndo: ReadonlyArray<CompletedStep>,
+  canContinue: boolean,
+  refused: Filled | undefined
+): Html => {
+  const { status, waitsFor } = run
+  const reason = reasonOf(run)
+  const refusedSignal = refused?.form.get("signal")
+  const signals = workflow.graph.signals.filter(
+    ({ name }) => name === refusedSignal || waitsFor.some((waited) => waited === name)
+  )
+  const canRetry = status === "failed" || status === "blocked" || status === "cancelled"
+  const state = canRetry && canContinue ? stateOf(workflow, run) : undefined
+  const couldNotUndo = status === "failed" && toUndo.length > 0
+  return html`${reason !== undefined && html`<p class="why">${reason}</p>`}
+${signals.map((signal, index) => {
+  const isOpen = refused === undefined ? index === 0 : refusedSignal === signal.name
+  return html`<details name="signal" id="signal-${index}"${isOpen && html` open`}><summary>Send ${signal.name}</summary>
+<form method="post"><input type="hidden" name="signal" value="${typed(signal.name)}">
+${drawFields(signal, isOpen ? refused : undefined)}
+<button class="primary" name="do" value="signal">Send ${signal.name}</button></form></details>`
+})}
+${state !== undefined && hasFields(state) && drawRetry(state, refused?.form.has("state") ? refused : filledWith(state, presentIn(state, run)))}
+${couldNotUndo && html`<p>The compensations of these steps failed:</p>${drawSteps(toUndo)}`}
+<div class="row">
+${
+  couldNotUndo && [
+    ask(
+      "undo",
+      "Retry the compensations",
+      html`<p>The run retries the compensations of these steps:</p>${drawSteps(toUndo)}`
+    ),
+    ask(
+      "resolve",
+      "Mark as undone",
+      html`<p>The run then counts as undone, and does not undo these steps any more:</p>${drawSteps(toUndo)}
+<label for="why">Who has undone them, and how</label><input id="why" name="why" required autocomplete="off">`
+    )
+  ]
+}
+${
+  canRetry &&
+  ask("retry", "Retry", html`<p>The run continues in its present state, or in the first one that was undone.</p>`)
+}
+${
+  !isEnded(status) &&
+  ask(
+    "cancel",
+    "Cancel the run",
+    toUndo.length === 0
+      ? html`<p>The run ends in its present state. It has nothing to undo.</p>`
+      : html`<p>The run ends in its present state, and undoes these steps:</p>${drawSteps(toUndo)}`
+  )
+}
+${(status === "done" || status === "undone") && html`<p class="soft">None: the run ended at ${placeOf(run)}.</p>`}
+</div>`
+}
+
+/** Draws a form that continues a run with another payload. */
+const drawRetry = (state: GraphPlace, filled: Filled): Html =>
+  html`<details id="retry-with"${filled.issues.size > 0 && html` open`}><summary>Retry with another payload</summary>
+<form method="post"><input type="hidden" name="state" value="${typed(state.name)}">
+${drawFields(state, filled)}
+<p class="soft">Hidden values stay as they are unless you enter others.</p>
+<button class="primary" name="do" value="retry">Retry with this</button></form></details>`
+
+const drawSteps = (steps: ReadonlyArray<CompletedStep>): Html =>
+  html`<ul>${steps.map(
+    ({ kind, name, state }) => html`<li>${state}${kind !== "target" && `: ${short(name)}`}</li>`
+  )}</ul>`
+
+/** Draws a form that starts another run from a visit. */
+export const forkForm = (seq: number): Html =>
+  ask(
+    "fork",
+    "Fork",
+    html`<p>A new run starts from visit ${seq}, with the payload and the store of that time. This run does not change.</p>
+<input type="hidden" name="from" value="${seq}">
+<label for="fork-${seq}-id">Id of the new run <span class="soft">optional</span></label><input id="fork-${seq}-id" name="id" autocomplete="off">`,
+    `fork-${seq}`
+  )
+
+/** Draws a button that asks for confirmation. */
+const ask = (what: string, words: string, explained: Content, id = what): Html =>
+  html`<button type="button" popovertarget="${id}">${words}…</button>
+<div popover id="${id}" role="dialog" aria-labelledby="${id}-title"><form method="post"><h2 id="${id}-title">${words}?</h2>
+${explained}
+<div class="row"><button type="button" popovertarget="${id}" popovertargetaction="hide">Close</button><button class="primary" name="do" value="${what}">${words}</button></div>
+</form></div>`

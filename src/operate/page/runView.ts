@@ -1,0 +1,194 @@
+/** View of one run: its status and possible actions, its path in the diagram, its visits, and its data. */
+import { Clock, DateTime, Effect } from "effect"
+import { callerIdsOf } from "../../core/engine/run/idempotencyKeys.ts"
+import type { AnyDefinition } from "../../core/types/Table.ts"
+import type { Run, Visit } from "../../durable/client/DurableRun.ts"
+import { describeAction, type OperatorAction } from "../../durable/encoding/actions.ts"
+import { eventWriter, longestListed, payloadWriter, storeWriter } from "../../durable/encoding/redaction.ts"
+import * as Durable from "../../durable/index.ts"
+import { isEnded } from "../../durable/journal/Journal.ts"
+import { formatMillis } from "../../observe/history/pictureTexts.ts"
+import { type Content, type Html, html, short, table } from "./html.ts"
+import type { Filled } from "./payloadFields.ts"
+import { eventsOf, type UndoneStep, undoneSteps } from "./pictureEvents.ts"
+import { drawDiagram, drawTimeline } from "./pictures.ts"
+import { canContinueHere, drawForms, forkForm } from "./runActions.ts"
+import { placeOf, statusOf, tagsOf, whyOf } from "./runTexts.ts"
+import { type Asking, addressOf, linkToRun, type Shown, type Site, type View, versionOf } from "./Site.ts"
+import { ago, moment, since } from "./times.ts"
+
+/** Number of visits shown, the last ones. */
+const mostVisits = 100
+
+/** Number of operator actions shown, the last ones. */
+const mostActions = 20
+
+/** Returns the view of a run. `refused` is a form that was rejected. */
+export const runView = (site: Site, workflow: Shown, id: string, refused?: Filled): Asking<View> =>
+  Effect.gen(function* () {
+    const run = yield* Durable.get(workflow, id)
+    const now = yield* Clock.currentTimeMillis
+    const { attempt, seq, status } = run
+    const data = dataOf(workflow, run)
+    return {
+      title: `${short(id)} (${status})`,
+      version: versionOf(now, seq, status, attempt, DateTime.toEpochMillis(run.since), data),
+      content: drawRun(site, workflow, run, now, refused)
+    }
+  })
+
+const drawRun = (
+  site: Site,
+  workflow: Shown,
+  run: Run<AnyDefinition>,
+  now: number,
+  refused: Filled | undefined
+): Asking<Html> =>
+  Effect.gen(function* () {
+    const { name } = workflow.graph
+    const from = Math.max(0, run.seq + 1 - mostVisits)
+    const visits = yield* Durable.history(workflow, run.id, { from })
+    const toUndo = yield* Durable.toUndo(workflow, run.id)
+    const actions = (yield* Durable.actions(workflow, run.id)).slice(-mostActions)
+    const undone = undoneSteps(workflow, run, visits, toUndo)
+    const events = eventsOf(workflow, run, visits, undone)
+    const diagram = yield* drawDiagram(workflow.picture, { run: events, now })
+    return html`<nav aria-label="Path"><a href="${site.path}">Runs</a> / <a href="${addressOf(site, [name])}">${name}</a></nav>
+<h1 class="id">${short(run.id)}</h1>
+${drawStanding(workflow, run, now)}
+<div class="columns">
+${
+  !site.isReadOnly &&
+  html`<section class="card" id="next" data-live aria-labelledby="next-title"><h2 id="next-title">Actions</h2>
+${drawForms(workflow, run, toUndo, yield* canContinueHere(workflow, run.id), refused)}</section>`
+}
+<div class="main">
+<section class="card" aria-labelledby="diagram-title"><h2 id="diagram-title">Where it is</h2>
+<div class="picture" id="diagram" data-live tabindex="0" role="region" aria-label="The way of the run">${diagram}</div></section>
+<section class="card" aria-labelledby="time-title"><h2 id="time-title">Over time</h2>
+<div class="picture" id="timeline" data-live tabindex="0" role="region" aria-label="The run in time">${drawTimeline(events, actions, now)}</div></section>
+<section class="card" id="visits" data-live aria-labelledby="visits-title"><h2 id="visits-title">Visits</h2>
+${from > 0 && html`<p class="soft">The last ${mostVisits} of ${run.seq + 1}.</p>`}
+${drawVisits(site, workflow, run, visits)}</section>
+</div>
+<section class="card" id="facts" data-live aria-labelledby="facts-title"><h2 id="facts-title">Facts</h2>
+${drawFacts(workflow, run, undone, actions, yield* relativesOf(site, run.id), now)}</section>
+</div>`
+  })
+
+/** Draws the status of a run. The reason of a failure is shown beside the actions. */
+const drawStanding = (workflow: Shown, run: Run<AnyDefinition>, now: number): Html => {
+  const why = whyOf(workflow, run)
+  const { reason, since: time, status, wakeAt } = run
+  const parts = [
+    html`${statusOf(status)} at <b>${placeOf(run)}</b> ${isEnded(status) ? ago(time, now) : html`for ${since(time, now)}`}`,
+    ...(reason === undefined && why !== undefined ? [html`, ${why}`] : []),
+    ...(wakeAt === undefined ? [] : [html`, continues ${ago(wakeAt, now)}`])
+  ]
+  return html`<p id="standing" data-live>${parts}</p>`
+}
+
+/** Returns the stored events of a run and its store: each name with its value as JSON, without `Redacted` values. */
+const dataOf = ({ graph }: Shown, { events, store }: Run<AnyDefinition>) => ({
+  events: textsOf(events, eventWriter(graph)),
+  store: textsOf(store, storeWriter(graph))
+})
+
+const textsOf = (values: Readonly<Record<string, unknown>>, write: (name: string, value: unknown) => string) =>
+  Object.entries(values).map(([name, value]) => [name, write(name, value)] as const)
+
+const drawFacts = (
+  workflow: Shown,
+  run: Run<AnyDefinition>,
+  undone: ReadonlyArray<UndoneStep>,
+  actions: ReadonlyArray<OperatorAction>,
+  { callees, callers }: Relatives,
+  now: number
+): Html => {
+  const { graph } = workflow
+  const tags = tagsOf(run)
+  const { events, store } = dataOf(workflow, run)
+  const drawValue = ([name, text]: readonly [string, string]) => html`<b>${name}</b> ${short(text)}`
+  const facts: ReadonlyArray<readonly [name: string, said: ReadonlyArray<Content>]> = [
+    ["Started", [moment(run.startedAt)]],
+    ["Version", [run.version === graph.version ? run.version : `${run.version}; the present one is ${graph.version}`]],
+    ["Tags", tags === undefined ? [] : [tags]],
+    ["Events", events.map(drawValue)],
+    ["Store", store.map(drawValue)],
+    ["Undone", undone.filter(({ isUndone }) => isUndone).map(({ state }) => state)],
+    ["Operators", actions.map((action) => html`${describeAction(action)} ${ago(action.at, now)}`)],
+    ["Called by", callers],
+    ["Has called", callees]
+  ]
+  return html`<dl>${facts
+    .filter(([, said]) => said.length > 0)
+    .map(([name, said]) => html`<dt>${name}</dt><dd>${said.map((one) => html`<p>${one}</p>`)}</dd>`)}</dl>`
+}
+
+/** Links to the runs that a run has called, and to its caller. */
+interface Relatives {
+  readonly callers: ReadonlyArray<Html>
+  readonly callees: ReadonlyArray<Html>
+}
+
+/** Number of callees shown, the last ones of each workflow. */
+const mostCallees = 10
+
+/** Finds the caller and the callees of a run. The id of a called run begins with the id of its caller. */
+const relativesOf = (site: Site, id: string): Asking<Relatives> =>
+  Effect.gen(function* () {
+    const all = [...site.workflows]
+    const possible = callerIdsOf(id).flatMap((caller) => all.map(([name, workflow]) => ({ caller, name, workflow })))
+    const callers = yield* Effect.forEach(possible, ({ caller, name, workflow }) =>
+      Durable.get(workflow, caller).pipe(
+        Effect.map(() => [linkToRun(site, name, caller)]),
+        Effect.catchTag("RunNotFound", () => Effect.succeed([]))
+      )
+    )
+    const callees = yield* Effect.forEach(all, ([name, workflow]) =>
+      Effect.map(Durable.list(workflow, { idPrefix: `${id}/`, limit: mostCallees }), (runs) =>
+        runs.map((run) => html`${linkToRun(site, name, run.id)} ${statusOf(run.status)}`)
+      )
+    )
+    return { callers: callers.flat(), callees: callees.flat() }
+  })
+
+/** Draws the visits, the last one first. */
+const drawVisits = (
+  site: Site,
+  workflow: Shown,
+  run: Run<AnyDefinition>,
+  visits: ReadonlyArray<Visit<AnyDefinition>>
+): Html => {
+  const rows = visits.map((visit, index) => {
+    const { at, seq } = visit
+    const end = visits[index + 1]?.at ?? (isEnded(run.status) ? run.since : undefined)
+    const took = end === undefined ? undefined : DateTime.toEpochMillis(end) - DateTime.toEpochMillis(at)
+    return [
+      seq,
+      html`<b>${placeOf(visit)}</b>${drawPayload(site, workflow, run, visit)}`,
+      took !== undefined && formatMillis(took),
+      moment(at),
+      ...(site.isReadOnly ? [] : [forkForm(seq)])
+    ]
+  })
+  const titles = ["Visit", "Place", "Duration", "Started", ...(site.isReadOnly ? [] : ["Fork"])]
+  return table("visits", "Visits, the last one first", titles, rows.toReversed())
+}
+
+/** Draws the payload of a visit: folded, without `Redacted` values, and shortened if it is long. */
+const drawPayload = (
+  site: Site,
+  { graph }: Shown,
+  run: Run<AnyDefinition>,
+  visit: Visit<AnyDefinition>
+): Html | undefined => {
+  if (visit.state === undefined) return html`<p class="soft">of version ${visit.version}: its payload is not shown</p>`
+  const text = payloadWriter(graph)(visit.state, visit.payload)
+  if (text === "null") return undefined
+  const isLong = text.length > longestListed
+  const shown = isLong ? `${text.slice(0, longestListed)}…` : JSON.stringify(JSON.parse(text), null, 2)
+  const address = addressOf(site, [graph.name, run.id, visit.seq])
+  return html`<details id="visit-${visit.seq}"><summary>${short(text)}</summary><pre tabindex="0">${shown}</pre>
+<a href="${address}" download="visit-${visit.seq}.json">${isLong ? "All of it" : "Download"} as JSON</a></details>`
+}

@@ -1,6 +1,0 @@
-/** Older names of `sluice/page`. */
-
-export type {
-  /** @deprecated Write `import type { RunsOf } from "sluice/types"`. */
-  RunsOf
-} from "../types.ts"

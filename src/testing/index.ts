@@ -1,0 +1,15 @@
+/**
+ * Test kit. It runs workflows under virtual time with chosen outcomes, reports what they did, and lists the paths through them.
+ */
+
+export { AssertionError } from "./AssertionError.ts"
+export { assertReport } from "./assertReport.ts"
+export { assertCovered, coverage } from "./coverage.ts"
+export { assertSurvives, crashes } from "./crashes.ts"
+export * from "./deprecated.ts"
+export { explore, world } from "./explore.ts"
+export { type Path, paths } from "./paths.ts"
+export type { Report } from "./Report.ts"
+export { run } from "./run.ts"
+export { layer } from "./stubLayer.ts"
+export { branches, items, stub } from "./stubs.ts"

@@ -1,0 +1,191 @@
+/** Short forms of a definition, and of what its handlers are given. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Exit, Option, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import type { TagOptions } from "../../../src/core/builder/Builder.ts"
+import { Boom, defectsOf, failAfter, settle, succeedAfter } from "../../support/runs.ts"
+
+describe("a declaration without a payload", () => {
+  class Ping extends Workflow.define("Ping")
+    .signal("Stop")
+    .event("Beat")
+    .state("Wait", Schema.Void, ["Stopped", "Undone"])
+    .exit("Stopped")
+    .exit("Undone", Schema.Void, { rollback: true })
+    .start("Wait") {}
+
+  it("is the same as one of Schema.Void", () => {
+    const { events, places, signals } = Ping.graph
+    expect([...events, ...places, ...signals].map(({ payload }) => payload)).toEqual(Array(5).fill(Schema.Void))
+    expect(places.map(({ rollback }) => rollback)).toEqual([undefined, false, true])
+  })
+
+  it.effect("goes to its exit without an argument", () =>
+    Effect.gen(function* () {
+      const ping = Ping.implement({
+        Wait: function* ({ emit, to }) {
+          yield* emit.Beat()
+          return Math.random() < 2 ? to.Stopped() : to.Undone()
+        }
+      })
+      expect(yield* ping.run()).toEqual({ _tag: "Stopped", payload: undefined })
+    })
+  )
+})
+
+describe("a store", () => {
+  class Ledger extends Workflow.define("Ledger")
+    .store({ total: Schema.Int, owner: Schema.String, limit: Workflow.type<number>() }, { total: 0, limit: 10 })
+    .store({ notes: Schema.Array(Schema.String) }, { notes: [] })
+    .state("Book", Schema.Void, ["Done"])
+    .exit("Done", Workflow.type<unknown>())
+    .start("Book") {}
+
+  it.effect("has its initial values from the beginning, and none for the other keys", () =>
+    Effect.gen(function* () {
+      const ledger = Ledger.implement({
+        *Book({ store, to }) {
+          const total: number = yield* store.update("total", (total) => total + 1)
+          return to.Done([total, yield* store.get("limit"), yield* store.get("notes"), yield* store.getOption("owner")])
+        }
+      })
+      expect((yield* ledger.run()).payload).toEqual([1, 10, [], Option.none()])
+    })
+  )
+
+  it("refuses the value of a key that it does not have", () => {
+    const define = Workflow.define("Ledger") as unknown as { store(keys: object, initial: object): unknown }
+    expect(() => define.store({ total: Schema.Int }, { totl: 0 })).toThrow(
+      "the store has no key 'totl', which has an initial value"
+    )
+  })
+})
+
+describe("the limits of a tag", () => {
+  /** The tags of a workflow that are declared in this way. */
+  const tagsOf = (declare: (table: ReturnType<typeof tables>) => unknown) =>
+    (declare(tables()) as ReturnType<typeof tables>).state("A", Schema.Void, ["B"]).exit("B").start("A").graph.tags
+  const tables = () => Workflow.define("Order")
+
+  it("are those of the option that they replace", () => {
+    const concurrency = (options: TagOptions) =>
+      tagsOf((table) => table.tag("customer", Schema.String, options)).map(({ concurrency }) => concurrency)
+    expect(concurrency({ concurrency: 5 })).toEqual([5])
+    expect(concurrency({ concurrency: undefined })).toEqual([undefined])
+    expect(concurrency({ oneAtATime: true })).toEqual([1])
+    expect(concurrency({ oneAtATime: false })).toEqual([undefined])
+  })
+
+  it.each([
+    [{ concurrency: 0 }, "`concurrency` must be a whole number of at least 1, not 0 (tag 'customer')"],
+    [
+      { rate: { limit: 0, window: "1 minute" } },
+      "`limit` must be a whole number of at least 1, not 0 (tag 'customer')"
+    ],
+    [{ rate: { limit: 1, window: "1 minte" } }, "`window` must be a finite duration of at least a millisecond"],
+    [{ rate: { limit: 1, window: 0 } }, "`window` must be a finite duration of at least a millisecond"]
+  ])("are refused if they are none: %j", (options, problem) => {
+    expect(() => tagsOf((table) => table.tag("customer", Schema.String, options as TagOptions))).toThrow(problem)
+  })
+
+  it("are those of one tag, or one run at a time of those that have all in common", () => {
+    const both = (options: TagOptions) =>
+      tagsOf((table) =>
+        table
+          .tag("customer", Schema.String, { concurrency: 1 })
+          .tag("bank", Schema.String, options)
+          .tag("town", Schema.String)
+      )
+    expect(both({ concurrency: 1 })).toHaveLength(3)
+    expect(() => both({ concurrency: 2 })).toThrow("the tags 'customer' and 'bank' have limits")
+    expect(() => both({ rate: { limit: 1, window: 1 } })).toThrow("the tags 'customer' and 'bank' have limits")
+  })
+})
+
+class Fan extends Workflow.define("Fan")
+  .state("Work", Schema.Void, ["Next"])
+  .state("Next", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Work") {}
+
+describe("`orDie`", () => {
+  it.effect("makes a defect of every failure of a handler, and of a branch", () =>
+    Effect.gen(function* () {
+      const Next = ({ to }: Workflow.Context<typeof Fan, "Next">) => to.Done()
+      const alone = Fan.implement({ Work: Fan.task("Work", () => failAfter(1, "a")).orDie() as never, Next })
+      expect(defectsOf(yield* settle(alone.run()))).toEqual([new Boom({ id: "a" })])
+      const branches = Fan.split("Work", { a: () => failAfter(1, "a"), b: () => 1 })
+        .policy({ a: (branch) => branch.orDie() })
+        .join(Join.allSettled, ({ to }) => to.Next())
+      expect(defectsOf(yield* settle(Fan.implement({ Work: branches, Next }).run()))).toEqual([new Boom({ id: "a" })])
+    })
+  )
+})
+
+describe("`unfinished: true`", () => {
+  const Next = Fan.task("Next", () => Effect.fail("torn")) as never
+
+  it.effect("has the compensation of a branch undo it, finished or not", () =>
+    Effect.gen(function* () {
+      const log: Array<unknown> = []
+      const Work = Fan.split("Work", {
+        good: () => succeedAfter(1, "made"),
+        bad: () => failAfter(2, "b"),
+        slow: () => Effect.as(Effect.never, 1)
+      })
+        .compensate(
+          {
+            good: ({ value }) => void log.push(["good", value]),
+            bad: ({ value }) => void log.push(["bad", value]),
+            slow: ({ value }) => void log.push(["slow", value])
+          },
+          { unfinished: true }
+        )
+        .join(Join.all, ({ to }) => to.Next())
+      expect(Exit.isFailure(yield* settle(Fan.implement({ Work, Next }).run()))).toBe(true)
+      expect(log.sort()).toEqual([
+        ["bad", undefined],
+        ["good", "made"],
+        ["slow", undefined]
+      ])
+    })
+  )
+
+  it.effect("has that of an item undo it", () =>
+    Effect.gen(function* () {
+      const log: Array<unknown> = []
+      const Work = Fan.forEach(
+        "Work",
+        () => ["billing", "forum"],
+        ({ item }) => (item === "forum" ? failAfter(2, item) : succeedAfter(1, item.length))
+      )
+        .compensate(({ index, item, run, value }) => void log.push([index, item, value, run.workKey !== run.key]), {
+          unfinished: true
+        })
+        .join(Join.allSettled, ({ to }) => to.Next())
+      yield* settle(Fan.implement({ Work, Next }).run())
+      expect(log).toEqual([
+        [1, "forum", undefined, true],
+        [0, "billing", 7, true]
+      ])
+    })
+  )
+})
+
+it.effect("an idempotency key is the text of `run.key`, for work and for what undoes it", () =>
+  Effect.gen(function* () {
+    const keys: Array<readonly [string, string]> = []
+    const told = ({ run }: { readonly run: Workflow.RunInfo }) => void keys.push([run.idempotencyKey, run.key])
+    const fan = Fan.implement({
+      Work: Fan.task("Work", (context) => {
+        told(context)
+        return context.to.Next()
+      }).compensate({ Next: told }),
+      Next: Fan.task("Next", () => Effect.fail("torn")) as never
+    })
+    yield* settle(fan.run())
+    expect(keys).toHaveLength(2)
+    for (const [idempotencyKey, key] of keys) expect(idempotencyKey).toBe(key)
+    expect(keys[0]![0]).not.toBe(keys[1]![0])
+  })
+)

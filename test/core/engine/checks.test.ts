@@ -1,0 +1,107 @@
+/** Payloads that are held against their schemas: what the types promise, where they were bypassed. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Fiber, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import { InvalidPayload } from "sluice/Errors"
+import * as Testing from "sluice/testing"
+import { defectsOf, settle, valueOf } from "../../support/runs.ts"
+
+class Parcel extends Schema.Class<Parcel>("Parcel")({ weight: Schema.Finite }) {}
+
+class Post extends Workflow.define("Post")
+  .signal("Label", Schema.NonEmptyString)
+  .event("Scale", Schema.Finite.check(Schema.isGreaterThan(0)))
+  .state("Weigh", Schema.Finite, ["Stamp"])
+  .state("Stamp", Parcel, ["Sent"])
+  .exit("Sent", Schema.NonEmptyString)
+  .start("Weigh", "Stamp") {}
+
+/** A value that has passed the compiler for another. */
+const cast = <A>(value: unknown): A => value as A
+
+const Weigh = ({ payload, to }: Workflow.Context<typeof Post, "Weigh">) => to.Stamp(new Parcel({ weight: payload }))
+const Stamp = ({ payload, to }: Workflow.Context<typeof Post, "Stamp">) => to.Sent(`${payload.weight}`)
+
+const problemOf = <A, E, R>(run: Effect.Effect<A, E, R>) =>
+  Effect.map(settle(run), (exit) => {
+    const [defect] = defectsOf(exit)
+    return defect instanceof InvalidPayload ? `${defect.state}: ${defect.what}` : defect
+  })
+
+describe("a workflow that checks", () => {
+  const post = Post.implement({ Weigh, Stamp }, { check: true })
+
+  it.effect("runs when everything fits", () =>
+    Effect.gen(function* () {
+      expect(yield* post.run(3)).toEqual({ _tag: "Sent", payload: "3" })
+    })
+  )
+
+  it.effect("dies of what a run begins with", () =>
+    Effect.gen(function* () {
+      expect(yield* problemOf(post.run(Number.NaN))).toBe("Weigh: the payload of 'Weigh'")
+      expect(yield* problemOf(post.runFrom("Stamp", cast({ weight: 1 }), 1))).toBe("Stamp: the payload of 'Stamp'")
+    })
+  )
+
+  it.effect("dies of what a state goes on with, at once or later, and says what is wrong with it", () =>
+    Effect.gen(function* () {
+      const later = Post.implement(
+        { Weigh: ({ to }) => to.Stamp.after("1 day", cast({ weight: 1 })), Stamp },
+        { check: true }
+      )
+      expect(yield* problemOf(later.run(1))).toBe("Weigh: the payload of 'Stamp'")
+      const [defect] = defectsOf(
+        yield* settle(Post.implement({ Weigh, Stamp: ({ to }) => to.Sent("") }, { check: true }).run(1))
+      )
+      expect((defect as InvalidPayload).message).toBe(
+        "State 'Stamp' of workflow 'Post': the payload of 'Sent' does not match its schema:\nExpected a value with a length of at least 1"
+      )
+    })
+  )
+
+  it.effect("dies of what it tells with an event of its own, whether or not somebody watches", () =>
+    Effect.gen(function* () {
+      const telling = Post.implement(
+        {
+          Weigh: ({ emit, payload, to }) => Effect.as(emit.Scale(-payload), to.Stamp(new Parcel({ weight: 1 }))),
+          Stamp
+        },
+        { check: true }
+      )
+      expect(yield* problemOf(telling.run(1))).toBe("Weigh: the event 'Scale'")
+    })
+  )
+
+  it.effect("dies of signals, and of the values of branches that have a schema", () =>
+    Effect.gen(function* () {
+      const signalled = Post.implement(
+        { Weigh, Stamp: Post.wait("Stamp", { Label: ({ signal, to }) => to.Sent(signal) }) },
+        { check: true }
+      )
+      const sent = Effect.gen(function* () {
+        const handle = yield* signalled.fork(1)
+        yield* handle.signal("Label", "")
+        return yield* Fiber.join(handle.fiber)
+      })
+      expect(yield* problemOf(Effect.scoped(sent))).toBe("Stamp: the signal 'Label'")
+      const Split = Post.split("Stamp", { one: () => 0.5, other: () => 0.5 })
+        .journal({ one: Schema.Int })
+        .join(Join.all, ({ results, to }) => to.Sent(`${results.one}`))
+      expect(yield* problemOf(Post.implement({ Weigh, Stamp: Split }, { check: true }).run(1))).toBe(
+        "Stamp: the value of branch 'one'"
+      )
+    })
+  )
+})
+
+it.effect("is not done unless it is asked for, but by the test kit", () =>
+  Effect.gen(function* () {
+    const handlers = { Weigh, Stamp: ({ to }: Workflow.Context<typeof Post, "Stamp">) => to.Sent("") }
+    expect(yield* valueOf(Post.implement(handlers).run(1))).toEqual({ _tag: "Sent", payload: "" })
+    const problems = yield* Effect.forEach([{}, { check: false }], (options) =>
+      Effect.map(Testing.run(Post.implement(handlers, options), 1), ({ exit }) => defectsOf(exit!).length)
+    )
+    expect(problems).toEqual([1, 0])
+  })
+)

@@ -1,0 +1,169 @@
+/** Runs that start at another entry, and signals with an idempotency key: in memory, and in a journal. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Exit, Fiber, Layer, Schema, type Scope } from "effect"
+import { TestClock } from "effect/testing"
+import { NotWaiting, Workflow, WorkflowDefinitionError } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { defectsOf, ended } from "../../support/runs.ts"
+
+class Import extends Workflow.define("Import")
+  .signal("Row", Schema.String)
+  .signal("Ask", Schema.String, { reply: Schema.String })
+  .signal("Stop")
+  .state("Begin", Schema.String, ["Step"])
+  .state("Step", Schema.Int, ["Step", "Done", "Stopped"])
+  .exit("Done", Schema.Struct({ archive: Schema.String, rows: Schema.Int }))
+  .exit("Stopped")
+  .start("Begin", "Step") {}
+
+const rows = Import.implement({
+  Begin: ({ to }) => to.Step(0),
+  Step: Import.wait("Step", {
+    Row: ({ input, payload, signal, to }) =>
+      signal === "end" ? to.Done({ archive: input, rows: payload }) : to.Step(payload + 1),
+    Ask: ({ payload, signal, to }) => to.Step(payload + 1).reply(`${signal}: ${payload}`),
+    Stop: ({ to }) => to.Stopped()
+  })
+})
+
+const layers = {
+  memory: Workflow.layer(rows),
+  journal: Layer.provide(Durable.layer(rows), MemoryJournal.layer)
+}
+
+describe.each(["memory", "journal"] as const)("a run in a %s", (place) => {
+  const running = <A, E>(test: Effect.Effect<A, E, Import | Scope.Scope>) => Effect.provide(test, layers[place])
+  const time = TestClock.adjust("1 second")
+
+  it.effect("starts at the entry that `from` names, with its payload and the input of the run", () =>
+    running(
+      Effect.gen(function* () {
+        const run = yield* Effect.forkChild(Import.run("a.csv", { id: "1", from: { Step: 40 } }))
+        yield* time
+        yield* Import.signal("1", "Row", "41")
+        yield* time
+        yield* Import.signal("1", "Row", "end")
+        yield* time
+        expect(yield* Fiber.join(run)).toEqual({ _tag: "Done", payload: { archive: "a.csv", rows: 41 } })
+      })
+    )
+  )
+
+  it.effect("is forked there, and by the old methods, too", () =>
+    running(
+      Effect.gen(function* () {
+        const handles = [
+          yield* Import.fork("a.csv", { from: { Step: 3 } }),
+          yield* Import.fork("a.csv", { from: { Begin: "a.csv" } }),
+          yield* Import.forkFrom("Step", 3, "a.csv")
+        ]
+        yield* time
+        for (const handle of handles) expect(yield* handle.state).toBe("Step")
+        for (const handle of handles) yield* handle.signal("Row", "end")
+        yield* time
+        const ends = yield* Effect.forEach(handles, ({ fiber }) => Fiber.join(fiber))
+        expect(ends.map(({ payload }) => payload)).toEqual([3, 0, 3].map((rows) => ({ archive: "a.csv", rows })))
+      })
+    )
+  )
+
+  it.effect.each<readonly [from: object, problem: string]>([
+    [{ Done: 1 }, "a run cannot be entered at 'Done': its entries are 'Begin', 'Step'"],
+    [{}, "`from` must name one entry of a run: its entries are 'Begin', 'Step'"],
+    [{ Begin: "", Step: 1 }, "`from` must name one entry of a run: its entries are 'Begin', 'Step'"]
+  ])("refuses what is no entry, when the types were bypassed: %j", ([from, problem]) =>
+    running(
+      Effect.gen(function* () {
+        const exit = yield* Effect.exit(Import.run("a.csv", { from: from as never }))
+        expect(defectsOf(exit)).toEqual([new WorkflowDefinitionError({ workflow: "Import", problems: [problem] })])
+      })
+    )
+  )
+
+  it.effect("takes the signals of one key once", () =>
+    running(
+      Effect.gen(function* () {
+        const run = yield* Import.fork("a.csv", { id: "1" })
+        yield* time
+        for (const id of ["a", "a", "b", "a"]) yield* Import.signal("1", "Row", "row", { id })
+        yield* time
+        yield* Import.signal("1", "Row", "end")
+        yield* time
+        expect((yield* Fiber.join(run.fiber)).payload).toEqual({ archive: "a.csv", rows: 2 })
+      })
+    )
+  )
+
+  it.effect("takes signals with other names and the same key", () =>
+    running(
+      Effect.gen(function* () {
+        const run = yield* Import.fork("a.csv", { id: "1" })
+        yield* time
+        const reply = yield* Effect.forkChild(Import.signal("1", "Ask", "rows", { id: "a" }))
+        yield* time
+        yield* Import.signal("1", "Row", "row", { id: "a" })
+        yield* time
+        const again = yield* Effect.forkChild(Import.signal("1", "Ask", "rows", { id: "a" }))
+        yield* time
+        expect([yield* Fiber.join(reply), yield* Fiber.join(again)]).toEqual(["rows: 0", "rows: 0"])
+        expect(yield* run.state).toBe("Step")
+        yield* Import.signal("1", "Stop", undefined, { id: "a" })
+        yield* time
+        expect(ended(run.fiber)).toEqual(Exit.succeed({ _tag: "Stopped", payload: undefined }))
+      })
+    )
+  )
+
+  it.effect("gives the senders of one key the same reply", () =>
+    running(
+      Effect.gen(function* () {
+        yield* Import.fork("a.csv", { id: "1" })
+        yield* time
+        const ask = (id: string | undefined) =>
+          Effect.gen(function* () {
+            const reply = yield* Effect.forkChild(Import.signal("1", "Ask", "rows", { id }))
+            yield* time
+            return yield* Fiber.join(reply)
+          })
+        expect(yield* ask("a")).toBe("rows: 0")
+        expect(yield* ask("a")).toBe("rows: 0")
+        expect(yield* ask(undefined)).toBe("rows: 1")
+      })
+    )
+  )
+
+  it.effect("is sent a signal without a payload by its name, and with a key", () =>
+    running(
+      Effect.gen(function* () {
+        const [first, second] = [yield* Import.fork("a.csv", { id: "1" }), yield* Import.fork("b.csv", { id: "2" })]
+        yield* time
+        yield* Import.signal("1", "Stop")
+        yield* Import.signal("2", "Stop", undefined, { id: "a" })
+        yield* time
+        expect(yield* Fiber.join(first.fiber)).toEqual({ _tag: "Stopped", payload: undefined })
+        expect(yield* Fiber.join(second.fiber)).toEqual({ _tag: "Stopped", payload: undefined })
+      })
+    )
+  )
+})
+
+it.effect("a signal that a run in memory did not wait for may be sent again with its key", () =>
+  Effect.gen(function* () {
+    class Talk extends Workflow.define("Talk")
+      .signal("Ask", Schema.String, { reply: Schema.String })
+      .state("Think", Schema.Void, ["Answer"])
+      .state("Answer", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Think") {}
+    const talk = Talk.implement({
+      Think: ({ to }) => to.Answer.after("1 minute"),
+      Answer: Talk.wait("Answer", { Ask: ({ signal, to }) => to.Done().reply(`${signal}!`) })
+    })
+    yield* talk.fork(undefined, { id: "1" })
+    const ask = talk.signal("1", "Ask", "now", { id: "a" })
+    expect(yield* Effect.flip(ask)).toEqual(new NotWaiting({ workflow: "Talk", runId: "1", signal: "Ask" }))
+    yield* TestClock.adjust("1 minute")
+    expect(yield* ask).toBe("now!")
+  })
+)

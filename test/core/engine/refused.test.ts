@@ -1,0 +1,247 @@
+/** Signals that a wait does not take: refused by its function, or come before it. */
+import { describe, expect, it } from "@effect/vitest"
+import { Clock, Effect, Exit, Fiber, Schedule, Schema, Stream } from "effect"
+import { TestClock } from "effect/testing"
+import { type Event, Workflow } from "sluice"
+import { untyped } from "../../support/loose.ts"
+import { Boom, ended, succeedAfter } from "../../support/runs.ts"
+
+/** Pays one sum after another, each when somebody has approved it. */
+class Payments extends Workflow.define("Payments")
+  .signal("Approval", Schema.Struct({ of: Schema.Finite }))
+  .signal("Stop", Schema.Void)
+  .state("Approve", Schema.Array(Schema.Finite), ["Pay", "Late"])
+  .state("Pay", Schema.Array(Schema.Finite), ["Approve", "Paid"])
+  .exit("Paid", Schema.Void)
+  .exit("Late", Schema.Finite)
+  .start("Approve") {}
+
+const Pay = Payments.task("Pay", ({ payload: [, ...rest], to }) =>
+  succeedAfter(10, rest.length > 0 ? to.Approve(rest) : to.Paid())
+)
+
+const matching = Payments.wait("Approve", {
+  Approval: ({ payload, signal, stay, to }) => (signal.of === payload[0] ? to.Pay(payload) : stay())
+})
+
+const payments = Payments.implement({
+  Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!)),
+  Pay
+})
+
+const isRunning = (handle: Workflow.RunHandle<typeof Payments, unknown>) => handle.fiber.pollUnsafe() === undefined
+
+describe("a signal that is refused", () => {
+  it.effect("has the state go on waiting for another one", () =>
+    Effect.gen(function* () {
+      const handle = yield* payments.fork([1, 1_000_000])
+      // Two clicks on one button.
+      yield* handle.signal("Approval", { of: 1 })
+      yield* handle.signal("Approval", { of: 1 })
+      yield* TestClock.adjust("1 hour")
+      expect(yield* handle.state).toBe("Approve")
+      yield* handle.signal("Approval", { of: 1_000_000 })
+      yield* TestClock.adjust(10)
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Paid", payload: undefined }))
+    })
+  )
+
+  it.effect("does not make the wait any longer", () =>
+    Effect.gen(function* () {
+      const handle = yield* payments.fork([7])
+      yield* TestClock.adjust("23 hours")
+      yield* handle.signal("Approval", { of: 1 })
+      yield* TestClock.adjust("59 minutes")
+      yield* handle.signal("Approval", { of: 2 })
+      expect(isRunning(handle)).toBe(true)
+      yield* TestClock.adjust("1 minute")
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 7 }))
+    })
+  )
+
+  it.effect("does not make one end that never does", () =>
+    Effect.gen(function* () {
+      const endless = Payments.implement({
+        Approve: matching.after("Infinity", ({ to }) => to.Late(0)),
+        Pay
+      })
+      const handle = yield* endless.fork([7])
+      yield* handle.signal("Approval", { of: 1 })
+      yield* TestClock.adjust("3650 days")
+      expect(isRunning(handle)).toBe(true)
+    })
+  )
+
+  it.effect("is refused by an Effect or a generator, too", () =>
+    Effect.gen(function* () {
+      const slow = Payments.implement({
+        Approve: Payments.wait("Approve", {
+          *Approval({ payload, signal, stay, to }) {
+            yield* Effect.sleep(5)
+            return signal.of === payload[0] ? to.Pay(payload) : stay()
+          },
+          Stop: ({ stay }) => Effect.succeed(stay())
+        }).after("1 day", ({ to }) => to.Late(0)),
+        Pay
+      })
+      const handle = yield* slow.fork([7])
+      yield* handle.signal("Stop")
+      yield* handle.signal("Approval", { of: 1 })
+      yield* handle.signal("Approval", { of: 7 })
+      yield* TestClock.adjust(20)
+      expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
+    })
+  )
+
+  it.effect("is not put back when its attempt fails later", () =>
+    Effect.gen(function* () {
+      const seen: Array<number> = []
+      const flaky = Payments.implement({
+        Approve: Payments.wait("Approve", {
+          Approval: ({ attempt, payload, signal, stay, to }) => {
+            seen.push(signal.of)
+            if (signal.of !== payload[0]) return stay()
+            return attempt === 1 ? Effect.fail(new Boom({ id: "once" })) : to.Pay(payload)
+          }
+        })
+          .after("1 day", ({ to }) => to.Late(0))
+          .retry({ times: 1 }),
+        Pay
+      })
+      const handle = yield* flaky.fork([7])
+      for (const sum of [1, 2, 7]) yield* handle.signal("Approval", { of: sum })
+      yield* TestClock.adjust(10)
+      expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
+      expect(seen).toEqual([1, 2, 7, 7])
+    })
+  )
+
+  it.effect("may be one of thousands", () =>
+    Effect.gen(function* () {
+      const handle = yield* payments.fork([7])
+      for (let sum = 10; sum < 2_010; sum++) yield* handle.signal("Approval", { of: sum })
+      yield* handle.signal("Approval", { of: 7 })
+      yield* TestClock.adjust(10)
+      expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
+    })
+  )
+
+  it.effect("is told as what it is: the state waits again, until the same time", () =>
+    Effect.gen(function* () {
+      const handle = yield* payments.fork([7])
+      yield* TestClock.adjust("1 hour")
+      yield* handle.signal("Approval", { of: 1 })
+      yield* TestClock.adjust("1 day")
+      const waits = (yield* Stream.runCollect(handle.events)).filter(
+        (event): event is Event.Waiting<"Approve" | "Pay"> => event._tag === "Waiting"
+      )
+      expect(waits.map(({ time, until }) => [time, until])).toEqual([
+        [0, 86_400_000],
+        [3_600_000, 86_400_000]
+      ])
+    })
+  )
+})
+
+describe("the limit of a state that is entered again", () => {
+  const inAll = Payments.implement({
+    Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
+    Pay
+  })
+
+  /** Pays two of three sums, each after ten hours, and gives when the run has ended for want of the third. */
+  const endOf = (workflow: typeof payments) =>
+    Effect.gen(function* () {
+      const handle = yield* workflow.fork([1, 2, 3])
+      for (const sum of [1, 2]) {
+        yield* TestClock.adjust("10 hours")
+        yield* handle.signal("Approval", { of: sum })
+        yield* TestClock.adjust(10)
+      }
+      yield* TestClock.adjust("3 days")
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
+      return (yield* Stream.runCollect(handle.events)).at(-1)?.time
+    })
+
+  it.effect("begins anew, or runs on since the first visit", () =>
+    Effect.gen(function* () {
+      expect(yield* endOf(payments)).toBe(44 * 3_600_000 + 20)
+      const begun = yield* Clock.currentTimeMillis
+      expect((yield* endOf(inAll))! - begun).toBe(24 * 3_600_000)
+    })
+  )
+
+  it.effect("is over at once when it was up meanwhile, but for a signal that is there", () =>
+    Effect.gen(function* () {
+      const slow = Payments.implement({
+        Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
+        Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
+          succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
+        )
+      })
+      const handle = yield* slow.fork([1, 2, 3])
+      for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
+      yield* TestClock.adjust("2 days")
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
+    })
+  )
+
+  it("is in the graph, and counted since the first visit or the last", () => {
+    const [anew, on] = [payments, inAll].map(({ graph }) => graph.places[0]?.work)
+    expect(anew).not.toHaveProperty("since")
+    expect(on).toHaveProperty("since", "first")
+    const after = untyped<(limit: string, then: object, options: object) => never>(matching.after.bind(matching))
+    const Approve = after("1 day", () => Effect.never, { since: "ever" })
+    expect(() => Payments.implement({ Approve, Pay })).toThrow("`since` must be 'first' or 'last', not ever")
+  })
+})
+
+describe("a signal that came before its wait", () => {
+  const dropping = Payments.implement({
+    Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" }).after(
+      "1 day",
+      ({ payload, to }) => to.Late(payload[0]!)
+    ),
+    Pay
+  })
+
+  it.effect("is dropped where the wait says so", () =>
+    Effect.gen(function* () {
+      const handle = yield* dropping.fork([1, 1_000_000])
+      yield* handle.signal("Approval", { of: 1 })
+      yield* TestClock.adjust(5)
+      expect(yield* handle.state).toBe("Pay")
+      yield* handle.signal("Approval", { of: 1 })
+      yield* TestClock.adjust("2 days")
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 1_000_000 }))
+    })
+  )
+
+  it.effect("is not one that comes between two attempts", () =>
+    Effect.gen(function* () {
+      const again = Payments.implement({
+        Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" })
+          .after(10, ({ attempt, to }) => (attempt === 1 ? Effect.fail(new Boom({ id: "late" })) : to.Late(0)))
+          .retry({ times: 1, schedule: Schedule.spaced(10) }),
+        Pay
+      })
+      const handle = yield* again.fork([7])
+      yield* TestClock.adjust(15)
+      yield* handle.signal("Approval", { of: 7 })
+      yield* TestClock.adjust("1 minute")
+      expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
+    })
+  )
+
+  it("is kept or dropped, and nothing else", () => {
+    const wait = untyped<(state: string, cases: object, options: object) => never>(Payments.wait.bind(Payments))
+    const Approve = wait("Approve", { Approval: () => Effect.never }, { early: "forget" })
+    expect(() => Payments.implement({ Approve, Pay })).toThrow("`early` must be 'keep' or 'drop', not forget")
+  })
+
+  it("is in the graph where it is dropped", () => {
+    const [kept, dropped] = [payments, dropping].map(({ graph }) => graph.places[0]?.work)
+    expect(kept).not.toHaveProperty("early")
+    expect(dropped).toMatchObject({ kind: "wait", signals: ["Approval"], early: "drop" })
+  })
+})

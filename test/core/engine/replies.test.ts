@@ -1,0 +1,185 @@
+/** Signals that are answered: by the state that takes them, or by nobody. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Exit, Fiber } from "effect"
+import { TestClock } from "effect/testing"
+import { NotWaiting, RunNotFound } from "sluice"
+import { untyped } from "../../support/loose.ts"
+import { Confirm, Create, Onboarding, onboarding, Send } from "../../support/onboarding.ts"
+import { Boom, defectsOf, ended, errorOf } from "../../support/runs.ts"
+
+const notWaiting = (signal: string) => new NotWaiting({ workflow: "Onboarding", runId: "ada", signal })
+
+/** A run whose mail has been sent. */
+const sent = Effect.tap(onboarding.fork({ token: "t" }, { id: "ada" }), TestClock.adjust(10))
+
+describe("a signal that is answered", () => {
+  it.effect("gives the reply of the state that goes on, or of one that stays", () =>
+    Effect.gen(function* () {
+      const handle = yield* sent
+      expect(yield* onboarding.signal("ada", "Confirm", { token: "?" })).toBe("wrong token")
+      expect(yield* handle.signal("Confirm", { token: "!" })).toBe("wrong token")
+      expect(yield* handle.state).toBe("Confirm")
+      expect(yield* onboarding.signal("ada", "Confirm", { token: "t" })).toBe("welcome")
+      yield* TestClock.adjust(10)
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Created", payload: undefined }))
+    })
+  )
+
+  it.effect("is sent through the definition and its Layer, too, and its reply may be void", () =>
+    Effect.gen(function* () {
+      const handle = yield* Onboarding.fork({ token: "t" }, { id: "ada" })
+      yield* TestClock.adjust(10)
+      expect(yield* Onboarding.signal("ada", "Resend")).toBeUndefined()
+      expect(yield* handle.state).toBe("Send")
+    }).pipe(Effect.provide(Onboarding.layer({ Send, Confirm, Create })))
+  )
+
+  it.effect("is refused by a run that does not wait for it, and not kept", () =>
+    Effect.gen(function* () {
+      const handle = yield* onboarding.fork({ token: "t" }, { id: "ada" })
+      expect(yield* Effect.flip(handle.signal("Confirm", { token: "t" }))).toEqual(notWaiting("Confirm"))
+      yield* TestClock.adjust(10)
+      expect(yield* handle.state).toBe("Confirm")
+      yield* handle.signal("Confirm", { token: "t" })
+      expect(yield* Effect.flip(handle.signal("Confirm", { token: "t" }))).toEqual(notWaiting("Confirm"))
+      yield* TestClock.adjust(10)
+      const gone = yield* Effect.flip(onboarding.signal("ada", "Confirm", { token: "t" }))
+      expect(gone).toBeInstanceOf(RunNotFound)
+    })
+  )
+
+  it.effect("waits for those before it: the state that they lead to decides", () =>
+    Effect.gen(function* () {
+      const handle = yield* sent
+      const both = yield* Effect.forkChild(
+        Effect.all(
+          ["?", "t", "t"].map((token) => Effect.exit(handle.signal("Confirm", { token }))),
+          { concurrency: "unbounded" }
+        )
+      )
+      yield* TestClock.adjust(0)
+      expect(yield* Fiber.join(both)).toEqual([
+        Exit.succeed("wrong token"),
+        Exit.succeed("welcome"),
+        Exit.fail(notWaiting("Confirm"))
+      ])
+    })
+  )
+
+  it.effect("is answered when the transition is final, before it takes effect", () =>
+    Effect.gen(function* () {
+      const later = Onboarding.implement({
+        Send,
+        Confirm: Onboarding.wait("Confirm", {
+          Confirm: ({ to }) => to.Create.after("1 hour").reply("welcome"),
+          Resend: ({ payload, to }) => Effect.delay(Effect.succeed(to.Send(payload).reply()), 5),
+          Withdraw: ({ to }) => to.Expired()
+        }),
+        Create
+      })
+      const handle = yield* later.fork({ token: "t" }, { id: "ada" })
+      yield* TestClock.adjust(10)
+      const resent = yield* Effect.forkChild(handle.signal("Resend"))
+      yield* TestClock.adjust(4)
+      expect(resent.pollUnsafe()).toBeUndefined()
+      yield* TestClock.adjust(11)
+      expect(ended(resent)).toEqual(Exit.void)
+      expect(yield* handle.signal("Confirm", { token: "" })).toBe("welcome")
+      expect(yield* Effect.flip(handle.signal("Confirm", { token: "" }))).toEqual(notWaiting("Confirm"))
+      yield* TestClock.adjust("1 hour")
+      expect(yield* handle.state).toBe("Create")
+    })
+  )
+
+  it.effect("is answered by the attempt that succeeds, and by nobody when none does", () =>
+    Effect.gen(function* () {
+      const flaky = Onboarding.implement({
+        Send,
+        Confirm: Onboarding.wait("Confirm", {
+          Confirm: ({ attempt, signal, to }) =>
+            attempt % 3 !== 0 || signal.token === "bad"
+              ? Effect.fail(new Boom({ id: "bad" }))
+              : to.Create().reply("welcome"),
+          Resend: ({ payload, to }) => to.Send(payload).reply(),
+          Withdraw: ({ to }) => to.Expired()
+        })
+          .retry({ times: 2 })
+          .catch(({ to }) => to.Expired()),
+        Create
+      })
+      const first = yield* flaky.fork({ token: "t" })
+      const second = yield* flaky.fork({ token: "t" }, { id: "ada" })
+      yield* TestClock.adjust(10)
+      expect(yield* first.signal("Confirm", { token: "t" })).toBe("welcome")
+      expect(yield* Effect.flip(second.signal("Confirm", { token: "bad" }))).toEqual(notWaiting("Confirm"))
+      expect((yield* Fiber.join(second.fiber))._tag).toBe("Expired")
+    })
+  )
+
+  it.effect("is answered by nobody when the run ends instead", () =>
+    Effect.gen(function* () {
+      const hanging = Onboarding.implement({
+        Send,
+        Confirm: Onboarding.wait("Confirm", {
+          Confirm: ({ signal, stay }) =>
+            signal.token === "die" ? Effect.die("bug") : Effect.as(Effect.never, stay("welcome")),
+          Resend: ({ payload, to }) => to.Send(payload).reply(),
+          Withdraw: ({ to }) => to.Expired()
+        }).after("1 day", ({ to }) => to.Create()),
+        Create
+      })
+      const handle = yield* hanging.fork({ token: "t" }, { id: "ada" })
+      yield* TestClock.adjust(10)
+      const asked = yield* Effect.forkChild(handle.signal("Confirm", { token: "" }))
+      const queued = yield* Effect.forkChild(handle.signal("Resend"))
+      yield* TestClock.adjust(10)
+      yield* handle.interrupt
+      expect(errorOf(yield* Fiber.await(asked))).toEqual(notWaiting("Confirm"))
+      expect(errorOf(yield* Fiber.await(queued))).toEqual(notWaiting("Resend"))
+
+      const other = yield* hanging.fork({ token: "t" }, { id: "ada" })
+      yield* TestClock.adjust(10)
+      expect(yield* Effect.flip(other.signal("Confirm", { token: "die" }))).toEqual(notWaiting("Confirm"))
+      expect(defectsOf(yield* Fiber.await(other.fiber))).toEqual(["bug"])
+    })
+  )
+
+  it.effect("is answered by nobody as soon as the run has failed: who has sent it does not wait for the rollback", () =>
+    Effect.gen(function* () {
+      const undone = Onboarding.implement({
+        Send: Onboarding.task("Send", ({ payload, to }) => to.Confirm(payload)).compensate({
+          Confirm: () => Effect.sleep("1 hour")
+        }),
+        Confirm: Onboarding.wait("Confirm", {
+          Confirm: () => Effect.never,
+          Resend: ({ payload, to }) => to.Send(payload).reply(),
+          Withdraw: ({ to }) => to.Expired()
+        }).after("1 day", ({ to }) => to.Create()),
+        Create
+      })
+      const handle = yield* undone.fork({ token: "t" }, { id: "ada", timeout: "1 minute" })
+      const asked = yield* Effect.forkChild(handle.signal("Confirm", { token: "t" }))
+      yield* TestClock.adjust("1 minute")
+      expect(errorOf(ended(asked)!)).toEqual(notWaiting("Confirm"))
+      expect(yield* Effect.flip(handle.signal("Resend"))).toEqual(notWaiting("Resend"))
+      expect(handle.fiber.pollUnsafe()).toBeUndefined()
+      yield* TestClock.adjust("1 hour")
+      expect(errorOf(ended(handle.fiber)!)).toMatchObject({ _tag: "RunTimeout" })
+    })
+  )
+
+  it.effect("whose reply was forgotten in spite of the types ends the run", () =>
+    Effect.gen(function* () {
+      const wait = untyped<(state: string, cases: object) => typeof Confirm>(Onboarding.wait.bind(Onboarding))
+      const forgetful = Onboarding.implement({
+        Send,
+        Confirm: wait("Confirm", { Confirm: ({ to }: { readonly to: { Create(): unknown } }) => to.Create() }),
+        Create
+      })
+      const handle = yield* forgetful.fork({ token: "t" }, { id: "ada" })
+      yield* TestClock.adjust(10)
+      expect(yield* Effect.flip(handle.signal("Confirm", { token: "t" }))).toEqual(notWaiting("Confirm"))
+      expect(defectsOf(yield* Fiber.await(handle.fiber))).toMatchObject([{ _tag: "InvalidTransition" }])
+    })
+  )
+})

@@ -1,0 +1,896 @@
+/** Validation at run time: it refuses again what the types refuse, with every problem in one error. */
+import { describe, expect, it } from "@effect/vitest"
+import { DateTime, Duration, Effect, Formatter, Schedule, Schema, Semaphore } from "effect"
+import { Handler, Join, Workflow, WorkflowDefinitionError } from "sluice"
+import { define, type LooseDefinition, type LooseHandler, problemsOf, refused, untyped } from "../../support/loose.ts"
+
+interface Going {
+  readonly to: Readonly<Record<string, (payload?: unknown) => unknown>>
+}
+
+const done = ({ to }: Going) => to.Done!()
+
+describe("a definition", () => {
+  it("is refused for a target that is not declared (M3)", () => {
+    const problems = problemsOf(() =>
+      define("M").state("A", Schema.Void, ["Typo", "Done", "Other"]).exit("Done", Schema.Void).start("A")
+    )
+    expect(problems).toEqual([
+      "state 'A' has the target 'Other', which is not declared",
+      "state 'A' has the target 'Typo', which is not declared"
+    ])
+  })
+
+  it("is refused for a name declared twice, as two states, two exits, or state and exit (M6)", () => {
+    const problems = problemsOf(() =>
+      define("M")
+        .state("A", Schema.Void, ["B", "C", "Done"])
+        .state("B", Schema.Void, ["Done"])
+        .state("B", Schema.String, ["Done"])
+        .state("C", Schema.Void, ["Done"])
+        .exit("C", Schema.Void)
+        .exit("Done", Schema.Void)
+        .exit("Done", Schema.Void)
+        .start("A")
+    )
+    expect(problems).toEqual(["'B' is declared twice", "'C' is declared twice", "'Done' is declared twice"])
+  })
+
+  it("is refused for names that it cannot tell apart from what it has itself", () => {
+    const problems = problemsOf(() =>
+      define("")
+        .signal("", Schema.Void)
+        .signal("__proto__", Schema.Void)
+        .signal("*", Schema.Void)
+        .state("A", Schema.Void, ["*", ""])
+        .state("*", Schema.Void, ["__proto__"])
+        .exit("", Schema.Void)
+        .exit("__proto__", Schema.Void)
+        .start("A")
+    )
+    expect(problems).toEqual([
+      "the exit cannot be named ''",
+      "the exit cannot be named '__proto__'",
+      "the signal cannot be named ''",
+      "the signal cannot be named '__proto__'",
+      "the state cannot be named '*'",
+      "the workflow cannot be named ''"
+    ])
+  })
+
+  it("is refused for a place that no path reaches (M8)", () => {
+    const builder = define("M")
+      .state("A", Schema.Void, ["Done"])
+      .state("Lost", Schema.Void, ["Lonely", "Done"])
+      .state("Lonely", Schema.Void, ["Done"])
+      .exit("Done", Schema.Void)
+      .exit("Never", Schema.Void)
+    expect(problemsOf(() => builder.start("A"))).toEqual([
+      "'Lonely' cannot be reached from the start",
+      "'Lost' cannot be reached from the start",
+      "'Never' cannot be reached from the start"
+    ])
+    expect(problemsOf(() => builder.start("A", "Lost"))).toEqual(["'Never' cannot be reached from the start"])
+  })
+
+  it("is refused for a state from which no exit can be reached (M9)", () => {
+    const problems = problemsOf(() =>
+      define("M")
+        .state("A", Schema.Void, ["Trap", "Alone", "Done"])
+        .state("Trap", Schema.Void, ["Deeper"])
+        .state("Deeper", Schema.Void, ["Trap"])
+        .state("Alone", Schema.Void, [])
+        .exit("Done", Schema.Void)
+        .start("A")
+    )
+    expect(problems).toEqual([
+      "no exit can be reached from state 'Alone'",
+      "no exit can be reached from state 'Deeper'",
+      "no exit can be reached from state 'Trap'"
+    ])
+  })
+
+  it("is refused for a state without a target where no exit is declared (M9)", () => {
+    const builder = define("M")
+      .state("A", Schema.Void, ["B", "C"])
+      .state("B", Schema.Void, [])
+      .state("C", Schema.Void, [])
+    expect(problemsOf(() => builder.start("A"))).toEqual([
+      "state 'B' has no target, and no exit is declared",
+      "state 'C' has no target, and no exit is declared"
+    ])
+    expect(problemsOf(() => builder.state("D", Schema.Void, ["D"]).start("A"))).toContain(
+      "'D' cannot be reached from the start"
+    )
+  })
+
+  it("is accepted without any exit if it never ends", () => {
+    const builder = define("M").state("Off", Schema.Void, ["On"]).state("On", Schema.Void, ["Off"])
+    expect(() => builder.start("Off")).not.toThrow()
+  })
+
+  it("is refused for a start or an entry that is not declared, or an exit (M20)", () => {
+    const builder = define("M").state("A", Schema.Void, ["Done"]).exit("Done", Schema.Void)
+    expect(problemsOf(() => builder.start("Typo"))).toEqual(["a run cannot start at 'Typo', which is not declared"])
+    expect(problemsOf(() => builder.start("Done"))).toEqual(["a run cannot start at 'Done', which is an exit"])
+    expect(problemsOf(() => builder.start("A", "Done", "Typo"))).toEqual([
+      "a run cannot start at 'Done', which is an exit",
+      "a run cannot start at 'Typo', which is not declared"
+    ])
+  })
+
+  it("is refused for everything that is wrong with it, in one error", () => {
+    const error = refused(() =>
+      define("Broken")
+        .state("A", Schema.Void, ["Typo", "B", "Done"])
+        .state("B", Schema.Void, ["B"])
+        .state("Lost", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .exit("Done", Schema.Void)
+        .start("A", "Nowhere")
+    )
+    expect(error.workflow).toBe("Broken")
+    expect([...error.problems].sort()).toEqual([
+      "'Done' is declared twice",
+      "'Lost' cannot be reached from the start",
+      "a run cannot start at 'Nowhere', which is not declared",
+      "no exit can be reached from state 'B'",
+      "state 'A' has the target 'Typo', which is not declared"
+    ])
+    expect(error.message).toContain("Workflow 'Broken' has these problems:")
+    for (const problem of error.problems) expect(error.message).toContain(problem)
+  })
+
+  it("is accepted when it is sound, however it was built", () => {
+    let builder = define("Chain")
+    for (let i = 0; i < 2_000; i++) builder = builder.state(`S${i}`, Schema.Void, [i === 1_999 ? "Done" : `S${i + 1}`])
+    expect(() => builder.exit("Done", Schema.Void).start("S0")).not.toThrow()
+  })
+
+  it("accepts an entry named twice, and the start among the entries", () => {
+    const builder = define("M")
+      .state("A", Schema.Void, ["Done"])
+      .state("B", Schema.Void, ["Done"])
+      .exit("Done", Schema.Void)
+    expect(() => builder.start("A", "A", "B", "B")).not.toThrow()
+  })
+
+  it("is the same by record and by calls", () => {
+    const byCalls = Workflow.define("M")
+      .signal("Go", Schema.String, { reply: Schema.Int })
+      .signal("Stop", Schema.Void)
+      .event("Gone", Schema.Int)
+      .state("A", Schema.String, ["B", "Done"])
+      .state("B", Schema.Void, ["Done"])
+      .exit("Done", Schema.Int, { rollback: true })
+      .exit("Failed", Schema.Void)
+      .fallback(["Failed"])
+      .start("A")
+    const byRecord = Workflow.define("M")
+      .signals({ Go: { payload: Schema.String, reply: Schema.Int }, Stop: {} })
+      .events({ Gone: { payload: Schema.Int } })
+      .places({
+        A: { payload: Schema.String, to: { B: true, Done: true } },
+        B: { to: { Done: true } },
+        Done: { payload: Schema.Int, rollback: true },
+        Failed: {}
+      })
+      .fallback({ Failed: true })
+      .start("A")
+    expect(byRecord.graph).toEqual(byCalls.graph)
+  })
+
+  it("is refused for what is wrong in records", () => {
+    const problems = problemsOf(() =>
+      define("M")
+        .signal("Go", Schema.Void)
+        .signals({ Go: {} })
+        .events({ Gone: {} })
+        .events({ Gone: {} })
+        .state("A", Schema.Void, ["B"])
+        .places({ A: { to: { B: true } }, B: { to: { Typo: true, Done: true }, rollback: true }, Done: {} })
+        .places({ Done: {}, Lost: { to: { Done: true } } })
+        .fallback({ Faild: true })
+        .start("A")
+    )
+    expect(problems).toEqual([
+      "'A' is declared twice",
+      "'Done' is declared twice",
+      "'Lost' cannot be reached from the start",
+      "state 'B' has 'rollback', which only an exit can have",
+      "state 'B' has the target 'Typo', which is not declared",
+      "the event 'Gone' is declared twice",
+      "the fallback has the target 'Faild', which is not declared",
+      "the signal 'Go' is declared twice"
+    ])
+  })
+
+  it("leaves a half-built table as it was", () => {
+    const half = define("M").state("A", Schema.Void, ["Done"])
+    const first = half.exit("Done", Schema.Void)
+    half.state("Other", Schema.Void, ["Typo"])
+    expect(() => first.start("A")).not.toThrow()
+  })
+})
+
+class Two extends Workflow.define("Two")
+  .state("First", Schema.Void, ["Second"])
+  .state("Second", Schema.Void, ["Done"])
+  .exit("Done", Schema.Void)
+  .start("First") {}
+
+const two = untyped<LooseDefinition>(Two)
+const First = ({ to }: Going) => to.Second!()
+
+describe("handlers of several files", () => {
+  it("are refused when two of them are for the same state (M6)", () => {
+    const merge = (...records: ReadonlyArray<unknown>) => problemsOf(() => two.merge(records))
+    expect(merge({ First }, { Second: done, First })).toEqual(["state 'First' has a handler in several records"])
+    expect(merge({ First, Second: done }, { First }, { First, Second: done })).toEqual([
+      "state 'First' has a handler in several records",
+      "state 'Second' has a handler in several records"
+    ])
+  })
+})
+
+describe.each(["implement", "layer"] as const)("%s", (method) => {
+  const problems = (handlers: unknown) => problemsOf(() => two[method](handlers))
+
+  it("is refused without a handler for some state (M7)", () => {
+    expect(problems({})).toEqual(["state 'First' has no handler", "state 'Second' has no handler"])
+    expect(problems({ First })).toEqual(["state 'Second' has no handler"])
+  })
+
+  it("is refused for a handler of an unknown name or of an exit (M6)", () => {
+    expect(problems({ First, Second: done, Typo: done, Done: done })).toEqual([
+      "'Done' is an exit and takes no handler",
+      "'Typo' is not a state"
+    ])
+  })
+
+  it("is refused for a handler of another state (M6)", () => {
+    expect(problems({ First, Second: two.task("First", First) })).toEqual([
+      "this handler is for state 'First', not for 'Second'"
+    ])
+  })
+
+  it("is refused for a handler of another definition, even one of the same name (M6)", () => {
+    const make = () =>
+      define("Two")
+        .state("First", Schema.Void, ["Second"])
+        .state("Second", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("First")
+    const foreign = "this handler of state 'Second' belongs to another definition"
+    expect(problems({ First, Second: make().task("Second", done) })).toEqual([foreign])
+    expect(problems({ First, Second: make().split("Second", {}).join(Join.all, done) })).toEqual([foreign])
+  })
+
+  it("is refused for what is neither a function nor a handler", () => {
+    const split = two.split("Second", { a: () => 1 })
+    for (const junk of [undefined, null, 1, "Second", {}, [], split, Effect.void, Promise.resolve()]) {
+      expect(problems({ First, Second: junk })).toEqual([
+        "the value for state 'Second' is not a handler: use a function, or a method of the definition such as `.task`"
+      ])
+    }
+  })
+
+  it("is refused for a number of required branches that cannot be (M12)", () => {
+    const joined = (strategy: unknown) => ({
+      First,
+      Second: two.split("Second", { a: () => 1, b: () => 2 }).join(strategy, done)
+    })
+    for (const [name, strategy] of [
+      ["quorum", untyped<(n: unknown) => Join.Strategy>(Join.quorum)],
+      ["partialResults", untyped<(n: unknown) => Join.Strategy>(Join.partialResults)]
+    ] as const) {
+      expect(problems(joined(strategy(3)))).toEqual([
+        `state 'Second': ${name}(3) can never be reached: the split has 2 branches`
+      ])
+      for (const n of [0, -1, 1.5, Number.NaN, "1", undefined]) {
+        expect(problems(joined(strategy(n)))).toEqual([
+          `state 'Second': ${name} must be a whole number of at least 1, not ${Formatter.format(n)}`
+        ])
+      }
+    }
+  })
+
+  it("is refused for such a number in a forEach, where only the items can be too few (M12)", () => {
+    const joined = (n: number) => ({
+      First,
+      Second: two.forEach("Second", () => [], done).join(Join.quorum(n), done)
+    })
+    expect(problems(joined(0))).toEqual(["state 'Second': quorum must be a whole number of at least 1, not 0"])
+    expect(problems(joined(0.5))).toEqual(["state 'Second': quorum must be a whole number of at least 1, not 0.5"])
+    expect(() => two[method](joined(1_000_000))).not.toThrow()
+  })
+
+  it("is refused for a branch, or the items, that are compensated twice", () => {
+    const undo = () => {}
+    const branches = two.split("Second", { a: done, b: done })
+    const items = two.forEach("Second", () => [], done)
+    expect(() => branches.compensate({ a: undo }).compensate({ b: undo })).not.toThrow()
+    expect(problemsOf(() => branches.compensate({ a: undo }).compensate({ b: undo, a: undo }))).toEqual([
+      "state 'Second': there are two compensations for branch 'a': remove one"
+    ])
+    expect(problemsOf(() => items.compensate(undo).compensate(undo))).toEqual([
+      "state 'Second': there are two compensations for each item: remove one"
+    ])
+  })
+
+  it("is refused for a policy of what is no branch, or that is none itself", () => {
+    const branches = two.split("Second", { a: done })
+    const items = two.forEach("Second", () => [], done)
+    expect(problemsOf(() => branches.policy({ a: () => 1 }))).toEqual([
+      "state 'Second': the policy of branch 'a' must return the branch that it is given: `(branch) => branch.retry(...)`"
+    ])
+    expect(problemsOf(() => items.policy("retry"))).toEqual([
+      "state 'Second': the policy of each item must return the branch that it is given: `(branch) => branch.retry(...)`"
+    ])
+    const timed = (branch: LooseHandler) => branch.timeout(-1).compensate({ Done: done })
+    const says = (what: string) => [
+      `state 'Second': the policy of ${what} cannot compensate: call \`.compensate\` on the ${what === "each item" ? "forEach" : "split"}`,
+      `state 'Second': the policy of ${what}: \`timeout\` is less than zero: -1`
+    ]
+    expect(problems({ First, Second: branches.policy({ a: timed, toString: timed }).join(Join.all, done) })).toEqual([
+      "state 'Second': `.policy` names 'toString', which is not a branch",
+      ...says("branch 'a'"),
+      ...says("branch 'toString'")
+    ])
+    expect(problems({ First, Second: items.policy(timed).join(Join.all, done) })).toEqual(says("each item"))
+    const named = two.forEach("Second", () => [], done, { name: "item" })
+    expect(problems({ First, Second: named.join(Join.all, done) })).toEqual([
+      "state 'Second': `name` is not a function"
+    ])
+  })
+
+  it("is refused for a share that is none, or too much (M13)", () => {
+    const joined = (strategy: unknown) => ({ First, Second: two.split("Second", { a: done }).join(strategy, done) })
+    for (const share of [0, -0.5, 1.0001, 50, Number.NaN]) {
+      expect(problems(joined(Join.percentage(share)))).toEqual([
+        `state 'Second': percentage must be above 0 and at most 1, not ${share}`
+      ])
+      expect(problems(joined(Join.tolerate({ rate: share })))).toEqual([
+        `state 'Second': tolerate must be above 0 and at most 1, not ${share}`
+      ])
+    }
+    for (const failures of [-1, 0.5, Number.NaN]) {
+      expect(problems(joined(Join.tolerate({ failures })))).toEqual([
+        `state 'Second': tolerate must be a whole number of at least 0, not ${Formatter.format(failures)}`
+      ])
+    }
+    const both = untyped<(limit: unknown) => unknown>(Join.tolerate)({ failures: 1, rate: 0.5 })
+    expect(problems(joined(both))).toEqual(["state 'Second': tolerate takes either failures or rate, not both"])
+  })
+
+  it("is refused for a concurrency below one (M15)", () => {
+    for (const concurrency of [0, -1, 1.5, Number.NaN, "2", null]) {
+      const says = [
+        `state 'Second': concurrency must be a whole number of at least 1, not ${Formatter.format(concurrency)}`
+      ]
+      const split = two.split("Second", { a: done }, { concurrency }).join(Join.all, done)
+      expect(problems({ First, Second: split })).toEqual(says)
+      const forEach = two.forEach("Second", () => [], done, { concurrency }).join(Join.all, done)
+      expect(problems({ First, Second: forEach })).toEqual(says)
+    }
+  })
+
+  it("is refused for a branch that is no function", () => {
+    const branches = { good: done, bad: 1, worse: undefined, worst: Effect.void }
+    expect(problems({ First, Second: two.split("Second", branches).join(Join.all, done) })).toEqual([
+      "state 'Second': branch 'bad' is not a function",
+      "state 'Second': branch 'worse' is not a function",
+      "state 'Second': branch 'worst' is not a function"
+    ])
+  })
+
+  const branches = two.split("Second", { a: done })
+  it.each([
+    { what: "the function of a task", handler: () => two.task("Second", 1) },
+    { what: "the function of a route", handler: () => two.route("Second", undefined) },
+    { what: "the function of a join", handler: () => branches.join(Join.all, undefined) },
+    { what: "the items of a forEach", handler: () => two.forEach("Second", [1, 2], done).join(Join.all, done) },
+    { what: "the each of a forEach", handler: () => two.forEach("Second", () => [1], 1).join(Join.all, done) },
+    { what: "the branches of a split", handler: () => two.split("Second", undefined).join(Join.all, done) },
+    { what: "the function of a catch", handler: () => two.task("Second", done).catch(undefined) },
+    { what: "the function of a catchTag", handler: () => two.task("Second", done).catchTag("Boom", "Done") },
+    { what: "the cases of a catchTags", handler: () => two.task("Second", done).catchTags({ Boom: 1 }) }
+  ])("is refused for $what when it is none", ({ handler }) => {
+    const error = refused(() => two[method]({ First, Second: handler() }))
+    expect(error.problems).toHaveLength(1)
+    expect(error.problems[0]).toContain("'Second'")
+  })
+
+  it.each([
+    { what: "nothing", strategy: () => undefined },
+    { what: "null", strategy: () => null },
+    { what: "a name", strategy: () => "all" },
+    { what: "an unknown tag", strategy: () => ({ _tag: "most" }) },
+    { what: "the function that makes one", strategy: () => Join.quorum },
+    { what: "a quorum of nothing", strategy: () => ({ _tag: "quorum" }) },
+    { what: "a percentage of nothing", strategy: () => ({ _tag: "percentage" }) },
+    { what: "a tolerance of nothing", strategy: () => untyped<(limit: unknown) => unknown>(Join.tolerate)(undefined) },
+    { what: "a tolerance without a limit", strategy: () => untyped<(limit: unknown) => unknown>(Join.tolerate)({}) },
+    { what: "a partialTimeout without its limit", strategy: () => ({ _tag: "partialTimeout" }) }
+  ])("is refused for a join by $what", ({ strategy }) => {
+    const handlers = () => ({ First, Second: two.split("Second", { a: done }).join(strategy(), done) })
+    const error = refused(() => two[method](handlers()))
+    expect(error.problems).toHaveLength(1)
+    expect(error.problems[0]).toContain("state 'Second'")
+  })
+
+  it("is refused for everything that is wrong, in one error", () => {
+    class Many extends Workflow.define("Many")
+      .state("A", Schema.Void, ["B"])
+      .state("B", Schema.Void, ["C"])
+      .state("C", Schema.Void, ["D"])
+      .state("D", Schema.Void, ["Done"])
+      .exit("Done", Schema.Void)
+      .start("A") {}
+    const many = untyped<LooseDefinition>(Many)
+    const error = refused(() =>
+      many[method]({
+        B: two.task("First", First),
+        C: many.split("C", { x: 1, y: done }, { concurrency: 0 }).join(Join.quorum(3 as number), done),
+        D: many.task("C", done),
+        Done: done,
+        Typo: done
+      })
+    )
+    expect(error.workflow).toBe("Many")
+    expect([...error.problems].sort()).toEqual([
+      "'Done' is an exit and takes no handler",
+      "'Typo' is not a state",
+      "state 'A' has no handler",
+      "state 'C': branch 'x' is not a function",
+      "state 'C': concurrency must be a whole number of at least 1, not 0",
+      "state 'C': quorum(3) can never be reached: the split has 2 branches",
+      "this handler is for state 'C', not for 'D'",
+      "this handler of state 'B' belongs to another definition"
+    ])
+    for (const problem of error.problems) expect(error.message).toContain(problem)
+  })
+
+  it("does not take names that every object has for handlers", () => {
+    class Odd extends Workflow.define("Odd")
+      .state("toString", Schema.Void, ["constructor"])
+      .state("constructor", Schema.Void, ["Done"])
+      .exit("Done", Schema.Void)
+      .start("toString") {}
+    const odd = untyped<LooseDefinition>(Odd)
+    expect(problemsOf(() => odd[method]({}))).toEqual([
+      "state 'constructor' has no handler",
+      "state 'toString' has no handler"
+    ])
+  })
+})
+
+describe.each(["implement", "layer"] as const)("%s, of durations", (method) => {
+  const problems = (handler: unknown) => problemsOf(() => two[method]({ First, Second: handler }))
+  const task = two.task("Second", done)
+  const partialTimeout = untyped<(duration?: unknown) => unknown>(Join.partialTimeout)
+  const undone = (options: object) => task.compensate({ Done: done }, options)
+
+  const places = [
+    { what: "`timeout`", of: (value: unknown) => task.timeout(value) },
+    {
+      what: "partialTimeout",
+      of: (value: unknown) => two.split("Second", { a: done }).join(partialTimeout(value), done)
+    },
+    { what: "the timeout of the compensation of 'Done'", of: (timeout: unknown) => undone({ timeout }) },
+    {
+      what: "the timeout of the compensation of 'a'",
+      of: (timeout: unknown) =>
+        two.split("Second", { a: done }).compensate({ a: done }, { timeout }).join(Join.all, done)
+    }
+  ]
+
+  it.each(places)("is refused where $what is none (M11)", ({ of, what }) => {
+    const none = [Number.NaN, null, "soon", "NaN millis", {}, { second: 5 }, [1, Number.NaN], new Date(0)]
+    for (const value of none) {
+      const [problem, ...others] = problems(of(value))
+      expect(problem).toContain(`state 'Second': ${what} is not a duration: `)
+      expect(others).toEqual([])
+    }
+    expect(problems(of({ seconds: Number.NaN }))).toEqual([
+      `state 'Second': ${what} is not a duration: {"seconds":NaN}`
+    ])
+  })
+
+  it("is refused where a timeout is not given", () => {
+    expect(problems(task.timeout(undefined))).toEqual(["state 'Second': `timeout` is not a duration: undefined"])
+    expect(problems(two.split("Second", { a: done }).join(partialTimeout(), done))).toHaveLength(1)
+  })
+
+  it.each(places)("is refused where $what is less than zero", ({ of, what }) => {
+    for (const value of [-5, Number.NEGATIVE_INFINITY, "-1 seconds", -1n, { minutes: -1 }, Duration.millis(-5)]) {
+      const [problem, ...others] = problems(of(value))
+      expect(problem).toContain(`state 'Second': ${what} is less than zero: `)
+      expect(others).toEqual([])
+    }
+    expect(problems(of(-5))).toEqual([`state 'Second': ${what} is less than zero: -5`])
+    expect(problems(of(Duration.millis(-5)))).toEqual([`state 'Second': ${what} is less than zero: -5 millis`])
+  })
+
+  it.each(places)("is accepted where $what is one", ({ of }) => {
+    for (const value of [0, 0.5, 5n, "1 second", [1, 2], { hours: 1, minutes: undefined }, Duration.infinity]) {
+      expect(() => two[method]({ First, Second: of(value) })).not.toThrow()
+    }
+  })
+
+  it.each([
+    { what: "the retry", of: (options: unknown) => task.retry(options) },
+    { what: "the retry of the compensation of 'Done'", of: (retry: unknown) => undone({ retry }) }
+  ])("is refused where $what has no such number of times, or no schedule", ({ of, what }) => {
+    for (const times of [Number.NaN, -1, 0.5, "3", null]) {
+      expect(problems(of({ times }))).toEqual([
+        `state 'Second': \`times\` of ${what} must be a whole number of at least 0, not ${Formatter.format(times)}`
+      ])
+    }
+    expect(problems(of({ schedule: "1 second" }))).toEqual([
+      `state 'Second': \`schedule\` of ${what} is not a Schedule`
+    ])
+    expect(problems(of("1 second"))).toEqual([`state 'Second': ${what} needs options or a schedule`])
+    for (const times of [0, 3, Number.POSITIVE_INFINITY]) {
+      expect(() => two[method]({ First, Second: of({ times }) })).not.toThrow()
+    }
+  })
+
+  it("is refused in the policy of the workflow", () => {
+    const policy = (step: LooseHandler) => step.timeout(Number.NaN).retry({ times: Number.NaN })
+    expect(problemsOf(() => two[method]({ First, Second: done }, { policy }))).toEqual([
+      "the shared `policy`: `timeout` is not a duration: NaN",
+      "the shared `policy`: `times` of the retry must be a whole number of at least 0, not NaN"
+    ])
+  })
+})
+
+describe("what is sound", () => {
+  it("is accepted: handlers of a definition, of its subclass, and those shared by two workflows", () => {
+    const Second = Two.task("Second", ({ to }) => to.Done())
+    class Sub extends Two {}
+    expect(() => Two.implement({ First: ({ to }) => to.Second(), Second })).not.toThrow()
+    expect(() => Two.implement({ First: ({ to }) => to.Second(), Second })).not.toThrow()
+    const sub = untyped<LooseDefinition>(Sub)
+    expect(() => sub.implement({ First, Second })).not.toThrow()
+  })
+
+  it.effect("runs, when states have the names that every object has", () =>
+    Effect.gen(function* () {
+      class Odd extends Workflow.define("Odd")
+        .state("toString", Schema.Number, ["constructor", "valueOf"])
+        .state("constructor", Schema.Number, ["valueOf"])
+        .exit("valueOf", Schema.Number)
+        .start("toString") {}
+      const odd = Odd.implement({
+        toString: ({ payload, to }) => (payload === 0 ? to.valueOf(0) : Effect.succeed(to.constructor(payload + 1))),
+        constructor: ({ payload, to }) => to.valueOf(payload + 1)
+      })
+      expect(yield* odd.run(1)).toEqual({ _tag: "valueOf", payload: 3 })
+    })
+  )
+})
+
+describe("the error", () => {
+  it("is thrown as such, and can be told from others", () => {
+    const error = refused(() => define("M").start("A"))
+    expect(error).toBeInstanceOf(WorkflowDefinitionError)
+    expect(error._tag).toBe("WorkflowDefinitionError")
+    expect(Handler.isHandler(error)).toBe(false)
+  })
+})
+
+describe("a definition with signals and a fallback", () => {
+  const builder = () => define("M").state("A", Schema.Void, ["Done"]).exit("Done", Schema.Void)
+
+  it("has the version 1 and no tags unless given", () => {
+    const table = (options?: { readonly version: 3 }) =>
+      Workflow.define("Order", options).state("A", Schema.Void, ["Done"]).exit("Done", Schema.Void)
+    expect(table().start("A").graph).toMatchObject({ version: 1, tags: [] })
+    const { graph } = table({ version: 3 }).tag("customer", Schema.String).start("A")
+    expect(graph).toMatchObject({ version: 3, tags: [{ name: "customer", schema: Schema.String }] })
+  })
+
+  it("is refused for a version that is no count, and for a tag declared twice", () => {
+    const problems = problemsOf(() =>
+      define("Order", { version: 1.5 })
+        .tag("customer", Schema.String)
+        .tag("customer", Schema.String)
+        .state("A", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("A")
+    )
+    expect(problems).toEqual([
+      "the tag 'customer' is declared twice",
+      "version must be a whole number of at least 1, not 1.5"
+    ])
+  })
+
+  it("is refused for an event declared twice, which may have the name of a signal", () => {
+    const table = builder().signal("Go", Schema.Void).event("Go", Schema.Void)
+    expect(() => table.start("A")).not.toThrow()
+    expect(problemsOf(() => table.event("Go", Schema.String).start("A"))).toEqual(["the event 'Go' is declared twice"])
+  })
+
+  it("is refused for a signal declared twice", () => {
+    const problems = problemsOf(() =>
+      builder()
+        .signal("Go", Schema.Void)
+        .signal("Stop", Schema.Void)
+        .signal("Go", Schema.String)
+        .signal("Go", Schema.Void)
+        .start("A")
+    )
+    expect(problems).toEqual(["the signal 'Go' is declared twice"])
+  })
+
+  it("is accepted with a signal that has the name of a place", () => {
+    expect(() => builder().signal("A", Schema.Void).signal("Done", Schema.Void).start("A")).not.toThrow()
+  })
+
+  it("is refused for a fallback that is not declared", () => {
+    expect(problemsOf(() => builder().fallback(["Done", "Typo"]).start("A"))).toEqual([
+      "the fallback has the target 'Typo', which is not declared"
+    ])
+  })
+
+  it("reaches the places of its fallback, and what follows them, from any state", () => {
+    const repaired = builder().state("Repair", Schema.Void, ["Lost"]).exit("Lost", Schema.Void)
+    expect(problemsOf(() => repaired.start("A"))).toEqual([
+      "'Lost' cannot be reached from the start",
+      "'Repair' cannot be reached from the start"
+    ])
+    expect(() => repaired.fallback(["Repair"]).start("A")).not.toThrow()
+  })
+
+  it("is refused for a trap, though its state could fail and fall back to an exit", () => {
+    const trapped = define("M")
+      .fallback(["Broken"])
+      .state("A", Schema.Void, ["Trap"])
+      .state("Trap", Schema.Void, ["Trap"])
+      .exit("Broken", Schema.Void)
+    expect(problemsOf(() => trapped.start("A"))).toEqual([
+      "no exit can be reached from state 'A'",
+      "no exit can be reached from state 'Trap'"
+    ])
+  })
+
+  it("leaves a half-built table as it was", () => {
+    const half = builder()
+    half.fallback(["Typo"])
+    half.signal("Go", Schema.Void).signal("Go", Schema.Void)
+    expect(() => half.start("A")).not.toThrow()
+  })
+})
+
+class Signalled extends Workflow.define("Signalled")
+  .signal("Go", Schema.Void)
+  .state("First", Schema.Void, ["Second"])
+  .state("Second", Schema.Void, ["Done"])
+  .exit("Done", Schema.Void)
+  .start("First") {}
+
+const signalled = untyped<LooseDefinition>(Signalled)
+
+describe.each(["implement", "layer"] as const)("%s, of the other handlers", (method) => {
+  const problems = (handler: unknown) => problemsOf(() => signalled[method]({ First, Second: handler }))
+  const refusedFor = (handler: unknown, ...says: ReadonlyArray<string>) =>
+    expect(problems(handler)).toEqual(says.map((problem) => `state 'Second': ${problem}`))
+  const everySecond = { schedule: Schedule.spaced("1 second") }
+
+  it("accepts them when they are right", () => {
+    const right = [
+      signalled.wait("Second", { Go: done }),
+      signalled.wait("Second", { Go: done }).after("1 second", done),
+      signalled.wait("Second", {}).after(DateTime.makeUnsafe(0), done),
+      signalled.pause("Second", () => 1, done),
+      signalled.poll("Second", done, everySecond),
+      signalled.poll("Second", done, { ...everySecond, failures: 3 }),
+      signalled.call("Second", Two, () => undefined, { Done: done }),
+      signalled
+        .task("Second", done)
+        .guard(Semaphore.makeUnsafe(1).withPermits(1))
+        .compensate({ Done: () => 1 }),
+      signalled
+        .split("Second", { a: done })
+        .compensate({ a: () => 1 })
+        .join(Join.all, done),
+      signalled
+        .forEach("Second", () => [], done)
+        .compensate(() => 1)
+        .join(Join.all, done)
+    ]
+    for (const handler of right) expect(() => signalled[method]({ First, Second: handler })).not.toThrow()
+  })
+
+  it("is refused for a wait for what is no signal, or for nothing", () => {
+    refusedFor(
+      signalled.wait("Second", { Go: done, Typo: done, toString: done }),
+      "'Typo' is not a signal",
+      "'toString' is not a signal"
+    )
+    refusedFor(signalled.wait("Second", {}), "the wait has neither a signal nor a deadline: add one")
+    const without = untyped<LooseDefinition>(Two)
+    expect(problemsOf(() => without[method]({ First, Second: without.wait("Second", { Go: done }) }))).toEqual([
+      "state 'Second': 'Go' is not a signal"
+    ])
+  })
+
+  it("is refused for what a wait or a pause leads to, when it is no function", () => {
+    refusedFor(signalled.wait("Second", { Go: "Done" }), "the value for signal 'Go' is not a function")
+    refusedFor(signalled.wait("Second", { Go: done }).after(1, "Done"), "the value for the deadline is not a function")
+    refusedFor(signalled.pause("Second", 1, undefined), "the value for the deadline is not a function")
+  })
+
+  it("is refused for a limit that is neither a duration nor a point in time", () => {
+    const beyond = DateTime.mapEpochMillis(DateTime.makeUnsafe(0), () => Number.NaN)
+    for (const junk of [undefined, null, "soon", Number.NaN, {}, new Date(0), beyond]) {
+      const [problem, ...others] = problems(signalled.pause("Second", junk, done))
+      expect(problem).toContain("state 'Second': the deadline is neither a duration nor a point in time: ")
+      expect(others).toEqual([])
+      expect(problems(signalled.wait("Second", { Go: done }).after(junk, done))).toEqual([problem])
+    }
+    refusedFor(
+      signalled.pause("Second", Number.NaN, done),
+      "the deadline is neither a duration nor a point in time: NaN"
+    )
+    refusedFor(signalled.pause("Second", -5, done), "the deadline is less than zero: -5")
+    refusedFor(
+      signalled.wait("Second", { Go: done }).after("-1 hours", done),
+      'the deadline is less than zero: "-1 hours"'
+    )
+  })
+
+  it("is refused for a poll that asks nothing, bears no whole number of failures, or has no schedule", () => {
+    refusedFor(signalled.poll("Second", 1, everySecond), "the work of the poll is not a function")
+    for (const failures of [-1, 0.5, Number.NaN, "2", null]) {
+      refusedFor(
+        signalled.poll("Second", done, { ...everySecond, failures }),
+        `failures must be a whole number of at least 0, not ${Formatter.format(failures)}`
+      )
+    }
+    for (const schedule of [undefined, null, "1 second", {}]) {
+      refusedFor(
+        signalled.poll("Second", done, { schedule }),
+        "`schedule` of the poll is not a Schedule: use `Schedule.spaced(...)`"
+      )
+    }
+  })
+
+  it("is refused for a call of what is no definition", () => {
+    for (const callee of [{}, class {}, Effect.void, "Two"]) {
+      refusedFor(
+        signalled.call("Second", callee, () => undefined, { Done: done }),
+        "the callee is not a definition"
+      )
+    }
+  })
+
+  it("is refused for a call without a function for each exit, or with one for what is none", () => {
+    class Many extends Workflow.define("Many")
+      .state("A", Schema.Void, ["X", "Y", "toString"])
+      .exit("X", Schema.Void)
+      .exit("Y", Schema.Void)
+      .exit("toString", Schema.Void)
+      .start("A") {}
+    refusedFor(
+      signalled.call("Second", Many, () => undefined, { X: done, Typo: done }),
+      "'Typo' is not an exit of 'Many'",
+      "no function for exit 'Y' of 'Many': add one",
+      "no function for exit 'toString' of 'Many': add one"
+    )
+    refusedFor(
+      signalled.call("Second", Many, () => undefined, { X: done, Y: 1, toString: done }),
+      "the value for exit 'Y' is not a function"
+    )
+    refusedFor(signalled.call("Second", Two, "input", { Done: done }), "the input of the call is not a function")
+  })
+
+  it("is refused for a guard that is no function", () => {
+    for (const guard of [undefined, Semaphore.makeUnsafe(1), Effect.void]) {
+      refusedFor(signalled.task("Second", done).guard(guard), "the guard is not a function")
+    }
+  })
+
+  it("is refused for a compensation of what is no target, of one twice, or by no function", () => {
+    refusedFor(
+      signalled.task("Second", done).compensate({ Typo: done, Done: done, First: done }),
+      "it compensates 'First', which is not one of the state's targets",
+      "it compensates 'Typo', which is not one of the state's targets"
+    )
+    refusedFor(
+      signalled.task("Second", done).compensate({ Done: done }).compensate({ Done: done }),
+      "there are two compensations for 'Done': remove one"
+    )
+    refusedFor(signalled.task("Second", done).compensate({ Done: 1 }), "the compensation of 'Done' is not a function")
+  })
+
+  it("is refused for undoing the unfinished by no function, twice, or where it finishes anyway", () => {
+    const unfinished = { unfinished: done }
+    refusedFor(signalled.task("Second", done).compensate({}, { unfinished: 1 }), "`unfinished` is not a function")
+    refusedFor(
+      signalled.task("Second", done).compensate({}, unfinished).compensate({}, unfinished),
+      "`unfinished` is given twice: keep one"
+    )
+    refusedFor(
+      signalled.task("Second", done).compensate({ Done: done }, { ...unfinished, uninterruptible: true }),
+      "`uninterruptible` and `unfinished` exclude each other: remove one"
+    )
+  })
+
+  it("is refused for a compensation of what is no branch, or by no function", () => {
+    const split = (cases: unknown) => signalled.split("Second", { a: done }).compensate(cases).join(Join.all, done)
+    refusedFor(split({ Typo: done }), "`.compensate` names 'Typo', which is not a branch")
+    refusedFor(split({ toString: done }), "`.compensate` names 'toString', which is not a branch")
+    refusedFor(
+      signalled.split("Second", { a: done }).journal({ b: Schema.String }).join(Join.all, done),
+      "`.journal` names 'b', which is not a branch"
+    )
+    refusedFor(split({ a: 1 }), "the compensation of 'a' is not a function")
+    const forEach = signalled
+      .forEach("Second", () => [], done)
+      .compensate("undo")
+      .join(Join.all, done)
+    refusedFor(forEach, "the compensation of 'each item' is not a function")
+  })
+})
+
+describe.each(["implement", "layer"] as const)("%s, of a policy for all handlers", (method) => {
+  class Fallen extends Workflow.define("Fallen")
+    .fallback(["Broken", "Lost"])
+    .state("First", Schema.Void, ["Second"])
+    .state("Second", Schema.Void, ["Done"])
+    .exit("Done", Schema.Void)
+    .exit("Broken", Schema.Void)
+    .exit("Lost", Schema.Void)
+    .start("First") {}
+  const fallen = untyped<LooseDefinition>(Fallen)
+  interface Step {
+    retry(options: unknown): Step
+    guard(guard: unknown): Step
+    catch(handle: unknown): Step
+    catchTags(cases: unknown): Step
+    compensate(cases: unknown): Step
+  }
+  const problems = (policy?: (step: Step) => unknown) =>
+    problemsOf(() => fallen[method]({ First, Second: done }, policy === undefined ? undefined : { policy }))
+
+  it("is refused without one that goes to the fallback", () => {
+    const says = [
+      "no policy goes to the fallback 'Broken': use `{ policy: (step) => step.catch(({ to }) => to.Broken(...)) }`",
+      "no policy goes to the fallback 'Lost': use `{ policy: (step) => step.catch(({ to }) => to.Lost(...)) }`"
+    ]
+    expect(problems()).toEqual(says)
+    expect(problems((step) => step.retry({ times: 1 }))).toEqual(says)
+  })
+
+  it("is refused for a compensation, which is the handler's own", () => {
+    expect(problems((step) => step.catch(() => undefined).compensate({ Done: () => undefined }))).toEqual([
+      "the shared `policy` cannot compensate: call `.compensate` on the handlers"
+    ])
+  })
+
+  it("is refused for what is no function in it", () => {
+    expect(problems((step) => step.catch("Broken"))).toEqual(["the shared `policy`: the catch is not a function"])
+    expect(problems((step) => step.catchTags({ Boom: 1 }).guard(undefined))).toEqual([
+      "the shared `policy`: the catch of 'Boom' is not a function",
+      "the shared `policy`: the guard is not a function"
+    ])
+  })
+
+  it("is refused for one that gives no handler back", () => {
+    const plain = (policy: unknown) => problemsOf(() => two[method]({ First, Second: done }, { policy }))
+    for (const forgetful of [() => undefined, () => ({}), (step: Step) => void step.retry({ times: 1 })]) {
+      expect(plain(forgetful)).toHaveLength(1)
+    }
+    expect(plain("retry")).toHaveLength(1)
+  })
+
+  it("is accepted with one that catches", () => {
+    const policy = (step: Step) => step.catch(() => undefined)
+    expect(() => fallen[method]({ First, Second: done }, { policy })).not.toThrow()
+    expect(() =>
+      two[method]({ First, Second: done }, { policy: (step: Step) => step.retry({ times: 1 }) })
+    ).not.toThrow()
+  })
+})

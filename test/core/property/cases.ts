@@ -1,0 +1,31 @@
+/**
+ * Checks a property on random cases: `SLUICE_CASES` says on how many, for each seed. A failure prints the smallest case found, what
+ * differs, and the seed.
+ */
+import * as fc from "fast-check"
+import { expect } from "vitest"
+import { numberOf } from "../../support/seeds.ts"
+
+interface Property<A> {
+  readonly seed: number
+  /** On how many cases unless it is said. */
+  readonly usual: number
+  readonly cases: fc.Arbitrary<A>
+  /** In what a case differs from what is predicted; nothing when the property holds. */
+  readonly compare: (given: A) => Promise<ReadonlyArray<string>>
+  readonly describe: (given: A) => string
+}
+
+export const check = async <A>({ cases, compare, describe, seed, usual }: Property<A>): Promise<void> => {
+  const count = numberOf("SLUICE_CASES") ?? usual
+  const property = fc.asyncProperty(cases, async (given) => (await compare(given)).length === 0)
+  const { counterexample, failed, numRuns, numSkips } = await fc.check(property, { numRuns: count, seed })
+  const repeating = `SLUICE_SEED=${seed} SLUICE_CASES=${count} npx vitest run test/core/property`
+  console.log(`${numRuns} random workflows, ${numSkips} ambiguous ones left out; to repeat them: ${repeating}`)
+  if (counterexample !== null) {
+    const [smallest] = counterexample
+    expect.fail([repeating, describe(smallest), "- predicted, + observed", ...(await compare(smallest))].join("\n"))
+  }
+  expect(failed).toBe(false)
+  expect(numRuns).toBe(count)
+}

@@ -1,0 +1,66 @@
+/**
+ * Runs a random workflow over a journal, in processes that die, and records what happens.
+ */
+import { Effect, Fiber, Layer, Logger } from "effect"
+import { TestClock } from "effect/testing"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { type DiesAt, keepUp } from "../../support/processes.ts"
+import { called, makeWorkflow } from "./machine.ts"
+import { endOfTime, runId, type Scenario } from "./model.ts"
+import { type Observation, showEvent } from "./observation.ts"
+import { describeExit, Recorder } from "./recorder.ts"
+
+/** The functions of the module, for a workflow that has no types. */
+interface Untyped {
+  layer(workflow: unknown, options: object): Layer.Layer<never, never, Durable.Journal>
+  client(definition: unknown): Layer.Layer<never, never, Durable.Journal>
+  start(definition: unknown, input: unknown, options: object): Effect.Effect<string>
+  cancel(definition: unknown, id: string): Effect.Effect<void, unknown>
+  wait(definition: unknown, id: string): Effect.Effect<unknown, unknown>
+}
+
+const { cancel, client, layer, start, wait } = Durable as unknown as Untyped
+
+/** Nothing is deleted, and nobody looks whether it should be. */
+const keep = { done: "Infinity", undone: "Infinity", cancelled: "Infinity" }
+
+/** Runs a scenario, and says what it did: its events are the states that were written. It needs a test clock of its own. */
+export const survive = (scenario: Scenario, diesAt: DiesAt): Effect.Effect<Observation> =>
+  TestClock.testClockWith((clock) =>
+    Effect.gen(function* () {
+      const begin = 1
+      const recorder = new Recorder(() => clock.currentTimeMillisUnsafe() - begin)
+      const workflow = makeWorkflow(scenario, recorder)
+      const { definition } = workflow
+      const memory = new Memory()
+      const { compensationTimeout, input, interruptAt, signals, timeout } = scenario
+      const run = Effect.gen(function* () {
+        yield* keepUp(memory, Layer.provide(layer(workflow, { keep }), called), recorder, diesAt)
+        yield* start(definition, input, { id: runId, timeout, compensationTimeout })
+        yield* Effect.forkScoped(Effect.delay(Effect.ignore(cancel(definition, runId)), interruptAt))
+        for (const { at, name } of signals) {
+          // Who asks a run looks for the answer again and again; the run does not know whether somebody still does.
+          const asking = Effect.timeoutOption(definition.signal(runId, name, at), "1 minute")
+          yield* Effect.forkScoped(Effect.delay(Effect.ignore(asking), at))
+        }
+        yield* Effect.sleep(2 * endOfTime)
+        const ended = yield* Effect.forkChild(wait(definition, runId), { startImmediately: true })
+        return ended.pollUnsafe()
+      })
+      const fiber = yield* Effect.delay(run, begin).pipe(
+        Effect.scoped,
+        Effect.provide(Layer.provide(client(definition), Layer.succeed(Durable.Journal, make(memory)))),
+        Effect.provide(Logger.layer([])),
+        Effect.forkDetach({ startImmediately: true })
+      )
+      yield* clock.adjust(3 * endOfTime)
+      const exit = yield* Fiber.join(fiber)
+      const [kept] = memory.runs.values()
+      const outcome = exit === undefined ? `is ${kept!.standing.status}` : describeExit(exit)
+      const events = kept!.visits.map(({ payload, place }) =>
+        showEvent("StateEntered", place, { payload: JSON.parse(payload) })
+      )
+      return { ...recorder.observation(outcome, "", []), endedAt: kept!.standing.since - begin, events }
+    })
+  )

@@ -1,0 +1,65 @@
+/**
+ * The engine against the reference interpreter, on random workflows.
+ */
+import { Effect } from "effect"
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { patientClock } from "../../support/processes.ts"
+import { seeds } from "../../support/seeds.ts"
+import { check } from "./cases.ts"
+import { describe } from "./describe.ts"
+import { observe } from "./engine.ts"
+import { endOfTime, keptEvents, type Scenario } from "./model.ts"
+import { differences } from "./observation.ts"
+import { predict } from "./reference.ts"
+import { scenario } from "./scenarios.ts"
+
+const compare = async (scenario: Scenario): Promise<ReadonlyArray<string>> => {
+  const predicted = predict(scenario)
+  fc.pre(!predicted.ambiguous)
+  // Of a run that tells more than its handle keeps, only an observer knows all.
+  const watched = predicted.told > keptEvents ? { ...scenario, observed: true } : scenario
+  const observed = await Effect.runPromise(Effect.provide(observe(watched), patientClock))
+  // A workflow that a branch calls says itself where it has failed.
+  return differences(predicted, scenario.calls ? { ...observed, failedIn: predicted.failedIn } : observed)
+}
+
+/** Its policies multiply to 1,024 attempts, each with events of its own. */
+const talkative: Scenario = {
+  states: [
+    {
+      name: "S0",
+      targets: ["Done"],
+      work: {
+        _tag: "task",
+        step: { script: [{ form: "effect", delay: 0, end: "Red", release: undefined }], picks: [0], after: undefined }
+      },
+      policies: Array.from({ length: 5 }, () => ({ _tag: "retry", times: 3, spacing: undefined })),
+      undos: [],
+      unfinished: undefined
+    }
+  ],
+  exits: [{ name: "Done", rollback: false }],
+  shared: { policies: [], fallback: [] },
+  rollback: undefined,
+  input: { budget: 0, value: 0 },
+  timeout: undefined,
+  compensationTimeout: undefined,
+  signals: [],
+  interruptAt: endOfTime,
+  forked: true,
+  observed: false,
+  traced: false,
+  computed: false,
+  stored: false,
+  calls: false
+}
+
+it.each(seeds)("the engine does what the reference interpreter predicts, seed %i", (seed) =>
+  check({ seed, usual: 500, cases: scenario, compare, describe })
+)
+
+it("the handle of a run that tells more than it keeps has the last events, and an observer all of them", async () => {
+  expect(predict(talkative).told).toBeGreaterThan(keptEvents)
+  expect(await compare(talkative)).toEqual([])
+})

@@ -1,0 +1,156 @@
+/** Events of a definition's own: who emits them, who is told, and how they look to those who only look at runs. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Fiber, Schedule, Schema, Stream } from "effect"
+import { HttpRouter, HttpServerRequest, HttpServerResponse } from "effect/http"
+import { TestClock } from "effect/testing"
+import { type Handler, Join, Observer, Timeline, Workflow } from "sluice"
+import * as Testing from "sluice/testing"
+import { eventsOf, told } from "../../support/events.ts"
+import { failAfter, settle, succeedAfter } from "../../support/runs.ts"
+import { problemsOf } from "../../support/wellFormed.ts"
+
+class Writer extends Workflow.define("Writer")
+  .event("Token", Schema.String)
+  .event("Pause", Schema.Void)
+  .signal("Go", Schema.String)
+  .state("Write", Schema.String, ["Check"])
+  .state("Check", Schema.String, ["Done"])
+  .exit("Done", Schema.String)
+  .start("Write") {}
+
+const Check = ({ payload, to }: Workflow.Context<typeof Writer, "Check">) => to.Done(payload)
+
+/** A word at a time, 10 milliseconds each. */
+const write = (text: string) => Stream.tap(Stream.fromIterable(text.split(" ")), () => Effect.sleep(10))
+
+const writer = Writer.implement({
+  Write: ({ emit, payload, to }) => write(payload).pipe(Stream.tap(emit.Token), Stream.mkString, Effect.map(to.Check)),
+  *Check({ emit, payload, to }) {
+    yield* emit.Pause()
+    return to.Done(payload)
+  }
+})
+
+/** What is emitted while an Effect runs. */
+const emitted = <A, E, R>(run: Effect.Effect<A, E, R>) =>
+  Effect.map(eventsOf(run), (events) => {
+    expect(problemsOf(events)).toEqual([])
+    return events.filter(({ _tag }) => _tag === "Emitted").map(told)
+  })
+
+it.effect("are told where and when a handler emits them", () =>
+  Effect.gen(function* () {
+    expect(yield* emitted(writer.run("a b", { id: "w" }))).toEqual([
+      '10 Write Emitted Token with "a" in attempt 1',
+      '20 Write Emitted Token with "b" in attempt 1',
+      "20 Check Emitted Pause with nothing in attempt 1"
+    ])
+  })
+)
+
+it.effect("come from everything that does the work of a state, and say in which attempt", () =>
+  Effect.gen(function* () {
+    const tokens = <E, R>(Write: Handler.Handler<typeof Writer, "Write", "Check", E, R>) =>
+      Effect.map(emitted(Writer.implement({ Write, Check }).run("x")), (all) =>
+        all.map((text) => text.replace(/^.*Token with "(.*)" in attempt/, "$1"))
+      )
+    const split = Writer.split("Write", { a: ({ emit }) => emit.Token("a"), b: ({ emit }) => emit.Token("b") })
+    const forEach = Writer.forEach(
+      "Write",
+      () => [1, 2],
+      ({ emit, index }) => emit.Token(`item ${index}`)
+    )
+    const failing = Writer.task("Write", ({ attempt, emit }) =>
+      Effect.andThen(emit.Token(`try ${attempt}`), failAfter(10, "bad"))
+    )
+    const says = ({ emit, to }: Workflow.Context<typeof Writer, "Write">) => Effect.as(emit.Token("says"), to.Check(""))
+    expect(yield* tokens(split.join(Join.all, says))).toEqual(["a 1", "b 1", "says 1"])
+    expect(yield* tokens(forEach.join(Join.all, says))).toEqual(["item 0 1", "item 1 1", "says 1"])
+    expect(yield* tokens(failing.retry({ times: 1 }).catch(says))).toEqual(["try 1 1", "try 2 2", "says 2"])
+    expect(yield* tokens(Writer.poll("Write", says, { schedule: Schedule.spaced(10) }))).toEqual(["says 1"])
+    expect(yield* tokens(Writer.wait("Write", {}).after(10, says))).toEqual(["says 1"])
+  })
+)
+
+it.effect("change nothing in a run that nobody watches", () =>
+  Effect.gen(function* () {
+    const fiber = yield* Effect.forkChild(writer.run("a b"))
+    yield* TestClock.adjust(20)
+    expect(yield* Fiber.join(fiber)).toEqual({ _tag: "Done", payload: "ab" })
+  })
+)
+
+it.effect("are not told of a state that has been left, or of a run that has ended", () =>
+  Effect.gen(function* () {
+    const late = Writer.implement({
+      Write: ({ emit, to }) =>
+        Effect.forEach([10, 30], (delay) => Effect.forkDetach(Effect.delay(emit.Token("late"), delay))).pipe(
+          Effect.as(to.Check("x"))
+        ),
+      Check: ({ payload, to }) => succeedAfter(20, to.Done(payload))
+    })
+    const handle = yield* late.fork("x")
+    yield* TestClock.adjust(100)
+    const events = yield* Stream.runCollect(handle.events)
+    expect(events.at(-1)?._tag).toBe("RunFinished")
+    expect(events.filter(({ _tag }) => _tag === "Emitted")).toEqual([])
+  })
+)
+
+it.effect("go to an observer of their definition, and to none of a namesake", () =>
+  Effect.gen(function* () {
+    class Namesake extends Workflow.define("Writer")
+      .event("Token", Schema.String)
+      .state("Write", Schema.String, ["Done"])
+      .exit("Done", Schema.String)
+      .start("Write") {}
+    const other = Namesake.implement({ Write: ({ emit, to }) => Effect.as(emit.Token("other"), to.Done("")) })
+    const seen: Array<string> = []
+    const watching = Observer.of(Writer, (event) =>
+      Effect.sync(() => {
+        if (event._tag === "Emitted" && event.event === "Token") seen.push(event.payload)
+      })
+    )
+    yield* settle(Effect.provide(Effect.andThen(other.run("x"), writer.run("a b")), watching))
+    expect(seen).toEqual(["a", "b"])
+  })
+)
+
+it.effect("stream an answer to whoever asks over HTTP", () =>
+  Effect.gen(function* () {
+    const atOnce = Writer.implement({
+      Write: ({ emit, payload, to }) => Effect.as(Effect.forEach(payload.split(" "), emit.Token), to.Check(payload)),
+      Check
+    })
+    const answers = HttpRouter.add(
+      "POST",
+      "/answers",
+      Effect.gen(function* () {
+        const question = yield* HttpServerRequest.HttpServerRequest.use((request) => request.text)
+        const { events } = yield* atOnce.fork(question)
+        const tokens = events.pipe(
+          Stream.filter((event) => event._tag === "Emitted" && event.event === "Token"),
+          Stream.map(({ payload }) => `${payload}\n`)
+        )
+        return HttpServerResponse.stream(Stream.encodeText(tokens))
+      })
+    )
+    const { dispose, handler } = HttpRouter.toWebHandler(answers, { disableLogger: true })
+    const response = yield* Effect.promise(() =>
+      handler(new Request("http://x/answers", { method: "POST", body: "a b" }))
+    )
+    expect(yield* Effect.promise(() => response.text())).toBe("a\nb\n")
+    yield* Effect.promise(dispose)
+  })
+)
+
+it("are what a test can expect, and what a timeline counts", async () => {
+  const report = await Effect.runPromise(Testing.run(writer, "a b c"))
+  Testing.assertReport(report, {
+    events: [
+      { _tag: "Emitted", event: "Token", payload: "a" },
+      { _tag: "Emitted", event: "Token", payload: "c" }
+    ]
+  })
+  expect(Timeline.text(report.events)).toMatch(/Write .* → Check, 3 × Token\n +Check .* → Done, Pause\n/)
+})

@@ -1,0 +1,63 @@
+/** A process that does something with a new file as soon as it is told its name, as `opening.test.ts` says. */
+import { existsSync } from "node:fs"
+import { Cause, Console, Effect, Exit, Layer, Schema } from "effect"
+import { SqlClient } from "effect/sql"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { sluice } from "../../../src/operate/cli/command.ts"
+import * as platform from "../../../src/operate/cli/platform.ts"
+
+class Greeting extends Workflow.define("Greeting")
+  .state("Greet", Schema.String, ["Greeted"])
+  .exit("Greeted", Schema.String)
+  .start("Greet") {}
+
+const greeting = Greeting.implement({ Greet: ({ payload, to }) => to.Greeted(payload) })
+
+/** What a process does with a file: it gives whether that worked. */
+const deeds = {
+  /** Works on runs, the first one of which is its own. */
+  service: (filename: string) =>
+    Greeting.run("Ada").pipe(
+      Effect.provide(Layer.provide(Durable.layer(greeting), SqliteJournal.layer({ filename }))),
+      Effect.map(({ payload }) => payload === "Ada")
+    ),
+  /** Starts a run for others to work on. */
+  client: (filename: string) =>
+    Durable.start(Greeting, "Bob").pipe(
+      Effect.provide(Layer.provideMerge(Durable.client(Greeting), SqliteJournal.layer({ filename }))),
+      Effect.as(true)
+    ),
+  /** Has tables of its own in the file. */
+  program: (filename: string) =>
+    Effect.gen(function* () {
+      const sql = yield* SqlClient.SqlClient
+      yield* sql`create table guest (name text)`
+      yield* sql.withTransaction(sql`insert into guest values (${"Cid"})`)
+      return (yield* sql`select name from guest`).length === 1
+    }).pipe(Effect.provide(SqliteJournal.sqlClient({ filename }))),
+  /** Looks at the runs from a terminal, again and again until there are some. */
+  command: (filename: string): Effect.Effect<boolean> =>
+    Effect.gen(function* () {
+      while (!existsSync(filename)) yield* Effect.yieldNow
+      const lines: Array<unknown> = []
+      const quiet: Console.Console = { ...console, log: (line) => lines.push(line), error: (line) => lines.push(line) }
+      const listing = sluice(["runs", "list", "--db", filename]).pipe(Effect.provide(platform.layer))
+      const exit = yield* Effect.exit(Effect.provideService(listing, Console.Console, quiet))
+      if (Exit.isSuccess(exit)) return true
+      const said = lines.join("\n")
+      return yield* said.includes("has no journal") ? deeds.command(filename) : Effect.die(said)
+    })
+}
+
+export type Deed = keyof typeof deeds
+
+const deed: (filename: string) => Effect.Effect<boolean, unknown> = deeds[process.argv[2] as Deed]
+
+process.on("message", async (filename: string) => {
+  const exit = await Effect.runPromiseExit(deed(filename))
+  process.send!(Exit.isSuccess(exit) ? exit.value : Cause.pretty(exit.cause))
+})
+process.on("disconnect", () => process.exit())
+process.send!("ready")

@@ -1,0 +1,145 @@
+/** Files that are new, busy or unfit, and the processes that open them. */
+import { fork } from "node:child_process"
+import { once } from "node:events"
+import { chmodSync, mkdirSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { DatabaseSync } from "node:sqlite"
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Fiber, Layer } from "effect"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { vi } from "vitest"
+import { newFile, newFolder } from "../files.ts"
+import type { Deed } from "./opener.ts"
+
+vi.setConfig({ testTimeout: 300_000 })
+
+/** Begins a process that ends with the scope: it gives what that answers when it is told the name of a file. */
+const begin = (deed: Deed) =>
+  Effect.gen(function* () {
+    const child = fork(join(import.meta.dirname, "opener.ts"), [deed], {
+      execArgv: ["--import", join(import.meta.dirname, "../../support/register.mjs")],
+      stdio: ["ignore", "ignore", "inherit", "ipc"]
+    })
+    const exited = once(child, "exit")
+    yield* Effect.addFinalizer(() => {
+      child.kill("SIGKILL")
+      return Effect.promise(() => exited)
+    })
+    const answer = async () => (await Promise.race([once(child, "message"), exited]))[0]
+    yield* Effect.promise(answer)
+    return (filename: string): Promise<unknown> => {
+      child.send(filename)
+      return answer()
+    }
+  })
+
+const open = (filename: string) => Effect.asVoid(Layer.build(SqliteJournal.layer({ filename })))
+const openClient = (filename: string) => Effect.asVoid(Layer.build(SqliteJournal.sqlClient({ filename })))
+
+describe("a new file", () => {
+  it.effect("is opened by a service, a client, a program and the command at once", () =>
+    Effect.gen(function* () {
+      const folder = yield* newFolder
+      const deeds = ["service", "client", "program", "command"] as const
+      const processes = yield* Effect.forEach(deeds, begin, { concurrency: "unbounded" })
+      for (let round = 0; round < 25; round++) {
+        const filename = join(folder, `${round}.db`)
+        const answers = yield* Effect.promise(() => Promise.all(processes.map((tell) => tell(filename))))
+        expect(answers).toEqual(deeds.map(() => true))
+      }
+    })
+  )
+
+  it.effect(
+    "that another process has locked is opened as soon as it is free, and nothing stands still until then",
+    () =>
+      Effect.gen(function* () {
+        const filename = yield* newFile
+        const other = new DatabaseSync(filename)
+        other.exec("begin exclusive")
+        const opening = yield* Effect.forkScoped(Effect.all([open(filename), openClient(filename)]), {
+          startImmediately: true
+        })
+        yield* Effect.yieldNow
+        other.exec("commit")
+        other.close()
+        yield* Fiber.join(opening)
+      })
+  )
+})
+
+describe("a file with runs", () => {
+  it.effect("is opened while a transaction of a program is open", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      yield* Effect.scoped(open(filename))
+      const program = new DatabaseSync(filename)
+      program.exec("begin immediate")
+      yield* open(filename)
+      program.close()
+    })
+  )
+})
+
+describe("a filename that is not the path of a file", () => {
+  const memory = "`filename` must be the path of a file: for runs in memory, use the journal of `sluice/durable/memory`"
+  it.each([
+    [":memory:", memory],
+    ["", '`filename` must be the path of a file, not ""'],
+    [undefined, "`filename` must be the path of a file, not undefined"],
+    ["file:orders.db", "`filename` must be a path, not the URI 'file:orders.db': use 'orders.db'"],
+    [
+      "file:///data/my%20orders.db?mode=rwc",
+      "`filename` must be a path, not the URI 'file:///data/my%20orders.db?mode=rwc': use '/data/my orders.db'"
+    ]
+  ])("is refused: %s", (given, problem) => {
+    // Programs read it from where it may not be set.
+    const filename = given as string
+    const { layer, sqlClient } = SqliteJournal
+    for (const make of [layer, sqlClient]) expect(() => make({ filename })).toThrow(problem)
+  })
+})
+
+describe("a file that cannot be used", () => {
+  /** Does something without the rights of root, who may write everywhere. */
+  const asUser = <A>(use: () => A): A => {
+    const isRoot = process.geteuid!() === 0
+    if (isRoot) process.seteuid!(65534)
+    try {
+      return use()
+    } finally {
+      if (isRoot) process.seteuid!(0)
+    }
+  }
+
+  it.effect("is refused with what to do about it", () =>
+    Effect.gen(function* () {
+      const folder = yield* newFolder
+      const at = (...names: ReadonlyArray<string>) => join(folder, ...names)
+      writeFileSync(at("text"), "This is a text, and not a database at all. ".repeat(100))
+      mkdirSync(at("locked"))
+      yield* Effect.scoped(open(at("locked", "runs.db")))
+      yield* Effect.scoped(open(at("runs.db")))
+      chmodSync(at("runs.db"), 0o444)
+      chmodSync(at("locked"), 0o555)
+      chmodSync(folder, 0o755)
+      const unwritable = (filename: string) =>
+        `This process cannot write '${filename}', or files beside it: check the permissions of the file and its folder`
+      const problems = {
+        [folder]: `'${folder}' is a folder: name a file in it`,
+        [at("no", "runs.db")]: `The folder '${at("no")}' does not exist: create it`,
+        [at("text", "runs.db")]: `'${at("text")}' is not a folder: choose another one for the file`,
+        [at("text")]: `'${at("text")}' is not a SQLite database: choose another file`,
+        [at("runs.db")]: unwritable(at("runs.db")),
+        [at("locked", "new.db")]: unwritable(at("locked", "new.db")),
+        [at("locked", "runs.db")]: unwritable(at("locked", "runs.db"))
+      }
+      for (const [filename, reason] of Object.entries(problems)) {
+        for (const make of [open, openClient]) {
+          const refused = asUser(() => Effect.runSync(Effect.flip(Effect.scoped(make(filename)))))
+          expect(refused).toMatchObject({ _tag: "JournalUnavailable", reason })
+        }
+      }
+    })
+  )
+})

@@ -1,0 +1,244 @@
+/** Names, rights and settings of databases with which a journal in PostgreSQL opens. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Exit, Fiber, Schema } from "effect"
+import { SqlClient } from "effect/sql"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as PostgresJournal from "sluice/durable/postgres"
+import { vi } from "vitest"
+import { identifier } from "../../../src/durable/backends/postgres/names.ts"
+import { newRun, to } from "../journal/journal.ts"
+import { connect, holderOf, newSchema, openIn, openWith, serverOfTests, until } from "../postgres.ts"
+import { begin } from "../processes.ts"
+
+// What hangs ends soon, and gives back its connections.
+vi.setConfig({ testTimeout: 120_000 })
+
+const server = serverOfTests()
+
+/** A role without any rights, with these settings, and the URL that connects it. */
+const newRole = (settings: Readonly<Record<string, string>> = {}) =>
+  Effect.gen(function* () {
+    const { url } = server()
+    const client = yield* connect(url)
+    const role = newSchema()
+    yield* client.unsafe(`create role ${identifier(role)} login`)
+    for (const [name, value] of Object.entries(settings))
+      yield* client.unsafe(`alter role ${identifier(role)} set ${name} = '${value}'`)
+    const asRole = new URL(url)
+    asRole.username = encodeURIComponent(role)
+    return { client, role: identifier(role), url: asRole.href }
+  })
+
+describe("a schema", () => {
+  const names = ["user", "order", "public", "My runs", "a.b", `it's "quoted"`, "back\\slash", "Größe", "x".repeat(63)]
+
+  it.live.each(names)("that an administrator has created can be called '%s'", (schema) =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      if (schema !== "public") yield* client.unsafe(`create schema ${identifier(schema)}`)
+      for (const isNew of [true, false]) {
+        const journal = yield* openWith(client, { schema })
+        yield* journal.own(() => {})
+        expect(yield* journal.create(newRun("o-1"))).toMatchObject({ isNew })
+      }
+    })
+  )
+
+  it.each([
+    ["", /`schema` must have 1 to 63 bytes, not 0/],
+    ["ö".repeat(32), /`schema` must have 1 to 63 bytes, not 64/],
+    ["pg_runs", /`schema` must be a name that PostgreSQL does not reserve, not 'pg_runs'/],
+    ["$user", /`schema` must be a name that PostgreSQL does not reserve/]
+  ])("cannot be called '%s'", (schema, message) => {
+    expect(() => PostgresJournal.layer({ schema })).toThrow(message)
+  })
+
+  it.live("is made once by processes that start at the same time", () =>
+    Effect.gen(function* () {
+      const clients = yield* Effect.replicateEffect(connect(server().url), 10)
+      for (let time = 0; time < 3; time++) {
+        const schema = newSchema()
+        yield* Effect.forEach(clients, (client) => openWith(client, { schema }), { concurrency: "unbounded" })
+      }
+    })
+  )
+
+  it.live("that a newer program has written is refused", () =>
+    Effect.gen(function* () {
+      const { url } = server()
+      const schema = newSchema()
+      yield* Effect.scoped(openIn(url, { schema }))
+      const client = yield* connect(url)
+      const table = `${identifier(schema)}.sluice_migration`
+      yield* client.unsafe(`insert into ${table} (migration_id, name) values (99, 'newer')`)
+      // What this release knows is in it.
+      yield* Effect.scoped(openIn(url, { schema }))
+      yield* client.unsafe(`update ${identifier(schema)}.sluice_note set text = '98' where name like 'oldest format%'`)
+      expect((yield* Effect.flip(openIn(url, { schema }))).reason).toMatch(
+        /^The journal has table format 99, and this release of Sluice supports up to \d+: upgrade/
+      )
+    })
+  )
+})
+
+class Transfer extends Workflow.define("Transfer")
+  .state("Book", Schema.Finite, ["Booked"])
+  .exit("Booked", Schema.Finite)
+  .start("Book") {}
+
+describe("a role that may create nothing", () => {
+  it.live("uses what an administrator has made for it", () =>
+    Effect.gen(function* () {
+      const { client, role, url } = yield* newRole()
+      const name = newSchema()
+      const schema = identifier(name)
+      // As the page says.
+      yield* client.unsafe(`create schema ${schema}`)
+      yield* client.unsafe(`grant usage on schema ${schema} to ${role}`)
+      yield* client.unsafe(
+        `alter default privileges in schema ${schema} grant select, insert, update, delete on tables to ${role}`
+      )
+      expect((yield* Effect.flip(openIn(url, { schema: name }))).reason).toBe(
+        `The role needs the right to use the tables in schema '${name}', and to create them if they are missing or of an older version: permission denied for schema ${name}`
+      )
+      yield* Effect.scoped(openWith(client, { schema: name }))
+      const journal = yield* openIn(url, { schema: name })
+      yield* journal.own(() => {})
+      expect(yield* journal.create(newRun("o-1"))).toMatchObject({ isNew: true, isHeld: true })
+    })
+  )
+
+  it.live("executes the SQL of a state once, with the table that an administrator has made", () =>
+    Effect.gen(function* () {
+      const { client, role, url } = yield* newRole()
+      const own = yield* connect(url)
+      yield* client`revoke create on schema public from public`
+      const transfer = Transfer.implement({
+        Book: Transfer.task(
+          "Book",
+          Durable.once(({ payload, to }) => to.Booked(payload))
+        ).catchTag("SqlError", Effect.die)
+      })
+      const bookAs = (sql: SqlClient.SqlClient) => Effect.provideService(transfer.run(7), SqlClient.SqlClient, sql)
+      expect(Exit.isFailure(yield* Effect.exit(bookAs(own)))).toBe(true)
+      yield* bookAs(client)
+      yield* client.unsafe(`grant select, insert, delete on sluice_once to ${role}`)
+      expect(yield* bookAs(own)).toEqual({ _tag: "Booked", payload: 7 })
+    })
+  )
+
+  it.live("is told what it lacks", () =>
+    Effect.gen(function* () {
+      const { client, url } = yield* newRole()
+      const schema = newSchema()
+      expect((yield* Effect.flip(openIn(url, { schema }))).reason).toMatch(/permission denied for database/)
+      yield* Effect.scoped(openWith(client, { schema }))
+      expect((yield* Effect.flip(openIn(url, { schema }))).reason).toMatch(/permission denied for schema/)
+    })
+  )
+})
+
+describe("time limits of a role", () => {
+  it.live("do not concern those who make the tables, or wait for that", () =>
+    Effect.gen(function* () {
+      const { client, role, url } = yield* newRole({
+        statement_timeout: "2ms",
+        lock_timeout: "1ms",
+        default_transaction_isolation: "repeatable read"
+      })
+      yield* client.unsafe(`grant create on database postgres to ${role}`)
+      const schema = newSchema()
+      yield* Effect.replicateEffect(openIn(url, { schema }), 5, { concurrency: "unbounded" })
+    })
+  )
+
+  it.live("do not concern a transition that waits for a lock, and stay those of the program", () =>
+    Effect.gen(function* () {
+      const { client, role, url } = yield* newRole({ statement_timeout: "20ms", lock_timeout: "1ms" })
+      yield* client.unsafe(`grant create on database postgres to ${role}`)
+      const schema = newSchema()
+      const program = yield* connect(url)
+      const journal = yield* openWith(program, { schema })
+      yield* journal.own(() => {})
+      const { key } = yield* journal.create(newRun("o-1"))
+      const waiting = (yield* connect(server().url))`select from pg_stat_activity
+        where wait_event_type = 'Lock' and query like '%sluice_write%' and clock_timestamp() > query_start + '100ms'`
+      const writing = yield* client.withTransaction(
+        Effect.gen(function* () {
+          yield* client.unsafe(`select from ${identifier(schema)}.sluice_run for update`)
+          const writing = yield* Effect.forkScoped(journal.commit({ run: key, seq: 0, next: to("Charge") }))
+          yield* until(waiting, ({ length }) => length > 0 || writing.pollUnsafe() !== undefined)
+          return writing
+        })
+      )
+      expect(yield* Fiber.join(writing)).toBe("Written")
+      // The limit itself may end this statement.
+      const limit = yield* until(Effect.exit(program`show statement_timeout`), Exit.isSuccess)
+      expect(limit).toEqual(Exit.succeed([{ statement_timeout: "20ms" }]))
+    })
+  )
+
+  it.live("do not keep a process from replacing a frozen one", () =>
+    Effect.gen(function* () {
+      const { client, role, url } = yield* newRole({ statement_timeout: "5ms", lock_timeout: "1ms" })
+      yield* client.unsafe(`grant create on database postgres to ${role}`)
+      const schema = newSchema()
+      const frozen = yield* begin({ url, schema, lease: "500 millis" })
+      yield* frozen.journal.own(() => {})
+      const { key } = yield* frozen.journal.create(newRun("o-1"))
+      yield* frozen.kill("SIGSTOP")
+      const journal = yield* openIn(url, { schema })
+      yield* journal.own(() => {})
+      expect(yield* until(journal.take({ Order: [1] }, 9000, 9), ({ length }) => length > 0)).toMatchObject([{ key }])
+      expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
+    })
+  )
+
+  it.live("do not concern processes that are idle, of which the server logs no errors", () =>
+    Effect.gen(function* () {
+      const { client, role, url } = yield* newRole({
+        statement_timeout: "500ms",
+        lock_timeout: "50ms",
+        idle_session_timeout: "2s"
+      })
+      yield* client.unsafe(`grant create on database postgres to ${role}`)
+      const schema = newSchema()
+      const locks = [1, -1, 2, -2]
+      const holders = Effect.forEach(locks, (lock) => holderOf(client, schema, lock))
+      /** Lets the server log a line, and returns its number. All earlier lines have arrived then. */
+      const mark = (text: string) =>
+        Effect.andThen(
+          client.unsafe(`do $$ begin raise log '${text}'; end $$`),
+          until(
+            Effect.sync(() => server().log.findIndex((line) => line.includes(`LOG:  ${text}`))),
+            (at) => at >= 0
+          )
+        )
+      let first = 0
+      let last = 0
+      const pids = yield* Effect.scoped(
+        Effect.gen(function* () {
+          const journals = yield* Effect.replicateEffect(openIn(url, { schema }), 2)
+          for (const journal of journals) yield* journal.own(() => {})
+          const before = yield* holders
+          first = yield* mark("idle")
+          const beats = client.unsafe<{ beats: number }>(`select beats from ${identifier(schema)}.sluice_process`)
+          yield* until(beats, (rows) => rows.every(({ beats }) => beats >= 3))
+          expect(yield* holders).toEqual(before)
+          last = yield* mark("closing")
+          return before
+        })
+      )
+      yield* until(client`select from pg_stat_activity where pid = any (${pids})`, ({ length }) => length === 0)
+      const end = yield* mark("ended")
+      const isProblem = (line: string) => /\b(WARNING|ERROR|FATAL):/.test(line)
+      expect(server().log.slice(first, last).filter(isProblem)).toEqual([])
+      // A process that ends cancels its statement. That is no error in its wait for a lock, but it can hit a short statement by chance.
+      const closing = server()
+        .log.slice(last, end)
+        .filter((line) => !line.includes("canceling statement due to user request"))
+      expect(closing.filter((line) => isProblem(line) || /CONTEXT:.*pg_advisory/.test(line))).toEqual([])
+    })
+  )
+})

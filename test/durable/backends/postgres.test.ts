@@ -1,0 +1,765 @@
+/** The journal in a server of PostgreSQL: what all journals do, and what it does when processes die and the server is away. */
+import { randomBytes } from "node:crypto"
+import type { PgClient } from "@effect/sql-pg"
+import { describe, expect, it } from "@effect/vitest"
+import { Clock, Effect, Fiber, Latch, Layer, Logger, Schema, type Scope, Semaphore } from "effect"
+import { SqlClient } from "effect/sql"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as PostgresJournal from "sluice/durable/postgres"
+import { vi } from "vitest"
+import { constant, identifier } from "../../../src/durable/backends/postgres/names.ts"
+import { Journal, type LoadedRun } from "../../../src/durable/journal/Journal.ts"
+import { freePort } from "../../support/ports.ts"
+import { newRun, standing, testJournal, to } from "../journal/journal.ts"
+import {
+  connect,
+  forgetfulNetwork,
+  holderOf,
+  newSchema,
+  openIn,
+  openWith,
+  postgresJournal,
+  serverOfTests,
+  until
+} from "../postgres.ts"
+import { begin } from "../processes.ts"
+
+// What hangs ends soon, and gives back its processes and connections.
+vi.setConfig({ testTimeout: 120_000 })
+
+const server = serverOfTests()
+
+testJournal(
+  "PostgresJournal",
+  postgresJournal(() => server().url)
+)
+
+/** Two processes that work on the runs of a schema: this one, and another one with a lease, which has begun `o-1`. */
+const twoProcesses = (lease: "200 millis" | "1 hour") =>
+  Effect.gen(function* () {
+    const { url } = server()
+    const schema = newSchema()
+    const other = yield* begin({ url, schema, lease })
+    yield* other.journal.own(() => {})
+    const { key } = yield* other.journal.create(newRun("o-1"))
+    yield* other.journal.commit({ run: key, seq: 0, next: to("Charge") })
+
+    const journal = yield* openIn(url, { schema, lease: "1 hour" })
+    const heard = Latch.makeUnsafe()
+    yield* journal.own(() => heard.openUnsafe())
+    return { journal, key, other, next: takeNext(journal, heard) }
+  })
+
+/** Has a journal work on runs; gives whether it was taken for dead. */
+const work = (journal: Journal) =>
+  Effect.gen(function* () {
+    const stay = { isLost: false }
+    const lost = () => {
+      stay.isLost = true
+    }
+    yield* journal.own(() => {}, lost)
+    return stay
+  })
+
+/** Takes runs as soon as there are some. */
+const takeNext = (journal: Journal, heard: Latch.Latch) =>
+  Effect.gen(function* () {
+    let runs: ReadonlyArray<LoadedRun> = []
+    while (true) {
+      heard.closeUnsafe()
+      runs = yield* journal.take({ Order: [1] }, 9000, 9)
+      if (runs.length > 0) return runs
+      yield* heard.await
+    }
+  })
+
+describe("a process", () => {
+  it.effect("goes on with the runs of one that was killed, whatever the lease", () =>
+    Effect.gen(function* () {
+      const { journal, key, next, other } = yield* twoProcesses("1 hour")
+      expect(yield* journal.take({ Order: [1] }, 9000, 9)).toEqual([])
+      yield* other.kill("SIGKILL")
+      expect(yield* next).toMatchObject([{ id: "o-1", visit: { place: "Charge" }, recoveries: 1 }])
+      expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Written")
+    })
+  )
+
+  it.effect("goes on with the runs of one that has stopped, which can write nothing when it wakes up", () =>
+    Effect.gen(function* () {
+      const { journal, key, next, other } = yield* twoProcesses("200 millis")
+      yield* other.kill("SIGSTOP")
+      expect(yield* next).toMatchObject([{ id: "o-1", visit: { place: "Charge" } }])
+      yield* other.kill("SIGCONT")
+      yield* other.lost.await
+      expect(yield* other.journal.commit({ run: key, seq: 1, next: to("Refuse") })).toBe("Lost")
+      expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Written")
+    })
+  )
+
+  it.effect("goes on at once with a run that one leaves which is about to stop", () =>
+    Effect.gen(function* () {
+      const { key, next, other } = yield* twoProcesses("1 hour")
+      const standing = { status: "running", since: 1000, wakeAt: 1000, waitsFor: [], notes: undefined } as const
+      yield* other.journal.commit({ run: key, seq: 1, standing: { ...standing, reason: undefined } })
+      expect(yield* next).toMatchObject([{ id: "o-1", visit: { place: "Charge" }, recoveries: 0 }])
+    })
+  )
+
+  it.live("keeps its runs when its connections are cut, one after the other, again and again", () =>
+    Effect.gen(function* () {
+      const { url } = server()
+      const schema = newSchema()
+      const [owner, watcher] = yield* Effect.replicateEffect(openIn(url, { schema, lease: "1 hour" }), 2)
+      const stay = yield* work(owner!)
+      yield* work(watcher!)
+      const { key } = yield* owner!.create(newRun("o-1"))
+      const client = yield* connect(url)
+      for (let seq = 0; seq < 10; seq++) {
+        const lock = seq % 2 === 0 ? 1 : -1
+        const pid = yield* holderOf(client, schema, lock)
+        yield* client`select pg_terminate_backend(${pid})`
+        yield* holderOf(client, schema, lock, pid)
+        expect(yield* owner!.commit({ run: key, seq, next: to("Charge") })).toBe("Written")
+      }
+      expect(stay.isLost).toBe(false)
+    })
+  )
+
+  it.live("keeps its runs when the network forgets its connections, and the server does not know", () =>
+    Effect.gen(function* () {
+      const { url } = server()
+      const schema = newSchema()
+      const network = yield* forgetfulNetwork(url)
+      const owner = yield* openIn(network.url, { schema, lease: "1 hour" })
+      const stay = yield* work(owner)
+      const { key } = yield* owner.create(newRun("o-1"))
+      const client = yield* connect(url)
+      const pids = yield* Effect.forEach([1, -1], (lock) => holderOf(client, schema, lock))
+      yield* network.forget
+      yield* Effect.forEach([1, -1], (lock, i) => holderOf(client, schema, lock, pids[i]))
+      expect(yield* owner.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
+      expect(stay.isLost).toBe(false)
+    })
+  )
+
+  it.live("joins again, without its runs, where it may not end the sessions that the server has kept", () =>
+    Effect.gen(function* () {
+      const { url } = server()
+      const schema = newSchema()
+      const client = yield* connect(url)
+      yield* Effect.scoped(openWith(client, { schema }))
+      const role = identifier(schema)
+      yield* client.unsafe(`create role ${role} login`)
+      yield* client.unsafe(`grant usage on schema ${role} to ${role}`)
+      yield* client.unsafe(`grant select, insert, update, delete on all tables in schema ${role} to ${role}`)
+      yield* client`revoke execute on function pg_terminate_backend from public`
+      const network = yield* forgetfulNetwork(url)
+      const asRole = new URL(network.url)
+      asRole.username = encodeURIComponent(schema)
+      const owner = yield* openIn(asRole.href, { schema, lease: "1 hour" })
+      const stay = yield* work(owner)
+      yield* owner.create(newRun("o-1"))
+      yield* network.forget
+      // Its pool may not know yet that its connections are gone.
+      const take = Effect.catch(owner.take({ Order: [1] }, 9000, 9), () => Effect.succeed([]))
+      const taken = yield* until(take, ({ length }) => length > 0)
+      expect(taken).toMatchObject([{ id: "o-1", recoveries: 1 }])
+      expect(stay.isLost).toBe(true)
+    })
+  )
+
+  it.live("knows one of the release before, which has one lock, from a dead one", () =>
+    Effect.gen(function* () {
+      const { url } = server()
+      const schema = newSchema()
+      const journal = yield* openIn(url, { schema })
+      const client = yield* connect(url)
+      const processes = `${identifier(schema)}.sluice_process`
+      const [row] = yield* client.unsafe<{ n: number }>(
+        `insert into ${processes} (beats, beats_every, server) values (0, 3600000, pg_postmaster_start_time()) returning n`
+      )
+      const lock = `select pg_advisory_lock(${constant(processes)}::regclass::oid::integer, ${row!.n})`
+      const sessions = yield* Effect.replicateEffect(
+        Effect.flatMap(connect(url), ({ reserve }) => reserve),
+        2
+      )
+      const [first, second] = sessions.map((session) => (sql: string) => session.execute(sql, [], undefined))
+      yield* first!(lock)
+      yield* work(journal)
+      const isThere = Effect.map(
+        client.unsafe(`select from ${processes} where n = ${row!.n}`),
+        ({ length }) => length > 0
+      )
+
+      // Its connection is cut, and the next one gets the lock.
+      const waitsFor = (mode: string) =>
+        until(
+          client`select from pg_locks where locktype = 'advisory' and objid::integer = ${row!.n} and mode = ${mode} and not granted`,
+          ({ length }) => length > 0
+        )
+      const reconnecting = yield* Effect.forkChild(second!(lock))
+      yield* waitsFor("ExclusiveLock")
+      yield* Effect.ignore(first!("select pg_terminate_backend(pg_backend_pid())"))
+      yield* Fiber.join(reconnecting)
+      // As soon as it is watched again, it was not taken for dead.
+      yield* waitsFor("ShareLock")
+      expect(yield* isThere).toBe(true)
+
+      // It has seconds to connect again. A busy machine can only make that time longer.
+      const cutAt = performance.now()
+      yield* Effect.ignore(second!("select pg_terminate_backend(pg_backend_pid())"))
+      yield* until(isThere, (found) => !found)
+      expect(performance.now() - cutAt).toBeGreaterThan(2000)
+    })
+  )
+
+  it.live("keeps its runs when the server was away, and hears again what others write", () =>
+    Effect.gen(function* () {
+      const { journal, key, next, other } = yield* twoProcesses("1 hour")
+      const own = yield* journal.create(newRun("o-2"))
+      yield* Effect.promise(() => server().stop())
+      const { reason } = yield* Effect.flip(journal.commit({ run: own.key, seq: 0, next: to("Charge") }))
+      expect(reason).not.toBe("")
+      yield* Effect.promise(() => server().start())
+      const whenBack = <A>(effect: Effect.Effect<A, unknown>) =>
+        Effect.orDie(Effect.eventually(Effect.tapError(effect, () => Effect.sleep(10))))
+      expect(yield* whenBack(journal.commit({ run: own.key, seq: 0, next: to("Charge") }))).toBe("Written")
+      expect(yield* whenBack(other.journal.commit({ run: key, seq: 1, next: to("Ship") }))).toBe("Written")
+      yield* other.journal.create(newRun("o-3", { wakeAt: 1000 }))
+      expect((yield* next).map(({ id }) => id)).toEqual(["o-3"])
+    })
+  )
+})
+
+class Order extends Workflow.define("Order")
+  .signal("Approval", Schema.Void)
+  .state("Approve", Schema.String, ["Pay"])
+  .state("Pay", Schema.String, ["Paid"])
+  .exit("Paid", Schema.String)
+  .start("Approve") {}
+
+const order = Order.implement({
+  Approve: Order.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }),
+  Pay: ({ payload, to }) => to.Paid(payload)
+})
+
+describe("a workflow", () => {
+  it.live("is worked on by several processes, whoever starts its runs and sends them signals", () =>
+    Effect.gen(function* () {
+      const { url } = server()
+      const schema = newSchema()
+      const journals = yield* Effect.replicateEffect(openIn(url, { schema }), 3)
+      const [first, second, outside] = journals.map((journal) => Layer.succeed(Journal, journal))
+      for (const process of [first!, second!]) yield* Layer.build(Layer.provide(Durable.layer(order), process))
+      const ids = Array.from({ length: 20 }, (_, n) => `o-${n}`)
+      const run = (id: string) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Order, id, { id })
+          yield* Order.signal(id, "Approval")
+          return yield* Durable.wait(Order, id)
+        })
+      const outcomes = yield* Effect.forEach(ids, run, { concurrency: "unbounded" }).pipe(
+        Effect.provide(Layer.provide(Durable.client(Order), outside!))
+      )
+      expect(outcomes).toEqual(ids.map((payload) => ({ _tag: "Paid", payload })))
+    })
+  )
+})
+
+it.live("a run that one process has no code for is taken by another one that has it, though both are up", () =>
+  Effect.gen(function* () {
+    class Longer extends Workflow.define("Order")
+      .signal("Approval", Schema.Void)
+      .state("Approve", Schema.String, ["Pack"])
+      .state("Pack", Schema.String, ["Pay"])
+      .state("Pay", Schema.String, ["Paid"])
+      .exit("Paid", Schema.String)
+      .start("Approve") {}
+    const longer = Longer.implement({
+      Approve: ({ payload, to }) => to.Pack(payload),
+      Pack: Longer.wait("Pack", { Approval: ({ payload, to }) => to.Pay(payload) }),
+      Pay: ({ payload, to }) => to.Paid(`${payload}, packed`)
+    })
+    const schema = newSchema()
+    const [before, next, outside] = yield* Effect.replicateEffect(openIn(server().url, { schema }), 3)
+    const taking = Semaphore.makeUnsafe(1)
+    const slow: Journal = { ...next!, take: (...given) => taking.withPermit(next!.take(...given)) }
+    yield* Layer.build(Layer.provide(Durable.layer(longer), Layer.succeed(Journal, slow)))
+    yield* Effect.gen(function* () {
+      const standing = (status: Durable.RunStatus) =>
+        Effect.eventually(Effect.filterOrFail(Durable.get(Longer, "o-1"), (run) => run.status === status))
+      yield* Durable.start(Longer, "lamp", { id: "o-1" })
+      yield* standing("waiting")
+      // This waits for a search that has started, and holds back all further ones.
+      yield* taking.take(1)
+      yield* Layer.build(Layer.provide(Durable.layer(order), Layer.succeed(Journal, before!)))
+      yield* Longer.signal("o-1", "Approval")
+      yield* standing("blocked")
+      yield* taking.release(1)
+      expect(yield* Durable.wait(Longer, "o-1")).toEqual({ _tag: "Paid", payload: "lamp, packed" })
+    }).pipe(Effect.provide(Layer.provide(Durable.client(Longer), Layer.succeed(Journal, outside!))))
+  })
+)
+
+it.live("a run that waits for a time ends that late, and never early, where a clock is an hour ahead", () =>
+  Effect.gen(function* () {
+    const schema = newSchema()
+    const { url } = server()
+    const right = yield* openIn(url, { schema })
+    yield* right.create(newRun("o-1", { wakeAt: Date.now() + 3_600_000 }))
+    yield* right.create(newRun("o-2", { wakeAt: Date.now() }))
+    const now = () => Date.now() + 3_660_000
+    const clockAt = (now: () => number): Clock.Clock =>
+      Object.assign(Object.create(Clock.Clock.defaultValue()), { currentTimeMillisUnsafe: now })
+    const wrong = clockAt(now)
+    const served = { Order: [1] }
+    yield* Effect.gen(function* () {
+      const ahead = yield* openIn(url, { schema })
+      yield* ahead.own(() => {})
+      expect(yield* ahead.take(served, now(), 9)).toMatchObject([{ id: "o-2" }])
+      // It looks again when its own clock says that the time has come by that of the server.
+      expect(yield* ahead.nextDue(served)).toBeGreaterThan(now() + 3_500_000)
+      // A program can have a time of its own, which goes faster.
+      const fast = clockAt(() => now() + 10_000)
+      expect(yield* Effect.provideService(ahead.take(served, now(), 9), Clock.Clock, fast)).toMatchObject([
+        { id: "o-1" }
+      ])
+    }).pipe(Effect.provideService(Clock.Clock, wrong))
+  })
+)
+
+it.live("a process that works on runs is told of those that another one ends", () =>
+  Effect.gen(function* () {
+    const schema = newSchema()
+    const [first, second] = yield* Effect.replicateEffect(openIn(server().url, { schema }), 2)
+    const working = (journal: Journal) =>
+      Layer.build(Layer.provide(Durable.layer(order), Layer.succeed(Journal, journal)))
+    const starter = yield* Effect.scoped(
+      Effect.gen(function* () {
+        const services = yield* working(first!)
+        const starting = Effect.provide(Order.run("lamp", { id: "o-1" }), services)
+        const fiber = yield* Effect.forkDetach(starting, { startImmediately: true })
+        const parked = Effect.filterOrFail(Durable.get(Order, "o-1"), ({ status }) => status === "waiting")
+        yield* Effect.provide(Effect.eventually(parked), services)
+        return fiber
+      })
+    )
+    // It works on runs no more, but somebody there waits for one.
+    yield* Effect.provide(Order.signal("o-1", "Approval"), yield* working(second!))
+    expect(yield* Fiber.join(starter)).toEqual({ _tag: "Paid", payload: "lamp" })
+  })
+)
+
+it.live(
+  "a run that the server cannot keep is the mistake of whoever starts it, and of nobody who does so at the same time",
+  () =>
+    Effect.gen(function* () {
+      const journal = yield* openIn(server().url, { schema: newSchema() })
+      // No index takes such a text, which cannot be made shorter.
+      const long = randomBytes(9000).toString("base64")
+      const started = yield* Effect.forEach(
+        Array.from({ length: 10 }, (_, n) => newRun(`o-${n}`, { tags: { note: n === 4 ? long : "short" } })),
+        (run) => Effect.exit(journal.create(run)),
+        { concurrency: "unbounded" }
+      )
+      expect(started.map(({ _tag }) => _tag)).toEqual(started.map((_, n) => (n === 4 ? "Failure" : "Success")))
+      expect(String(started[4])).toMatch(
+        /InvalidOptions.*tag 'note' has 12000 bytes, and the limit in PostgreSQL is 2500: shorten it/s
+      )
+    })
+)
+
+it.live("an id or a queue that is too long is refused with its name, unless the server can compress it", () =>
+  Effect.gen(function* () {
+    const client = yield* connect(server().url)
+    const { create, send } = yield* openWith(client, { schema: newSchema() })
+    const refused = <A, E>(asked: Effect.Effect<A, E>) => Effect.map(Effect.exit(asked), String)
+    const [half, otherHalf] = [randomBytes(1500).toString("base64"), randomBytes(1500).toString("base64")]
+    const long = half + otherHalf
+    expect(yield* refused(create(newRun(long)))).toContain("id has 4000 bytes")
+    expect(yield* refused(client.withTransaction(create(newRun(long))))).toContain("id has 4000 bytes")
+    const queued = newRun("o-1", { tags: { half, otherHalf }, queue: long })
+    expect(yield* refused(create(queued))).toContain("the list of the limited tags has 4000 bytes")
+    for (const id of ["o-1", long.slice(0, 2600), "x".repeat(20_000)])
+      expect(yield* create(newRun(id))).toMatchObject({ isNew: true })
+    const signal = { kind: "signal", name: "Go", payload: "1", at: 3000, id: long } as const
+    expect(yield* refused(send({ workflow: "Order", id: "o-1" }, signal))).toMatch(/a signal.*id has 4000 bytes/s)
+  })
+)
+
+it.live("many large starts and transitions are written in transactions of at most 8 MiB", () =>
+  Effect.gen(function* () {
+    const client = yield* connect(server().url)
+    const schema = newSchema()
+    const journal = yield* openWith(client, { schema })
+    yield* journal.own(() => {})
+    const payload = "x".repeat(1_000_000)
+    const runs = Array.from({ length: 20 }, (_, n) => newRun(`o-${n}`, { payload }))
+    const all = { concurrency: "unbounded" } as const
+    const created = yield* Effect.forEach(runs, (run) => journal.create(run), all)
+    yield* Effect.forEach(
+      created,
+      ({ key }) => journal.commit({ run: key, seq: 0, next: to("Ship", { payload }) }),
+      all
+    )
+    const transactions = yield* client.unsafe<{ count: number }>(
+      `select count(*)::integer from ${identifier(schema)}.sluice_step group by seq, xmin::text`
+    )
+    expect(transactions.reduce((sum, { count }) => sum + count, 0)).toBe(40)
+    expect(Math.max(...transactions.map(({ count }) => count))).toBe(8)
+  })
+)
+
+describe("tables that a newer release has upgraded", () => {
+  /** Upgrades the tables to a made-up format, and returns what sets the oldest format that may write them. */
+  const upgrade = (client: PgClient.PgClient, schema: string) =>
+    Effect.as(
+      client.unsafe(`insert into ${identifier(schema)}.sluice_migration (migration_id, name) values (99, 'newer')`),
+      (oldest: number) =>
+        client.unsafe(
+          `update ${identifier(schema)}.sluice_note set text = '${oldest}' where name like 'oldest format%'`
+        )
+    )
+
+  it.live("refuse each write of a process that is too old, and stay as they are", () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      const schema = newSchema()
+      const journal = yield* openWith(client, { schema })
+      yield* journal.own(() => {})
+      const { key } = yield* journal.create(newRun("o-1"))
+      const setOldest = yield* upgrade(client, schema)
+      expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
+      const before = yield* journal.list({}, undefined, 9)
+      yield* setOldest(99)
+      const signal = { kind: "signal", name: "Go", payload: "1", at: 3000 } as const
+      const writes: ReadonlyArray<Effect.Effect<unknown, unknown>> = [
+        journal.take({ Order: [1] }, 9000, 9),
+        journal.create(newRun("o-2")),
+        journal.create(newRun("o-2", { latest: true, queue: "q", wakeAt: 1000 })),
+        client.withTransaction(journal.create(newRun("o-2"))),
+        journal.commit({ run: key, seq: 1, next: to("Ship") }),
+        journal.revise({ run: key, seq: 1, standing: standing("paused") }, ["running"]),
+        journal.send({ workflow: "Order", id: "o-1" }, signal),
+        journal.send({ workflow: "Order", id: "o-1" }, { ...signal, by: '"Ada"' }),
+        journal.putOff([key], 9000),
+        journal.bringForward(key, 9000),
+        journal.wakeWaiting({ workflow: "Order", signals: [], states: [] }, 9000, 0, 9),
+        journal.requeue!([{ run: key, queue: "q", hasBegun: true }]),
+        journal.withdraw(key, 1),
+        journal.purge("Order", "done", 9000, 9),
+        journal.trim(key, 1, 9),
+        journal.remove([key]),
+        journal.note("name", "text"),
+        journal.replaceNote("name", undefined, "text")
+      ]
+      for (const write of writes)
+        expect(yield* Effect.flip(write)).toMatchObject({
+          _tag: "JournalUnavailable",
+          reason: expect.stringMatching(/^The journal has table format 99, and .* supports up to \d+: upgrade Sluice$/)
+        })
+      expect(yield* journal.list({}, undefined, 9)).toEqual(before)
+      expect(yield* journal.inbox([key])).toEqual([])
+    })
+  )
+
+  it.live("pause the runs of such a process, which continue when it may write again", () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      const schema = newSchema()
+      const journal = Layer.succeed(Journal, yield* openWith(client, { schema }))
+      const [hasBegun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      let steps = 0
+      const transfer = Transfer.implement({
+        Book: ({ payload, to }) => {
+          steps++
+          return Effect.as(Effect.andThen(hasBegun.open, mayEnd.await), to.Booked(payload))
+        }
+      })
+      const logged: Array<unknown> = []
+      const logger = Logger.layer([Logger.make(({ message }) => void logged.push(message))])
+      yield* Effect.gen(function* () {
+        const id = yield* Durable.start(Transfer, 7)
+        yield* hasBegun.await
+        const setOldest = yield* upgrade(client, schema)
+        yield* setOldest(99)
+        yield* mayEnd.open
+        yield* until(Effect.void, () => String(logged).includes("runs wait for it: The journal has table format 99"))
+        expect(yield* Durable.get(Transfer, id)).toMatchObject({ status: "running", state: "Book" })
+        yield* setOldest(1)
+        expect(yield* Durable.wait(Transfer, id)).toEqual({ _tag: "Booked", payload: 7 })
+        expect(steps).toBe(1)
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(transfer), [journal, logger])))
+    })
+  )
+})
+
+it.live(
+  "a process of the first release takes only the runs of its format, which are all while it is the only one",
+  () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      const schema = newSchema()
+      const journal = yield* openWith(client, { schema })
+      const start = (id: string) => journal.create(newRun(id, { origin: `${id}/k3f9a2c1`, wakeAt: 1000 }))
+      yield* start("before")
+      // These statements are those of that release.
+      const [process] = yield* client.unsafe<{ n: number }>(
+        `insert into ${identifier(schema)}.sluice_process (beats, beats_every, server)
+        values (0, 3600000, pg_postmaster_start_time()) returning n`
+      )
+      const take = client.unsafe(
+        `select run as n, level as priority, due as wake_at from ${identifier(schema)}.sluice_take($1, $2, $3, $4, $5)`,
+        [process!.n, ["Order"], [1], 9000, 9]
+      )
+      const { key } = yield* start("alone")
+      expect(yield* take).toMatchObject([{ n: key }])
+      expect(yield* journal.find("Order", "alone")).toMatchObject({ origin: undefined })
+      yield* journal.own(() => {})
+      yield* start("beside")
+      expect(yield* take).toEqual([])
+      const taken = yield* journal.take({ Order: [1] }, 9000, 9)
+      expect(taken.flatMap(({ origin }) => origin ?? [])).toEqual(["before/k3f9a2c1", "beside/k3f9a2c1"])
+    })
+)
+
+it.live(
+  "a text with a null character, which the server cannot keep, is refused as an id or a tag, and found nowhere",
+  () =>
+    Effect.gen(function* () {
+      const journal = yield* openIn(server().url, { schema: newSchema() })
+      const { create, find, list, send } = journal
+      const signal = { kind: "signal", name: "Go", payload: "1", at: 3000 } as const
+      const refused = <A, E>(asked: Effect.Effect<A, E>) => Effect.map(Effect.exit(asked), String)
+      const why = "has a null character, which PostgreSQL cannot keep: remove it"
+      expect(yield* refused(create(newRun("o\0")))).toContain(`id ${why}`)
+      expect(yield* refused(create(newRun("o-1", { tags: { city: "Rome\0" } })))).toContain(`tag 'city' ${why}`)
+      yield* create(newRun("o-1"))
+      expect(yield* refused(send({ workflow: "Order", id: "o-1" }, { ...signal, id: "\0" }))).toContain(`id ${why}`)
+
+      expect(yield* find("Order", "o\0")).toBeUndefined()
+      expect(yield* send({ workflow: "Order", id: "o\0" }, signal)).toEqual({ _tag: "NotFound" })
+      expect(yield* list({ idPrefix: "o\0" }, undefined, 9)).toEqual([])
+      expect(yield* list({ tags: { city: "Rome\0" } }, undefined, 9)).toEqual([])
+    })
+)
+
+describe("a transaction of the program", () => {
+  it.effect("has the runs that are started in it, or nobody has", () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      const journal = yield* openWith(client, { schema: newSchema() })
+      yield* journal.own(() => {})
+      const start = (id: string) => journal.create(newRun(id))
+      yield* Effect.flip(client.withTransaction(Effect.andThen(start("bad"), Effect.fail("bad"))))
+      expect(yield* journal.find("Order", "bad")).toBeUndefined()
+      expect(yield* client.withTransaction(start("good"))).toMatchObject({ isNew: true, isHeld: false })
+      expect(yield* journal.take({ Order: [1] }, 9000, 9)).toMatchObject([{ id: "good" }])
+    })
+  )
+})
+
+describe("all connections of the program", () => {
+  /** Has a client whose ten connections have a transaction each, in which something is done when all of them have begun. */
+  const inTenTransactions = <A, E, R>(sql: PgClient.PgClient, effect: Effect.Effect<A, E, R>) =>
+    Effect.gen(function* () {
+      const latch = Latch.makeUnsafe()
+      let begun = 0
+      const transaction = sql.withTransaction(
+        Effect.gen(function* () {
+          yield* sql`select`
+          if (++begun === 10) latch.openUnsafe()
+          yield* latch.await
+          return yield* effect
+        })
+      )
+      return yield* Effect.timeout(
+        Effect.all(
+          Array.from({ length: 10 }, () => transaction),
+          { concurrency: 10 }
+        ),
+        "1 minute"
+      )
+    })
+
+  it.live("can be those of transactions that start the same run again", () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      const journal = yield* openWith(client, { schema: newSchema() })
+      const start = Durable.start(Order, "lamp", { id: "o-1" })
+      yield* Effect.gen(function* () {
+        yield* start
+        expect(yield* inTenTransactions(client, start)).toEqual(Array.from({ length: 10 }, () => "o-1"))
+        const other = Effect.flip(Durable.start(Order, "desk", { id: "o-1" }))
+        expect(yield* inTenTransactions(client, other)).toMatchObject(
+          Array.from({ length: 10 }, () => ({ _tag: "RunIdInUse" }))
+        )
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Order), Layer.succeed(Journal, journal))))
+    })
+  )
+
+  it.live("can be those of transactions whose runs are started elsewhere at the same time", () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      const journal = yield* openWith(client, { schema: newSchema() })
+      const runs = Array.from({ length: 10 }, (_, n) => newRun(`o-${n}`))
+      const [isOpen, isOver] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      const creating = Effect.forEach(runs, (run) => journal.create(run))
+      const transaction = Effect.andThen(Effect.andThen(creating, isOpen.open), isOver.await)
+      const open = yield* Effect.forkChild(client.withTransaction(transaction))
+      yield* isOpen.await
+      const others = yield* Effect.forEach(runs, (run) => Effect.forkChild(journal.create(run)))
+      const waiting = client`select from pg_stat_activity where wait_event_type = 'Lock' and query like '%sluice_create%'`
+      yield* until(waiting, ({ length }) => length > 1)
+      expect(yield* Effect.timeout(journal.find("Order", "o-1"), "1 minute")).toBeUndefined()
+      yield* isOver.open
+      yield* Fiber.join(open)
+      expect(yield* Effect.forEach(others, Fiber.join)).toMatchObject(runs.map(() => ({ isNew: false })))
+    })
+  )
+
+  it.live("are those of the journal, where the server has none beside them", () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      const other = { ...client.config, url: undefined, host: "localhost", port: yield* Effect.promise(freePort) }
+      const journal = yield* openWith(Object.assign(client, { config: other }), { schema: newSchema() })
+      expect(yield* journal.create(newRun("o-1"))).toMatchObject({ isNew: true })
+    })
+  )
+})
+
+describe("a transaction of the program that stays open", () => {
+  const served = { Order: [1] }
+  const waitsFor = (name: string) => standing("waiting", { waitsFor: [name] })
+  const signal = { kind: "signal", name: "Go", payload: "1", at: 3000 } as const
+
+  /** A process that works on runs, and another one that does something in a transaction: meanwhile, the first one goes on with its work. */
+  const during = <A>(
+    prepare: (worker: Journal) => Effect.Effect<A, Durable.JournalUnavailable, Scope.Scope>,
+    call: (web: Journal, prepared: A) => Effect.Effect<unknown, Durable.JournalUnavailable>,
+    meanwhile: (worker: Journal, prepared: A) => Effect.Effect<unknown, Durable.JournalUnavailable>
+  ) =>
+    Effect.gen(function* () {
+      const schema = newSchema()
+      const heard = Latch.makeUnsafe()
+      const worker = yield* openIn(server().url, { schema })
+      yield* worker.own(() => heard.openUnsafe())
+      const client = yield* connect(server().url)
+      const web = yield* openWith(client, { schema })
+      const prepared = yield* prepare(worker)
+      yield* client.withTransaction(
+        Effect.andThen(call(web, prepared), Effect.timeout(meanwhile(worker, prepared), "1 minute"))
+      )
+      return { worker, next: takeNext(worker, heard) }
+    })
+
+  it.live("with a signal to a run at work keeps nobody from going on with it", () =>
+    Effect.gen(function* () {
+      const { worker } = yield* during(
+        (worker) => worker.create(newRun("o-1")),
+        (web) => web.send({ workflow: "Order", id: "o-1" }, signal),
+        (worker, { key }) => worker.commit({ run: key, seq: 0, next: to("Charge") })
+      )
+      expect(yield* worker.messagesSince(0)).toMatchObject([{ name: "Go" }])
+    })
+  )
+
+  it.live("wakes a run that has parked for its signal meanwhile", () =>
+    Effect.gen(function* () {
+      const { next } = yield* during(
+        (worker) => worker.create(newRun("o-1")),
+        (web) => web.send({ workflow: "Order", id: "o-1" }, signal),
+        (worker, { key }) => worker.commit({ run: key, seq: 0, standing: waitsFor("Go") })
+      )
+      expect(yield* next).toMatchObject([{ id: "o-1", inbox: [{ name: "Go" }] }])
+    })
+  )
+
+  it.live("and changes a caller lets the run end that it has called, which is told to it afterwards", () =>
+    Effect.gen(function* () {
+      const { next } = yield* during(
+        (worker) =>
+          Effect.gen(function* () {
+            const caller = (yield* worker.create(newRun("caller"))).key
+            yield* worker.commit({ run: caller, seq: 0, standing: waitsFor("callee") })
+            return { caller, callee: (yield* worker.create(newRun("callee", { caller }))).key }
+          }),
+        (web, { caller }) => web.revise({ run: caller, seq: 0, standing: waitsFor("callee") }, ["waiting"]),
+        (worker, { callee }) => worker.commit({ run: callee, seq: 0, next: to("Done"), standing: standing("done") })
+      )
+      expect(yield* next).toMatchObject([{ id: "caller", inbox: [{ kind: "ended", name: "callee" }] }])
+    })
+  )
+
+  it.live("and changes the next run of a queue lets the first one end, and the next one go on afterwards", () =>
+    Effect.gen(function* () {
+      const { next } = yield* during(
+        (worker) =>
+          Effect.gen(function* () {
+            const keys: Array<number> = []
+            for (const id of ["first", "next"]) {
+              const { key } = yield* worker.create(newRun(id, { queue: "q", wakeAt: 1000 }))
+              yield* worker.take(served, 9000, 1)
+              yield* worker.commit({ run: key, seq: 0, standing: standing("queued") })
+              if (id === "first") yield* worker.take(served, 9000, 1)
+              keys.push(key)
+            }
+            return keys
+          }),
+        (web, [, key]) => web.revise({ run: key!, seq: 0, standing: standing("queued") }, ["queued"]),
+        (worker, [key]) => worker.commit({ run: key!, seq: 0, next: to("Done"), standing: standing("done") })
+      )
+      expect(yield* next).toMatchObject([{ id: "next" }])
+    })
+  )
+
+  it.live("and starts a run keeps another one of its id waiting, and none that is started with that", () =>
+    Effect.gen(function* () {
+      const others = Array.from({ length: 20 }, (_, n) => newRun(`o-${n}`))
+      let same: Fiber.Fiber<unknown, unknown> | undefined
+      const { worker } = yield* during(
+        () => Effect.void,
+        (web) => web.create(newRun("same", { wakeAt: 1e12 })),
+        (worker) =>
+          Effect.gen(function* () {
+            same = yield* Effect.forkDetach(worker.create(newRun("same")), { startImmediately: true })
+            yield* Effect.forEach(others, worker.create, { concurrency: "unbounded" })
+          })
+      )
+      expect(yield* Fiber.join(same!)).toMatchObject({ isNew: false })
+      expect(yield* worker.find("Order", "same")).toMatchObject({ wakeAt: 1e12 })
+    })
+  )
+})
+
+class Transfer extends Workflow.define("Transfer")
+  .state("Book", Schema.Finite, ["Booked"])
+  .exit("Booked", Schema.Finite)
+  .start("Book") {}
+
+it.effect("a state whose connection is lost in its transaction can be tried again", () =>
+  Effect.gen(function* () {
+    const client = yield* connect(server().url)
+    yield* client`create table bookings (sum integer)`
+    let tries = 0
+    const Book = Transfer.task(
+      "Book",
+      Durable.once(function* ({ payload, to }) {
+        const sql = yield* SqlClient.SqlClient
+        yield* sql`insert into bookings values (${payload})`
+        if (++tries === 1) yield* sql`select pg_terminate_backend(pg_backend_pid())`
+        return to.Booked(payload)
+      })
+    )
+      .retry({ times: 1 })
+      .catchTag("SqlError", Effect.die)
+    const booked = Effect.provideService(Transfer.implement({ Book }).run(7), SqlClient.SqlClient, client)
+    expect(yield* booked).toEqual({ _tag: "Booked", payload: 7 })
+    expect(yield* client`select sum from bookings`).toEqual([{ sum: 7 }])
+  })
+)
+
+it("a lease that is none is refused", () => {
+  expect(() => PostgresJournal.layer({ lease: 0 })).toThrow(/lease must be a finite duration/)
+})

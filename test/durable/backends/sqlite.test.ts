@@ -1,0 +1,582 @@
+/** Journal in a file beside other processes, and when its file or its disk fails. */
+import { mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs"
+import { DatabaseSync, StatementSync } from "node:sqlite"
+import { describe, expect, it } from "@effect/vitest"
+import { Context, Effect, Exit, Fiber, Latch, Layer, Schema, Scope } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { vi } from "vitest"
+import { Database } from "../../../src/durable/backends/sqlite/Database.ts"
+import { listKeys } from "../../../src/durable/backends/sqlite/list.ts"
+import { statements } from "../../../src/durable/backends/sqlite/statements.ts"
+import { Journal, type LoadedRun, type RunFilter } from "../../../src/durable/journal/Journal.ts"
+import { executeSync } from "../../support/children.ts"
+import { copyRows } from "../../support/copies.ts"
+import { newFile } from "../files.ts"
+import { newRun, to } from "../journal/journal.ts"
+import { begin } from "../processes.ts"
+
+vi.setConfig({ testTimeout: 300_000 })
+
+const served = { Order: [1] }
+
+const open = (options: SqliteJournal.Options) =>
+  Effect.map(Layer.build(SqliteJournal.layer(options)), (services) => Context.get(services, Journal))
+
+/** A connection of a program that is none of ours. */
+const connect = (filename: string) =>
+  Effect.acquireRelease(
+    Effect.sync(() => new DatabaseSync(filename)),
+    (db) => Effect.sync(() => db.close())
+  )
+
+const signal = (name: string) => ({ kind: "signal", name, payload: "1", at: 3000 }) as const
+
+it.effect("reads a run beside 1,000 signals by as many statements and rows as beside none", () =>
+  Effect.gen(function* () {
+    const journal = yield* open({ filename: yield* newFile })
+    const ids = ["none", "many"]
+    for (const id of ids) yield* journal.create(newRun(id))
+    const sending = () => journal.send({ workflow: "Order", id: "many" }, signal("Ping"))
+    yield* Effect.forEach(Array.from({ length: 1000 }), sending, { concurrency: "unbounded" })
+    let [asked, rows] = [0, 0]
+    const { all, get } = StatementSync.prototype
+    yield* Effect.acquireRelease(
+      Effect.sync(() => {
+        vi.spyOn(StatementSync.prototype, "all").mockImplementation(function (this: StatementSync, ...given) {
+          const found = Reflect.apply(all, this, given)
+          asked++
+          rows += found.length
+          return found
+        })
+        vi.spyOn(StatementSync.prototype, "get").mockImplementation(function (this: StatementSync, ...given) {
+          asked++
+          rows++
+          return Reflect.apply(get, this, given)
+        })
+      }),
+      () => Effect.sync(() => vi.restoreAllMocks())
+    )
+    /** What reading costs each run. */
+    const costs = <A>(read: (id: string) => Effect.Effect<A, unknown>) =>
+      Effect.forEach(ids, (id) =>
+        Effect.gen(function* () {
+          ;[asked, rows] = [0, 0]
+          yield* read(id)
+          return [asked, rows]
+        })
+      )
+    const [found, foundBesideMany] = yield* costs((id) => journal.find("Order", id))
+    expect(foundBesideMany).toEqual(found)
+    const [listed, listedBesideMany] = yield* costs((idPrefix) => journal.list({ idPrefix }, undefined, 9))
+    expect(listedBesideMany).toEqual(listed)
+    expect(found?.[0]).toBeGreaterThan(0)
+    expect(listed?.[0]).toBeGreaterThan(0)
+  })
+)
+
+describe("another process", () => {
+  it.effect("sends signals to runs that the owner works on, which hears of them", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const owner = yield* open({ filename })
+      const other = yield* begin({ filename })
+      const heard = yield* Latch.make()
+      yield* owner.own(() => heard.openUnsafe())
+      const { key } = yield* owner.create(newRun("o-1"))
+      const names = Array.from({ length: 50 }, (_, n) => `signal ${n}`)
+      const sending = Effect.forEach(names, (name) =>
+        other.journal.send({ workflow: "Order", id: "o-1" }, signal(name))
+      )
+      const working = Effect.forEach(names, (name, seq) => owner.commit({ run: key, seq, next: to(name) }))
+      const [, committed] = yield* Effect.all([sending, working], { concurrency: 2 })
+      expect(new Set(committed)).toEqual(new Set(["Written"]))
+      yield* heard.await
+      expect((yield* owner.messagesSince(0)).map(({ name }) => name)).toEqual(names)
+    })
+  )
+
+  it.effect("goes on when the owner is killed, with all that it was told is written", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const owner = yield* begin({ filename })
+      yield* owner.journal.own(() => {})
+      const names = Array.from({ length: 20 }, (_, n) => `o-${n}`)
+      /** The last visit of each run that was committed. */
+      const known = new Map<string, number>()
+      const enough = yield* Latch.make()
+      const work = (id: string) =>
+        Effect.gen(function* () {
+          const { key } = yield* owner.journal.create(newRun(id))
+          for (let seq = 0; ; seq++) {
+            yield* owner.journal.commit({ run: key, seq, next: to(`P${seq + 1}`) })
+            known.set(id, seq + 1)
+            if (seq === 20) yield* enough.open
+          }
+        })
+      yield* Effect.forkScoped(Effect.forEach(names, work, { concurrency: "unbounded" }))
+      yield* enough.await
+      yield* owner.kill("SIGKILL")
+
+      const next = yield* open({ filename })
+      yield* next.own(() => {})
+      const runs = yield* next.take(served, 9000, 100)
+      for (const run of runs) {
+        const { id, key, recoveries, visit } = run
+        expect(recoveries).toBe(1)
+        expect(visit.seq).toBeGreaterThanOrEqual(known.get(id) ?? 0)
+        expect(yield* next.commit({ run: key, seq: visit.seq, next: to("Next") })).toBe("Written")
+        expect((yield* next.visits(key, 0, 10_000)).map(({ seq }) => seq)).toEqual(
+          Array.from({ length: visit.seq + 2 }, (_, seq) => seq)
+        )
+      }
+      expect(runs.map(({ id }) => id)).toEqual(expect.arrayContaining([...known.keys()]))
+    })
+  )
+
+  it.effect("takes the place of an owner that has stopped, which writes nothing until its turn comes again", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      // With its long lease, this process does not take the turn back if the other one is slow.
+      const frozen = yield* begin({ filename, lease: "10 seconds" })
+      yield* frozen.journal.own(() => {})
+      const { key } = yield* frozen.journal.create(newRun("o-1"))
+      yield* frozen.kill("SIGSTOP")
+
+      const next = yield* open({ filename, lease: "1 second" })
+      const turn = yield* Scope.make()
+      yield* Scope.provide(
+        next.own(() => {}),
+        turn
+      )
+      expect(yield* next.take(served, 9000, 9)).toMatchObject([{ id: "o-1" }])
+      yield* frozen.kill("SIGCONT")
+      yield* frozen.lost.await
+      expect(yield* frozen.journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Lost")
+      expect(yield* next.commit({ run: key, seq: 0, next: to("Refuse") })).toBe("Written")
+      yield* Scope.close(turn, Exit.void)
+      let runs: ReadonlyArray<LoadedRun> = []
+      while (runs.length === 0) {
+        yield* frozen.changed.await
+        yield* frozen.changed.close
+        runs = yield* frozen.journal.take(served, 9000, 9)
+      }
+      expect(runs).toMatchObject([{ id: "o-1", visit: { place: "Refuse" } }])
+    })
+  )
+
+  it.effect("takes the place of each further owner, too, while the first one is still stopped", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const frozen = yield* begin({ filename, lease: "1 second" })
+      yield* frozen.journal.own(() => {})
+      const { key } = yield* frozen.journal.create(newRun("o-1"))
+      yield* frozen.kill("SIGSTOP")
+      for (const recoveries of [1, 2, 3]) {
+        const next = yield* begin({ filename, lease: "1 second" })
+        yield* next.journal.own(() => {})
+        expect(yield* next.journal.take(served, 9000, 9)).toMatchObject([{ id: "o-1", recoveries }])
+        yield* next.kill("SIGKILL")
+      }
+      yield* frozen.kill("SIGCONT")
+      yield* frozen.lost.await
+      expect(yield* frozen.journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Lost")
+    })
+  )
+
+  it.effect("takes the place of two owners that have stopped, which write nothing when they continue", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const options = { filename, lease: "300 millis" } as const
+      const journal = yield* open(options)
+      const { key } = yield* journal.create(newRun("o-1"))
+      const frozen = yield* Effect.replicateEffect(begin(options), 2, { concurrency: 2 })
+      for (const owner of frozen) {
+        yield* owner.journal.own(() => {})
+        expect(yield* owner.journal.take(served, 9000, 9)).toMatchObject([{ key }])
+        yield* owner.kill("SIGSTOP")
+      }
+      yield* journal.own(() => {})
+      expect(yield* journal.take(served, 9000, 9)).toMatchObject([{ key, recoveries: 2 }])
+      expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
+      // Other processes, also of earlier releases, find the lock of the owner under the name of its epoch.
+      const { epoch } = (yield* connect(filename)).prepare("select epoch from sluice_journal").get()!
+      const file = yield* connect(`${filename}-owner${Number(epoch) % 2}`)
+      expect(() => file.exec("begin exclusive")).toThrow("locked")
+      for (const owner of frozen) {
+        yield* owner.kill("SIGCONT")
+        yield* owner.lost.await
+        expect(yield* owner.journal.commit({ run: key, seq: 1, next: to("Refuse") })).toBe("Lost")
+      }
+    })
+  )
+
+  it.effect("may keep the file locked for a while", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const journal = yield* open({ filename })
+      const other = yield* connect(filename)
+      other.exec("begin immediate")
+      const creating = yield* Effect.forkScoped(journal.create(newRun("o-1")), { startImmediately: true })
+      // Reading goes on meanwhile.
+      expect(yield* journal.find("Order", "o-1")).toBeUndefined()
+      other.exec("commit")
+      expect((yield* Fiber.join(creating)).isNew).toBe(true)
+    })
+  )
+
+  it.effect("may keep it from being read while it repairs it", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const database = yield* Database.open(
+        filename,
+        () => {},
+        () => {}
+      )
+      const [one, other] = [yield* connect(filename), yield* connect(filename)]
+      /** Finds the file locked, which it is not any more then. SQLite says the same of all locks. */
+      const findLocked = () => {
+        one.exec("begin immediate")
+        try {
+          other.exec("begin immediate")
+        } finally {
+          one.exec("commit")
+        }
+      }
+      const reads = [findLocked, () => "read"]
+      expect(yield* database.read(() => reads.shift()!())).toBe("read")
+    })
+  )
+
+  it.effect("that keeps it locked for longer is told of to whoever wants to write", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const journal = yield* open({ filename })
+      const other = yield* connect(filename)
+      other.exec("begin immediate")
+      let now = performance.now()
+      const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 1000))
+      yield* Effect.addFinalizer(() => Effect.sync(() => clock.mockRestore()))
+      const { reason } = yield* Effect.flip(journal.create(newRun("o-1")))
+      expect(reason).toBe(`Another program has kept '${filename}' locked for 5 seconds: end its transaction`)
+      other.exec("commit")
+      expect((yield* journal.create(newRun("o-1"))).isNew).toBe(true)
+    })
+  )
+})
+
+it.effect("what is read by several queries is as it is at one moment", () =>
+  Effect.gen(function* () {
+    const filename = yield* newFile
+    const database = yield* Database.open(
+      filename,
+      () => {},
+      () => {}
+    )
+    const other = yield* connect(filename)
+    const noted = () => database.db.prepare("select count(*) as count from sqlite_schema").get()
+    const read = database.read(() => {
+      const before = noted()
+      other.exec("create table written_meanwhile (n integer)")
+      return [before, noted()]
+    })
+    const [before, after] = yield* read
+    expect(after).toEqual(before)
+    expect(yield* database.read(noted)).not.toEqual(before)
+  }).pipe(Effect.scoped)
+)
+
+describe("a disk that is full", () => {
+  it.effect("leaves nothing half done, and the same is written when there is space", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const { journal, pid } = yield* begin({ filename })
+      const limit = (bytes: string) => executeSync("prlimit", [`--fsize=${bytes}:`, "--pid", String(pid)])
+      yield* journal.own(() => {})
+      const { key } = yield* journal.create(newRun("o-1"))
+      limit("200000")
+      const change = (seq: number) => ({
+        run: key,
+        seq,
+        next: to("Next", { payload: `"${"x".repeat(10_000)}"` }),
+        cells: { n: String(seq) }
+      })
+      let seq = 0
+      const write = Effect.forever(
+        Effect.tap(
+          Effect.suspend(() => journal.commit(change(seq))),
+          () => Effect.sync(() => seq++)
+        )
+      )
+      const { reason } = yield* Effect.flip(write)
+      expect(reason).toMatch(/disk/)
+      expect(seq).toBeGreaterThan(0)
+      expect((yield* Effect.flip(journal.commit(change(seq)))).reason).toBe(reason)
+      expect(yield* journal.find("Order", "o-1")).toMatchObject({ visit: { seq }, cells: { n: String(seq - 1) } })
+      limit("unlimited")
+      expect(yield* journal.commit(change(seq))).toBe("Written")
+      expect(yield* journal.find("Order", "o-1")).toMatchObject({ visit: { seq: seq + 1 }, cells: { n: String(seq) } })
+    })
+  )
+})
+
+describe("a file", () => {
+  it.effect("that is deleted or replaced takes nothing any more, until it is back", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const journal = yield* open({ filename })
+      yield* journal.create(newRun("o-1"))
+      renameSync(filename, `${filename}.old`)
+      const unavailable = { reason: `'${filename}' was deleted or replaced` }
+      expect(yield* Effect.flip(journal.create(newRun("o-2")))).toMatchObject(unavailable)
+      writeFileSync(filename, "")
+      expect(yield* Effect.flip(journal.find("Order", "o-1"))).toMatchObject(unavailable)
+      renameSync(`${filename}.old`, filename)
+      expect((yield* journal.create(newRun("o-2"))).isNew).toBe(true)
+    })
+  )
+
+  it.effect("has the same owner for all who open it, by whichever links", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const links = `${filename}-links`
+      mkdirSync(links)
+      symlinkSync("../missing/orders.db", `${links}/nowhere.db`)
+      symlinkSync(filename, `${links}/orders.db`)
+      symlinkSync(links, `${filename}-folder`)
+      const paths = [`${links}/orders.db`, `${filename}-folder/orders.db`]
+      const layers = () => new Set([filename, ...paths].map((filename) => SqliteJournal.layer({ filename })))
+      // The file does not exist yet.
+      expect(layers().size).toBe(1)
+      const owner = yield* open({ filename: paths[0]! })
+      expect(layers().size).toBe(1)
+      const heard = yield* Latch.make()
+      yield* owner.own(() => heard.openUnsafe())
+      yield* owner.create(newRun("o-1"))
+      const other = yield* begin({ filename: paths[1]! })
+      yield* other.journal.send({ workflow: "Order", id: "o-1" }, signal("Pay"))
+      yield* heard.await
+      // What stands beside a file is beside the file itself.
+      expect(readdirSync(links).sort()).toEqual(["nowhere.db", "orders.db"])
+      const { reason } = yield* Effect.flip(open({ filename: `${links}/nowhere.db` }))
+      expect(reason).toContain("missing' does not exist: create it")
+    })
+  )
+
+  it.effect("that a newer release has upgraded is left alone, unless that says who may still write", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const journal = yield* open({ filename })
+      yield* journal.own(() => {})
+      const { key } = yield* journal.create(newRun("o-1"))
+      const other = yield* connect(filename)
+      const release = "insert or replace into sluice_note values ('oldest format that may write', ?)"
+      other.exec("update sluice_journal set version = 99")
+      // What this release knows is in it.
+      expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
+      other.exec("update sluice_journal set version = 100")
+      other.prepare(release).run("99")
+      const refused = /^The journal has table format 100, and this release of Sluice supports up to \d+: upgrade/
+      for (const asked of [
+        journal.create(newRun("o-2")),
+        journal.commit({ run: key, seq: 1, next: to("Charge") }),
+        journal.find("Order", "o-1"),
+        Layer.build(Layer.fresh(SqliteJournal.layer({ filename })))
+      ])
+        expect(
+          (yield* Effect.flip(Effect.scoped(asked as Effect.Effect<unknown, Durable.JournalUnavailable>))).reason
+        ).toMatch(refused)
+      other.exec("update sluice_journal set version = 2")
+      expect(yield* journal.commit({ run: key, seq: 1, next: to("Charge") })).toBe("Written")
+    })
+  )
+
+  it.effect("can have tables of the program's own", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const program = yield* connect(filename)
+      program.exec("create table run (id text); create table step (id text)")
+      const journal = yield* open({ filename })
+      expect((yield* journal.create(newRun("o-1"))).isNew).toBe(true)
+    })
+  )
+
+  it.live("is shared by the workflows of a program, each with a Layer of its own", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const define = <const Name extends string>(name: Name) =>
+        Workflow.define(name).state("Write", Schema.String, ["Done"]).exit("Done", Schema.String)
+      class Letter extends define("Letter").start("Write") {}
+      class Note extends define("Note").start("Write") {}
+      const letters = Durable.layer(Letter.implement({ Write: ({ payload, to }) => to.Done(payload) }))
+      const notes = Durable.layer(Note.implement({ Write: ({ payload, to }) => to.Done(payload) }))
+      const outcomes = Effect.all([Letter.run("a"), Note.run("b")]).pipe(
+        Effect.provide([
+          Layer.provide(letters, SqliteJournal.layer({ filename })),
+          Layer.provide(notes, SqliteJournal.layer({ filename }))
+        ])
+      )
+      expect((yield* outcomes).map(({ payload }) => payload)).toEqual(["a", "b"])
+    })
+  )
+
+  it.effect("can be copied by SQLite while it is used, and the copy goes on with what was at work", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const journal = yield* open({ filename })
+      yield* journal.own(() => {})
+      const { key } = yield* journal.create(newRun("o-1"))
+      yield* journal.commit({ run: key, seq: 0, next: to("Charge") })
+      const program = yield* connect(filename)
+      program.exec(`vacuum into '${filename}.copy'`)
+      const copy = yield* open({ filename: `${filename}.copy` })
+      yield* copy.own(() => {})
+      const runs = yield* copy.take(served, 5000, 9)
+      expect(runs.map(({ id, visit }) => [id, visit.place])).toEqual([["o-1", "Charge"]])
+    })
+  )
+})
+
+describe("a later Layer of a file", () => {
+  const codecWith = (secret: string, key?: string): SqliteJournal.Codec => ({
+    key,
+    encode: (text) => secret + btoa(text),
+    decode: (text) => atob(text.slice(secret.length))
+  })
+  const [old, fresh] = [codecWith("old"), codecWith("fresh", "2")]
+
+  it.effect("shares the journal of the first one if it has no codec, or one with the same effect", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const first = SqliteJournal.layer({ filename, codec: old })
+      for (const codec of [undefined, old, codecWith("old"), [codecWith("old")] as const])
+        expect(SqliteJournal.layer({ filename, codec })).toBe(first)
+    })
+  )
+
+  it.effect("uses another codec when the earlier Layer is closed", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const codecs = [undefined, old, [fresh, old], undefined] as const
+      for (const [n, codec] of codecs.entries())
+        yield* Effect.scoped(Effect.flatMap(open({ filename, codec }), (journal) => journal.create(newRun(`o-${n}`))))
+      const stored = (yield* connect(filename)).prepare("select input from sluice_run order by n").all()
+      const [plain, text] = ['"input"', btoa('"input"')]
+      expect(stored.map(({ input }) => input)).toEqual([
+        plain,
+        `encoded:old${text}`,
+        `encoded:2:fresh${text}`,
+        `encoded:2:fresh${text}`
+      ])
+    })
+  )
+
+  it.effect.each([
+    ["none", undefined],
+    ["another secret", codecWith("older")],
+    ["another name of its key", codecWith("old", "1")],
+    ["a further key", [old, fresh]]
+  ] as const)("is refused with a codec while the file is open with %s", ([, codec]) =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      yield* open({ filename, codec })
+      expect(String(yield* Effect.exit(open({ filename, codec: old })))).toMatch(
+        /InvalidOptions.*runs.db' is open in this process with another `codec`, or without one/s
+      )
+      yield* open({ filename })
+    })
+  )
+})
+
+describe("a lease", () => {
+  it("that is no time is refused", () => {
+    expect(() => SqliteJournal.layer({ filename: "runs.db", lease: 0 })).toThrow(
+      "lease must be a finite duration of at least a millisecond, not 0"
+    )
+  })
+})
+
+describe("a run that SQLite cannot keep", () => {
+  it.effect("is the mistake of whoever made it, and of nobody who writes at the same time", () =>
+    Effect.gen(function* () {
+      const journal = yield* open({ filename: yield* newFile })
+      const created = yield* Effect.forEach(
+        [1000, Number.NaN, 1000],
+        (startedAt, n) => Effect.exit(journal.create(newRun(`o-${n}`, { startedAt }))),
+        { concurrency: "unbounded" }
+      )
+      expect(created.map(Exit.isSuccess)).toEqual([true, false, true])
+      expect(created.map(Exit.hasDies)).toEqual([false, true, false])
+      expect((yield* journal.list({}, undefined, 9)).map(({ id }) => id)).toEqual(["o-2", "o-0"])
+    })
+  )
+})
+
+it.effect("many runs are counted, a page at a time", () =>
+  Effect.gen(function* () {
+    const filename = yield* newFile
+    const journal = yield* open({ filename })
+    yield* journal.create(newRun("o-1"))
+    copyRows(yield* connect(filename), "sluice_run", 1, 25_000, { n: "n + i", id: "id || i" })
+    const counts = (options?: { readonly limit?: number; readonly place?: string }) =>
+      journal.counts("Order", ["running", "waiting"], options)
+    expect(yield* counts()).toEqual({ running: 25_001 })
+    expect(yield* counts({ limit: 15_000 })).toEqual({ running: 15_000 })
+    expect(yield* counts({ place: "Reserve" })).toEqual({ running: 25_001 })
+    expect(yield* counts({ place: "Charge" })).toEqual({})
+  })
+)
+
+describe("every query", () => {
+  /** Work that SQLite would do for a query besides finding rows by an index. Groups are of one page of rows: they may need a tree. */
+  const detours = (db: DatabaseSync, sql: string) =>
+    db
+      .prepare(`explain query plan ${sql}`)
+      .all()
+      .map(({ detail }) => String(detail))
+      .filter((detail) =>
+        /^SCAN (?!sluice_journal|sluice_owner|known|share|\(subquery|CONSTANT|(tag|listed|json_each) VIRTUAL)|TEMP B-TREE (?!FOR GROUP BY)/.test(
+          detail
+        )
+      )
+
+  const tables = Effect.gen(function* () {
+    const filename = yield* newFile
+    yield* open({ filename })
+    return yield* connect(filename)
+  })
+
+  it.effect("finds its rows by an index, in their order", () =>
+    Effect.gen(function* () {
+      const db = yield* tables
+      for (const [name, sql] of Object.entries(statements)) expect([name, ...detours(db, sql)]).toEqual([name])
+    })
+  )
+
+  it.effect("of a list does so for each filter", () =>
+    Effect.gen(function* () {
+      const db = yield* tables
+      /** The queries of a list that make detours, and these. */
+      const detoursOf = (filter: RunFilter) => {
+        const found: Array<string> = []
+        const prepare: DatabaseSync["prepare"] = (sql) => {
+          found.push(...detours(db, sql))
+          return db.prepare(sql)
+        }
+        listKeys({ prepare }, { workflow: "Order", ...filter }, 100, 10)
+        return found
+      }
+      const filters: ReadonlyArray<RunFilter> = [
+        {},
+        { workflow: undefined },
+        { statuses: ["blocked"] },
+        { place: "Charge" },
+        { place: "Charge", statuses: ["done"] },
+        { tags: { customer: "c-7" } },
+        { tags: { customer: "c-7", region: "eu" }, statuses: ["waiting"], place: "Charge" }
+      ]
+      for (const filter of filters) expect([filter, ...detoursOf(filter)]).toEqual([filter])
+    })
+  )
+})

@@ -1,0 +1,251 @@
+/** Runs that are an item of a storage, as a browser has it: they are where they were after a reload. */
+import { readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
+import { assert, describe, it, layer } from "@effect/vitest"
+import { Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
+import { TestClock } from "effect/testing"
+import { rolldown } from "rolldown"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { Chrome, open } from "../../support/chrome.ts"
+import { Form, formWith } from "./form.ts"
+
+/** The storage of a browser, which outlives its pages. */
+class Browser {
+  readonly texts = new Map<string, string>()
+  /** Number of characters that it has room for. */
+  room = Number.POSITIVE_INFINITY
+  /** What the present page has undone. */
+  released: Array<string> = []
+  private page = 0
+
+  /** Loads the page. The one before does nothing any more, and was not told. */
+  load<A, E>(program: Effect.Effect<A, E, Form | Scope.Scope>) {
+    this.released = []
+    const live = Durable.layer(formWith(this.released)).pipe(Layer.provide(this.journal()))
+    return Effect.gen(function* () {
+      // Nothing closes the scope of a page.
+      const services = yield* Layer.buildWithScope(live, yield* Scope.make())
+      return yield* Effect.provideContext(program, services)
+    })
+  }
+
+  /** The journal of the next page. */
+  journal() {
+    const page = ++this.page
+    const storage: MemoryJournal.TextStorage = {
+      getItem: (name) => this.texts.get(name) ?? null,
+      setItem: (name, text) => {
+        if (page !== this.page) return
+        if (text.length > this.room) throw new Error("QuotaExceededError")
+        this.texts.set(name, text)
+      }
+    }
+    return MemoryJournal.inStorage(storage, "form")
+  }
+}
+
+const fork = Form.fork({ name: "" }, { id: "form" })
+
+describe("a form", () => {
+  it.effect("is where it was after a reload, with its store and its deadline", () =>
+    Effect.gen(function* () {
+      const browser = new Browser()
+      yield* browser.load(
+        Effect.gen(function* () {
+          const run = yield* fork
+          yield* run.signal("Name", "Ada")
+          yield* TestClock.adjust("40 minutes")
+        })
+      )
+      yield* browser.load(
+        Effect.gen(function* () {
+          const run = yield* fork
+          yield* TestClock.adjust(1)
+          const { payload, state, status } = yield* run.snapshot
+          assert.deepStrictEqual([status, state, payload], ["waiting", "Edit", { name: "Ada" }])
+          yield* run.signal("Name", "Bob")
+          yield* TestClock.adjust(1)
+          assert.deepStrictEqual((yield* run.snapshot).payload, { name: "Bob" })
+        })
+      )
+      yield* browser.load(
+        Effect.gen(function* () {
+          const run = yield* fork
+          yield* TestClock.adjust("21 minutes")
+          assert.strictEqual((yield* Fiber.join(run.fiber))._tag, "Expired")
+          assert.deepStrictEqual(browser.released, ["form"])
+        })
+      )
+    }).pipe(Effect.scoped)
+  )
+
+  it.effect("is sent after a reload, with what its store has counted", () =>
+    Effect.gen(function* () {
+      const browser = new Browser()
+      const rename = Effect.gen(function* () {
+        yield* Effect.flatMap(fork, (run) => run.signal("Name", "Ada"))
+        yield* TestClock.adjust(1)
+      })
+      yield* browser.load(rename)
+      yield* browser.load(rename)
+      const outcome = yield* browser.load(
+        Effect.gen(function* () {
+          const run = yield* fork
+          yield* run.signal("Send")
+          return yield* Fiber.join(run.fiber)
+        })
+      )
+      assert.deepStrictEqual(outcome, { _tag: "Sent", payload: { name: "Ada", changes: 2 } })
+    }).pipe(Effect.scoped)
+  )
+
+  it.effect("waits while the storage is full, and goes on when there is room", () =>
+    Effect.gen(function* () {
+      const browser = new Browser()
+      yield* browser.load(
+        Effect.gen(function* () {
+          const run = yield* fork
+          yield* TestClock.adjust(1)
+          browser.room = 0
+          const refused = yield* Effect.flip(Durable.start(Form, { name: "another" }, { id: "other" }))
+          assert.match(String(refused), /'form' cannot be written to the storage, which may be full.*QuotaExceeded/)
+          assert.strictEqual((yield* Effect.flip(Durable.get(Form, "other")))._tag, "RunNotFound")
+          // Its time is up, which cannot be written.
+          yield* TestClock.adjust("2 hours")
+          assert.strictEqual((yield* run.snapshot).state, "Edit")
+          browser.room = Number.POSITIVE_INFINITY
+          yield* TestClock.adjust("2 seconds")
+          assert.strictEqual((yield* Fiber.join(run.fiber))._tag, "Expired")
+          assert.deepStrictEqual(browser.released, ["form"])
+        })
+      )
+    }).pipe(Effect.scoped)
+  )
+})
+
+it.effect("a run that was at work before a reload goes on as soon as the storage, which was full then, has room", () =>
+  Effect.gen(function* () {
+    class Upload extends Workflow.define("Upload")
+      .state("Send", Schema.Void, ["Sent"])
+      .exit("Sent", Schema.Void)
+      .start("Send") {}
+    const browser = new Browser()
+    const load = (sending: Effect.Effect<void>) =>
+      Effect.gen(function* () {
+        const upload = Upload.implement({ Send: ({ to }) => Effect.as(sending, to.Sent()) })
+        const live = Layer.provide(Durable.layer(upload), browser.journal())
+        return yield* Layer.buildWithScope(live, yield* Scope.make())
+      })
+    const first = yield* load(Effect.never)
+    yield* TestClock.adjust(1)
+    yield* Effect.provideContext(Durable.start(Upload, undefined, { id: "u-1" }), first)
+    yield* TestClock.adjust(1)
+    browser.room = 0
+    const second = yield* load(Effect.void)
+    const status = Effect.map(Effect.provideContext(Durable.get(Upload, "u-1"), second), ({ status }) => status)
+    yield* TestClock.adjust("1 minute")
+    assert.strictEqual(yield* status, "running")
+    browser.room = Number.POSITIVE_INFINITY
+    yield* TestClock.adjust("2 seconds")
+    assert.strictEqual(yield* status, "done")
+  })
+)
+
+describe("an item of a storage", () => {
+  it.effect("that an earlier release has written is continued", () =>
+    Effect.gen(function* () {
+      const browser = new Browser()
+      browser.texts.set("form", readFileSync(new URL("../formats/storage-1.json", import.meta.url), "utf8"))
+      const outcome = yield* browser.load(
+        Effect.gen(function* () {
+          const run = yield* fork
+          yield* TestClock.adjust(1)
+          assert.deepStrictEqual((yield* run.snapshot).payload, { name: "Ada" })
+          yield* run.signal("Send")
+          return yield* Fiber.join(run.fiber)
+        })
+      )
+      assert.deepStrictEqual(outcome, { _tag: "Sent", payload: { name: "Ada", changes: 1 } })
+    }).pipe(Effect.scoped)
+  )
+
+  it.effect.each(["{", "[]", "null", '{"format":1}', '{"format":99,"runs":[]}'])(
+    "is left alone if it is no journal: %s",
+    (text) =>
+      Effect.gen(function* () {
+        const browser = new Browser()
+        browser.texts.set("form", text)
+        const exit = yield* Effect.exit(browser.load(fork))
+        assert.isTrue(Exit.isFailure(exit))
+        assert.match(
+          String(exit),
+          /'form' in the storage cannot be read as runs of Sluice: remove it, or choose another name/
+        )
+        assert.strictEqual(browser.texts.get("form"), text)
+      }).pipe(Effect.scoped)
+  )
+
+  it.effect("is shared by all who open it in a page", () =>
+    Effect.gen(function* () {
+      const texts = new Map<string, string>()
+      const storage: MemoryJournal.TextStorage = {
+        getItem: (name) => texts.get(name) ?? null,
+        setItem: (name, text) => void texts.set(name, text)
+      }
+      const forms = () => Layer.provide(Durable.layer(formWith([])), MemoryJournal.inStorage(storage, "form"))
+      const outside = () => Layer.provide(Durable.client(Form), MemoryJournal.inStorage(storage, "form"))
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Form, { name: "a" }, { id: "a" })
+        yield* Effect.provide(Durable.start(Form, { name: "b" }, { id: "b" }), outside())
+        assert.strictEqual((yield* Durable.list(Form)).length, 2)
+      }).pipe(Effect.provide(forms()))
+      const kept = yield* Effect.provide(Durable.list(Form), outside())
+      assert.deepStrictEqual(
+        kept.map(({ id }) => id),
+        ["b", "a"]
+      )
+    })
+  )
+})
+
+layer(Chrome.layer, { excludeTestServices: true })("in a real browser", (it) => {
+  it.effect("a form is where it was after a reload", () =>
+    Effect.gen(function* () {
+      const source = (path: string) => fileURLToPath(new URL(`../../../src/${path}`, import.meta.url))
+      const script = yield* Effect.promise(async () => {
+        const bundle = await rolldown({
+          input: fileURLToPath(new URL("tab.ts", import.meta.url)),
+          platform: "browser",
+          resolve: {
+            alias: {
+              "sluice/durable/memory": source("durable/backends/memory/index.ts"),
+              "sluice/durable": source("durable/index.ts"),
+              sluice: source("index.ts")
+            }
+          }
+        })
+        return (await bundle.generate({ format: "esm" })).output[0]
+      })
+      assert.deepStrictEqual(script.imports, [])
+      const page = yield* open("http://form.test")
+      yield* Effect.promise(async () => {
+        await page.route("**/*", (route) =>
+          route.fulfill({ contentType: "text/html", body: `<script type="module">${script.code}</script>` })
+        )
+        const shows = (name: string) =>
+          page.waitForFunction(
+            (expected) => (globalThis as { shown?: string }).shown === expected,
+            JSON.stringify(["waiting", "Edit", { name }])
+          )
+        await page.goto("/")
+        await shows("")
+        await page.evaluate(() => (globalThis as unknown as { rename: (name: string) => void }).rename("Ada"))
+        await shows("Ada")
+        await page.reload()
+        await shows("Ada")
+      })
+    })
+  )
+})

@@ -1,0 +1,100 @@
+/** Values that statements of a `SqlClient` on the file of a journal are given: each is in its column, or refused. */
+import { expect, it } from "@effect/vitest"
+import { Effect } from "effect"
+import { SqlClient } from "effect/sql"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { newFile } from "../files.ts"
+
+/** Gives a program a client, and a table of three columns. */
+const withTable = <A, E>(program: (sql: SqlClient.SqlClient) => Effect.Effect<A, E>) =>
+  Effect.gen(function* () {
+    const filename = yield* newFile
+    const inTable = Effect.flatMap(SqlClient.SqlClient, (sql) =>
+      Effect.andThen(sql`create table orders (a, b, c)`, program(sql))
+    )
+    return yield* Effect.provide(inTable, SqliteJournal.sqlClient({ filename }))
+  })
+
+/** The columns of a row that has a value in each place, and a text in the two others. */
+const columns = (sql: SqlClient.SqlClient, value: unknown) =>
+  Effect.forEach([0, 1, 2], (place) =>
+    Effect.gen(function* () {
+      yield* sql`delete from orders`
+      yield* sql.unsafe(
+        "insert into orders values (?, ?, ?)",
+        [0, 1, 2].map((n) => (n === place ? value : `${n}`))
+      )
+      const [row] = yield* sql`select * from orders`.values
+      expect(row!.filter((_, n) => n !== place)).toEqual(["0", "1", "2"].filter((_, n) => n !== place))
+      return row![place]
+    })
+  )
+
+it.effect("a value is written into its column, wherever it is in the list", () =>
+  withTable((sql) =>
+    Effect.gen(function* () {
+      const values: ReadonlyArray<readonly [given: unknown, written: unknown]> = [
+        [new Date(0), "1970-01-01T00:00:00.000Z"],
+        [true, 1],
+        [false, 0],
+        [undefined, null],
+        [null, null],
+        [7n, 7],
+        [Uint8Array.of(1, 2), Uint8Array.of(1, 2)],
+        [Buffer.from("a"), Uint8Array.of(97)],
+        [Float32Array.of(1), Uint8Array.of(0, 0, 128, 63)]
+      ]
+      for (const [given, written] of values) expect(yield* columns(sql, given)).toEqual([written, written, written])
+    })
+  )
+)
+
+it.effect("any other value is refused with its place, and never with what it holds", () =>
+  withTable((sql) =>
+    Effect.gen(function* () {
+      const values: ReadonlyArray<readonly [given: unknown, type: string]> = [
+        [{ secret: 1 }, "Object"],
+        [{}, "Object"],
+        [Object.create(null), "object"],
+        [["secret"], "Array"],
+        [new Map(), "Map"],
+        [new Date(Number.NaN), "invalid Date"],
+        [new ArrayBuffer(1), "ArrayBuffer"],
+        [() => "secret", "Function"],
+        [Symbol("secret"), "Symbol"]
+      ]
+      for (const [value, type] of values) {
+        for (const list of [
+          [value, "lamp", "x"],
+          ["lamp", value, "x"]
+        ]) {
+          const { message } = yield* Effect.flip(sql.unsafe("insert into orders values (?, ?, ?)", list))
+          const place = list.indexOf(value) + 1
+          expect(message).toBe(
+            `Value ${place} of the statement is of type ${type}: SQLite stores text, numbers, bytes and null`
+          )
+        }
+      }
+      expect(yield* sql`select * from orders`).toEqual([])
+    })
+  )
+)
+
+it.effect("an integer that is too large for a number is read as it was written", () =>
+  withTable((sql) =>
+    Effect.gen(function* () {
+      yield* sql`insert into orders (a) values (${2n ** 60n})`
+      const rows = yield* Effect.provideService(sql`select a from orders`, SqlClient.SafeIntegers, true)
+      expect(rows).toEqual([{ a: 2n ** 60n }])
+    })
+  )
+)
+
+it.effect("parameters can have names", () =>
+  withTable((sql) =>
+    Effect.gen(function* () {
+      yield* sql.unsafe("insert into orders values (:at, $item, ?)", [{ at: new Date(0), item: "lamp" }, true])
+      expect(yield* sql`select * from orders`).toEqual([{ a: "1970-01-01T00:00:00.000Z", b: "lamp", c: 1 }])
+    })
+  )
+)

@@ -1,0 +1,51 @@
+/** A durable run that is cancelled while it is worked on: it is undone, and whoever waits for it is told. */
+import { assert, describe, it } from "@effect/vitest"
+import { Cause, Effect, Exit, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Errors from "sluice/Errors"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { Deeds, keepUp, passing } from "../../support/processes.ts"
+
+class Order extends Workflow.define("Order")
+  .failure(Errors.CompensationFailed)
+  .state("Charge", Schema.String, ["Ship"])
+  .state("Ship", Schema.String, ["Shipped"])
+  .exit("Shipped", Schema.String)
+  .start("Charge") {}
+
+const cancel = Effect.orDie(Durable.cancel(Order, "o-1"))
+
+/** Orders that cancel themselves in a state. */
+const orderOf = (where: string, undone: Array<string>) =>
+  Order.implement({
+    Charge: Order.task("Charge", ({ payload, state, to }) =>
+      Effect.as(state === where ? cancel : Effect.void, to.Ship(payload))
+    ).compensate(
+      { Ship: ({ payload }) => void undone.push(payload) },
+      // It goes on although it is cancelled.
+      { uninterruptible: true }
+    ),
+    Ship: ({ payload, state, to }) => Effect.as(state === where ? cancel : Effect.void, to.Shipped(payload))
+  })
+
+describe.each(["Charge", "Ship"])("in state '%s'", (where) => {
+  it.effect.each([0, 1])("by a process that dies %s times", (deaths) =>
+    Effect.gen(function* () {
+      const memory = new Memory()
+      const undone: Array<string> = []
+      let commits = 0
+      const diesAt = ({ call, isWritten }: { readonly call: string; readonly isWritten: boolean }) =>
+        call === "commit" && isWritten && ++commits <= deaths
+      const exit = Effect.gen(function* () {
+        yield* keepUp(memory, Durable.layer(orderOf(where, undone)), new Deeds(), diesAt)
+        yield* Durable.start(Order, "card", { id: "o-1" })
+        return yield* Effect.exit(Durable.wait(Order, "o-1"))
+      })
+      const outside = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, make(memory)))
+      const ended = yield* passing(Effect.provide(exit, outside))
+      assert.isTrue(ended !== undefined && Exit.isFailure(ended) && Cause.hasInterruptsOnly(ended.cause))
+      assert.deepStrictEqual(undone, ["card"])
+    })
+  )
+})

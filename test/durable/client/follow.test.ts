@@ -1,0 +1,69 @@
+/** Those who follow a durable run are told each visit, once and in order, whoever works on it. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Schema, Stream } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+
+class Count extends Workflow.define("Count")
+  .signal("Go", Schema.Number)
+  .state("Wait", Schema.Number, ["Step"])
+  .state("Step", Schema.Number, ["Step", "Wait", "Done"])
+  .exit("Done", Schema.Number)
+  .start("Wait") {}
+
+const count = Count.implement({
+  Wait: Count.wait("Wait", { Go: ({ payload, signal, to }) => to.Step(payload + signal) }),
+  Step: ({ payload, to }) =>
+    payload >= 500 ? to.Done(payload) : payload % 100 === 0 ? to.Wait(payload) : to.Step(payload + 1)
+})
+
+const memory = () => {
+  const memory = new Memory()
+  const journal = Layer.sync(Durable.Journal, () => make(memory))
+  return { works: Layer.provide(Durable.layer(count), journal), looks: Layer.provide(Durable.client(Count), journal) }
+}
+
+const go = (n: number) => Durable.signal(Count, "c", { signal: "Go", payload: 1, id: `go-${n}` })
+
+/** Follows a run from its start, while it is sent on five times; gives the numbers of its visits. */
+const followed = (looks: Layer.Layer<Count>) =>
+  Effect.gen(function* () {
+    yield* Durable.start(Count, 0, { id: "c" })
+    const all = Stream.runCollect(Stream.map(Durable.follow(Count, "c"), ({ seq }) => seq))
+    const follower = yield* Effect.forkChild(Effect.provide(all, looks))
+    for (let n = 0; n < 5; n++) {
+      yield* TestClock.adjust("1 minute")
+      yield* go(n)
+      yield* go(n)
+    }
+    yield* TestClock.adjust("1 minute")
+    return yield* Fiber.join(follower)
+  })
+
+describe("follow", () => {
+  it.effect.each(["works", "looks"] as const)("tells a process that %s at the journal", (who) => {
+    const layers = memory()
+    return Effect.gen(function* () {
+      const seqs = yield* followed(layers[who])
+      const { length } = yield* Durable.history(Count, "c")
+      assert.isAbove(length, 500)
+      assert.deepStrictEqual(
+        seqs,
+        Array.from({ length }, (_, seq) => seq)
+      )
+    }).pipe(Effect.provide(layers.works))
+  })
+
+  it.effect("goes on from a visit, and fails for a run that never was", () => {
+    const { works } = memory()
+    return Effect.gen(function* () {
+      yield* followed(works)
+      const rest = yield* Stream.runCollect(Durable.follow(Count, "c", { from: 500 }))
+      assert.deepStrictEqual(rest, yield* Durable.history(Count, "c", { from: 500 }))
+      assert.lengthOf(yield* Durable.history(Count, "c", { from: 500, limit: 3 }), 3)
+      assert.strictEqual((yield* Effect.flip(Stream.runDrain(Durable.follow(Count, "no"))))._tag, "RunNotFound")
+    }).pipe(Effect.provide(works))
+  })
+})

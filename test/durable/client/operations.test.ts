@@ -1,0 +1,703 @@
+/** Operations on durable runs, at any moment and whatever happens to their processes. */
+import { assert, describe, it } from "@effect/vitest"
+import { Clock, DateTime, Duration, Effect, Layer, Schedule, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Errors from "sluice/Errors"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { undoAgain } from "../../../src/durable/client/operations.ts"
+import { Deeds, keepUp, passing } from "../../support/processes.ts"
+import { storedClient } from "../storedClient.ts"
+
+const Failure = Schema.Union([Schema.String, Errors.CompensationFailed])
+
+class Job extends Workflow.define("Job")
+  .failure(Failure)
+  .store({ steps: Workflow.cell(Schema.Number, { initial: 0 }) })
+  .signal("Go", Schema.String)
+  .state("First", Schema.String, ["Second"])
+  .state("Second", Schema.String, ["Third"])
+  .state("Third", Schema.String, ["Done", "Off"])
+  .exit("Done", Schema.Number)
+  .exit("Off", Schema.String, { rollback: true })
+  .start("First") {}
+
+const deeds = new Deeds()
+/** Notes what is done, and in which hour. */
+const note = (what: string) =>
+  Effect.map(Clock.currentTimeMillis, (now) => deeds.add(`${Math.floor(now / 3_600_000)}: ${what}`))
+
+const First = Job.task("First", ({ payload, store, to }) =>
+  Effect.as(
+    Effect.andThen(
+      note("first"),
+      store.update("steps", (steps) => steps + 1)
+    ),
+    to.Second(payload)
+  )
+).compensate({ Second: () => note("undo first") })
+const Second = Job.task("Second", ({ payload, store, to }) =>
+  Effect.as(
+    Effect.andThen(
+      note("second"),
+      store.update("steps", (steps) => steps + 1)
+    ),
+    to.Third(payload)
+  )
+).compensate({ Third: () => note("undo second") })
+/** Whether the last state fails, whatever its payload. */
+let isDown = false
+const Third = Job.task("Third", ({ payload, store, to }) =>
+  Effect.gen(function* () {
+    yield* note("third")
+    if (isDown || payload === "no") return yield* Effect.fail("no")
+    return payload === "off" ? to.Off(payload) : to.Done(yield* store.get("steps"))
+  })
+)
+
+const handlers = { First, Second, Third }
+
+/** Does something with runs from another process than the one that works on them, which `die` ends. */
+const among = <A, E>(
+  live: Layer.Layer<Job, never, Durable.Journal>,
+  use: (die: () => void) => Effect.Effect<A, E, Job | Durable.Journal>
+) => {
+  const memory = new Memory()
+  const outside = Layer.provideMerge(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))
+  return Effect.gen(function* () {
+    deeds.takeAll()
+    const die = yield* keepUp(memory, live, deeds)
+    return yield* use(die)
+  }).pipe(Effect.provide(outside), passing)
+}
+
+const standingOf = (id: string) =>
+  Effect.map(
+    Durable.get(Job, id),
+    ({ reason, state, status }) => `${status} at ${state}${reason === undefined ? "" : `: ${reason}`}`
+  )
+
+const hours = (n: number) => Effect.sleep(Duration.hours(n))
+
+const waits = Job.wait("Second", { Go: ({ signal, to }) => to.Third(signal) }).compensate({
+  Third: () => note("undo second")
+})
+const endless = Job.task("First", ({ payload, to }) => Effect.delay(Effect.succeed(to.Second(payload)), "1000 days"))
+
+describe("pause", () => {
+  it.effect("lets a transition that takes effect later wait for its time", () =>
+    Effect.gen(function* () {
+      const later = Job.task("Second", ({ payload, to }) => to.Third.after("10 hours", payload))
+      yield* among(Durable.layer(Job.implement({ ...handlers, Second: later })), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "a", { id: "j" })
+          yield* hours(1)
+          yield* Durable.pause(Job, "j")
+          yield* hours(1)
+          assert.strictEqual(yield* standingOf("j"), "paused at Third")
+          yield* Durable.resume(Job, "j")
+          yield* hours(20)
+          assert.strictEqual(yield* standingOf("j"), "done at Done")
+        })
+      )
+      assert.deepStrictEqual(deeds.takeAll(), ["0: first", "10: third"])
+    })
+  )
+  it.effect("lets a run that begins later wait for its time", () =>
+    Effect.gen(function* () {
+      yield* among(Durable.layer(Job.implement(handlers)), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "a", { id: "j", at: DateTime.makeUnsafe(Duration.toMillis("10 hours")) })
+          yield* hours(1)
+          yield* Durable.pause(Job, "j")
+          yield* hours(1)
+          yield* Durable.resume(Job, "j")
+          yield* hours(20)
+        })
+      )
+      assert.deepStrictEqual(deeds.takeAll(), ["10: first", "10: second", "10: third"])
+    })
+  )
+  it.effect("keeps the attempts and the time of the next one", () =>
+    Effect.gen(function* () {
+      const tries = Job.task("Second", ({ attempt, payload, to }) =>
+        Effect.andThen(note(`try ${attempt}`), attempt < 3 ? Effect.fail("busy") : Effect.succeed(to.Third(payload)))
+      )
+        .retry({ times: 3, schedule: Schedule.spaced("10 hours") })
+        .catch(({ to }) => to.Third("gave up"))
+      yield* among(Durable.layer(Job.implement({ ...handlers, Second: tries })), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "a", { id: "j" })
+          yield* hours(11)
+          yield* Durable.pause(Job, "j")
+          yield* hours(1)
+          yield* Durable.resume(Job, "j")
+          yield* hours(40)
+        })
+      )
+      assert.deepStrictEqual(deeds.takeAll(), ["0: first", "0: try 1", "10: try 2", "20: try 3", "20: third"])
+    })
+  )
+})
+
+describe("timeout", () => {
+  it.effect("of a run that begins later counts from then", () =>
+    among(Durable.layer(Job.implement(handlers)), () =>
+      Effect.gen(function* () {
+        const at = DateTime.makeUnsafe(Duration.toMillis("10 hours"))
+        yield* Durable.start(Job, "a", { id: "j", at, timeout: Duration.hours(1) })
+        yield* hours(20)
+        assert.strictEqual(yield* standingOf("j"), "done at Done")
+      })
+    )
+  )
+  it.effect("ends a run while its transition waits to take effect", () =>
+    Effect.gen(function* () {
+      const later = Job.task("Second", ({ payload, to }) => to.Third.after("10 hours", payload))
+      yield* among(Durable.layer(Job.implement({ ...handlers, Second: later })), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "a", { id: "j", timeout: Duration.hours(5) })
+          yield* hours(20)
+          assert.match(yield* standingOf("j"), /^failed at Third: .*5h/)
+        })
+      )
+      assert.deepStrictEqual(deeds.takeAll(), ["0: first", "5: undo first"])
+    })
+  )
+  it.effect("does not hide why a run is undone that its process has left", () =>
+    Effect.gen(function* () {
+      const slow = Job.task("First", ({ payload, to }) => to.Second(payload)).compensate({
+        Second: () => Effect.delay(note("undo first"), "3 hours")
+      })
+      yield* among(Durable.layer(Job.implement({ First: slow, Second, Third })), (die) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "no", { id: "j", timeout: Duration.hours(1) })
+          yield* hours(2)
+          die()
+          yield* hours(20)
+          assert.strictEqual(yield* standingOf("j"), "failed at Third: no")
+        })
+      )
+    })
+  )
+})
+
+describe("cancel", () => {
+  it.effect("ends a run that waits, and undoes it", () =>
+    Effect.gen(function* () {
+      yield* among(Durable.layer(Job.implement({ ...handlers, Second: waits })), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "a", { id: "j" })
+          yield* hours(1)
+          yield* Durable.cancel(Job, "j")
+          yield* hours(1)
+          assert.match(yield* standingOf("j"), /^cancelled at Second/)
+        })
+      )
+      assert.deepStrictEqual(deeds.takeAll(), ["0: first", "1: undo first"])
+    })
+  )
+  it.effect("interrupts a state that is at work", () =>
+    Effect.gen(function* () {
+      const slow = Job.task("Second", ({ payload, to }) =>
+        Effect.delay(Effect.succeed(to.Third(payload)), "10 hours").pipe(Effect.onInterrupt(() => note("interrupted")))
+      )
+      yield* among(Durable.layer(Job.implement({ ...handlers, Second: slow })), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "a", { id: "j" })
+          yield* hours(1)
+          yield* Durable.cancel(Job, "j")
+          yield* hours(1)
+          assert.match(yield* standingOf("j"), /^cancelled at Second/)
+        })
+      )
+      assert.deepStrictEqual(deeds.takeAll(), ["0: first", "1: interrupted", "1: undo first"])
+    })
+  )
+  it.effect("does not change why a run has failed that is being undone", () =>
+    Effect.gen(function* () {
+      const slow = Job.task("First", ({ payload, to }) => to.Second(payload)).compensate({
+        Second: () => Effect.delay(note("undo first"), "3 hours")
+      })
+      for (const dies of [false, true]) {
+        yield* among(Durable.layer(Job.implement({ First: slow, Second, Third })), (die) =>
+          Effect.gen(function* () {
+            yield* Durable.start(Job, "no", { id: "j" })
+            yield* hours(1)
+            yield* Durable.cancel(Job, "j")
+            if (dies) die()
+            yield* hours(20)
+            assert.strictEqual(yield* standingOf("j"), "failed at Third: no")
+          })
+        )
+      }
+    })
+  )
+})
+
+it.effect("cancel without compensations ends a run, and undoes nothing; so does its older name", () =>
+  Effect.gen(function* () {
+    yield* among(Durable.layer(Job.implement({ ...handlers, Second: waits })), () =>
+      Effect.gen(function* () {
+        yield* Durable.start(Job, "a", { id: "j" })
+        yield* Durable.start(Job, "a", { id: "k" })
+        yield* Durable.start(Job, "a", { id: "l" })
+        yield* hours(1)
+        yield* Durable.cancel(Job, "j", { compensate: false })
+        yield* Durable.terminate(Job, "k")
+        yield* Durable.cancel(Job, "l", { compensate: undefined })
+        yield* hours(1)
+        for (const id of ["j", "k", "l"]) assert.match(yield* standingOf(id), /^cancelled at Second/)
+      })
+    )
+    assert.deepStrictEqual(deeds.takeAll(), ["0: first", "0: first", "0: first", "1: undo first"])
+  })
+)
+
+it.effect("the history of a run has the names of its operators, whatever comes of it", () =>
+  among(Durable.layer(Job.implement({ ...handlers, Second: waits })), (die) =>
+    Effect.gen(function* () {
+      const by = <A, E, R>(name: string, effect: Effect.Effect<A, E, R>) =>
+        Effect.andThen(Effect.provideService(effect, Durable.Operator, name), hours(1))
+      const actions = (id: string) =>
+        Effect.map(Durable.actions(Job, id), (actions) =>
+          actions.map(({ action, at, by, signal = action }) => {
+            const hour = Math.floor(DateTime.toEpochMillis(at) / 3_600_000)
+            return `${hour}: ${signal} ${by}`
+          })
+        )
+      yield* by("Bob", Durable.start(Job, "a", { id: "j" }))
+      yield* by("Ada", Durable.pause(Job, "j"))
+      yield* by("Bob", Durable.resume(Job, "j"))
+      die()
+      yield* by("Eve", Durable.cancel(Job, "j"))
+      yield* by("Ada", Durable.rewind(Job, "j", { to: 0 }))
+      yield* by("Ada", Durable.fork(Job, "j", { from: 0, id: "k" }))
+      // Programs need no name.
+      yield* Durable.cancel(Job, "j")
+      yield* hours(1)
+      yield* Durable.retry(Job, "j")
+      yield* Durable.signal(Job, "j", { signal: "Go", payload: "b" })
+      yield* hours(1)
+      assert.deepStrictEqual(yield* actions("j"), [
+        "0: start Bob",
+        "1: pause Ada",
+        "2: resume Bob",
+        "3: cancel Eve",
+        "4: rewind Ada"
+      ])
+      assert.deepStrictEqual(yield* actions("k"), ["5: fork Ada"])
+      assert.deepStrictEqual(yield* Durable.wait(Job, "j"), { _tag: "Done", payload: 1 })
+      yield* Durable.start(Job, "no", { id: "l" })
+      yield* hours(1)
+      yield* by("Eve", Durable.terminate(Job, "l"))
+      assert.deepStrictEqual(yield* actions("l"), ["9: terminate Eve"])
+      yield* by("Ada", Durable.start(Job, "a", { id: "m" }))
+      yield* by("Ada", Durable.start(Job, "a", { id: "m" }))
+      const go = { signal: "Go", payload: "b", id: "mail-17" } as const
+      yield* by("Eve", Durable.signal(Job, "m", go))
+      yield* by("Eve", Durable.signal(Job, "m", go))
+      yield* by("Bob", Effect.flip(Durable.signal(Job, "m", { ...go, id: "mail-18" })))
+      yield* by("Ada", Durable.retry(Job, "m", { visit: 0 }))
+      yield* by("Ada", Durable.fork(Job, "m", { from: 0, id: "n" }))
+      assert.deepStrictEqual(yield* actions("m"), ["10: start Ada", "12: Go Eve", "15: rewind Ada"])
+      assert.deepStrictEqual(yield* actions("n"), ["16: fork Ada"])
+    })
+  )
+)
+
+describe("what could not be undone", () => {
+  let isBroken = true
+  const unruly = Job.task("Second", ({ payload, to }) => to.Third(payload)).compensate({
+    Third: () => Effect.andThen(note("undo second"), isBroken ? Effect.fail("stuck") : Effect.void)
+  })
+  it.effect("is undone again, and the run has failed for its own reason", () =>
+    Effect.gen(function* () {
+      isBroken = true
+      yield* among(Durable.layer(Job.implement({ First, Second: unruly, Third })), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "no", { id: "j" })
+          yield* hours(1)
+          assert.match(yield* standingOf("j"), /^failed at Third: .*could not be rolled back/)
+          // Only one of its two steps is undone.
+          for (const from of [undefined, { Third: "a" }])
+            assert.strictEqual((yield* Effect.flip(Durable.retry(Job, "j", { from })))._tag, "RunNotReady")
+          isBroken = false
+          yield* Durable.undoAgain(Job, "j")
+          yield* hours(1)
+          assert.strictEqual(yield* standingOf("j"), "failed at Third: no")
+        })
+      )
+      assert.deepStrictEqual(deeds.takeAll(), [
+        "0: first",
+        "0: third",
+        "0: undo second",
+        "0: undo first",
+        "1: undo second"
+      ])
+    })
+  )
+  it.effect("is undone again on the way to an exit, which the run reaches", () =>
+    Effect.gen(function* () {
+      isBroken = true
+      yield* among(Durable.layer(Job.implement({ First, Second: unruly, Third })), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "off", { id: "j" })
+          yield* hours(1)
+          assert.match(yield* standingOf("j"), /^failed at Off: .*could not be rolled back/)
+          isBroken = false
+          yield* Durable.undoAgain(Job, "j")
+          yield* hours(1)
+          assert.strictEqual(yield* standingOf("j"), "undone at Off")
+          assert.deepStrictEqual(yield* Durable.wait(Job, "j"), { _tag: "Off", payload: "off" })
+        })
+      )
+    })
+  )
+  it.effect("is undone again by a program without the definition", () =>
+    Effect.gen(function* () {
+      isBroken = true
+      yield* among(Durable.layer(Job.implement({ First, Second: unruly, Third })), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "no", { id: "j" })
+          yield* Durable.start(Job, "off", { id: "k" })
+          yield* hours(1)
+          isBroken = false
+          const client = yield* storedClient("Job")
+          yield* undoAgain(client, "j")
+          yield* undoAgain(client, "k")
+          yield* hours(1)
+          assert.strictEqual(yield* standingOf("j"), "failed at Third: no")
+          assert.strictEqual(yield* standingOf("k"), "undone at Off")
+        })
+      )
+      assert.strictEqual(deeds.count("1: undo second"), 2)
+    })
+  )
+  it.effect("counts as undone when somebody says so", () =>
+    Effect.gen(function* () {
+      isBroken = true
+      yield* among(Durable.layer(Job.implement({ First, Second: unruly, Third })), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "no", { id: "j" })
+          yield* hours(1)
+          yield* Durable.resolve(Job, "j", "by hand")
+          assert.match(yield* standingOf("j"), /by hand/)
+          yield* Effect.flip(Durable.wait(Job, "j"))
+        })
+      )
+    })
+  )
+})
+
+describe("retry of a visit, and fork", () => {
+  it.effect("begin with the payload and the store of then", () =>
+    Effect.gen(function* () {
+      yield* among(Durable.layer(Job.implement(handlers)), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "a", { id: "j" })
+          yield* hours(1)
+          yield* Durable.retry(Job, "j", { visit: 1 })
+          yield* Durable.fork(Job, "j", { from: 1, id: "k" })
+          yield* hours(1)
+          assert.deepStrictEqual(yield* Durable.wait(Job, "j"), { _tag: "Done", payload: 2 })
+          assert.deepStrictEqual(yield* Durable.wait(Job, "k"), { _tag: "Done", payload: 2 })
+          assert.deepStrictEqual(
+            (yield* Durable.history(Job, "j")).map(({ state }) => state),
+            ["First", "Second", "Third", "Done", "Second", "Third", "Done"]
+          )
+        })
+      )
+    })
+  )
+})
+
+it.effect("a visit is retried under its older name, and has to be there", () =>
+  Effect.gen(function* () {
+    yield* among(Durable.layer(Job.implement(handlers)), () =>
+      Effect.gen(function* () {
+        yield* Durable.start(Job, "a", { id: "j" })
+        yield* hours(1)
+        yield* Durable.rewind(Job, "j", { to: 2 })
+        yield* hours(1)
+        assert.lengthOf(yield* Durable.history(Job, "j"), 6)
+        const missing = Effect.flip(Durable.retry(Job, "j", { visit: 17 }))
+        assert.strictEqual((yield* missing)._tag, "VisitNotFound")
+      })
+    )
+  })
+)
+
+describe("retry", () => {
+  it.effect("goes on where the run has failed, with another payload if there is one", () =>
+    Effect.gen(function* () {
+      isDown = true
+      yield* among(Durable.layer(Job.implement(handlers)), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "a", { id: "j" })
+          yield* Durable.start(Job, "a", { id: "k" })
+          yield* Durable.start(Job, "a", { id: "l" })
+          yield* hours(1)
+          isDown = false
+          yield* Durable.retry(Job, "j", { from: undefined, visit: undefined })
+          yield* Durable.retry(Job, "k", { from: { Third: "other" } })
+          // The older form.
+          yield* Durable.retry(Job, "l", { state: "Third", payload: "other" })
+          yield* hours(1)
+          for (const id of ["j", "k", "l"]) assert.strictEqual(yield* standingOf(id), "done at Done")
+        })
+      )
+    })
+  )
+  it.effect("gives a run its time again", () =>
+    Effect.gen(function* () {
+      yield* among(Durable.layer(Job.implement({ ...handlers, Second: waits })), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "a", { id: "j", timeout: Duration.hours(1) })
+          yield* hours(2)
+          assert.match(yield* standingOf("j"), /^failed at Second/)
+          yield* Durable.retry(Job, "j")
+          yield* Effect.sleep(1000)
+          yield* Job.signal("j", "Go", "x")
+          yield* hours(1)
+          assert.strictEqual(yield* standingOf("j"), "done at Done")
+        })
+      )
+    })
+  )
+})
+
+describe("signal", () => {
+  it.effect("is kept until it is waited for, also when the process dies", () =>
+    Effect.gen(function* () {
+      const slow = Job.task("First", ({ payload, to }) => Effect.delay(Effect.succeed(to.Second(payload)), "2 hours"))
+      yield* among(Durable.layer(Job.implement({ ...handlers, First: slow, Second: waits })), (die) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "a", { id: "j" })
+          yield* hours(1)
+          yield* Job.signal("j", "Go", "one")
+          yield* Job.signal("j", "Go", "two")
+          die()
+          yield* hours(3)
+          assert.strictEqual(yield* standingOf("j"), "done at Done")
+          assert.deepStrictEqual(
+            (yield* Durable.history(Job, "j")).map((visit) => ("payload" in visit ? visit.payload : undefined)),
+            ["a", "a", "one", 0]
+          )
+          assert.strictEqual((yield* Effect.flip(Job.signal("j", "Go", "late")))._tag, "RunNotFound")
+        })
+      )
+    })
+  )
+})
+
+it.effect("runs that wait for the end of others leave them their place", () =>
+  Effect.gen(function* () {
+    class Tree extends Workflow.define("Tree")
+      .failure(Errors.CompensationFailed)
+      .state("Choose", Schema.Int, ["Grow", "Rest"])
+      .state("Grow", Schema.Int, ["Rest"])
+      .state("Rest", Schema.Int, ["Done"])
+      .exit("Done", Schema.Int)
+      .start("Choose") {}
+    const tree = Tree.implement({
+      Choose: Tree.route("Choose", ({ payload, to }) => (payload === 0 ? to.Rest(payload) : to.Grow(payload))),
+      Grow: Tree.call("Grow", Tree, ({ payload }) => payload - 1, { Done: ({ payload, to }) => to.Rest(payload) }),
+      Rest: Tree.pause("Rest", "1 day", ({ payload, to }) => to.Done(payload))
+    })
+    const memory = new Memory()
+    const outside = Layer.provide(Durable.client(Tree), Layer.succeed(Durable.Journal, make(memory)))
+    const runs = yield* Effect.gen(function* () {
+      yield* keepUp(memory, Durable.layer(tree, { concurrency: 1 }))
+      yield* Durable.start(Tree, 3, { id: "t" })
+      yield* hours(1)
+      yield* Durable.cancel(Tree, "t")
+      yield* hours(1)
+      return yield* Durable.list(Tree)
+    }).pipe(Effect.provide(outside), passing)
+    assert.deepStrictEqual(
+      runs?.map(({ status }) => status),
+      ["cancelled", "cancelled", "cancelled", "cancelled"]
+    )
+  })
+)
+
+it.effect("the end of a run that was called does not hurry the next attempt", () =>
+  Effect.gen(function* () {
+    class Part extends Workflow.define("Part")
+      .failure(Failure)
+      .state("Work", Schema.String, ["Done"])
+      .exit("Done", Schema.String)
+      .start("Work") {}
+    const part = Part.implement({
+      Work: Part.task("Work", ({ payload, to }) =>
+        Effect.andThen(note("work"), payload === "" ? Effect.succeed(to.Done(payload)) : Effect.fail("closed"))
+      )
+    })
+    const calls = Job.call("Second", Part, ({ payload }) => payload, { Done: ({ to }) => to.Third("open") })
+      .retry({ times: 2, schedule: Schedule.spaced("10 hours") })
+      .catch(({ to }) => to.Third("closed"))
+    const live = Layer.provideMerge(Durable.layer(Job.implement({ ...handlers, Second: calls })), Durable.layer(part))
+    yield* among(live, () => Effect.andThen(Durable.start(Job, "a", { id: "j" }), hours(40)))
+    assert.deepStrictEqual(deeds.takeAll(), ["0: first", "0: work", "10: work", "20: work", "20: third"])
+  })
+)
+
+describe("a run that ends its process each time", () => {
+  let kill: (() => void) | undefined
+  /** Ends the process while it can. */
+  const deadly = Effect.suspend(() => {
+    kill?.()
+    return note("done")
+  })
+  const blocked = (live: Layer.Layer<Job, never, Durable.Journal>, input: string, then: string) =>
+    among(live, (die) =>
+      Effect.gen(function* () {
+        kill = die
+        yield* Durable.start(Job, input, { id: "j" })
+        yield* Durable.start(Job, "a", { id: "k" })
+        yield* hours(1)
+        assert.match(yield* standingOf("j"), /^blocked at .*: Poison run: its process died 4 times/)
+        kill = undefined
+        yield* hours(1)
+        assert.match(yield* standingOf("j"), /^blocked/)
+        yield* Durable.retry(Job, "j")
+        yield* hours(1)
+        assert.strictEqual(yield* standingOf("j"), then)
+        assert.strictEqual(yield* standingOf("k"), "done at Done")
+      })
+    )
+
+  it.effect("is blocked, and goes on with its state when somebody says so", () => {
+    const Second = Job.task("Second", ({ input, payload, to }) =>
+      Effect.as(input === "deadly" ? deadly : Effect.void, to.Third(payload))
+    )
+    return blocked(
+      Durable.layer(Job.implement({ ...handlers, Second }), { maxRecoveries: 3 }),
+      "deadly",
+      "done at Done"
+    )
+  })
+
+  it.effect("is undone when it is cancelled, and does not begin again", () => {
+    const First = Job.task("First", ({ payload, to }) => to.Second(payload)).compensate({
+      Second: () => note("undone")
+    })
+    const Second = Job.task("Second", ({ payload, to }) => Effect.as(deadly, to.Third(payload)))
+    const live = Durable.layer(Job.implement({ ...handlers, First, Second }), { maxRecoveries: 1 })
+    return among(live, (die) =>
+      Effect.gen(function* () {
+        kill = die
+        for (const id of ["j", "k"]) yield* Durable.start(Job, "a", { id })
+        yield* hours(1)
+        deeds.takeAll()
+        yield* Durable.cancel(Job, "j")
+        yield* Durable.terminate(Job, "k")
+        yield* hours(1)
+        assert.match(yield* standingOf("j"), /^cancelled/)
+        assert.match(yield* standingOf("k"), /^cancelled/)
+        assert.deepStrictEqual(deeds.takeAll(), ["1: undone"])
+      })
+    )
+  })
+
+  it.effect("is blocked while it is undone, and is undone further when somebody says so", () => {
+    const First = Job.task("First", ({ payload, to }) => to.Second(payload)).compensate({ Second: () => deadly })
+    return blocked(
+      Durable.layer(Job.implement({ ...handlers, First }), { maxRecoveries: 3 }),
+      "no",
+      "failed at Third: no"
+    )
+  })
+})
+
+describe("a process that stops", () => {
+  /** Works on runs until the scope closes, as a process does that is told to end. */
+  const working = (memory: Memory, live: Layer.Layer<Job, never, Durable.Journal>) =>
+    Layer.build(
+      Layer.provide(
+        Layer.fresh(live),
+        Layer.sync(Durable.Journal, () => make(memory))
+      )
+    )
+
+  it.effect("leaves a state that is at work to the next one, which begins it again", () =>
+    Effect.gen(function* () {
+      deeds.takeAll()
+      const slow = Job.task("Second", ({ payload, to }) =>
+        Effect.andThen(note("begin second"), Effect.delay(Effect.succeed(to.Third(payload)), "3 hours"))
+      )
+      const live = Durable.layer(Job.implement({ ...handlers, Second: slow }), { stopWithin: "1 hour" })
+      const memory = new Memory()
+      const outside = Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Job, "a", { id: "j" })
+        yield* Effect.scoped(Effect.andThen(working(memory, live), hours(1)))
+        assert.strictEqual(yield* standingOf("j"), "running at Second")
+        yield* working(memory, live)
+        yield* hours(10)
+        assert.strictEqual(yield* standingOf("j"), "done at Done")
+      }).pipe(Effect.provide(outside), passing)
+      assert.deepStrictEqual(deeds.takeAll(), ["0: first", "0: begin second", "2: begin second", "5: third"])
+    })
+  )
+
+  it.effect("leaves what it has not undone yet to the next one", () =>
+    Effect.gen(function* () {
+      deeds.takeAll()
+      const slowly =
+        (what: string) =>
+        ({ payload }: { readonly payload: string }) =>
+          Effect.delay(note(`undo ${what} ${payload}`), "2 hours")
+      const live = Durable.layer(
+        Job.implement({
+          First: Job.task("First", ({ payload, to }) => to.Second(payload)).compensate({ Second: slowly("first") }),
+          Second: Job.task("Second", ({ payload, to }) => to.Third(payload)).compensate({ Third: slowly("second") }),
+          Third
+        }),
+        { stopWithin: "30 minutes" }
+      )
+      const memory = new Memory()
+      const outside = Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Job, "no", { id: "j" })
+        yield* Durable.start(Job, "off", { id: "k" })
+        yield* Effect.scoped(Effect.andThen(working(memory, live), hours(1)))
+        assert.strictEqual(yield* standingOf("j"), "undoing at Third: no")
+        yield* working(memory, live)
+        yield* hours(10)
+        assert.strictEqual(yield* standingOf("j"), "failed at Third: no")
+        assert.strictEqual(yield* standingOf("k"), "undone at Off")
+      }).pipe(Effect.provide(outside), passing)
+      assert.deepStrictEqual(deeds.takeAll(), [
+        "0: third",
+        "0: third",
+        "3: undo second no",
+        "3: undo second off",
+        "5: undo first no",
+        "5: undo first off"
+      ])
+    })
+  )
+})
+
+it.effect("a run hears what another process has sent before its own one sent something else", () =>
+  Effect.gen(function* () {
+    const memory = new Memory()
+    const journal = make(memory)
+    // The other process is heard of late.
+    const rings: Array<() => void> = []
+    const own: typeof journal.own = (changed) => journal.own(() => rings.push(changed))
+    const live = Durable.layer(Job.implement({ ...handlers, First: endless }))
+    const outside = Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, make(memory)))
+    yield* Effect.gen(function* () {
+      const inside = yield* Layer.build(Layer.provide(live, Layer.succeed(Durable.Journal, { ...journal, own })))
+      yield* Effect.provide(Durable.start(Job, "a", { id: "j" }), inside)
+      yield* Durable.cancel(Job, "j")
+      yield* Effect.provide(Job.signal("j", "Go", "on"), inside)
+      for (const ring of rings) ring()
+      yield* hours(1)
+      assert.match(yield* standingOf("j"), /^cancelled at First/)
+    }).pipe(Effect.provide(outside), passing)
+  })
+)

@@ -1,0 +1,196 @@
+/** One program, whatever keeps its runs: it says and does the same, and nothing in it changes but the Layers around it. */
+import { assert, describe, layer } from "@effect/vitest"
+import { Effect, Fiber, Layer, Schedule, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Errors from "sluice/Errors"
+import { Deeds } from "../../support/processes.ts"
+import { memoryJournal, type Open, sqliteJournal } from "../kinds.ts"
+import { postgresJournal, serverOfTests } from "../postgres.ts"
+
+const Failure = Schema.Union([Schema.String, Errors.CompensationFailed])
+
+class Hotel extends Workflow.define("Hotel")
+  .failure(Failure)
+  .state("Book", Schema.String, ["Confirm"])
+  .state("Confirm", Schema.String, ["Booked", "Full"])
+  .exit("Booked", Schema.String)
+  .exit("Full", Schema.String, { rollback: true })
+  .start("Book") {}
+
+const ways = [
+  "Act",
+  "Later",
+  "Wait",
+  "GiveUp",
+  "Pause",
+  "Ask",
+  "Retry",
+  "Catch",
+  "TimeOut",
+  "Split",
+  "Race",
+  "Each",
+  "Call",
+  "CallFull",
+  "CallClosed"
+] as const
+
+const ends = ["ok", "no", "off"] as const
+
+/** Which way a trip takes, and how it ends. */
+const Input = Schema.Struct({ way: Schema.Literals(ways), end: Schema.Literals(ends) })
+
+class Trip extends Workflow.define("Trip")
+  .failure(Failure)
+  .store({ steps: Workflow.cell(Schema.Number, { initial: 0 }) })
+  .signal("Go", Schema.String)
+  .state("Plan", Input, ways)
+  .state("Act", Schema.String, ["Pay"])
+  .state("Later", Schema.String, ["Pay"])
+  .state("Wait", Schema.String, ["Pay"])
+  .state("GiveUp", Schema.String, ["Pay"])
+  .state("Pause", Schema.String, ["Pay"])
+  .state("Ask", Schema.String, ["Pay"])
+  .state("Retry", Schema.String, ["Pay"])
+  .state("Catch", Schema.String, ["Pay"])
+  .state("TimeOut", Schema.String, ["Pay"])
+  .state("Split", Schema.String, ["Pay"])
+  .state("Race", Schema.String, ["Pay"])
+  .state("Each", Schema.String, ["Pay"])
+  .state("Call", Schema.String, ["Pay"])
+  .state("CallFull", Schema.String, ["Pay"])
+  .state("CallClosed", Schema.String, ["Pay"])
+  .state("Pay", Schema.String, ["Done", "Off"])
+  .exit("Done", Schema.Struct({ receipt: Schema.String, steps: Schema.Number }))
+  .exit("Off", Schema.String, { rollback: true })
+  .start("Plan") {}
+
+const deeds = new Deeds()
+const note = (what: string) => Effect.sync(() => deeds.add(what))
+const undo = { Pay: ({ payload }: { readonly payload: string }) => note(`undo ${payload}`) }
+
+const hotel = {
+  Book: Hotel.task("Book", ({ payload, to }) => Effect.as(note("book"), to.Confirm(payload))).compensate({
+    Confirm: () => note("unbook")
+  }),
+  Confirm: Hotel.task("Confirm", ({ payload, to }) => {
+    if (payload === "closed") return Effect.fail(payload)
+    return Effect.succeed(payload === "full" ? to.Full(payload) : to.Booked.after("10 millis", payload))
+  })
+}
+
+const busy = Effect.andThen(note("try"), Effect.fail("busy"))
+
+const trip = {
+  Plan: Trip.task("Plan", ({ payload: { end, way }, store, to }) =>
+    Effect.as(
+      Effect.andThen(
+        note("plan"),
+        store.update("steps", (steps) => steps + 1)
+      ),
+      to[way](end)
+    )
+  ).compensate(Object.fromEntries(ways.map((way) => [way, () => note("undo plan")]))),
+  Act: Trip.task("Act", ({ payload, to }) => Effect.as(note("act"), to.Pay(payload))).compensate(undo),
+  Later: Trip.task("Later", ({ payload, to }) => to.Pay.after("20 millis", payload)).compensate(undo),
+  Wait: Trip.wait("Wait", { Go: ({ signal, to }) => Effect.as(note(signal), to.Pay(signal)) }).compensate(undo),
+  GiveUp: Trip.wait("GiveUp", { Go: ({ signal, to }) => to.Pay(signal) })
+    .after("20 millis", ({ to }) => Effect.as(note("late"), to.Pay("late")))
+    .compensate(undo),
+  Pause: Trip.pause("Pause", "20 millis", ({ payload, to }) => to.Pay(payload)),
+  Ask: Trip.poll(
+    "Ask",
+    ({ payload, pending, to }) => Effect.map(note("ask"), () => (deeds.count("ask") === 3 ? to.Pay(payload) : pending)),
+    { schedule: Schedule.spaced("5 millis") }
+  )
+    .catch(Effect.die)
+    .compensate(undo),
+  Retry: Trip.task("Retry", ({ attempt, payload, to }) => (attempt < 3 ? busy : to.Pay(payload)))
+    .retry({ times: 3, schedule: Schedule.spaced("5 millis") })
+    .compensate(undo),
+  Catch: Trip.task("Catch", () => busy)
+    .retry({ times: 1 })
+    .catch(({ attempt, error, to }) => Effect.as(note("caught"), to.Pay(`${error} after ${attempt}`)))
+    .compensate(undo),
+  TimeOut: Trip.wait("TimeOut", { Go: ({ signal, to }) => to.Pay(signal) })
+    .timeout("20 millis")
+    .catch(({ error, to }) => Effect.as(note("caught"), to.Pay(error._tag))),
+  Split: Trip.split("Split", {
+    map: () => Effect.as(Effect.delay(note("map"), "5 millis"), 2),
+    car: () => Effect.as(note("car"), 1)
+  })
+    .journal({ car: Schema.Number })
+    .compensate({ car: () => note("return the car") })
+    .join(Join.all, ({ results: { car, map }, to }) => to.Pay(`${car + map}`)),
+  Race: Trip.split("Race", { train: () => Effect.succeed("train"), bus: () => Effect.never })
+    .join(Join.any, ({ results, to }) => to.Pay(results.value))
+    .catch(Effect.die),
+  Each: Trip.forEach(
+    "Each",
+    ({ payload }) => [...payload],
+    ({ item }) => Effect.as(note(item), item)
+  )
+    .journal(Schema.String)
+    .join(Join.all, ({ results, to }) => to.Pay(results.join("-"))),
+  Call: Trip.call("Call", Hotel, ({ payload }) => payload, {
+    Booked: ({ result, to }) => to.Pay(result),
+    Full: ({ to }) => to.Pay("full")
+  }),
+  CallFull: Trip.call("CallFull", Hotel, () => "full", {
+    Booked: ({ result, to }) => to.Pay(result),
+    Full: ({ to }) => to.Pay("full")
+  }),
+  CallClosed: Trip.call("CallClosed", Hotel, () => "closed", {
+    Booked: ({ result, to }) => to.Pay(result),
+    Full: ({ to }) => to.Pay("full")
+  }).catch(({ error, to }) => to.Pay(`${error}`)),
+  Pay: Trip.task("Pay", ({ input, payload, store, to }) =>
+    Effect.gen(function* () {
+      yield* note(`pay ${payload}`)
+      if (input.end === "no") return yield* Effect.fail("declined")
+      return input.end === "off" ? to.Off(payload) : to.Done({ receipt: payload, steps: yield* store.get("steps") })
+    })
+  )
+}
+
+/** What comes of a trip, and what it did. */
+const travel = (input: typeof Input.Type) =>
+  Effect.gen(function* () {
+    const id = `${input.way} ${input.end}`
+    const run = yield* Effect.forkChild(Effect.result(Trip.run(input, { id })))
+    if (input.way === "Wait") yield* Effect.retry(Trip.signal(id, "Go", "go"), Schedule.spaced("5 millis"))
+    return { outcome: yield* Fiber.join(run), did: deeds.takeAll() }
+  })
+
+const inMemory = Layer.provideMerge(Trip.layer(trip), Hotel.layer(hotel))
+const durable = Layer.provideMerge(Durable.layer(Trip.implement(trip)), Durable.layer(Hotel.implement(hotel)))
+
+/** A process that works on runs. */
+const working = (open: Open) => Layer.fresh(Layer.provide(durable, Layer.effect(Durable.Journal, open)))
+
+/** One that only looks at them, beside two that work. */
+const looking = (open: Open) =>
+  Layer.mergeAll(
+    Layer.provide(Durable.client(Trip), Layer.effect(Durable.Journal, open)),
+    Layer.effectDiscard(Effect.all([Layer.build(working(open)), Layer.build(working(open))]))
+  )
+
+const server = serverOfTests()
+const postgres = postgresJournal(() => server().url)
+
+describe.each([
+  ["memory", Effect.map(memoryJournal, working)],
+  ["SQLite", Effect.map(sqliteJournal, working)],
+  ["PostgreSQL", Effect.map(postgres, working)],
+  ["PostgreSQL and other processes", Effect.map(postgres, looking)]
+])("a program whose runs are kept by %s", (_, live) => {
+  layer(Layer.unwrap(live), { excludeTestServices: true })((it) => {
+    const inputs = ways.flatMap((way) => ends.map((end) => ({ way, end })))
+    it.effect.each(inputs)("does what it does without: $way, $end", (input) =>
+      Effect.gen(function* () {
+        assert.deepStrictEqual(yield* travel(input), yield* Effect.provide(travel(input), inMemory))
+      })
+    )
+  })
+})

@@ -1,0 +1,94 @@
+/** How far a run is, and what it has stored, is seen from outside, and costs little. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Logger, Redacted, Stream } from "effect"
+import { TestClock } from "effect/testing"
+import * as Durable from "sluice/durable"
+import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import type { Change } from "../../../src/durable/journal/Journal.ts"
+import { Import, importing } from "../importing.ts"
+import { memoryJournal, sqliteJournal } from "../kinds.ts"
+import { postgresJournal, serverOfTests, until } from "../postgres.ts"
+
+const server = serverOfTests()
+
+describe.each([
+  ["memory", memoryJournal],
+  ["SQLite", sqliteJournal],
+  ["PostgreSQL", postgresJournal(() => server().url)]
+])("a run in %s", (_, journal) => {
+  it.live("is seen by others while its state lasts, and after that", () =>
+    Effect.gen(function* () {
+      const open = Layer.effect(Durable.Journal, yield* journal)
+      yield* Layer.build(Layer.fresh(Layer.provide(Durable.layer(importing), open)))
+      const looking = yield* Layer.build(Layer.fresh(Layer.provide(Durable.client(Import), open)))
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Import, 30, { id: "i-1" })
+        const early = yield* until(Durable.get(Import, "i-1"), ({ events }) => events.Progress !== undefined)
+        assert.deepStrictEqual([early.state, early.store], ["Read", { rows: 0 }])
+        const { events, store } = yield* until(Durable.get(Import, "i-1"), ({ state }) => state === "Check")
+        assert.deepStrictEqual([events.Progress, store.rows, store.note], [30, 30, undefined])
+        assert.strictEqual(Redacted.value(events.Session!), "hunter2")
+        assert.strictEqual(Redacted.value(store.key!), "hunter2")
+      }).pipe(Effect.provide(looking))
+    })
+  )
+})
+
+/** Imports whose journal notes what is written for them, and what is logged. */
+const noting = (workflow = importing) => {
+  const journal = make()
+  const changes: Array<Change> = []
+  const logged: Array<string> = []
+  const commit = (change: Change) => {
+    changes.push(change)
+    return journal.commit(change)
+  }
+  const live = Layer.provide(Durable.layer(workflow), Layer.succeed(Durable.Journal, { ...journal, commit }))
+  const logger = Logger.layer([Logger.make(({ message }) => void logged.push(String(message)))])
+  return { changes, logged, live: Layer.provide(live, logger) }
+}
+
+it.effect("events are written once a second, and with the next transition", () => {
+  const { changes, live } = noting()
+  return Effect.gen(function* () {
+    yield* Durable.start(Import, 95, { id: "i-1" })
+    yield* TestClock.adjust("5 seconds")
+    assert.include([40, 41, 50, 51], (yield* Durable.get(Import, "i-1")).events.Progress)
+    yield* TestClock.adjust("1 minute")
+    const written = changes.map(({ cells = {}, next }) => [next?.place, ...Object.keys(cells)])
+    assert.deepStrictEqual(written, [
+      ...Array.from({ length: 9 }, () => [undefined, "event Progress"]),
+      ["Check", "event Progress", "event Session", "key", "rows"],
+      [undefined]
+    ])
+  }).pipe(Effect.provide(live))
+})
+
+it.effect("a run continues without an event that does not fit its schema, of which one line is logged", () => {
+  const half = Import.implement({
+    Read: ({ emit, payload, to }) => Effect.as(emit.Progress(payload / 2), to.Check()),
+    Check: Import.wait("Check", { Go: ({ to }) => to.Done() })
+  })
+  const { live, logged } = noting(half)
+  return Effect.gen(function* () {
+    for (const id of ["i-1", "i-2"]) yield* Durable.start(Import, 1, { id })
+    yield* TestClock.adjust("1 minute")
+    const { events, state } = yield* Durable.get(Import, "i-2")
+    assert.deepStrictEqual([state, events], ["Check", {}])
+    assert.lengthOf(logged, 1)
+    assert.match(
+      logged[0]!,
+      /^Event 'Progress' of run 'i-1' \(workflow 'Import'\) was not stored, and the run continues: .*integer/s
+    )
+  }).pipe(Effect.provide(live))
+})
+
+it.effect("the handle of a run in memory streams how far it is", () =>
+  Effect.gen(function* () {
+    const run = yield* importing.fork(3)
+    const seen = yield* Effect.forkChild(Stream.runCollect(Stream.map(run.changes, ({ events }) => events.Progress)))
+    yield* TestClock.adjust("1 minute")
+    yield* run.signal("Go")
+    assert.deepStrictEqual([...new Set(yield* Fiber.join(seen))], [1, 2, 3])
+  })
+)

@@ -1,0 +1,216 @@
+/** Signals that are answered by durable runs: to whom, by whom, and what holds when processes die. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Exit, Fiber, Layer, Result, Schedule, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, NotWaiting, RunNotFound, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import type { Change } from "../../../src/durable/journal/Journal.ts"
+import { Create, Onboarding, onboarding, Send } from "../../support/onboarding.ts"
+import { everywhere, keepUp, passing } from "../../support/processes.ts"
+import { Boom, ended } from "../../support/runs.ts"
+
+/** Two processes with one journal. */
+const layers = () => {
+  const memory = new Memory()
+  const journal = () => Layer.succeed(Durable.Journal, make(memory))
+  return {
+    works: Layer.provide(Durable.layer(onboarding), journal()),
+    looks: Layer.provide(Durable.client(Onboarding), journal())
+  }
+}
+
+const notWaiting = (signal: string) => new NotWaiting({ workflow: "Onboarding", runId: "ada", signal })
+
+/** What comes of an Effect in the next second. */
+const soon = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
+  Effect.gen(function* () {
+    const fiber = yield* Effect.forkChild(Effect.exit(effect))
+    yield* TestClock.adjust("1 second")
+    return yield* yield* Fiber.join(fiber)
+  })
+
+const confirm = (token: string, id?: string) =>
+  Durable.signal(Onboarding, "ada", { signal: "Confirm", payload: { token }, id })
+
+describe("a signal that a durable run answers", () => {
+  it.effect.each(["works", "looks"] as const)("is answered to a process that %s at the journal", (who) => {
+    const { [who]: mine, works } = layers()
+    return Effect.gen(function* () {
+      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+      yield* TestClock.adjust("1 minute")
+      yield* Effect.gen(function* () {
+        assert.strictEqual(yield* soon(Onboarding.signal("ada", "Confirm", { token: "?" })), "wrong token")
+        assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
+        assert.strictEqual(yield* soon(confirm("t", "mail")), "welcome")
+        const gone = new RunNotFound({ workflow: "Onboarding", runId: "ada", hasEnded: true })
+        assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), gone)
+        // The run has ended, and who has not heard of it asks again.
+        assert.strictEqual(yield* soon(confirm("t", "mail")), "welcome")
+      }).pipe(Effect.provide(mine))
+      assert.strictEqual((yield* Durable.get(Onboarding, "ada")).outcome?._tag, "Created")
+    }).pipe(Effect.provide(works))
+  })
+
+  it.effect.each(["works", "looks"] as const)(
+    "is refused at once by one that does not wait for it, to one that %s",
+    (who) => {
+      const { [who]: mine, works } = layers()
+      return Effect.gen(function* () {
+        yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+        // It sends its mail for 10 milliseconds more.
+        const early = yield* Effect.forkChild(Effect.provide(confirm("t"), mine))
+        yield* TestClock.adjust(0)
+        yield* TestClock.adjust("1 minute")
+        assert.deepStrictEqual(ended(early), Exit.fail(notWaiting("Confirm")))
+        assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
+        yield* Durable.pause(Onboarding, "ada")
+        yield* TestClock.adjust("1 minute")
+        assert.deepStrictEqual(yield* Effect.flip(soon(Effect.provide(confirm("t"), mine))), notWaiting("Confirm"))
+        yield* Durable.resume(Onboarding, "ada")
+        yield* TestClock.adjust("1 minute")
+        assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
+      }).pipe(Effect.provide(works))
+    }
+  )
+
+  it.effect("is refused at once by a run that goes on in that moment", () => {
+    const busy = Onboarding.implement({
+      Send,
+      Confirm: ({ payload, to }) =>
+        Effect.map(Effect.sleep("1 hour"), () => [to.Expired(), to.Create(), to.Send(payload)][0]!),
+      Create
+    })
+    const journal = make(new Memory())
+    // The run hears 5 milliseconds later that it has gone on.
+    const commit = (change: Change) =>
+      Effect.tap(journal.commit(change), change.next === undefined ? Effect.void : Effect.sleep(5))
+    return Effect.gen(function* () {
+      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+      yield* TestClock.adjust(12)
+      assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
+      assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), notWaiting("Confirm"))
+    }).pipe(
+      Effect.provide(
+        Layer.provide(Durable.layer(busy, { stopWithin: 0 }), Layer.succeed(Durable.Journal, { ...journal, commit }))
+      )
+    )
+  })
+
+  it.effect("is one of several at once, which the same state answers or nobody", () =>
+    Effect.gen(function* () {
+      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+      yield* TestClock.adjust("1 minute")
+      const all = Effect.forEach(["?", "t", "t"], (token) => Effect.result(confirm(token)), {
+        concurrency: "unbounded"
+      })
+      assert.deepStrictEqual((yield* soon(all)).map(Result.merge), ["wrong token", "welcome", notWaiting("Confirm")])
+    }).pipe(Effect.provide(layers().works))
+  )
+
+  it.effect("is refused, and done with, when its attempt has failed and the next one is a while off", () => {
+    const flaky = Onboarding.implement({
+      Send,
+      Confirm: Onboarding.wait("Confirm", {
+        Confirm: ({ attempt, to }) =>
+          attempt === 1 ? Effect.fail(new Boom({ id: "down" })) : to.Create().reply("welcome"),
+        Resend: ({ payload, to }) => to.Send(payload).reply(),
+        Withdraw: ({ to }) => to.Expired()
+      })
+        .retry(Schedule.spaced("1 minute"))
+        .catch(({ to }) => to.Expired()),
+      Create
+    })
+    const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+    return Effect.gen(function* () {
+      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+      yield* TestClock.adjust("1 minute")
+      assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), notWaiting("Confirm"))
+      yield* TestClock.adjust("1 hour")
+      assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
+      assert.strictEqual(yield* soon(confirm("t")), "welcome")
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(flaky), journal)))
+  })
+
+  it.effect.each(["works", "looks"] as const)(
+    "is refused at once by a run that it has failed and that is being undone, to one that %s",
+    (who) => {
+      class Order extends Workflow.define("Order")
+        .failure(CompensationFailed)
+        .signal("Confirm", Schema.Void, { reply: Schema.Void })
+        .state("Reserve", Schema.Void, ["Confirm"])
+        .state("Confirm", Schema.Void, ["Placed"])
+        .exit("Placed", Schema.Void)
+        .start("Reserve") {}
+      const failing = Order.implement({
+        Reserve: Order.task("Reserve", ({ to }) => to.Confirm()).compensate({ Confirm: () => Effect.sleep("1 hour") }),
+        Confirm: Order.wait("Confirm", {
+          Confirm: ({ to }) => Effect.map(Effect.die("out of order"), () => to.Placed().reply())
+        })
+      })
+      const memory = new Memory()
+      let refusals = 0
+      const journalOf = (journal = make(memory)) =>
+        Layer.succeed(Durable.Journal, {
+          ...journal,
+          // A sender that asks again without waiting would never let the clock go on.
+          withdraw: (run: number, n: number) =>
+            Effect.tap(journal.withdraw(run, n), (isBack) =>
+              isBack || ++refusals < 10 ? Effect.void : Effect.die("The journal is asked again and again")
+            )
+        })
+      const works = Layer.provide(Durable.layer(failing, { stopWithin: 0 }), journalOf())
+      const mine = { works, looks: Layer.provide(Durable.client(Order), journalOf()) }[who]
+      return Effect.gen(function* () {
+        yield* Durable.start(Order, undefined, { id: "o-1" })
+        yield* TestClock.adjust("1 minute")
+        const refused = new NotWaiting({ workflow: "Order", runId: "o-1", signal: "Confirm" })
+        const confirming = Effect.provide(Order.signal("o-1", "Confirm"), mine)
+        assert.deepStrictEqual(yield* Effect.flip(soon(confirming)), refused)
+        assert.strictEqual((yield* Durable.get(Order, "o-1")).status, "undoing")
+        yield* TestClock.adjust("1 hour")
+        assert.strictEqual((yield* Durable.get(Order, "o-1")).status, "failed")
+      }).pipe(Effect.provide(works))
+    }
+  )
+
+  it.effect("has none from code that cannot read it, which goes on with other runs", () => {
+    class Later extends Workflow.define("Onboarding")
+      .signal("Confirm", Schema.Int, { reply: Schema.Void })
+      .state("Send", Schema.Void, ["Created"])
+      .exit("Created", Schema.Void)
+      .start("Send") {}
+    const memory = new Memory()
+    const journal = () => Layer.succeed(Durable.Journal, make(memory))
+    const later = Layer.provide(Durable.client(Later), journal())
+    return Effect.gen(function* () {
+      for (const id of ["ada", "bob"]) yield* Durable.start(Onboarding, { token: "t" }, { id })
+      yield* TestClock.adjust("1 minute")
+      const unread = Effect.provide(Durable.signal(Later, "ada", { signal: "Confirm", payload: 7 }), later)
+      assert.deepStrictEqual(yield* Effect.flip(soon(unread)), notWaiting("Confirm"))
+      yield* Effect.provide(Durable.cancel(Later, "bob"), later)
+      yield* TestClock.adjust("1 minute")
+      assert.strictEqual((yield* Durable.get(Onboarding, "bob")).status, "cancelled")
+      assert.strictEqual(yield* soon(confirm("t")), "welcome")
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(onboarding), journal())))
+  })
+
+  it.effect("has one answer, wherever the process dies that gives it", () =>
+    Effect.gen(function* () {
+      const memory = new Memory()
+      const client = Layer.provide(Durable.client(Onboarding), Layer.succeed(Durable.Journal, make(memory)))
+      const replies = yield* passing(
+        Effect.gen(function* () {
+          yield* keepUp(memory, Durable.layer(onboarding), undefined, everywhere())
+          yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+          yield* Effect.sleep("1 minute")
+          const wrong = yield* confirm("?", "one")
+          const right = yield* confirm("t", "two")
+          yield* Effect.sleep("1 minute")
+          return [wrong, right, yield* confirm("?", "one"), yield* confirm("t", "two")]
+        }).pipe(Effect.provide(client))
+      )
+      assert.deepStrictEqual(replies, ["wrong token", "welcome", "wrong token", "welcome"])
+    })
+  )
+})

@@ -1,0 +1,320 @@
+/** Runs that earlier releases have left in a file or a server: this one goes on with all of them, under the keys that partners have. */
+
+import { PgClient } from "@effect/sql-pg"
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, Effect, Exit, Fiber, Layer, Redacted } from "effect"
+import { SqlClient } from "effect/sql"
+import * as Durable from "sluice/durable"
+import * as PostgresJournal from "sluice/durable/postgres"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { beforeAll, vi } from "vitest"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { moveRuns } from "../../../src/operate/cli/runsMove.ts"
+import { called } from "../../support/keys.ts"
+import { newRun } from "../journal/journal.ts"
+import { connect, openIn, openWith, serverOfTests, until } from "../postgres.ts"
+import * as approvals from "./approvals.ts"
+import { copyOf, inFile, inServer, type Stored } from "./copies.ts"
+import * as orders from "./orders.ts"
+import { asked, work } from "./partner.ts"
+import * as trips from "./trips.ts"
+
+vi.setConfig({ testTimeout: 300_000 })
+
+const server = serverOfTests()
+beforeAll(() => {
+  work.ends = true
+})
+
+const { Order, Ship } = orders
+const { Trip } = trips
+const { Approval } = approvals
+
+/** How runs stand, by their ids. */
+const standing = (
+  runs: ReadonlyArray<{ readonly id: string; readonly status: string; readonly state?: string | undefined }>
+) => Object.fromEntries(runs.map(({ id, state, status }) => [id, `${status} at ${state}`]))
+
+/** Keys of branches and items in format 2, by those of format 1: there, they had the key of their state. */
+const inFormat2: Readonly<Record<string, string>> = {
+  "o-Book/1/hotel": "o-Book/1/1.hotel/hotel",
+  "t-Pack/1/tent": "t-Pack/1/1.tent/tent",
+  "t-Visas/1/1.0/0": "t-Visas/1/1.Chad/0",
+  "t-Visas/1/1.1/0": "t-Visas/1/1.Mali/0"
+}
+
+/** Compares what a partner was asked for with keys that begin with ids of runs: really, with what was stored when they began. */
+const expectAsked = (format: 1 | 2, keys: ReadonlyArray<string>) =>
+  Effect.gen(function* () {
+    const journal = yield* Journal
+    const runs = yield* journal.list({}, undefined, 100)
+    const origins = runs
+      .map(({ id, origin }) => ({ id, origin: origin ?? id }))
+      .sort((one, other) => one.origin.length - other.origin.length)
+    const known = asked.splice(0).map((key) => {
+      const run = origins.find(({ origin }) => key.startsWith(`${origin}/`))
+      return run === undefined ? key : `${run.id}${key.slice(run.origin.length)}`
+    })
+    expect(known.sort()).toEqual(format === 1 ? keys : keys.map((key) => inFormat2[key] ?? key))
+  })
+
+const ordersGoOn = Effect.fnUntraced(function* (format: 1 | 2) {
+  const found = yield* Effect.provide(Durable.list(Order), orders.client)
+  expect(standing(found)).toEqual({
+    "o-Charge": "running at Charge",
+    "o-Approve": "waiting at Approve",
+    "o-Call": "waiting at Call",
+    "o-Book": "running at Book",
+    "o-Sleep": "waiting at Sleep",
+    "o-Put": "running at Put",
+    "o-second": "queued at Choose"
+  })
+  const outcomes = yield* Effect.gen(function* () {
+    yield* Durable.signal(Order, "o-Approve", { signal: "Approval", payload: { by: "Ada" } })
+    const { id } = yield* called(Ship, "o-Call/1/1")
+    yield* Durable.signal(Ship, id, { signal: "Picked", payload: undefined })
+    return yield* Effect.forEach(found, ({ id }) =>
+      Effect.map(Durable.wait(Order, id), ({ payload }) => [id, payload] as const)
+    )
+  }).pipe(Effect.provide(orders.live))
+  expect(Object.fromEntries(outcomes)).toEqual({
+    "o-Charge": "charged",
+    "o-Approve": "charged",
+    "o-Call": "Call",
+    "o-Book": "LH 1 Ritz",
+    "o-Sleep": "charged",
+    "o-Put": "Put",
+    "o-second": "charged"
+  })
+  const sql = yield* SqlClient.SqlClient
+  expect(yield* sql`select what from booked`).toEqual([{ what: "Put" }])
+  // The flight is booked already. What was at work is asked for again, under the same key.
+  yield* expectAsked(format, ["o-Approve/2", "o-Book/1/hotel", "o-Call/1/1/0", "o-Charge/1", "o-Sleep/2", "o-second/1"])
+})
+
+const tripsGoOn = Effect.fnUntraced(function* (format: 1 | 2) {
+  const found = yield* Effect.provide(Durable.list(Trip), trips.client)
+  expect(standing(found)).toEqual({
+    "t-Pack": "running at Pack",
+    "t-Retry": "waiting at Retry",
+    "t-Later": "waiting at Arrive",
+    "t-Poll": "waiting at Poll",
+    "t-Ask": "waiting at Ask",
+    "t-Visas": "running at Visas",
+    "t-Pay": "running at Pay",
+    "t-Decline": "undoing at Decline",
+    "t-Fail": "failed at Fail",
+    "t-Arrive": "done at Home"
+  })
+  const outcomes = yield* Effect.gen(function* () {
+    const ask = (payload: string, id: string) => Durable.signal(Trip, "t-Ask", { signal: "Question", payload, id })
+    // This was answered by the process that has died.
+    expect(yield* ask("when?", "mail-1")).toBe("when? is unknown")
+    expect(yield* ask("ready?", "mail-2")).toBe("yes")
+    yield* Durable.retry(Trip, "t-Fail")
+    return yield* Effect.forEach(found, ({ id }) =>
+      Effect.map(Effect.exit(Durable.wait(Trip, id)), (exit) => [
+        id,
+        Exit.isSuccess(exit) ? exit.value.payload : Cause.squash(exit.cause)
+      ])
+    )
+  }).pipe(Effect.provide(trips.live))
+  expect(Object.fromEntries(outcomes)).toEqual({
+    "t-Pack": { with: "map and tent", steps: 1 },
+    "t-Retry": { with: "attempt 2", steps: 1 },
+    "t-Later": { with: "Later", steps: 1 },
+    "t-Poll": { with: "an answer", steps: 1 },
+    "t-Ask": { with: "ready?", steps: 1 },
+    "t-Visas": { with: "visa for Chad and visa for Mali", steps: 1 },
+    "t-Pay": "declined",
+    "t-Decline": "declined",
+    "t-Fail": { with: "money", steps: 1 },
+    "t-Arrive": { with: "Arrive", steps: 1 }
+  })
+  yield* expectAsked(format, [
+    "t-Decline/0/undo/0",
+    "t-Pack/1/tent",
+    "t-Pay/0/undo/0",
+    "t-Pay/1",
+    "t-Retry/1",
+    "t-Visas/1/1.0/0",
+    "t-Visas/1/1.1/0"
+  ])
+})
+
+const approvalsGoOn = Effect.fnUntraced(function* () {
+  const { found, progress } = yield* Effect.gen(function* () {
+    return { found: yield* Durable.list(Approval), progress: (yield* Durable.get(Approval, "a-Work")).events.Progress }
+  }).pipe(Effect.provide(approvals.client))
+  expect(standing(found)).toEqual({
+    "a-Work": "running at Work",
+    "a-Try": "waiting at Try",
+    "a-Sign": "waiting at Sign",
+    "a-Late": "running at Late",
+    "a-Queue": "queued at Plan"
+  })
+  expect(progress).toBe(50)
+  const outcomes = yield* Effect.gen(function* () {
+    // This was answered by the process that has died.
+    expect(yield* Durable.signal(Approval, "a-Work", { signal: "Ask", payload: 9, id: "ask-1" })).toBe(5)
+    yield* Durable.signal(Approval, "a-Sign", { signal: "Signed", payload: "Bob" })
+    return yield* Effect.forEach(found, ({ id }) =>
+      Effect.map(Durable.wait(Approval, id), ({ payload }) => [id, payload] as const)
+    )
+  }).pipe(Effect.provide(approvals.live))
+  expect(Object.fromEntries(outcomes)).toEqual({
+    "a-Work": { by: "work", asked: 5, reminded: 0 },
+    "a-Try": { by: "try", asked: 7, reminded: 1 },
+    "a-Sign": { by: "Ada and Bob", asked: 0, reminded: 0 },
+    "a-Late": { by: "late", asked: 0, reminded: 2 },
+    "a-Queue": { by: "queue", asked: 0, reminded: 0 }
+  })
+})
+
+/** The pairs of files, and what is to go on in them. */
+const formats: ReadonlyArray<
+  Stored & {
+    readonly format: 1 | 2
+    readonly goOn: ReadonlyArray<(format: 1 | 2) => Effect.Effect<void, unknown, Durable.Journal | SqlClient.SqlClient>>
+  }
+> = [
+  { name: "format-1", written: "2026-12-24T04:20:20Z", format: 1, goOn: [ordersGoOn] },
+  { name: "format-1-trips", written: "2026-12-24T06:05:50Z", format: 1, goOn: [ordersGoOn, tripsGoOn] },
+  { name: "format-2", written: "2026-12-24T07:52:10Z", format: 2, goOn: [ordersGoOn, tripsGoOn] },
+  { name: "format-3", written: "2026-12-24T11:19:10Z", format: 2, goOn: [ordersGoOn, tripsGoOn] },
+  { name: "format-3-files", written: "2026-12-24T14:29:03Z", format: 2, goOn: [ordersGoOn, tripsGoOn] },
+  { name: "format-4", written: "2026-12-24T17:55:00Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] }
+]
+
+/** After this time a pause of 20 days is over, and a timeout of 30 days is not. */
+const age = "25 days"
+
+/** The format of the tables in a place. */
+const formatIn = (place: string) =>
+  Effect.gen(function* () {
+    const sql = yield* SqlClient.SqlClient
+    const found =
+      place === "a file"
+        ? sql<{ format: number }>`select version as format from sluice_journal`
+        : sql<{ format: number }>`select max(migration_id) as format from sluice.sluice_migration`
+    return Number((yield* found)[0]?.format)
+  })
+
+describe("the tables of format 1", () => {
+  const stored = formats[1]!
+  it.live.each([
+    ["a file", inFile(stored, age)],
+    ["a server", Effect.suspend(() => inServer(stored, age, server().url, "clients"))]
+  ] as const)("in %s are upgraded by who works on the runs, and not by who looks, starts or sends", ([place, copy]) =>
+    Effect.gen(function* () {
+      asked.length = 0
+      const { live } = orders
+      yield* Effect.gen(function* () {
+        yield* Effect.gen(function* () {
+          expect((yield* Durable.history(Order, "o-Approve")).length).toBeGreaterThan(1)
+          yield* Durable.start(Order, { how: "Charge", customer: "new" }, { id: "o-new" })
+          yield* Durable.signal(Order, "o-Approve", { signal: "Approval", payload: { by: "Ada" } })
+        }).pipe(Effect.provide(orders.client))
+        expect(yield* formatIn(place)).toBe(1)
+        yield* Effect.gen(function* () {
+          expect((yield* Durable.wait(Order, "o-new")).payload).toBe("charged")
+          expect((yield* Durable.wait(Order, "o-Approve")).payload).toBe("charged")
+        }).pipe(Effect.provide(live))
+        expect(yield* formatIn(place)).toBeGreaterThan(1)
+        // It was started when a process of the first release may have taken it.
+        expect(asked).toContain("o-new/1")
+      }).pipe(Effect.provide(yield* Layer.build(yield* copy)))
+    }).pipe(Effect.scoped)
+  )
+})
+
+it.live(
+  "of several processes, one tries an upgrade that waits for an open transaction, and lets others work in its pauses",
+  () =>
+    Effect.gen(function* () {
+      const before = yield* Layer.build(yield* inServer(formats[3]!, age, server().url, "open"))
+      const url = server().url.replace(/[^/]+$/, "open")
+      const program = yield* connect(url)
+      const web = yield* openWith(program, {})
+      const other = yield* openIn(url, {})
+      const upgrading = yield* Effect.replicateEffect(openIn(url, {}), 3)
+      const admin = yield* connect(url)
+      const waitingFor = (lock: "relation" | "advisory") =>
+        admin`select pid from pg_stat_activity where datname = 'open' and wait_event = ${lock} order by pid`
+      const upgrades = yield* program.withTransaction(
+        Effect.gen(function* () {
+          yield* web.create(newRun("o-open"))
+          const upgrades = yield* Effect.forEach(upgrading, (journal) => Effect.forkScoped(journal.own(() => {})))
+          const others = yield* until(waitingFor("advisory"), ({ length }) => length === 2)
+          yield* until(waitingFor("relation"), ({ length }) => length > 0)
+          // This start waits for the end of the attempt.
+          expect(yield* other.create(newRun("o-other"))).toMatchObject({ isNew: true })
+          expect(yield* waitingFor("advisory")).toEqual(others)
+          // A process can open the journal meanwhile.
+          yield* openIn(url, {})
+          return upgrades
+        })
+      )
+      yield* Fiber.joinAll(upgrades)
+      expect(yield* Effect.provide(formatIn("a server"), before)).toBeGreaterThan(3)
+    }).pipe(Effect.scoped)
+)
+
+it.live("a process of the first release cannot become the owner of a file that this one has upgraded", () =>
+  Effect.gen(function* () {
+    const filename = yield* copyOf(formats[0]!, age)
+    const { journal, sql } = yield* Effect.provide(
+      Effect.all({ journal: Journal, sql: SqlClient.SqlClient }),
+      yield* Layer.build(Layer.merge(SqliteJournal.layer({ filename }), SqliteJournal.sqlClient({ filename })))
+    )
+    // These statements are those of that release.
+    const becomeOwner = Effect.flatMap(
+      sql<{ epoch: number }>`select epoch from sluice_journal`,
+      ([row]) => sql`update sluice_journal set epoch = epoch + 1 where epoch = ${row!.epoch}`
+    )
+    yield* becomeOwner
+    yield* Effect.scoped(journal.own(() => {}))
+    expect(String((yield* Effect.flip(becomeOwner)).reason.cause)).toContain("A newer release works on the runs")
+    yield* journal.own(() => {})
+  }).pipe(Effect.scoped)
+)
+
+it.live("all runs of a file go on in a server that they were moved to", () =>
+  Effect.gen(function* () {
+    asked.length = 0
+    const filename = yield* copyOf(formats.at(-1)!, age)
+    const admin = yield* connect(server().url)
+    yield* admin`create database moved`
+    const url = server().url.replace(/[^/]+$/, "moved")
+    // The program moves its own tables by itself.
+    const program = yield* connect(url)
+    yield* program`create table booked (what text)`
+    yield* program`insert into booked values ('Put')`
+    expect(yield* moveRuns(filename, url, "sluice")).toBe(25)
+    expect((yield* Effect.flip(moveRuns(filename, url, "sluice"))).message).toContain(
+      "Schema 'sluice' already has runs"
+    )
+    const client = PgClient.layer({ url: Redacted.make(url) })
+    const journal = yield* Layer.build(Layer.provideMerge(PostgresJournal.layer(), client))
+    yield* Effect.provide(ordersGoOn(2), journal)
+    yield* Effect.provide(tripsGoOn(2), journal)
+    yield* Effect.provide(approvalsGoOn(), journal)
+    const left = yield* Layer.build(SqliteJournal.layer({ filename }))
+    expect(
+      yield* Effect.provide(Durable.list(Order), Layer.provideMerge(orders.client, Layer.succeedContext(left)))
+    ).toEqual([])
+  }).pipe(Effect.scoped)
+)
+
+describe.each(formats)("all runs of $name go on", ({ format, goOn, ...stored }) => {
+  it.live.each([
+    ["a file", inFile(stored, age)],
+    ["a server", Effect.suspend(() => inServer(stored, age, server().url))]
+  ] as const)("in %s", ([, copy]) =>
+    Effect.gen(function* () {
+      asked.length = 0
+      const journal = yield* Layer.build(yield* copy)
+      for (const each of goOn) yield* Effect.provide(each(format), journal)
+    }).pipe(Effect.scoped)
+  )
+})

@@ -1,0 +1,16 @@
+/** The journals, each held against the same tests. */
+import { Effect } from "effect"
+import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
+import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
+import { testJournal } from "./journal.ts"
+
+const turn = (text: string) => [...text].reverse().join("")
+const backwards = { encode: turn, decode: turn }
+
+testJournal("MemoryJournal", memoryJournal)
+testJournal("SqliteJournal", sqliteJournal)
+testJournal("a journal in the storage of a browser", storedJournal)
+testJournal(
+  "a journal with a codec",
+  Effect.map(memoryJournal, (open) => Effect.map(open, (journal) => encoded(journal, backwards)))
+)

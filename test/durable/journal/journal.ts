@@ -1,0 +1,1574 @@
+/** Contract of every journal. A kind of journal is tested by `testJournal`. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Exit, Fiber, Latch, Schema, Scope } from "effect"
+import { Workflow } from "sluice"
+import {
+  type Change,
+  type Journal,
+  type LoadedRun,
+  longestBacklog,
+  type NewMessage,
+  type NewRun,
+  type Part,
+  type Priority,
+  type RunFilter,
+  runStatuses,
+  type Standing
+} from "../../../src/durable/journal/Journal.ts"
+import { queued, standingOf } from "../../../src/durable/journal/runStatus.ts"
+import { limitsName, type QueueLimits } from "../../../src/durable/journal/tagLimits.ts"
+import { publishLimits } from "../../../src/durable/worker/startUp.ts"
+import type { Open } from "../kinds.ts"
+
+/** A run that begins at 1,000. */
+export const newRun = (id: string, rest: Partial<NewRun> = {}): NewRun => ({
+  workflow: "Order",
+  version: 1,
+  id,
+  input: '"input"',
+  startedAt: 1000,
+  deadline: undefined,
+  compensationTimeout: undefined,
+  caller: undefined,
+  tags: {},
+  queue: undefined,
+  priority: 3,
+  trace: undefined,
+  place: "Reserve",
+  payload: '"input"',
+  wakeAt: undefined,
+  ...rest
+})
+
+export const standing = (status: Standing["status"], rest: Partial<Standing> = {}): Standing => ({
+  status,
+  since: 2000,
+  wakeAt: undefined,
+  waitsFor: [],
+  notes: undefined,
+  reason: undefined,
+  ...rest
+})
+
+export const to = (place: string, rest: Partial<NonNullable<Change["next"]>> = {}) => ({
+  place,
+  payload: `"${place}"`,
+  at: 1500,
+  version: 1,
+  ...rest
+})
+
+const signal = (name: string, rest: Partial<NewMessage> = {}): NewMessage => ({
+  kind: "signal",
+  name,
+  payload: "1",
+  at: 3000,
+  ...rest
+})
+
+const part = (seq: number, n: number, rest: Partial<Part> = {}): Part => ({
+  seq,
+  n,
+  state: "Charge",
+  kind: "branch",
+  name: String(n),
+  value: `"${seq}/${n}"`,
+  undo: false,
+  ...rest
+})
+
+const served = { Order: [1] }
+
+/** The run of this id, with its messages. */
+const orderOf = (journal: Journal, id: string): Effect.Effect<LoadedRun> =>
+  Effect.gen(function* () {
+    const run = yield* journal.find("Order", id)
+    if (run === undefined) throw new Error(`There is no run '${id}'`)
+    return { ...run, inbox: yield* journal.inbox([run.key]) }
+  }).pipe(Effect.orDie)
+
+const ids = (runs: ReadonlyArray<LoadedRun>) => runs.map(({ id }) => id)
+
+export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope.Scope>): void => {
+  /** A journal whose process works on runs. */
+  const owned = Effect.gen(function* () {
+    const journal = yield* yield* make
+    yield* journal.own(() => {})
+    return journal
+  })
+
+  /** A run that was started and parked. */
+  const parked = (journal: Journal, id: string, rest: Partial<Standing> = {}, run: Partial<NewRun> = {}) =>
+    Effect.gen(function* () {
+      const { key } = yield* journal.create(newRun(id, run))
+      yield* journal.commit({ run: key, seq: 0, standing: standing("waiting", rest) })
+      return key
+    })
+
+  describe(kind, () => {
+    describe("create", () => {
+      it.effect("keeps all that is said of a run", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const caller = (yield* journal.create(newRun("caller"))).key
+          const run = newRun("o-1", {
+            version: 3,
+            input: '"é\\u0000"',
+            deadline: 5000.5,
+            compensationTimeout: 100,
+            caller,
+            tags: { customer: "c-7", region: "" },
+            queue: "c-7",
+            priority: 2,
+            trace: "00-1-2-01",
+            payload: "[1]"
+          })
+          const { isNew, key } = yield* journal.create(run)
+          expect(isNew).toBe(true)
+          const { payload, place, wakeAt, ...record } = run
+          expect(yield* orderOf(journal, "o-1")).toEqual({
+            ...record,
+            ...standing("running", { since: 1000 }),
+            key,
+            isFirst: false,
+            visit: { seq: 0, place, payload, at: 1000, version: 3 },
+            cells: {},
+            parts: [],
+            inbox: [],
+            recoveries: 0
+          })
+        })
+      )
+
+      it.effect("fills the store of a run that goes on from where another was", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1", { cells: { total: "1" } }))
+          expect((yield* orderOf(journal, "o-1")).cells).toEqual({ total: "1" })
+          expect(yield* journal.cellsAt(key, 0)).toEqual({ total: "1" })
+        })
+      )
+
+      it.effect("gives the run that has this id already", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          expect(yield* journal.create(newRun("o-1", { input: "2" }))).toEqual({ key, isNew: false, isHeld: false })
+          expect((yield* orderOf(journal, "o-1")).input).toBe('"input"')
+          const other = yield* journal.create(newRun("o-1", { workflow: "Refund" }))
+          expect(other.isNew).toBe(true)
+          expect(other.key).not.toBe(key)
+        })
+      )
+
+      it.effect("leaves a run that begins later to whoever takes it then", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const run = newRun("later", { wakeAt: 9000 })
+          const { key } = yield* journal.create(run)
+          expect(yield* orderOf(journal, "later")).toMatchObject({
+            ...standingOf(run),
+            status: "waiting",
+            wakeAt: 9000
+          })
+          expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Lost")
+        })
+      )
+
+      it.effect("leaves a run to the owner when another process has made it", () =>
+        Effect.gen(function* () {
+          const open = yield* make
+          const [owner, other] = [yield* open, yield* open]
+          yield* owner.own(() => {})
+          const { key } = yield* other.create(newRun("o-1"))
+          expect(yield* other.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Lost")
+          expect(ids(yield* owner.take(served, 1000, 10))).toEqual(["o-1"])
+        })
+      )
+    })
+
+    describe("commit", () => {
+      it.effect("writes each transition once, in order", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge", { at: 1100 }) })).toBe("Written")
+          expect(yield* journal.commit({ run: key, seq: 0, next: to("Refuse") })).toBe("Lost")
+          expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship", { at: 1200 }) })).toBe("Written")
+          expect(yield* journal.visits(key, 0, 10)).toEqual([
+            { seq: 0, place: "Reserve", payload: '"input"', at: 1000, version: 1 },
+            { seq: 1, place: "Charge", payload: '"Charge"', at: 1100, version: 1 },
+            { seq: 2, place: "Ship", payload: '"Ship"', at: 1200, version: 1 }
+          ])
+          expect((yield* orderOf(journal, "o-1")).visit.place).toBe("Ship")
+        })
+      )
+
+      it.effect("is found by the place that it has led to, however many came after", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          const places = ["Charge", "Ship's", "Charge", "Refund"]
+          for (const [seq, place] of places.entries()) yield* journal.commit({ run: key, seq, next: to(place) })
+          const first = (of: ReadonlyArray<string>, from: number) =>
+            Effect.map(journal.firstVisit(key, of, from), (visit) => visit?.seq)
+          expect(yield* journal.firstVisit(key, ["Ship's"], 0)).toEqual((yield* journal.visits(key, 2, 1))[0])
+          expect(yield* first(["Refund", "Charge"], 0)).toBe(1)
+          expect(yield* first(["Refund", "Charge"], 2)).toBe(3)
+          expect(yield* first(["Charge"], 4)).toBeUndefined()
+          expect(yield* first([], 0)).toBeUndefined()
+        })
+      )
+
+      it.effect("writes nothing at all for a run that is no longer in the visit", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          yield* journal.commit({ run: key, seq: 0, next: to("Charge") })
+          const rest = { cells: { total: "1" }, parts: [part(0, 0)], standing: standing("done") }
+          expect(yield* journal.commit({ run: key, seq: 0, next: to("Ship"), ...rest })).toBe("Lost")
+          expect(yield* journal.commit({ run: key, seq: 0, ...rest })).toBe("Lost")
+          expect(yield* orderOf(journal, "o-1")).toMatchObject({
+            visit: { place: "Charge" },
+            cells: {},
+            parts: [],
+            status: "running"
+          })
+        })
+      )
+
+      it.effect("writes the changes of many runs that come at once", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const names = Array.from({ length: 600 }, (_, n) => `o-${n}`)
+          const keys = yield* Effect.forEach(names, (id) => journal.create(newRun(id)), { concurrency: "unbounded" })
+          expect(new Set(keys.map(({ key }) => key)).size).toBe(600)
+          const committed = yield* Effect.forEach(
+            keys,
+            ({ key }) => journal.commit({ run: key, seq: 0, next: to(`P${key}`) }),
+            { concurrency: "unbounded" }
+          )
+          expect(new Set(committed)).toEqual(new Set(["Written"]))
+          for (const id of ["o-0", "o-599"]) {
+            const { key, visit } = yield* orderOf(journal, id)
+            expect(visit.place).toBe(`P${key}`)
+          }
+        })
+      )
+
+      it.effect("carries a run over to another version, with the input that this reads", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1", { tags: { a: "b" } }))
+          yield* journal.commit({ run: key, seq: 0, next: to("Pay", { version: 2 }), input: "2" })
+          expect(yield* orderOf(journal, "o-1")).toMatchObject({ version: 2, input: "2", tags: { a: "b" } })
+          yield* journal.commit({ run: key, seq: 1, standing: standing("waiting", { wakeAt: 2500 }) })
+          expect(yield* journal.take({ Order: [1] }, 3000, 10)).toEqual([])
+          expect(ids(yield* journal.take({ Order: [2] }, 3000, 10))).toEqual(["o-1"])
+          expect((yield* journal.visits(key, 0, 10)).map(({ version }) => version)).toEqual([1, 2])
+        })
+      )
+
+      it.effect("gives a run more time", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1", { deadline: 2000 }))
+          yield* journal.commit({ run: key, seq: 0, deadline: 3000 })
+          expect(yield* orderOf(journal, "o-1")).toMatchObject({ deadline: 3000, visit: { seq: 0 } })
+        })
+      )
+
+      it.effect("keeps the cells as each visit found them", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          yield* journal.commit({ run: key, seq: 0, next: to("A"), cells: { total: "1", owner: '"Ada"' } })
+          yield* journal.commit({ run: key, seq: 1, next: to("B") })
+          yield* journal.commit({ run: key, seq: 2, next: to("C"), cells: { total: "2", owner: null } })
+          // Written twice in one visit, which parked meanwhile.
+          yield* journal.commit({ run: key, seq: 3, cells: { total: "3" } })
+          yield* journal.commit({ run: key, seq: 3, next: to("D"), cells: { total: "4" } })
+          expect((yield* orderOf(journal, "o-1")).cells).toEqual({ total: "4" })
+          const found = yield* Effect.forEach([0, 1, 2, 3, 4], (seq) => journal.cellsAt(key, seq))
+          expect(found).toEqual([
+            {},
+            { total: "1", owner: '"Ada"' },
+            { total: "1", owner: '"Ada"' },
+            { total: "2" },
+            { total: "4" }
+          ])
+        })
+      )
+    })
+
+    it.effect("counts the runs of a workflow by how they stand", () =>
+      Effect.gen(function* () {
+        const journal = yield* owned
+        const runs = yield* Effect.forEach(["o-1", "o-2", "o-3"], (id) => journal.create(newRun(id)))
+        yield* journal.commit({ run: runs[0]!.key, seq: 0, standing: standing("done") })
+        expect(yield* journal.counts("Order", runStatuses)).toEqual({ running: 2, done: 1 })
+        expect(yield* journal.counts("Order", ["done", "failed"])).toEqual({ done: 1 })
+        expect(yield* journal.counts("Order", runStatuses, { limit: 1 })).toEqual({ running: 1, done: 1 })
+        yield* journal.commit({ run: runs[1]!.key, seq: 0, next: to("Charge") })
+        expect(yield* journal.counts("Order", runStatuses, { place: "Charge" })).toEqual({ running: 1 })
+        expect(yield* journal.counts("Other", runStatuses)).toEqual({})
+      })
+    )
+
+    it.effect("counts runs by their version, a page at a time", () =>
+      Effect.gen(function* () {
+        const journal = yield* owned
+        const keys: Array<number> = []
+        for (const version of [1, 2, 1, 1])
+          keys.push((yield* journal.create(newRun(`o-${keys.length}`, { version }))).key)
+        const versions = (after: number, limit: number) =>
+          Effect.map(journal.versions("Order", "running", after, limit), (found) =>
+            found.toSorted((one, other) => one.version - other.version)
+          )
+        expect(yield* versions(0, 3)).toEqual([
+          { version: 1, count: 2, last: keys[2] },
+          { version: 2, count: 1, last: keys[1] }
+        ])
+        expect(yield* versions(keys[2]!, 3)).toEqual([{ version: 1, count: 1, last: keys[3] }])
+        expect(yield* versions(keys[3]!, 3)).toEqual([])
+        expect(yield* journal.versions("Order", "waiting", 0, 3)).toEqual([])
+      })
+    )
+
+    describe("parts", () => {
+      it.effect("of the present visit are given with the run, in the order of completion", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          yield* journal.commit({ run: key, seq: 0, parts: [part(0, 1)] })
+          yield* journal.commit({
+            run: key,
+            seq: 0,
+            parts: [part(0, 0), part(0, 2, { kind: "run", undo: true, life: "2" })]
+          })
+          const { parts } = yield* orderOf(journal, "o-1")
+          expect(parts).toEqual([part(0, 0), part(0, 1), part(0, 2, { kind: "run", undo: true, life: "2" })])
+          yield* journal.commit({ run: key, seq: 0, next: to("Charge") })
+          expect((yield* orderOf(journal, "o-1")).parts).toEqual([])
+        })
+      )
+
+      it.effect("that are to be undone are given from the last one on, until they are settled", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          const undo = { undo: true }
+          yield* journal.commit({ run: key, seq: 0, next: to("A"), parts: [part(0, 0, undo)] })
+          yield* journal.commit({
+            run: key,
+            seq: 1,
+            next: to("B"),
+            parts: [part(1, 0), part(1, 1, undo), part(1, 2, undo)]
+          })
+          const first = yield* journal.toUndo(key, undefined, 2)
+          expect(first).toEqual([part(1, 2, undo), part(1, 1, undo)])
+          expect(yield* journal.toUndo(key, first[1], 2)).toEqual([part(0, 0, undo)])
+          yield* journal.commit({ run: key, seq: 2, settled: [first[0]!] })
+          expect(yield* journal.toUndo(key, undefined, 9)).toEqual([part(1, 1, undo), part(0, 0, undo)])
+        })
+      )
+    })
+
+    describe("a run that parks", () => {
+      it.effect("stands as it was said, and is nobody's", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const stands = standing("waiting", { wakeAt: 9000, waitsFor: ["Approval"], notes: "{}", reason: "r" })
+          const { key } = yield* journal.create(newRun("o-1"))
+          yield* journal.commit({ run: key, seq: 0, next: to("Approve"), standing: stands })
+          expect(yield* orderOf(journal, "o-1")).toMatchObject({ ...stands, visit: { seq: 1, place: "Approve" } })
+          expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Lost")
+        })
+      )
+
+      it.effect("is due at once when a signal that it waits for is there already", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          yield* journal.send({ workflow: "Order", id: "o-1" }, signal("Other", { at: 1600 }))
+          yield* journal.send({ workflow: "Order", id: "o-1" }, signal("Approval", { at: 1700 }))
+          const stands = standing("waiting", { waitsFor: ["Approval"] })
+          expect(yield* journal.commit({ run: key, seq: 0, standing: stands })).toBe("Due")
+          expect(yield* journal.nextDue(served)).toBe(1700)
+          const [taken] = yield* journal.take(served, 2000, 1)
+          expect(taken?.inbox.map(({ name }) => name)).toEqual(["Other", "Approval"])
+        })
+      )
+
+      it.effect("is not due for a signal that it has taken, or does not wait for", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          const sent = yield* journal.send({ workflow: "Order", id: "o-1" }, signal("Approval"))
+          yield* journal.send({ workflow: "Order", id: "o-1" }, signal("Other"))
+          const taken = sent._tag === "Sent" ? [sent.message.n] : []
+          const stands = standing("waiting", { waitsFor: ["Approval"] })
+          expect(yield* journal.commit({ run: key, seq: 0, next: to("Again"), taken, standing: stands })).toBe(
+            "Written"
+          )
+          expect(yield* journal.nextDue(served)).toBeUndefined()
+          expect((yield* orderOf(journal, "o-1")).inbox.map(({ name }) => name)).toEqual(["Other"])
+        })
+      )
+
+      it.effect("is still worked on when it is running or undone, and nothing else would wake it", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          yield* journal.commit({ run: key, seq: 0, standing: standing("running", { notes: "1" }) })
+          expect((yield* orderOf(journal, "o-1")).notes).toBe("1")
+          yield* journal.commit({ run: key, seq: 0, standing: standing("undoing", { notes: "2", reason: "why" }) })
+          expect(yield* journal.nextDue(served)).toBeUndefined()
+          expect(yield* journal.commit({ run: key, seq: 0, next: to("Undone") })).toBe("Written")
+          // What a visit had to remember ends with it.
+          expect(yield* orderOf(journal, "o-1")).toMatchObject({ status: "undoing", notes: undefined, reason: "why" })
+          yield* journal.commit({ run: key, seq: 1, standing: standing("undoing", { wakeAt: 2100 }) })
+          expect(yield* journal.take(served, 2100, 1)).toMatchObject([{ id: "o-1", status: "undoing" }])
+        })
+      )
+    })
+
+    describe("a run that ends", () => {
+      it.effect("tells the run that has called it, which is due for that", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const caller = yield* parked(journal, "caller", { waitsFor: ["called"] })
+          const other = yield* journal.create(newRun("other", { caller }))
+          yield* journal.commit({ run: other.key, seq: 0, next: to("Done"), standing: standing("done") })
+          expect(yield* journal.nextDue(served)).toBe(undefined)
+          const { key } = yield* journal.create(newRun("called", { caller }))
+          yield* journal.commit({ run: key, seq: 0, next: to("Done"), standing: standing("done", { since: 2500 }) })
+          expect(yield* journal.nextDue(served)).toBe(2500)
+          const [taken] = yield* journal.take(served, 2500, 1)
+          const inbox = [{ name: "other" }, { kind: "ended", name: "called", at: 2500 }]
+          expect(taken).toMatchObject({ id: "caller", inbox })
+        })
+      )
+
+      it.effect("tells nobody when that run has ended, or is gone", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const caller = (yield* journal.create(newRun("caller"))).key
+          const called = yield* Effect.forEach(["a", "b"], (id) => journal.create(newRun(id, { caller })))
+          yield* journal.commit({ run: caller, seq: 0, standing: standing("failed") })
+          yield* journal.commit({ run: called[0]!.key, seq: 0, standing: standing("done") })
+          expect((yield* orderOf(journal, "caller")).inbox).toEqual([])
+          expect(yield* journal.purge("Order", "failed", 9000, 9)).toBe(1)
+          expect(yield* journal.commit({ run: called[1]!.key, seq: 0, standing: standing("done") })).toBe("Written")
+        })
+      )
+    })
+
+    describe("a run that was told to end", () => {
+      it.effect.each(["cancel", "terminate"] as const)("does not end at an exit: %s was confirmed", (kind) =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          yield* journal.send({ workflow: "Order", id: "o-1" }, signal("", { kind }))
+          const end = { run: key, seq: 0, next: to("Done"), standing: standing("done") }
+          expect(yield* journal.commit({ ...end, parts: [part(0, 0)] })).toBe("Told")
+          // The run may be at its exit already, after a delayed transition.
+          expect(yield* journal.commit({ run: key, seq: 0, standing: standing("done") })).toBe("Told")
+          expect(yield* orderOf(journal, "o-1")).toMatchObject({ status: "running", visit: { seq: 0 }, parts: [] })
+          // It is undone, and ends as that.
+          expect(yield* journal.commit({ run: key, seq: 0, standing: standing("undoing") })).toBe("Written")
+          const taken = (yield* orderOf(journal, "o-1")).inbox.map(({ n }) => n)
+          expect(yield* journal.commit({ run: key, seq: 0, standing: standing("cancelled"), taken })).toBe("Written")
+        })
+      )
+    })
+
+    describe("withdraw", () => {
+      it.effect("takes a message back unless the run may take it", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const key = yield* parked(journal, "o-1", { waitsFor: ["Paid"] })
+          const ask = () => journal.send({ workflow: "Order", id: "o-1" }, signal("Paid", { kind: "signal" }))
+          const sent = yield* ask()
+          const n = sent._tag === "Sent" ? sent.message.n : 0
+          expect(yield* journal.withdraw(key, n)).toBe(true)
+          expect((yield* orderOf(journal, "o-1")).inbox).toEqual([])
+          expect(yield* journal.withdraw(key, n)).toBe(false)
+          const again = yield* ask()
+          yield* journal.take(served, 5000, 1)
+          expect(yield* journal.withdraw(key, again._tag === "Sent" ? again.message.n : 0)).toBe(false)
+        })
+      )
+
+      it.effect("takes a message back from a run that a process undoes", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          const sent = yield* journal.send({ workflow: "Order", id: "o-1" }, signal("Paid", { kind: "ask" }))
+          const n = sent._tag === "Sent" ? sent.message.n : 0
+          expect(yield* journal.withdraw(key, n)).toBe(false)
+          yield* journal.commit({ run: key, seq: 0, standing: standing("undoing") })
+          expect(yield* journal.withdraw(key, n)).toBe(true)
+          expect((yield* orderOf(journal, "o-1")).inbox).toEqual([])
+          expect(yield* journal.commit({ run: key, seq: 0, standing: standing("failed"), taken: [n] })).toBe("Written")
+        })
+      )
+    })
+
+    describe("take", () => {
+      it.effect("gives what is due, the longest due first, and to nobody else", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          yield* parked(journal, "third", { wakeAt: 3000 })
+          yield* parked(journal, "first", { wakeAt: 1000 })
+          yield* parked(journal, "second", { wakeAt: 2000 }, { workflow: "Refund", version: 7 })
+          yield* parked(journal, "later", { wakeAt: 4001 })
+          yield* parked(journal, "never")
+          const both = { Order: [1], Refund: [6, 7] }
+          expect(yield* journal.nextDue(both)).toBe(1000)
+          expect(ids(yield* journal.take(both, 4000, 2))).toEqual(["first", "second"])
+          expect(yield* journal.nextDue(both)).toBe(3000)
+          expect(ids(yield* journal.take(both, 4000, 2))).toEqual(["third"])
+          expect(yield* journal.take(both, 4000, 2)).toEqual([])
+          expect(yield* journal.nextDue(both)).toBe(4001)
+        })
+      )
+
+      it.effect("takes runs back that were not begun, and brings none forward that somebody has taken since", () =>
+        Effect.gen(function* () {
+          const journal = yield* yield* make
+          const working = Effect.andThen(
+            journal.own(() => {}),
+            journal.create(newRun("o-1"))
+          )
+          const { key } = yield* Effect.scoped(working)
+          yield* journal.own(() => {})
+          const again = [{ id: "o-1", recoveries: 1 }]
+          expect(yield* journal.take(served, 2000, 9)).toMatchObject(again)
+          yield* journal.putOff([key], 5000)
+          expect(yield* journal.take(served, 4000, 9)).toEqual([])
+          yield* journal.bringForward(key, 3000)
+          expect(yield* journal.take(served, 4000, 9)).toMatchObject(again)
+          yield* journal.bringForward(key, 3000)
+          expect(yield* journal.take(served, 4000, 9)).toEqual([])
+          expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
+        })
+      )
+
+      it.effect("gives those that are due since the same moment in the order in which they were started", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const runs = [newRun("c"), newRun("a", { workflow: "Refund" }), newRun("b"), newRun("d")]
+          const created = yield* Effect.forEach(runs, (run) => journal.create(run))
+          const due = standing("waiting", { wakeAt: 1000 })
+          for (const { key } of created.toReversed()) yield* journal.commit({ run: key, seq: 0, standing: due })
+          const both = { Refund: [1], Order: [1] }
+          expect(ids(yield* journal.take(both, 1000, 2))).toEqual(["c", "a"])
+          expect(ids(yield* journal.take(both, 1000, 9))).toEqual(["b", "d"])
+        })
+      )
+
+      it.effect("gives those of the first priority first, whatever is due longer", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const start = (id: string, priority: Priority, wakeAt: number, rest: Partial<NewRun> = {}) =>
+            journal.create(newRun(id, { priority, wakeAt, ...rest }))
+          yield* start("any time", 5, 1000)
+          yield* start("usual", 3, 1100)
+          yield* start("usual too", 3, 1050, { workflow: "Refund", version: 7 })
+          yield* start("urgent", 1, 3000)
+          yield* start("urgent and later", 1, 5000)
+          const both = { Order: [1], Refund: [7] }
+          expect(yield* journal.nextDue(both)).toBe(1000)
+          expect(ids(yield* journal.take(both, 4000, 2))).toEqual(["urgent", "usual too"])
+          expect(ids(yield* journal.take(both, 4000, 9))).toEqual(["usual", "any time"])
+          expect(yield* journal.nextDue(both)).toBe(5000)
+        })
+      )
+
+      it.effect("leaves a backlog, which is that of all versions", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          expect(yield* journal.backlog("Order", 9000)).toEqual({ length: 0, since: undefined })
+          yield* journal.create(newRun("held"))
+          yield* journal.create(newRun("old", { wakeAt: 2000, priority: 5 }))
+          yield* journal.create(newRun("new", { wakeAt: 3000, version: 3 }))
+          yield* journal.create(newRun("later", { wakeAt: 9001 }))
+          yield* journal.create(newRun("other", { wakeAt: 1000, workflow: "Refund" }))
+          expect(yield* journal.backlog("Order", 9000)).toEqual({ length: 2, since: 2000 })
+          yield* journal.take(served, 9000, 9)
+          expect(yield* journal.backlog("Order", 9000)).toEqual({ length: 1, since: 3000 })
+        })
+      )
+
+      it.effect("counts a backlog up to a length, and knows its first run however many there are", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const times = Array.from({ length: longestBacklog + 5 }, (_, i) => 5000 - i)
+          const create = (wakeAt: number) => journal.create(newRun(`${wakeAt}`, { wakeAt }))
+          yield* Effect.forEach(times, create, { concurrency: "unbounded" })
+          yield* journal.create(newRun("first", { wakeAt: 2000, priority: 5 }))
+          expect(yield* journal.backlog("Order", 9000)).toEqual({ length: longestBacklog, since: 2000 })
+        })
+      )
+
+      it.effect("gives no run of a workflow or a version that is not served", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          yield* parked(journal, "old", { wakeAt: 1000 })
+          yield* parked(journal, "other", { wakeAt: 1000 }, { workflow: "toString" })
+          expect(yield* journal.take({ Order: [2, 3] }, 5000, 9)).toEqual([])
+          expect(yield* journal.nextDue({ Order: [2, 3] })).toBeUndefined()
+          expect(yield* journal.take({}, 5000, 9)).toEqual([])
+        })
+      )
+
+      it.effect("gives nothing to a process whose turn it is not", () =>
+        Effect.gen(function* () {
+          const open = yield* make
+          const [owner, other] = [yield* open, yield* open]
+          yield* owner.own(() => {})
+          yield* parked(owner, "o-1", { wakeAt: 1000 })
+          expect(yield* other.take(served, 5000, 9)).toEqual([])
+          expect(ids(yield* owner.take(served, 5000, 9))).toEqual(["o-1"])
+        })
+      )
+
+      it.effect("has a run that waited running from then on, and leaves any other as it is", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const key = yield* parked(journal, "waits", { wakeAt: 3000, waitsFor: ["Approval"], notes: "{}" })
+          const [taken] = yield* journal.take(served, 4000, 1)
+          expect(taken).toMatchObject(standing("running", { since: 4000, notes: "{}" }))
+          expect(yield* journal.commit({ run: key, seq: 0, standing: standing("paused") })).toBe("Written")
+          yield* journal.send({ workflow: "Order", id: "waits" }, signal("", { kind: "cancel" }))
+          expect(yield* journal.take(served, 4000, 1)).toMatchObject([{ status: "paused", since: 2000 }])
+        })
+      )
+    })
+
+    describe("a queue", () => {
+      const inQueue = (journal: Journal, id: string, queue = "c-7", rest: Partial<NewRun> = {}) =>
+        Effect.map(journal.create(newRun(id, { queue, wakeAt: 1000, ...rest })), ({ key }) => key)
+      const queue = (journal: Journal, run: number, rest: Partial<Standing> = {}) =>
+        journal.commit({ run, seq: 0, standing: standing("queued", rest) })
+
+      it.effect("lets one run go on at a time, in the order in which they were started", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const [a, b, c] = yield* Effect.forEach(["a", "b", "c"], (id) => inQueue(journal, id))
+          const other = yield* inQueue(journal, "other", "c-8")
+          const refund = yield* inQueue(journal, "refund", "c-7", { workflow: "Refund" })
+          const both = { Order: [1], Refund: [1] }
+          yield* journal.take(both, 1000, 9)
+          // The first one has yet to queue: nobody else goes before it.
+          for (const key of [c!, b!]) yield* queue(journal, key)
+          expect(yield* journal.nextDue(both)).toBeUndefined()
+          for (const key of [a!, other, refund]) yield* queue(journal, key, { since: 2100 })
+          const first = yield* journal.take(both, 3000, 9)
+          expect(first.map(({ id, isFirst, since, status }) => [id, isFirst, status, since])).toEqual([
+            ["a", true, "running", 2100],
+            ["other", true, "running", 2100],
+            ["refund", true, "running", 2100]
+          ])
+          expect(yield* orderOf(journal, "b")).toMatchObject({ status: "queued", isFirst: false, wakeAt: undefined })
+          yield* journal.commit({ run: a!, seq: 0, standing: standing("waiting", { waitsFor: ["Approval"] }) })
+          expect(yield* journal.take(both, 3000, 9)).toEqual([])
+          yield* journal.send({ workflow: "Order", id: "a" }, signal("Approval"))
+          expect(ids(yield* journal.take(both, 3000, 9))).toEqual(["a"])
+          yield* journal.commit({ run: a!, seq: 0, next: to("Done"), standing: standing("done", { since: 3100 }) })
+          expect(yield* orderOf(journal, "a")).toMatchObject({ isFirst: false })
+          expect(yield* journal.take(both, 3100, 9)).toMatchObject([{ id: "b", isFirst: true, since: 3100 }])
+        })
+      )
+
+      it.effect("has the same first run when its process has died", () =>
+        Effect.gen(function* () {
+          const journal = yield* yield* make
+          yield* Effect.scoped(
+            Effect.gen(function* () {
+              yield* journal.own(() => {})
+              const keys = yield* Effect.forEach(["a", "b"], (id) => inQueue(journal, id))
+              yield* journal.take(served, 1000, 9)
+              for (const key of keys) yield* queue(journal, key)
+              yield* journal.take(served, 3000, 9)
+            })
+          )
+          yield* journal.own(() => {})
+          expect(yield* journal.take(served, 9000, 9)).toMatchObject([{ id: "a", isFirst: true, recoveries: 1 }])
+        })
+      )
+
+      /** Starts runs, which queue at a time, and gives those that may begin until then. */
+      const begin = (journal: Journal, all: ReadonlyArray<string>, now: number) =>
+        Effect.gen(function* () {
+          for (const id of all) yield* inQueue(journal, id, "c-7", { startedAt: now, wakeAt: now })
+          const due = yield* journal.take(served, now, 99)
+          for (const { isFirst, key } of due) if (!isFirst) yield* queue(journal, key, { since: now })
+          return [...due.filter(({ isFirst }) => isFirst), ...(yield* journal.take(served, now, 99))].map(
+            ({ id }) => id
+          )
+        })
+
+      const limit = (journal: Journal, limits: Omit<QueueLimits, "tags">) =>
+        journal.note(limitsName("Order"), JSON.stringify({ tags: ["customer"], ...limits }))
+
+      it.effect("lets as many runs execute at once as its limits say", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          yield* limit(journal, { concurrency: 2 })
+          expect(yield* begin(journal, ["a", "b", "c", "d"], 1000)).toEqual(["a", "b"])
+          yield* limit(journal, { concurrency: 3 })
+          const { key } = yield* orderOf(journal, "a")
+          yield* journal.commit({ run: key, seq: 0, standing: standing("failed", { since: 1100 }) })
+          expect(ids(yield* journal.take(served, 1100, 9))).toEqual(["c", "d"])
+        })
+      )
+
+      it.effect("lets as many runs begin in any window as its limits say, and makes the next one due in time", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          yield* limit(journal, { rate: { limit: 2, window: 100 } })
+          expect(yield* begin(journal, ["a"], 1000)).toEqual(["a"])
+          expect(yield* begin(journal, ["b", "c", "d"], 1060)).toEqual(["b"])
+          expect(yield* journal.nextDue(served)).toBe(1100)
+          expect(yield* begin(journal, [], 1099)).toEqual([])
+          expect(yield* begin(journal, [], 1100)).toEqual(["c"])
+          expect(yield* journal.nextDue(served)).toBe(1160)
+          expect(yield* begin(journal, [], 1300)).toEqual(["d"])
+          expect(yield* begin(journal, ["e", "f", "g"], 2000)).toEqual(["e", "f"])
+        })
+      )
+
+      describe("whose limited tags a deploy changes", () => {
+        const tags = { customer: '"Ada"', shop: '"s-1"' }
+        type Names = ReadonlyArray<keyof typeof tags>
+        const deploy = (journal: Journal, names: Names) => {
+          const { graph } = Workflow.define("Order").state("Pay", Schema.Void, ["Paid"]).exit("Paid").start("Pay")
+          const limited = names.map((name) => ({
+            name,
+            schema: Schema.String,
+            concurrency: 1,
+            oneAtATime: true
+          }))
+          return publishLimits(journal, { ...graph, tags: limited })
+        }
+        /** Starts a run as every release does, and returns the runs that begin then. */
+        const start = (journal: Journal, id: string, names: Names) => {
+          const queue = names.length === 0 ? undefined : JSON.stringify(names.map((name) => tags[name]))
+          return Effect.andThen(journal.create(newRun(id, { tags, queue, wakeAt: 1000 })), beginning(journal))
+        }
+        const beginning = (journal: Journal) =>
+          Effect.gen(function* () {
+            const begun: Array<string> = []
+            for (let round = 0; round < 2; round++)
+              for (const run of yield* journal.take(served, Date.now(), 9)) {
+                const waits = run.queue !== undefined && !run.isFirst
+                if (!waits) begun.push(run.id)
+                const parked = waits ? queued(run, 2000) : standing("waiting", { waitsFor: ["Approval"] })
+                yield* journal.commit({ run: run.key, seq: 0, standing: parked })
+              }
+            return begun
+          })
+        const end = (journal: Journal, id: string) =>
+          Effect.gen(function* () {
+            yield* journal.send({ workflow: "Order", id }, signal("Approval"))
+            const [run] = yield* journal.take(served, 9000, 9)
+            yield* journal.commit({ run: run!.key, seq: 0, standing: standing("done") })
+            return yield* beginning(journal)
+          })
+
+        it.effect.each<readonly [string, Names, Names]>([
+          ["reordered", ["shop", "customer"], ["customer", "shop"]],
+          ["added", ["shop"], ["shop", "customer"]],
+          ["removed", ["shop", "customer"], ["customer"]]
+        ])("keeps its limit and its order if a tag is %s, also for starts of the old code", ([, before, after]) =>
+          Effect.gen(function* () {
+            const journal = yield* owned
+            // The first releases write no limits.
+            expect(yield* start(journal, "a", before)).toEqual(["a"])
+            expect(yield* start(journal, "b", before)).toEqual([])
+            yield* deploy(journal, after)
+            expect(yield* start(journal, "c", after)).toEqual([])
+            expect(yield* start(journal, "d", before)).toEqual([])
+            for (const [id, next] of ["ab", "bc", "cd"]) expect(yield* end(journal, id!)).toEqual([next])
+          })
+        )
+
+        it.effect("counts the runs that have begun while there was no limit", () =>
+          Effect.gen(function* () {
+            const journal = yield* owned
+            yield* deploy(journal, ["customer"])
+            yield* deploy(journal, [])
+            for (const id of ["a", "b"]) expect(yield* start(journal, id, [])).toEqual([id])
+            yield* journal.create(newRun("later", { tags, wakeAt: 1e14 }))
+            yield* journal.create(newRun("untagged", { wakeAt: 1e14 }))
+            yield* deploy(journal, ["customer"])
+            expect(yield* start(journal, "c", ["customer"])).toEqual([])
+            expect(yield* end(journal, "a")).toEqual([])
+            expect(yield* end(journal, "b")).toEqual(["c"])
+            expect(yield* orderOf(journal, "untagged")).toMatchObject({ queue: undefined })
+          })
+        )
+
+        it.effect("is moved by the next start if a start has failed to, and read by no start after that", () =>
+          Effect.gen(function* () {
+            const journal = yield* owned
+            yield* start(journal, "a", ["shop"])
+            const withoutLists: Journal = { ...journal, list: () => Effect.die("The runs were read") }
+            expect(Exit.isFailure(yield* Effect.exit(deploy(withoutLists, ["customer"])))).toBe(true)
+            yield* deploy(journal, ["customer"])
+            expect(yield* start(journal, "b", ["customer"])).toEqual([])
+            yield* deploy(withoutLists, ["customer"])
+          })
+        )
+      })
+
+      it.effect("gives the input of a start to the run that waits to begin, if both say so", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const start = (id: string, rest: Partial<NewRun> = {}) =>
+            journal.create(
+              newRun(id, { queue: "c-7", wakeAt: 1000, latest: true, input: `"${id}"`, payload: `"${id}"`, ...rest })
+            )
+          const a = yield* start("a", { tags: { region: "eu" } })
+          const b = yield* start("b", { tags: { region: "us" }, version: 2, priority: 1 })
+          expect(b).toEqual({ key: a.key, isNew: false, isHeld: false, replaced: "a" })
+          expect(yield* orderOf(journal, "a")).toMatchObject({
+            ...{ input: '"b"', tags: { region: "us" }, version: 2, priority: 1, startedAt: 1000 },
+            visit: { seq: 0, payload: '"b"', version: 2 }
+          })
+          expect(ids(yield* journal.list({ tags: { region: "us" } }, undefined, 9))).toEqual(["a"])
+          expect(yield* journal.list({ tags: { region: "eu" } }, undefined, 9)).toEqual([])
+          expect(yield* journal.find("Order", "b")).toBeUndefined()
+          // Neither a run of another queue or workflow, nor one that must not be replaced.
+          expect(yield* start("other", { queue: "c-8" })).toMatchObject({ isNew: true })
+          expect(yield* start("refund", { workflow: "Refund" })).toMatchObject({ isNew: true })
+          yield* start("kept", { queue: "c-9", latest: false })
+          expect(yield* start("c", { queue: "c-9" })).toMatchObject({ isNew: true })
+          // While it is on its way to the queue, and while it waits there.
+          const both = { Order: [1, 2] }
+          yield* journal.take(both, 1000, 9)
+          expect(yield* start("d")).toMatchObject({ replaced: "a" })
+          yield* journal.commit({ run: a.key, seq: 0, standing: standing("queued") })
+          expect(yield* journal.take(both, 3000, 9)).toMatchObject([{ id: "a", input: '"d"', isFirst: true }])
+          // It has begun.
+          expect(yield* start("e", { deadline: 9000 })).toMatchObject({ isNew: true })
+          expect(yield* start("f")).toMatchObject({ replaced: "e" })
+          // It is about to end.
+          yield* journal.send({ workflow: "Order", id: "e" }, signal("", { kind: "cancel" }))
+          expect(yield* start("g")).toMatchObject({ isNew: true })
+        })
+      )
+
+      it.effect("goes on behind a run that has left it before its turn, or has come back to it", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const [a, b, c] = yield* Effect.forEach(["a", "b", "c"], (id) => inQueue(journal, id))
+          yield* journal.take(served, 1000, 9)
+          for (const key of [a!, b!, c!]) yield* queue(journal, key, { wakeAt: 8000 })
+          expect(ids(yield* journal.take(served, 3000, 9))).toEqual(["a"])
+          yield* journal.send({ workflow: "Order", id: "b" }, signal("Approval"))
+          expect(yield* journal.take(served, 3000, 9)).toEqual([])
+          yield* journal.send({ workflow: "Order", id: "b" }, signal("", { kind: "cancel" }))
+          expect(yield* journal.take(served, 3000, 9)).toMatchObject([{ id: "b", isFirst: false, status: "running" }])
+          yield* journal.commit({ run: a!, seq: 0, standing: standing("failed") })
+          expect(yield* journal.take(served, 3000, 9)).toEqual([])
+          yield* journal.commit({ run: b!, seq: 0, standing: standing("cancelled") })
+          expect(ids(yield* journal.take(served, 3000, 9))).toEqual(["c"])
+          yield* journal.revise({ run: a!, seq: 0, standing: standing("running", { wakeAt: 2000 }) }, ["failed"])
+          expect(yield* journal.take(served, 3000, 9)).toMatchObject([{ id: "a", isFirst: false }])
+          yield* queue(journal, a!)
+          expect(yield* journal.take(served, 3000, 9)).toEqual([])
+          yield* journal.commit({ run: c!, seq: 0, standing: standing("done") })
+          expect(ids(yield* journal.take(served, 3000, 9))).toEqual(["a"])
+        })
+      )
+    })
+
+    describe("send", () => {
+      it.effect("puts messages into the inbox, in the order in which they come", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          yield* journal.create(newRun("o-1"))
+          const order = { workflow: "Order", id: "o-1" }
+          const sent = yield* Effect.forEach(["a", "b", "a", "c"], (name, at) =>
+            journal.send(order, signal(name, { at }))
+          )
+          const messages = sent.map((delivery) => (delivery._tag === "Sent" ? delivery.message : undefined))
+          expect(messages.map((message) => message?.name)).toEqual(["a", "b", "a", "c"])
+          const { inbox, key } = yield* orderOf(journal, "o-1")
+          expect(inbox).toEqual(messages)
+          expect(inbox[1]).toEqual({ n: inbox[1]!.n, run: key, kind: "signal", name: "b", payload: "1", at: 1 })
+          expect(inbox.map(({ n }) => n)).toEqual(inbox.map(({ n }) => n).sort((one, other) => one - other))
+          yield* journal.commit({ run: key, seq: 0, taken: [inbox[0]!.n, inbox[3]!.n] })
+          expect((yield* orderOf(journal, "o-1")).inbox).toEqual([inbox[1], inbox[2]])
+        })
+      )
+
+      it.effect("takes 1,000 signals of a name, and gives the first 100 with the run to who works on it", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const key = yield* parked(journal, "o-1", { waitsFor: ["Approval"] })
+          const other = yield* parked(journal, "o-2")
+          const order = { workflow: "Order", id: "o-1" }
+          const send = (name: string, rest: Partial<NewMessage> = {}) =>
+            Effect.map(journal.send(order, signal(name, rest)), ({ _tag }) => _tag)
+          expect(yield* send("Ping", { id: "first" })).toBe("Sent")
+          yield* Effect.forEach(Array.from({ length: 999 }), () => send("Ping"), { concurrency: "unbounded" })
+          expect(yield* send("Ping")).toBe("Full")
+          expect(yield* send("Ping", { id: "first" })).toBe("Known")
+          expect(yield* send("Approval")).toBe("Sent")
+          expect(yield* send("", { kind: "pause" })).toBe("Sent")
+          yield* journal.send({ ...order, id: "o-2" }, signal("Ping"))
+
+          const found = [(yield* journal.find("Order", "o-1"))!, ...(yield* journal.list({}, undefined, 9))]
+          expect(found.map(({ id, inbox }) => [id, inbox.length])).toEqual([
+            ["o-1", 0],
+            ["o-2", 0],
+            ["o-1", 0]
+          ])
+          const all = yield* journal.inbox([other, key])
+          expect(all.filter(({ run }) => run === other)).toHaveLength(1)
+          const mine = all.filter(({ run }) => run === key)
+          expect(mine.map(({ n }) => n)).toEqual(mine.map(({ n }) => n).sort((one, other) => one - other))
+          const [taken] = yield* journal.take(served, 9000, 1)
+          expect(taken?.inbox).toEqual([...mine.slice(0, 100), mine.at(-1)])
+          // Those that were taken make room.
+          yield* journal.commit({ run: key, seq: 0, taken: [mine[0]!.n] })
+          expect(yield* send("Ping")).toBe("Sent")
+          expect(yield* send("Ping")).toBe("Full")
+        })
+      )
+
+      it.effect("sends a message with an id once, whatever became of it and of the run", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          yield* journal.create(newRun("o-2"))
+          const order = { workflow: "Order", id: "o-1" }
+          const sent = yield* journal.send(order, signal("Approval", { id: "m-1" }))
+          expect(sent._tag).toBe("Sent")
+          expect((yield* journal.send({ ...order, id: "o-2" }, signal("Approval", { id: "m-1" })))._tag).toBe("Sent")
+          const taken = sent._tag === "Sent" ? [sent.message.n] : []
+          yield* journal.commit({ run: key, seq: 0, next: to("Done"), taken, standing: standing("done") })
+          expect(yield* journal.send(order, signal("Approval", { id: "m-1" }))).toEqual({ _tag: "Known" })
+          expect(yield* journal.send(order, signal("Approval", { id: "m-2" }))).toEqual({ _tag: "Ended" })
+          expect((yield* orderOf(journal, "o-1")).inbox).toEqual([])
+        })
+      )
+
+      it.effect("sends messages with other names and the same id, each of them once", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          const names = ["Authorized", "Captured", "Refunded"]
+          const send = Effect.forEach(
+            names,
+            (name) => journal.send({ workflow: "Order", id: "o-1" }, signal(name, { id: "m-1" })),
+            { concurrency: "unbounded" }
+          )
+          const sent = (yield* send).map((delivery) => (delivery._tag === "Sent" ? delivery.message : undefined))
+          expect(sent.map((message) => message?.name)).toEqual(names)
+          expect((yield* send).map(({ _tag }) => _tag)).toEqual(["Known", "Known", "Known"])
+          const asked = yield* Effect.forEach(names, (name) => journal.asked(key, name, "m-1"))
+          expect(asked.map((message) => message?.n)).toEqual(sent.map((message) => message?.n))
+          // It is forgotten, and the others are still known.
+          yield* journal.commit({ run: key, seq: 0, next: to("Next", { at: 9000 }), taken: [sent[0]!.n] })
+          expect(yield* journal.trim(key, 1, 9)).toBe(1)
+          expect((yield* send).map(({ _tag }) => _tag)).toEqual(["Sent", "Known", "Known"])
+        })
+      )
+
+      it.effect("knows what has become of a message with an id, and the reply to it", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          const order = { workflow: "Order", id: "o-1" }
+          const [one, two] = yield* Effect.forEach(["one", "two"], (id) =>
+            Effect.map(journal.send(order, signal("Approval", { kind: "ask", id })), (sent) =>
+              sent._tag === "Sent" ? sent.message.n : 0
+            )
+          )
+          const asked = () => Effect.forEach(["one", "two", "three"], (id) => journal.asked(key, "Approval", id))
+          expect(yield* asked()).toEqual([
+            { n: one, isTaken: false, reply: undefined },
+            { n: two, isTaken: false, reply: undefined },
+            undefined
+          ])
+          const reply = part(0, 0, { kind: "reply", name: String(one), value: '"yes"' })
+          const items = part(0, 1, { name: String(two) })
+          yield* journal.commit({ run: key, seq: 0, next: to("Pay"), taken: [one!, two!], parts: [reply, items] })
+          const after = [
+            { n: one, isTaken: true, reply: '"yes"' },
+            { n: two, isTaken: true, reply: undefined },
+            undefined
+          ]
+          expect(yield* asked()).toEqual(after)
+          yield* journal.commit({ run: key, seq: 1, next: to("Done"), standing: standing("done") })
+          expect(yield* asked()).toEqual(after)
+        })
+      )
+
+      it.effect("keeps the name of who has sent a signal, once for each that was sent and not taken back", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const key = yield* parked(journal, "o-1", { waitsFor: ["Approval"] })
+          const other = yield* parked(journal, "o-2")
+          const send = (name: string, by: string | undefined, rest: Partial<NewMessage> = {}, id = "o-1") =>
+            journal.send({ workflow: "Order", id }, signal(name, { by, ...rest }))
+          const sent = yield* send("Approval", '"Ada"', { id: "m-1" })
+          expect(sent).toEqual({ _tag: "Sent", message: (yield* orderOf(journal, "o-1")).inbox[0] })
+          expect(yield* send("Approval", '"Bob"', { id: "m-1" })).toEqual({ _tag: "Known" })
+          yield* send("Approval", '"Ada"')
+          yield* send("Refusal", '"Bob"', { kind: "ask", at: 4000 })
+          yield* send("Refusal", undefined)
+          expect(yield* send("Approval", '"Ada"', {}, "o-3")).toEqual({ _tag: "NotFound" })
+          const back = yield* send("Approval", '"Eve"')
+          expect(yield* journal.withdraw(key, back._tag === "Sent" ? back.message.n : 0)).toBe(true)
+          const named = [
+            { name: "Approval", by: '"Ada"', at: 3000 },
+            { name: "Approval", by: '"Ada"', at: 3000 },
+            { name: "Refusal", by: '"Bob"', at: 4000 }
+          ]
+          expect(yield* journal.namedSignals(key)).toEqual(named)
+          expect(yield* journal.namedSignals(other)).toEqual([])
+          expect((yield* journal.find("Order", "o-1"))?.cells).toEqual({})
+
+          const [run] = yield* journal.take(served, 9000, 1)
+          expect(run?.inbox.map(({ name }) => name)).toEqual(["Approval", "Approval", "Refusal", "Refusal"])
+          const taken = run!.inbox.map(({ n }) => n)
+          yield* journal.commit({ run: key, seq: 0, next: to("Pay", { at: 3500 }), taken })
+          expect(yield* journal.namedSignals(key)).toEqual(named)
+          yield* journal.trim(key, 1, 9)
+          expect(yield* journal.namedSignals(key)).toEqual(named.slice(2))
+          yield* journal.commit({ run: key, seq: 1, standing: standing("done") })
+          expect(yield* send("Approval", '"Ada"')).toEqual({ _tag: "Ended" })
+          expect(yield* journal.namedSignals(key)).toEqual(named.slice(2))
+        })
+      )
+
+      it.effect("says that there is no such run", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          yield* journal.create(newRun("o-1"))
+          expect(yield* journal.send({ workflow: "Refund", id: "o-1" }, signal("a"))).toEqual({ _tag: "NotFound" })
+        })
+      )
+
+      it.effect("makes a run due that waits for the message, and no other", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          yield* parked(journal, "waits", { waitsFor: ["Approval"], wakeAt: 9000 })
+          yield* parked(journal, "waits too", { waitsFor: ["Other"] })
+          const waits = { workflow: "Order", id: "waits" }
+          yield* journal.send(waits, signal("Other"))
+          expect(yield* journal.nextDue(served)).toBe(9000)
+          yield* journal.send(waits, signal("Approval"))
+          expect(yield* journal.nextDue(served)).toBe(3000)
+          yield* journal.send({ ...waits, id: "waits too" }, signal("", { kind: "pause", at: 2500 }))
+          expect(ids(yield* journal.take(served, 3000, 9))).toEqual(["waits too", "waits"])
+        })
+      )
+
+      it.effect("wakes a run that is paused or blocked for nothing but its end", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          for (const status of ["paused", "blocked"] as const)
+            for (const kind of ["cancel", "terminate"] as const) {
+              const id = `${status}, ${kind}`
+              const { key } = yield* journal.create(newRun(id))
+              yield* journal.commit({ run: key, seq: 0, standing: standing(status, { waitsFor: ["Approval"] }) })
+              const order = { workflow: "Order", id }
+              yield* journal.send(order, signal("Approval"))
+              yield* journal.send(order, signal("called", { kind: "ended" }))
+              yield* journal.send(order, signal("", { kind: "pause" }))
+              expect(yield* journal.take(served, 9000, 1)).toEqual([])
+              yield* journal.send(order, signal("", { kind }))
+              expect(ids(yield* journal.take(served, 9000, 1))).toEqual([id])
+            }
+        })
+      )
+    })
+
+    describe("messagesSince", () => {
+      it.effect("gives what others have sent the runs that this process works on", () =>
+        Effect.gen(function* () {
+          const open = yield* make
+          const [owner, other] = [yield* open, yield* open]
+          yield* owner.own(() => {})
+          const { key } = yield* owner.create(newRun("held"))
+          yield* parked(owner, "parked")
+          const held = { workflow: "Order", id: "held" }
+          const sent = yield* Effect.forEach(["a", "b", "c"], (name) => other.send(held, signal(name)))
+          yield* other.send({ ...held, id: "parked" }, signal("d"))
+          const numbers = sent.map((delivery) => (delivery._tag === "Sent" ? delivery.message.n : 0))
+          expect((yield* owner.messagesSince(0)).map(({ name }) => name)).toEqual(["a", "b", "c"])
+          expect((yield* owner.messagesSince(numbers[0]!)).map(({ name }) => name)).toEqual(["b", "c"])
+          yield* owner.commit({ run: key, seq: 0, taken: [numbers[1]!] })
+          expect((yield* owner.messagesSince(numbers[0]!)).map(({ name }) => name)).toEqual(["c"])
+          expect(yield* other.messagesSince(0)).toEqual([])
+        })
+      )
+    })
+
+    it.effect("says whether somebody works on runs", () =>
+      Effect.gen(function* () {
+        const open = yield* make
+        const [owner, other] = [yield* open, yield* open]
+        expect([yield* owner.hasWorkers, yield* other.hasWorkers]).toEqual([false, false])
+        yield* owner.own(() => {})
+        expect([yield* owner.hasWorkers, yield* other.hasWorkers]).toEqual([true, true])
+      })
+    )
+
+    describe("awaitEnd", () => {
+      it.effect("waits until a run has ended, in whichever process", () =>
+        Effect.gen(function* () {
+          const open = yield* make
+          const [owner, other] = [yield* open, yield* open]
+          yield* owner.own(() => {})
+          const { key } = yield* owner.create(newRun("o-1"))
+          const waiting = yield* Effect.forEach([owner, other, other], (journal) =>
+            Effect.forkChild(journal.awaitEnd(key), { startImmediately: true })
+          )
+          yield* owner.commit({ run: key, seq: 0, next: to("Charge") })
+          yield* owner.commit({ run: key, seq: 1, standing: standing("waiting", { wakeAt: 1000 }) })
+          yield* owner.take(served, 1000, 1)
+          expect(waiting.map((fiber) => fiber.pollUnsafe())).toEqual([undefined, undefined, undefined])
+          yield* owner.commit({ run: key, seq: 1, next: to("Done"), standing: standing("done") })
+          yield* Fiber.joinAll(waiting)
+          // One that has ended is not waited for, nor is one that never was.
+          for (const journal of [owner, other]) for (const run of [key, key + 1]) yield* journal.awaitEnd(run)
+        })
+      )
+    })
+
+    describe("stamps", () => {
+      it.effect("are others after whatever somebody may wait for", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          const run = { workflow: "Order", id: "o-1" }
+          const changes = [
+            journal.send(run, { kind: "signal", name: "Approval", payload: "1", at: 1000 }),
+            journal.send(run, { kind: "signal", name: "Approval", payload: "2", at: 1000 }),
+            Effect.flatMap(journal.inbox([key]), ([first]) => journal.commit({ run: key, seq: 0, taken: [first!.n] })),
+            journal.commit({ run: key, seq: 0, next: to("Charge") }),
+            journal.commit({ run: key, seq: 1, standing: standing("waiting", { since: 1100 }) }),
+            journal.revise({ run: key, seq: 1, standing: standing("failed") }, ["waiting"])
+          ]
+          // A journal without stamps is asked for each run.
+          const stampOf = journal.stamps ?? (() => Effect.succeed(new Map([[key, `${seen.size}`]])))
+          const seen = new Set<string | undefined>()
+          for (const change of [Effect.void, ...changes]) {
+            yield* change
+            const stamps = yield* stampOf([key, key + 1])
+            expect([...stamps.keys()]).toEqual([key])
+            expect(seen).not.toContain(stamps.get(key))
+            seen.add(stamps.get(key))
+            expect(yield* stampOf([key])).toEqual(journal.stamps === undefined ? expect.anything() : stamps)
+          }
+        })
+      )
+    })
+
+    describe("visits", () => {
+      it.effect("are given a page at a time", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          for (let seq = 0; seq < 5; seq++) yield* journal.commit({ run: key, seq, next: to(`P${seq + 1}`) })
+          const places = (from: number, limit: number) =>
+            Effect.map(journal.visits(key, from, limit), (visits) => visits.map(({ place }) => place))
+          expect(yield* places(0, 2)).toEqual(["Reserve", "P1"])
+          expect(yield* places(4, 9)).toEqual(["P4", "P5"])
+          expect(yield* places(6, 9)).toEqual([])
+          expect(yield* journal.visits(key + 1, 0, 9)).toEqual([])
+        })
+      )
+    })
+
+    describe("list", () => {
+      it.effect("shows the runs that meet all conditions, the newest first", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const eu = { region: "eu", customer: "c-1" }
+          yield* parked(journal, "a-1", {}, { tags: eu })
+          yield* journal.create(newRun("a-2", { tags: { ...eu, customer: "c-2" } }))
+          const { key } = yield* journal.create(newRun("b-1", { tags: eu }))
+          yield* journal.commit({ run: key, seq: 0, next: to("Done"), standing: standing("done") })
+          yield* journal.create(newRun("a-1", { workflow: "Refund", tags: eu }))
+          const moved = yield* journal.create(newRun("%", { wakeAt: 9000 }))
+          yield* journal.commit({ run: moved.key, seq: 0, next: to("Done") })
+          const listed = (filter: RunFilter) => Effect.map(journal.list(filter, undefined, 9), ids)
+
+          expect(yield* listed({})).toEqual(["%", "a-1", "b-1", "a-2", "a-1"])
+          expect(yield* listed({ workflow: "Order" })).toEqual(["%", "b-1", "a-2", "a-1"])
+          expect(yield* listed({ statuses: ["running", "done"] })).toEqual(["a-1", "b-1", "a-2"])
+          expect(yield* listed({ statuses: [] })).toEqual([])
+          expect(yield* listed({ place: "Done" })).toEqual(["b-1"])
+          expect(yield* listed({ place: "Reserve", workflow: "Order" })).toEqual(["%", "a-2", "a-1"])
+          expect(yield* listed({ idPrefix: "a-" })).toEqual(["a-1", "a-2", "a-1"])
+          expect(yield* listed({ idPrefix: "%" })).toEqual(["%"])
+          expect(yield* listed({ idPrefix: "a-", statuses: ["waiting"] })).toEqual(["a-1"])
+          expect(yield* listed({ tags: eu })).toEqual(["a-1", "b-1", "a-1"])
+          expect(yield* listed({ tags: { region: "eu" }, place: "Reserve", workflow: "Order" })).toEqual(["a-2", "a-1"])
+          expect(yield* listed({ tags: eu, idPrefix: "b", statuses: ["done"] })).toEqual(["b-1"])
+          expect(yield* listed({ tags: { region: "us" } })).toEqual([])
+        })
+      )
+
+      it.effect("knows where a run is now that somebody works on", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          yield* journal.commit({ run: key, seq: 0, next: to("Charge") })
+          expect(ids(yield* journal.list({ place: "Charge" }, undefined, 9))).toEqual(["o-1"])
+          expect(ids(yield* journal.list({ place: "Charge", idPrefix: "o" }, undefined, 9))).toEqual(["o-1"])
+          expect(yield* journal.list({ place: "Reserve" }, undefined, 9)).toEqual([])
+        })
+      )
+
+      it.effect("goes on behind the last run of a page", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          for (const id of ["a", "b", "c", "d", "e"]) {
+            const { key } = yield* journal.create(newRun(id, { tags: { t: "1" } }))
+            if (id < "d") yield* journal.commit({ run: key, seq: 0, standing: standing(id < "b" ? "done" : "waiting") })
+          }
+          for (const filter of [{}, { tags: { t: "1" } }, { place: "Reserve" }]) {
+            const first = yield* journal.list(filter, undefined, 2)
+            const second = yield* journal.list(filter, first.at(-1)!.key, 2)
+            const third = yield* journal.list(filter, second.at(-1)!.key, 2)
+            expect([first, second, third].map(ids)).toEqual([["e", "d"], ["c", "b"], ["a"]])
+          }
+        })
+      )
+    })
+
+    describe("revise", () => {
+      it.effect("changes a run that nobody works on, if it stands as was thought", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const key = yield* parked(journal, "o-1")
+          const again = { run: key, seq: 0, next: to("Reserve"), standing: standing("running", { wakeAt: 2200 }) }
+          expect(yield* journal.revise(again, ["failed"])).toBe(false)
+          expect(yield* journal.revise({ ...again, seq: 1 }, ["waiting"])).toBe(false)
+          expect(yield* journal.revise({ ...again, run: key + 1 }, ["waiting"])).toBe(false)
+          expect(yield* journal.revise(again, ["failed", "waiting"])).toBe(true)
+          const [taken] = yield* journal.take(served, 2200, 1)
+          expect(taken).toMatchObject({ id: "o-1", status: "running", visit: { seq: 1, place: "Reserve" } })
+          expect(yield* journal.revise({ ...again, seq: 1 }, ["running"])).toBe(false)
+        })
+      )
+
+      it.effect("lets an ended run go on, from another process, too", () =>
+        Effect.gen(function* () {
+          const open = yield* make
+          const [owner, other] = [yield* open, yield* open]
+          yield* owner.own(() => {})
+          const { key } = yield* owner.create(newRun("o-1"))
+          yield* owner.commit({ run: key, seq: 0, standing: standing("failed", { reason: "why" }) })
+          yield* other.revise({ run: key, seq: 0, standing: standing("running") }, ["failed"])
+          // Somebody should work on it, and nobody does: so it is due.
+          expect(yield* owner.take(served, 2000, 1)).toMatchObject([{ id: "o-1", reason: undefined }])
+        })
+      )
+    })
+
+    describe("purge", () => {
+      it.effect("deletes runs that ended so before a time, the oldest first, and all that was kept of them", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const end = (id: string, status: Standing["status"], since: number) =>
+            Effect.gen(function* () {
+              const { key } = yield* journal.create(newRun(id, { tags: { t: "1" } }))
+              yield* journal.send({ workflow: "Order", id }, signal("a", { id: "m" }))
+              const undo = { undo: true }
+              yield* journal.commit({ run: key, seq: 0, next: to("End"), cells: { a: "1" }, parts: [part(0, 0, undo)] })
+              yield* journal.commit({ run: key, seq: 1, standing: standing(status, { since }) })
+              return key
+            })
+          const key = yield* end("second", "done", 2000)
+          yield* end("first", "done", 1000)
+          yield* end("young", "done", 3000)
+          yield* end("failed", "failed", 1000)
+          yield* parked(journal, "open", { since: 1000 })
+          expect(yield* journal.purge("Refund", "done", 3000, 9)).toBe(0)
+          expect(yield* journal.purge("Order", "done", 3000, 1)).toBe(1)
+          expect(yield* journal.find("Order", "first")).toBeUndefined()
+          expect(yield* journal.purge("Order", "done", 3000, 9)).toBe(1)
+          expect(ids(yield* journal.list({}, undefined, 9))).toEqual(["open", "failed", "young"])
+          expect(ids(yield* journal.list({ tags: { t: "1" } }, undefined, 9))).toEqual(["failed", "young"])
+          expect(yield* journal.visits(key, 0, 9)).toEqual([])
+          expect(yield* journal.toUndo(key, undefined, 9)).toEqual([])
+          expect(yield* journal.cellsAt(key, 9)).toEqual({})
+          // Its id is free, and nothing of the old one is in the new one.
+          yield* journal.create(newRun("second"))
+          expect(yield* orderOf(journal, "second")).toMatchObject({ cells: {}, inbox: [], parts: [] })
+        })
+      )
+
+      it.effect("keeps a run that was called as long as the one that has called it", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const caller = (yield* journal.create(newRun("caller"))).key
+          const called = (yield* journal.create(newRun("called", { caller }))).key
+          yield* journal.commit({ run: called, seq: 0, standing: standing("done") })
+          expect(yield* journal.purge("Order", "done", 9000, 9)).toBe(0)
+          yield* journal.commit({ run: caller, seq: 0, standing: standing("done") })
+          expect(yield* journal.purge("Order", "done", 9000, 9)).toBe(1)
+          expect(yield* journal.purge("Order", "done", 9000, 9)).toBe(1)
+        })
+      )
+    })
+
+    describe("trim", () => {
+      /** A run in its sixth visit, each of which has written into its store. The third one has to be undone. */
+      const long = (journal: Journal) =>
+        Effect.gen(function* () {
+          const { key } = yield* journal.create(newRun("o-1", { cells: { begun: "0" } }))
+          for (let seq = 0; seq < 5; seq++) {
+            const cells = { total: String(seq), ...(seq === 1 ? { note: '"a"' } : {}) }
+            const parts = [part(seq, 0, { undo: seq === 2 }), part(seq, 1)]
+            yield* journal.commit({ run: key, seq, next: to(`P${seq + 1}`, { at: 1000 * (seq + 2) }), cells, parts })
+          }
+          return key
+        })
+      const seqs = (journal: Journal, key: number) =>
+        Effect.map(journal.visits(key, 0, 99), (visits) => visits.map(({ seq }) => seq))
+
+      it.effect("deletes the first visits, but for those that may have to be undone", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const key = yield* long(journal)
+          const before = yield* orderOf(journal, "o-1")
+          expect(yield* journal.trim(key, 0, 9)).toBe(0)
+          expect(yield* journal.trim(key, 4, 1)).toBe(1)
+          expect(yield* seqs(journal, key)).toEqual([1, 2, 3, 4, 5])
+          expect(yield* journal.trim(key, 4, 9)).toBe(2)
+          expect(yield* journal.trim(key, 4, 9)).toBe(0)
+          expect(yield* seqs(journal, key)).toEqual([2, 4, 5])
+          expect(yield* journal.visits(key, 3, 1)).toMatchObject([{ seq: 4 }])
+          expect(yield* orderOf(journal, "o-1")).toEqual(before)
+          expect(yield* journal.toUndo(key, undefined, 9)).toEqual([part(2, 0, { undo: true })])
+          yield* journal.commit({ run: key, seq: 5, next: to("P6") })
+          expect(yield* seqs(journal, key)).toEqual([2, 4, 5, 6])
+        })
+      )
+
+      it.effect("leaves the store as each visit found it that is still there", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const key = yield* long(journal)
+          const cells = () => Effect.forEach([2, 4, 5], (seq) => journal.cellsAt(key, seq))
+          const before = yield* cells()
+          yield* journal.trim(key, 5, 9)
+          expect(yield* journal.cellsAt(key, 2)).toEqual(before[0])
+          expect(yield* journal.cellsAt(key, 5)).toEqual(before[2])
+          expect(yield* journal.cellsAt(key, 99)).toEqual({ begun: "0", note: '"a"', total: "4" })
+        })
+      )
+
+      it.effect(
+        "forgets the messages from before, but for those with a reply that is there, or that were not taken",
+        () =>
+          Effect.gen(function* () {
+            const journal = yield* owned
+            const { key } = yield* journal.create(newRun("o-1"))
+            const send = (id: string, at: number) =>
+              Effect.map(journal.send({ workflow: "Order", id: "o-1" }, signal("Price", { id, at })), (delivery) => {
+                if (delivery._tag !== "Sent") throw new Error(delivery._tag)
+                return delivery.message.n
+              })
+            const sent = [
+              yield* send("old", 1000),
+              yield* send("late", 1000),
+              yield* send("waits", 1000),
+              yield* send("new", 5000)
+            ]
+            const [old, late, , last] = sent as [number, number, number, number]
+            const reply = (seq: number, n: number) => part(seq, 0, { kind: "reply", name: String(n) })
+            const answer = (seq: number, n: number, at: number) =>
+              journal.commit({ run: key, seq, next: to("Next", { at }), taken: [n], parts: [reply(seq, n)] })
+            yield* answer(0, old, 2000)
+            yield* answer(1, late, 3000)
+            yield* answer(2, last, 6000)
+            expect(yield* journal.trim(key, 1, 9)).toBe(1)
+            const known = yield* Effect.forEach(["old", "late", "waits", "new"], (id) =>
+              journal.asked(key, "Price", id)
+            )
+            expect(known.map((asked) => asked?.isTaken)).toEqual([undefined, true, false, true])
+            expect(known[1]?.reply).toBe('"1/0"')
+            expect((yield* journal.send({ workflow: "Order", id: "o-1" }, signal("Price", { id: "old" })))._tag).toBe(
+              "Sent"
+            )
+          })
+      )
+
+      it.effect("deletes nothing of a run that is undone or has ended: a retry may go back to any visit", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const key = yield* long(journal)
+          yield* journal.commit({ run: key, seq: 5, standing: standing("undoing") })
+          expect(yield* journal.trim(key, 5, 9)).toBe(0)
+          yield* journal.commit({ run: key, seq: 5, standing: standing("failed") })
+          expect(yield* journal.trim(key, 5, 9)).toBe(0)
+          expect(yield* journal.trim(key + 1, 5, 9)).toBe(0)
+        })
+      )
+    })
+
+    describe("remove", () => {
+      it.effect("deletes those of some runs that have ended, the caller of a run first", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const caller = (yield* journal.create(newRun("caller"))).key
+          const called = (yield* journal.create(newRun("called", { caller }))).key
+          const other = (yield* journal.create(newRun("other"))).key
+          yield* journal.commit({ run: called, seq: 0, standing: standing("done") })
+          expect(yield* journal.remove([caller, called])).toBe(0)
+          yield* journal.commit({ run: caller, seq: 0, standing: standing("cancelled") })
+          yield* journal.commit({ run: other, seq: 0, standing: standing("failed") })
+          expect(yield* journal.remove([caller, called])).toBe(1)
+          expect(yield* journal.remove([caller, called])).toBe(1)
+          expect(ids(yield* journal.list({}, undefined, 9))).toEqual(["other"])
+          expect(yield* journal.visits(called, 0, 9)).toEqual([])
+        })
+      )
+    })
+
+    describe("note", () => {
+      it.effect("keeps a text under a name, and gives what was there before", () =>
+        Effect.gen(function* () {
+          const journal = yield* yield* make
+          expect(yield* journal.note("one", "a")).toBeUndefined()
+          expect(yield* journal.note("other", "b")).toBeUndefined()
+          expect(yield* journal.note("one", "c")).toBe("a")
+          expect(yield* journal.note("one")).toBe("c")
+          expect(yield* journal.note("one")).toBe("c")
+        })
+      )
+
+      it.effect("is replaced only if it is as it was", () =>
+        Effect.gen(function* () {
+          const journal = yield* yield* make
+          expect(yield* journal.replaceNote("one", undefined, "a")).toBe(true)
+          expect(yield* journal.replaceNote("one", undefined, "b")).toBe(false)
+          expect(yield* journal.replaceNote("one", "b", "c")).toBe(false)
+          expect(yield* journal.replaceNote("one", "a", "d")).toBe(true)
+          expect(yield* journal.note("one")).toBe("d")
+        })
+      )
+    })
+
+    describe("own", () => {
+      it.effect("waits until the process before it has ended, and finds due what that worked on", () =>
+        Effect.gen(function* () {
+          const open = yield* make
+          const [first, second] = [yield* open, yield* open]
+          const process = yield* Scope.make()
+          yield* Scope.provide(
+            first.own(() => {}),
+            process
+          )
+          const { key } = yield* first.create(newRun("o-1"))
+          yield* first.commit({ run: key, seq: 0, next: to("Charge") })
+          const turn = yield* Effect.forkScoped(
+            second.own(() => {}),
+            { startImmediately: true }
+          )
+          expect(yield* second.take(served, 9000, 9)).toEqual([])
+          // It ends without a word on its run.
+          yield* Scope.close(process, Exit.void)
+          yield* Fiber.join(turn)
+          expect(yield* first.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Lost")
+          expect(yield* second.take(served, 9000, 9)).toMatchObject([{ id: "o-1", visit: { place: "Charge" } }])
+          expect(yield* second.commit({ run: key, seq: 1, next: to("Refuse") })).toBe("Written")
+          expect(yield* first.commit({ run: key, seq: 2, next: to("Ship") })).toBe("Lost")
+        })
+      )
+
+      it.effect("counts how often a process has died in the present visit of a run", () =>
+        Effect.gen(function* () {
+          const journal = yield* yield* make
+          const recoveries = (work: (run: LoadedRun) => Effect.Effect<unknown, unknown>) =>
+            Effect.gen(function* () {
+              yield* journal.own(() => {})
+              const [run] = yield* journal.take(served, 9000, 1)
+              yield* work(run!)
+              return run!.recoveries
+            }).pipe(Effect.scoped)
+          yield* journal.create(newRun("o-1", { wakeAt: 1000 }))
+          const nothing = () => Effect.void
+          const goOn = ({ key, visit }: LoadedRun) => journal.commit({ run: key, seq: visit.seq, next: to("Next") })
+          const park = ({ key, visit }: LoadedRun) =>
+            journal.commit({ run: key, seq: visit.seq, standing: standing("waiting", { wakeAt: 2000 }) })
+          const remember = ({ key, visit }: LoadedRun) =>
+            journal.commit({ run: key, seq: visit.seq, standing: standing("running", { notes: "1" }) })
+          const counts: Array<number> = []
+          const complete = ({ key, visit }: LoadedRun) =>
+            journal.commit({ run: key, seq: visit.seq, parts: [part(visit.seq, counts.length)] })
+          for (const work of [nothing, remember, nothing, goOn, nothing, park, nothing, nothing, complete, nothing])
+            counts.push(yield* recoveries(work))
+          expect(counts).toEqual([0, 1, 2, 3, 1, 2, 0, 1, 2, 1])
+        })
+      )
+
+      it.effect("keeps the count of a run that is blocked for it", () =>
+        Effect.gen(function* () {
+          const journal = yield* yield* make
+          yield* Effect.scoped(
+            Effect.andThen(
+              journal.own(() => {}),
+              journal.create(newRun("o-1"))
+            )
+          )
+          yield* journal.own(() => {})
+          const [run] = yield* journal.take(served, 9000, 1)
+          yield* journal.commit({ run: run!.key, seq: 0, standing: standing("blocked") })
+          expect(yield* orderOf(journal, "o-1")).toMatchObject({ status: "blocked", recoveries: 1 })
+        })
+      )
+
+      it.effect("lets several work in one process, until the last one ends", () =>
+        Effect.gen(function* () {
+          const open = yield* make
+          const [journal, other] = [yield* open, yield* open]
+          const first = yield* Scope.make()
+          const second = yield* Scope.make()
+          yield* Effect.all(
+            [journal.own(() => {}).pipe(Scope.provide(first)), journal.own(() => {}).pipe(Scope.provide(second))],
+            {
+              concurrency: 2
+            }
+          )
+          const { key } = yield* journal.create(newRun("o-1"))
+          yield* Scope.close(first, Exit.void)
+          expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
+          yield* Scope.close(second, Exit.void)
+          yield* other.own(() => {})
+          expect(ids(yield* other.take(served, 9000, 9))).toEqual(["o-1"])
+        })
+      )
+
+      it.effect("tells all who work in the process when another one has written something", () =>
+        Effect.gen(function* () {
+          const open = yield* make
+          const [journal, other] = [yield* open, yield* open]
+          const told = [yield* Latch.make(), yield* Latch.make()]
+          for (const latch of told) yield* journal.own(() => latch.openUnsafe())
+          yield* other.create(newRun("o-1"))
+          for (const latch of told) yield* latch.await
+          const [run] = yield* journal.take(served, 9000, 9)
+          yield* journal.commit({ run: run!.key, seq: 0, standing: standing("failed") })
+          for (const latch of told) yield* latch.close
+          yield* other.revise({ run: run!.key, seq: 0, standing: standing("running", { wakeAt: 9000 }) }, ["failed"])
+          for (const latch of told) yield* latch.await
+          expect(ids(yield* journal.take(served, 9000, 9))).toEqual(["o-1"])
+        })
+      )
+    })
+  })
+}

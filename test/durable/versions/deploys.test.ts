@@ -1,0 +1,272 @@
+/**
+ * Every change of a table, wherever runs stand when it is deployed: what is said of them before is what happens, none is lost, and
+ * what one version cannot go on with another one does.
+ */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { checkRuns, type Served } from "../../../src/durable/versions/checkRuns.ts"
+import { define, untyped } from "../../support/loose.ts"
+
+const Sum = Schema.Struct({ sum: Schema.Number })
+
+/** Orders that go from state to state: `Approve` and `Confirm` wait for the signal if there is one, and `Ship` for a day. */
+interface Table {
+  readonly states: Readonly<Record<string, Schema.Top>>
+  readonly exits: ReadonlyArray<string>
+  readonly signals: Readonly<Record<string, Schema.Top>>
+  readonly total: Schema.Top
+  /** The state whose step is undone. */
+  readonly compensated: string
+}
+
+const before: Table = {
+  states: { Charge: Sum, Approve: Sum, Ship: Sum },
+  exits: ["Done"],
+  signals: { Approval: Schema.String },
+  total: Schema.Number,
+  compensated: "Charge"
+}
+
+/** The sums of the steps that were undone. */
+const undone: Array<number> = []
+const undo = ({ payload }: { readonly payload: { readonly sum: number } }) =>
+  Effect.sync(() => void undone.push(payload.sum))
+
+/** Where runs stand, which are named for it. */
+const stands = ["at work", "waits for a signal", "has a signal", "waits for a time"] as const
+
+type Stand = (typeof stands)[number]
+
+interface Change {
+  readonly table: Partial<Table>
+  /** What its migration says. */
+  readonly cases?: object
+  /** What is wrong with runs that it finds under its own version. */
+  readonly problems?: { readonly [S in Stand]?: string }
+}
+
+const both = (problem: string) => ({ "waits for a signal": problem, "has a signal": problem })
+
+const changes: Readonly<Record<string, Change>> = {
+  "nothing changes": { table: {} },
+  "a state is added": {
+    table: { states: { Charge: Sum, Check: Sum, Approve: Sum, Ship: Sum } },
+    // What is undone now is a step to another state.
+    cases: { undo: { Charge: undo } }
+  },
+  "a state is gone": {
+    table: { states: { Charge: Sum, Ship: Sum } },
+    cases: { states: { Approve: ({ payload, to }: Context) => to.Ship!(payload) } },
+    problems: both("'Approve' is not declared")
+  },
+  "a state has another name": {
+    table: { states: { Charge: Sum, Confirm: Sum, Ship: Sum } },
+    cases: { states: { Approve: ({ payload, to }: Context) => to.Confirm!(payload) } },
+    problems: both("'Approve' is not declared")
+  },
+  "a payload is widened": {
+    table: {
+      states: { ...before.states, Ship: Schema.Struct({ ...Sum.fields, by: Schema.optionalKey(Schema.String) }) }
+    }
+  },
+  "a payload is narrowed": {
+    table: { states: { ...before.states, Ship: Schema.Struct({ ...Sum.fields, currency: Schema.String }) } },
+    cases: { states: { Ship: ({ payload, to }: Context) => to.Ship!({ ...payload, currency: "EUR" }) } },
+    problems: {
+      "waits for a time": `The stored value of 'Ship' does not match its schema: SchemaError: Missing key at ["currency"]`
+    }
+  },
+  "an exit is added": { table: { exits: ["Done", "Refused"] } },
+  "a signal is gone": {
+    table: { signals: {} },
+    problems: { "has a signal": "'Approval' is not declared" }
+  },
+  "a signal has another payload": {
+    table: { signals: { Approval: Schema.Struct({ by: Schema.String }) } },
+    cases: { signals: { Approval: ({ payload }: { readonly payload: string }) => ({ by: payload }) } },
+    problems: {
+      "has a signal": "The stored value of 'Approval' does not match its schema: SchemaError: Expected object"
+    }
+  },
+  "a signal has another name": {
+    table: { signals: { Consent: Schema.String } },
+    problems: { "has a signal": "'Approval' is not declared" }
+  },
+  "a cell has another value": {
+    table: { total: Schema.String },
+    cases: { cells: { total: ({ value }: { readonly value: number }) => `${value}` } },
+    problems: {
+      ...both("The stored value of 'total' does not match its schema: SchemaError: Expected string"),
+      "waits for a time": "The stored value of 'total' does not match its schema: SchemaError: Expected string"
+    }
+  },
+  "another state has the compensation": { table: { compensated: "Ship" }, cases: { undo: { Charge: undo } } }
+}
+
+type To = Readonly<Record<string, (payload: object) => object>>
+
+interface Context {
+  readonly payload: { readonly sum: number }
+  readonly store: { readonly set: (cell: string, value: unknown) => Effect.Effect<void> }
+  readonly to: To
+}
+
+/** The definition that all of them are taken for. */
+class Order extends Workflow.define("Order")
+  .failure(CompensationFailed)
+  .signal("Approval", Schema.String)
+  .state("Charge", Sum, ["Done"])
+  .exit("Done", Sum)
+  .start("Charge") {}
+
+/** A program with a table: its definition, and a Layer that goes on with its runs. With `isStuck`, the run at work stays so. */
+const program = ({ compensated, exits, signals, states, total }: Table, version: number, isStuck = false) => {
+  const names = [...Object.keys(states), "Done"]
+  const targetOf = (state: string) => names[names.indexOf(state) + 1]!
+  const goOn =
+    (state: string) =>
+    ({ payload, to }: Context) =>
+      to[targetOf(state)]!({ ...payload, currency: "EUR" })
+  let builder = define("Order", { version }).store({ total }).failure(CompensationFailed)
+  for (const [name, payload] of Object.entries(signals)) builder = builder.signal(name, payload)
+  for (const [name, payload] of Object.entries(states))
+    builder = builder.state(name, payload, [targetOf(name), ...exits])
+  for (const name of exits) builder = builder.exit(name, Sum)
+  const definition = builder.start("Charge")
+  const [signal] = Object.keys(signals)
+  const workOf = (state: string) => {
+    if (state === "Ship") return definition.pause(state, "1 day", goOn(state))
+    if (state === "Approve" || state === "Confirm")
+      return signal === undefined
+        ? definition.task(state, goOn(state))
+        : definition.wait(state, { [signal]: goOn(state) })
+    return definition.task(state, (context: Context) =>
+      isStuck && context.payload.sum === 0
+        ? Effect.never
+        : Effect.as(context.store.set("total", total === Schema.Number ? 1 : "1"), goOn(state)(context))
+    )
+  }
+  const handlerOf = (state: string) =>
+    state === compensated ? workOf(state).compensate({ [targetOf(state)]: undo }) : workOf(state)
+  const workflow = definition.implement(
+    Object.fromEntries(Object.keys(states).map((state) => [state, handlerOf(state)]))
+  )
+  return {
+    definition: untyped<typeof Order>(definition),
+    workflow: untyped<Workflow.Workflow<typeof Order, never, never>>(workflow),
+    payload: signals[signal ?? ""] === Schema.String ? "Ada" : { by: "Ada" },
+    signal
+  }
+}
+
+type Program = ReturnType<typeof program>
+
+/** Sends its signal to runs that have not ended, if the table has one. */
+const signal = ({ definition, payload, signal }: Program, ...stands: ReadonlyArray<Stand>) =>
+  Effect.forEach(signal === undefined ? [] : stands, (id) =>
+    Effect.ignore(Durable.signal(definition, id, untyped({ signal, payload })))
+  )
+
+/** How the runs stand, and why if somebody says so. */
+const standings = ({ definition }: Program) =>
+  Effect.map(Durable.list(definition), (runs) =>
+    Object.fromEntries(runs.map(({ id, reason, status }) => [id, reason ?? status]))
+  )
+
+/** Has a table follow the one before, which then comes back: what is said of the runs between them, and how they stand after each. */
+const deploy = (table: Table, version: number, cases: object | undefined, isCancelled = false) =>
+  Effect.gen(function* () {
+    undone.length = 0
+    const memory = new Memory()
+    const journal = Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
+    const old = program(before, 1, true)
+    const next = program(table, version)
+    const migrations =
+      cases === undefined ? [] : [Durable.migrate(old.definition, untyped<never>(next.definition), untyped(cases))]
+
+    yield* Effect.gen(function* () {
+      yield* Durable.start(old.definition, { sum: 0 }, { id: "at work" })
+      for (const id of stands.slice(1)) yield* Durable.start(old.definition, { sum: 1 }, { id })
+      yield* signal(old, "waits for a time")
+      yield* TestClock.adjust("1 hour")
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(old.workflow, { stopWithin: 0 }), journal)))
+    yield* Effect.gen(function* () {
+      yield* signal(old, "has a signal")
+      if (isCancelled) for (const id of stands) yield* Durable.cancel(old.definition, id)
+    }).pipe(Effect.provide(Layer.provide(Durable.client(old.definition), journal)))
+
+    const served: Served = { graph: next.workflow.graph, migrations }
+    const { inFlight, stranded } = yield* checkRuns(make(memory), [served])
+    expect(inFlight).toBe(stands.length)
+    const problems = Object.fromEntries(stranded.map(({ id, problem }) => [id, problem]))
+
+    const after = yield* Effect.gen(function* () {
+      yield* TestClock.adjust("1 hour")
+      // What is sent by one version another one may be unable to read.
+      if (version === 1 || cases !== undefined)
+        yield* signal(next, ...stands.filter((stand) => stand === "waits for a signal" || !(stand in problems)))
+      yield* TestClock.adjust("3 days")
+      return yield* standings(next)
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(next.workflow, untyped({ migrations })), journal)))
+
+    const again = program(before, 1)
+    const atLast = yield* Effect.gen(function* () {
+      yield* signal(again, "at work", "waits for a signal")
+      yield* TestClock.adjust("3 days")
+      return yield* standings(again)
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(again.workflow), journal)))
+    return { problems, after, atLast }
+  })
+
+const done = Object.fromEntries(stands.map((stand) => [stand, "done"]))
+
+describe.each(Object.entries(changes))("when %s", (_, { cases = {}, problems = {}, table }) => {
+  it.effect("under the same version, runs go on that fit, and others are blocked until code comes that they fit", () =>
+    Effect.gen(function* () {
+      const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)
+      expect(said).toEqual(problems)
+      expect(after).toEqual({ ...done, ...problems })
+      expect(atLast).toEqual(done)
+    })
+  )
+
+  it.effect("in a new version without a migration, all runs stay as they are", () =>
+    Effect.gen(function* () {
+      const { after, atLast, problems } = yield* deploy({ ...before, ...table }, 2, undefined)
+      expect(problems).toEqual(
+        Object.fromEntries(
+          stands.map((stand) => [stand, "No migration from version 1 to 2: add one to `migrations` of `Durable.layer`"])
+        )
+      )
+      expect(after).toEqual({
+        "at work": "running",
+        "waits for a signal": "waiting",
+        "has a signal": "waiting",
+        "waits for a time": "waiting"
+      })
+      expect(atLast).toEqual(done)
+    })
+  )
+
+  it.effect("in a new version with a migration, all runs go on", () =>
+    Effect.gen(function* () {
+      const { after, problems } = yield* deploy({ ...before, ...table }, 2, cases)
+      expect(problems).toEqual({})
+      expect(after).toEqual(done)
+      expect(undone).toEqual([])
+    })
+  )
+
+  it.effect("in a new version with a migration, runs are undone that are cancelled", () =>
+    Effect.gen(function* () {
+      const { after } = yield* deploy({ ...before, ...table }, 2, cases, true)
+      expect(after).toEqual(Object.fromEntries(stands.map((stand) => [stand, "interrupted"])))
+      // The one that was at work had completed nothing.
+      expect(undone).toEqual([1, 1, 1])
+    })
+  )
+})

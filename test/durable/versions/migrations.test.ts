@@ -1,0 +1,235 @@
+/** Runs of older versions as runs of the present one: what is carried over by itself, what functions say, and what is refused. */
+import { assert, describe, expect, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { Workflow } from "sluice"
+import { codecsOf } from "../../../src/durable/encoding/codecs.ts"
+import type { LoadedRun } from "../../../src/durable/journal/Journal.ts"
+import { type AnyMigration, migrate } from "../../../src/durable/versions/Migration.ts"
+import { Migrations } from "../../../src/durable/versions/Migrations.ts"
+import { migrationProblems } from "../../../src/durable/versions/migrationProblems.ts"
+import { untyped } from "../../support/loose.ts"
+
+class Item extends Schema.Class<Item>("Item")({ name: Schema.String }) {}
+
+class OrderV1 extends Workflow.define("Order")
+  .signal("Approval", Schema.String)
+  .signal("Withdrawal", Schema.Void)
+  .store({ total: Schema.Number, note: Schema.String, old: Schema.String })
+  .state("Reserve", Schema.Struct({ name: Schema.String }), ["Charge"])
+  .state("Charge", Schema.Struct({ sum: Schema.Number }), ["Pack"])
+  .state("Pack", Schema.Date, ["Done"])
+  .exit("Done", Schema.Void)
+  .start("Reserve") {}
+
+class OrderV2 extends Workflow.define("Order", { version: 2 })
+  .signal("Approval", Schema.Struct({ by: Schema.String }))
+  .store({ total: Schema.Struct({ sum: Schema.Number }), note: Schema.String })
+  .state("Reserve", Item, ["Pay"])
+  .state("Pay", Schema.Struct({ sum: Schema.Number, currency: Schema.String }), ["Pack"])
+  .state("Pack", Schema.Date, ["Done"])
+  .exit("Done", Schema.Void)
+  .start("Reserve") {}
+
+class Order extends Workflow.define("Order", { version: 3 })
+  .signal("Approval", Schema.Struct({ by: Schema.String }))
+  .store({ total: Schema.Struct({ sum: Schema.Number }), note: Schema.String })
+  .state("Reserve", Item, ["Pay"])
+  .state("Pay", Schema.Struct({ sum: Schema.Number, currency: Schema.String }), ["Wrap"])
+  .state("Wrap", Schema.Struct({ at: Schema.Date }), ["Done"])
+  .exit("Done", Schema.Void)
+  .start("Reserve") {}
+
+const fromV1 = migrate(OrderV1, OrderV2, {
+  states: {
+    Charge: ({ payload, to }) => to.Pay({ ...payload, currency: "EUR" })
+  },
+  input: ({ input }) => new Item(input),
+  cells: { total: ({ value }) => ({ sum: value }) },
+  signals: { Approval: ({ payload }) => ({ by: payload }) },
+  undo: { Charge: ({ payload, target }) => Effect.succeed(`${target} of ${payload.getFullYear()}`) }
+})
+const fromV2 = migrate(OrderV2, Order, { states: { Pack: ({ payload, to }) => to.Wrap({ at: payload }) } })
+const codecs = codecsOf(Order.graph)
+const migrations = new Migrations(Order.graph, [fromV1, fromV2], codecs)
+
+const at = new Date("2026-12-24T00:00:00Z")
+
+/** A run as a journal gives it. */
+const runAt = (version: number, place: string, payload: unknown, rest: Partial<LoadedRun> = {}): LoadedRun => ({
+  workflow: "Order",
+  version,
+  id: "o-1",
+  input: JSON.stringify({ name: "lamp" }),
+  startedAt: 0,
+  deadline: undefined,
+  compensationTimeout: undefined,
+  caller: undefined,
+  tags: {},
+  queue: undefined,
+  priority: 3,
+  trace: undefined,
+  key: 1,
+  isFirst: false,
+  status: "running",
+  since: 0,
+  wakeAt: undefined,
+  waitsFor: [],
+  notes: "notes",
+  reason: undefined,
+  visit: { seq: 4, place, payload: JSON.stringify(payload), at: 0, version },
+  cells: {},
+  parts: [],
+  inbox: [],
+  recoveries: 0,
+  ...rest
+})
+const part = { seq: 4, n: 0, state: "Pack", kind: "branch", name: "label", value: "1" } as const
+const message = { n: 1, run: 1, kind: "signal", name: "Approval", payload: '"Ada"', at: 0 } as const
+
+describe("a run of an older version", () => {
+  it("goes on where the migrations say, one after another", () => {
+    const charging = migrations.run(runAt(1, "Charge", { sum: 3 }))
+    expect(charging).toMatchObject({ version: 3, visit: { seq: 4, place: "Pay", version: 3 }, notes: "notes" })
+    expect(codecs.payload("Pay").decode(charging.visit.payload)).toEqual({ sum: 3, currency: "EUR" })
+    const packing = migrations.run(runAt(1, "Pack", at))
+    expect(codecs.payload(packing.visit.place).decode(packing.visit.payload)).toEqual({ at })
+  })
+
+  it("is carried over by itself where it fits, with what its visit remembers", () => {
+    const reserving = migrations.run(runAt(1, "Reserve", { name: "lamp" }))
+    expect(codecs.payload("Reserve").decode(reserving.visit.payload)).toEqual(new Item({ name: "lamp" }))
+    const paying = migrations.run(runAt(2, "Pay", { sum: 3, currency: "EUR" }))
+    expect(paying.visit.place).toBe("Pay")
+    expect(paying.notes).toBe("notes")
+    const present = runAt(3, "Pay", { sum: 3, currency: "EUR" })
+    expect(migrations.run(present)).toBe(present)
+  })
+
+  it("has its input and its store in the present version", () => {
+    // The one without a name has the deadlines of states that count from their first visits.
+    const cells = { total: "3", note: '"fragile"', old: '"gone"', "": '{"Pack":5,"Pack/after/1":6,"Packed":7}' }
+    const migrated = migrations.run(runAt(1, "Pack", at, { cells }))
+    expect(codecs.payload("Reserve").decode(migrated.input)).toEqual(new Item({ name: "lamp" }))
+    expect(migrated.cells).toEqual({
+      total: '{"sum":3}',
+      note: '"fragile"',
+      "": '{"Packed":7,"Wrap":5,"Wrap/after/1":6}'
+    })
+  })
+
+  it("keeps what its visit has, also where the state has another name", () => {
+    const parts = [
+      { ...part, undo: false },
+      { ...part, n: 1, undo: true }
+    ]
+    expect(migrations.run(runAt(1, "Pack", at, { parts })).parts.map(({ n }) => n)).toEqual([0, 1])
+  })
+
+  it("says what does not fit", () => {
+    assert.throws(() => migrations.run(runAt(1, "Charge", { sum: "three" })), /sum/)
+    assert.throws(() => migrations.run(runAt(1, "Ship", null)), /'Ship' is not declared/)
+  })
+})
+
+describe("a signal", () => {
+  it("is read by whichever version it is of", () => {
+    const payload = '{"by":"Ada"}'
+    const present = { ...message, payload }
+    expect(migrations.message(message)).toEqual(present)
+    expect(migrations.message(present)).toBe(present)
+    expect(migrations.run(runAt(3, "Pay", { sum: 3, currency: "EUR" }, { inbox: [message] })).inbox).toEqual([present])
+  })
+
+  it("is left out when it is gone, and left as it is when nobody can read it", () => {
+    expect(migrations.message({ ...message, name: "Withdrawal" })).toBeUndefined()
+    const unreadable = { ...message, payload: "1" }
+    expect(migrations.message(unreadable)).toBe(unreadable)
+  })
+})
+
+describe("a step that was completed in an older version", () => {
+  const step = { seq: 1, n: 0, kind: "target", undo: true } as const
+  const visitIn = (version: number) => ({ seq: 1, place: "Charge", payload: "{}", at: 0, version })
+
+  it("has the present payload of its target", () => {
+    const paid = { ...step, state: "Pay", name: "Pack", value: JSON.stringify(at) }
+    expect(migrations.part(paid, visitIn(2))).toEqual({ ...paid, name: "Wrap", value: JSON.stringify({ at }) })
+  })
+
+  it.effect("is undone by its migration when its state is gone", () =>
+    Effect.gen(function* () {
+      const charged = migrations.part({ ...step, state: "Charge", name: "Pack", value: JSON.stringify(at) }, visitIn(1))
+      assert("produced" in charged)
+      expect(charged.produced).toEqual(at)
+      expect(yield* untyped<Effect.Effect<unknown>>(charged.undo(untyped({ payload: at })))).toBe("Pack of 2026")
+    })
+  )
+})
+
+describe("a branch that was completed two versions ago", () => {
+  const cents = Schema.Struct({ cents: Schema.Number })
+  const euros = Schema.Struct({ euros: Schema.Number })
+  class TripV1 extends Workflow.define("Trip")
+    .state("Go", Schema.Void, ["Book"])
+    .state("Book", cents, ["Rent"])
+    .state("Rent", cents, ["Done"])
+    .exit("Done", Schema.Void)
+    .start("Go") {}
+  class TripV2 extends Workflow.define("Trip", { version: 2 })
+    .state("Go", Schema.Void, ["Book"])
+    .state("Book", euros, ["Hire"])
+    .state("Hire", euros, ["Done"])
+    .exit("Done", Schema.Void)
+    .start("Go") {}
+  class Trip extends Workflow.define("Trip", { version: 3 })
+    .state("Go", Schema.Void, ["Done"])
+    .exit("Done", Schema.Void)
+    .start("Go") {}
+  const toV2 = migrate(TripV1, TripV2, {
+    states: {
+      Book: ({ payload, to }) => to.Book({ euros: payload.cents / 100 }),
+      Rent: ({ payload, to }) => to.Hire({ euros: payload.cents / 100 })
+    }
+  })
+  const toV3 = migrate(TripV2, Trip, {
+    states: { Book: ({ to }) => to.Done(), Hire: ({ to }) => to.Done() },
+    undoBranches: { Book: () => Effect.void, Hire: () => Effect.void }
+  })
+  const trips = new Migrations(Trip.graph, [toV2, toV3], codecsOf(Trip.graph))
+
+  it.each(["Book", "Rent"])("of '%s' is undone with the payload of the version whose migration undoes it", (state) => {
+    const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
+    const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }
+    expect(trips.part(booked, visit)).toMatchObject({ produced: { payload: { euros: 10 }, value: "Ritz" } })
+  })
+})
+
+describe("the migrations of a workflow", () => {
+  it("lead to its version, each from one of its own", () => {
+    class Cart extends Workflow.define("Cart").state("A", Schema.Void, ["B"]).exit("B", Schema.Void).start("A") {}
+    expect(migrationProblems(Order.graph, [fromV1, fromV2])).toEqual([])
+    expect(migrationProblems(Order.graph, [fromV1])).toEqual([
+      "the migration from version 1 to 2: no migration from version 2 to 3: add one"
+    ])
+    expect(migrationProblems({ ...Order.graph, version: 2 }, [fromV1, fromV2])).toEqual([
+      "the migration from version 2 to 3: it goes beyond version 2 of the workflow: remove it"
+    ])
+    expect(migrationProblems(Order.graph, [fromV2, fromV2])).toEqual([
+      "the migration from version 2 to 3: there are two migrations from this version: remove one"
+    ])
+    expect(
+      migrationProblems(Order.graph, [{ from: Cart.graph, to: Order.graph, cases: { states: { A: () => null } } }])
+    ).toEqual(["the migration from version 1 to 3: it is for another workflow"])
+    expect(migrationProblems(Order.graph, [{ from: Order.graph, to: Order.graph, cases: {} }])).toEqual([
+      "the migration from version 3 to 3: it does not lead to a later version"
+    ])
+  })
+
+  it("say where runs go on whose state is gone, and nothing of others", () => {
+    const migration: AnyMigration = { ...fromV2, cases: { states: { Typo: () => null } } }
+    expect(migrationProblems(Order.graph, [migration])).toEqual([
+      "the migration from version 2 to 3: state 'Pack' no longer exists: add `states: { Pack: ({ to }) => ... }`",
+      "the migration from version 2 to 3: 'Typo' is not a state of version 2"
+    ])
+  })
+})

@@ -1,0 +1,216 @@
+/** Number of calls that durable runs make to their journal: none while they wait, and the same for each step. */
+import { assert, describe, it } from "@effect/vitest"
+import { Array, Effect, Exit, Layer, Schema, Scope, Stream } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+
+class Count extends Workflow.define("Count")
+  .signal("Go", Schema.Void)
+  .state("Step", Schema.Int, ["Step", "Wait"])
+  .state("Wait", Schema.Int, ["Done"])
+  .exit("Done", Schema.Int)
+  .start("Step") {}
+
+/** Processes over one memory, with what they have asked of their journal since they were asked last, and how many steps were done. */
+const setUp = () => {
+  const memory = new Memory()
+  const asked: Array<string> = []
+  let steps = 0
+  const journal = Layer.sync(Durable.Journal, () => {
+    const stamps = (runs: ReadonlyArray<number>) => Effect.succeed(new Map(runs.map((run) => [run, "as before"])))
+    const journal = { ...make(memory), stamps }
+    const noting = Object.entries(journal).map(([name, ask]) => [
+      name,
+      typeof ask !== "function"
+        ? ask
+        : (...given: ReadonlyArray<unknown>) => {
+            asked.push(name)
+            return Reflect.apply(ask, journal, given)
+          }
+    ])
+    // Each is what it was.
+    return Object.fromEntries(noting) as Durable.Journal
+  })
+  const count = Count.implement({
+    Step: ({ payload, to }) => {
+      steps++
+      return payload === 0 ? to.Wait(0) : to.Step(payload - 1)
+    },
+    Wait: Count.wait("Wait", { Go: ({ payload, to }) => to.Done(payload) })
+  })
+  const live = Layer.fresh(Layer.provide(Durable.layer(count), journal))
+  return { journal, memory, live, takeAsked: () => asked.splice(0), steps: () => steps }
+}
+
+/** Waits for something that takes no time. */
+const until = <E, R>(isSo: Effect.Effect<boolean, E, R>) =>
+  Effect.repeat(Effect.andThen(Effect.yieldNow, isSo), { until: (isSo) => isSo, times: 100_000 }).pipe(
+    Effect.map((isSo) => assert.isTrue(isSo))
+  )
+
+const waits = Effect.map(Durable.get(Count, "c"), ({ status }) => status === "waiting")
+
+it.effect("a process whose runs all wait asks nothing", () => {
+  const { live, takeAsked } = setUp()
+  return Effect.gen(function* () {
+    yield* Effect.forEach(Array.range(1, 1000), () => Durable.start(Count, 0), { concurrency: "unbounded" })
+    yield* until(Effect.map(Durable.counts(Count), ({ waiting }) => waiting === 1000))
+    yield* TestClock.adjust("1 minute")
+    takeAsked()
+    yield* TestClock.adjust("10 minutes")
+    assert.deepStrictEqual(takeAsked(), [])
+  }).pipe(Effect.provide(live))
+})
+
+it.effect("those who follow runs that wait ask for all of them at once", () => {
+  const { live, takeAsked } = setUp()
+  return Effect.gen(function* () {
+    for (const id of ["c", "d"]) yield* Durable.start(Count, 0, { id })
+    yield* until(waits)
+    for (let n = 0; n < 500; n++)
+      yield* Effect.forkChild(Stream.runDrain(Durable.follow(Count, n % 2 === 0 ? "c" : "d")))
+    yield* TestClock.adjust("1 minute")
+    takeAsked()
+    yield* TestClock.adjust("10 seconds")
+    const asked = takeAsked()
+    assert.deepStrictEqual(new Set(asked), new Set(["stamps"]))
+    assert.isAtMost(asked.length, 20)
+  }).pipe(Effect.provide(live))
+})
+
+it.effect.each([1, 2000])("a run goes on after %i steps without looking at them", (before) => {
+  const { live, steps, takeAsked } = setUp()
+  return Effect.gen(function* () {
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Count, before - 1, { id: "c" })
+      yield* until(waits)
+    }).pipe(Effect.provide(live))
+    takeAsked()
+    yield* Effect.gen(function* () {
+      yield* Count.signal("c", "Go")
+      yield* TestClock.adjust("1 second")
+      const stepwise = ["commit", "visits", "cellsAt", "toUndo"]
+      assert.deepStrictEqual(
+        takeAsked().filter((name) => stepwise.includes(name)),
+        ["commit"]
+      )
+      assert.strictEqual((yield* Durable.get(Count, "c")).status, "done")
+    }).pipe(Effect.provide(live))
+    assert.strictEqual(steps(), before)
+  })
+})
+
+describe("with many workflows in one process", () => {
+  /** Workflows whose runs wait for a signal in the journal, and then for another one in their process. */
+  const many = Array.makeBy(21, (n) => {
+    const Many = Workflow.define(`Many${n}` as "Many")
+      .signal("Go")
+      .signal("Stop")
+      .state("Wait", Schema.Void, ["Work"])
+      .state("Work", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Wait")
+    const workflow = Many.implement({
+      Wait: Many.wait("Wait", { Go: ({ to }) => to.Work() }),
+      Work: Many.task("Work", () => Effect.never).on({ Stop: ({ to }) => to.Done() })
+    })
+    return { Many, workflow }
+  })
+
+  /** Returns the searches and reads of a process for a signal from another process, while a run of each workflow executes. */
+  const askedWith = (count: number) => {
+    const { journal, memory, takeAsked } = setUp()
+    const other = Layer.succeed(Durable.Journal, make(memory))
+    const some = many.slice(0, count)
+    const send = ({ Many }: (typeof many)[number], id: string, signal: "Go" | "Stop", state: string) =>
+      Effect.gen(function* () {
+        yield* Many.signal(id, signal)
+        yield* until(Effect.map(Durable.get(Many, id), (run) => run.state === state))
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Many), other)))
+    const workers = some.map(({ workflow }) => Durable.layer(workflow, { shutdownTimeout: 0 }))
+    return Effect.gen(function* () {
+      for (const one of some) {
+        for (const id of ["works", "waits"]) yield* Durable.start(one.Many, undefined, { id })
+        yield* send(one, "works", "Go", "Work")
+      }
+      yield* TestClock.adjust("1 second")
+      takeAsked()
+      yield* send(some.at(-1)!, "waits", "Go", "Work")
+      yield* send(some.at(-1)!, "works", "Stop", "Done")
+      yield* TestClock.adjust("1 second")
+      return takeAsked().filter((name) => ["take", "nextDue", "messagesSince"].includes(name))
+    }).pipe(Effect.provide(Layer.provide(Layer.mergeAll(workers[0]!, ...workers.slice(1)), journal)))
+  }
+
+  it.effect("a signal from another process costs as many calls as with one workflow", () =>
+    Effect.gen(function* () {
+      const alone = yield* askedWith(1)
+      assert.include(alone, "take")
+      assert.include(alone, "messagesSince")
+      assert.deepStrictEqual(yield* askedWith(21), alone)
+    })
+  )
+
+  it.effect("a workflow with little room takes no more runs than that, and does not slow down the others", () => {
+    const { journal, memory, takeAsked } = setUp()
+    const [narrow, wide] = [many[0]!, many[1]!]
+    const other = Layer.succeed(Durable.Journal, make(memory))
+    const send = ({ Many }: typeof wide, runs: number) =>
+      Effect.gen(function* () {
+        for (let n = 0; n < runs; n++) yield* Many.signal(yield* Durable.start(Many, undefined), "Go")
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Many), other)))
+    const working = ({ Many }: typeof wide) =>
+      Effect.map(Durable.list(Many, { state: "Work", limit: 999 }), Array.length)
+    const workers = Layer.merge(
+      Durable.layer(narrow.workflow, { concurrency: 2, shutdownTimeout: 0 }),
+      Durable.layer(wide.workflow, { shutdownTimeout: 0 })
+    )
+    return Effect.gen(function* () {
+      yield* send(wide, 300)
+      yield* send(narrow, 5)
+      yield* Effect.gen(function* () {
+        yield* until(Effect.zipWith(working(wide), working(narrow), (wide, narrow) => wide === 300 && narrow >= 2))
+        yield* TestClock.adjust("1 second")
+        assert.strictEqual(yield* working(narrow), 2)
+      }).pipe(Effect.provide(Layer.provide(workers, journal)))
+      assert.isAtMost(takeAsked().filter((name) => name === "take").length, 10)
+    })
+  })
+
+  it.effect("a busy one does not put off the search for runs of the others, of which no notification has come", () => {
+    const [busy, quiet] = [many[0]!, many[1]!]
+    const journal = make(new Memory())
+    const silent = Layer.succeed(Durable.Journal, { ...journal, own: () => journal.own(() => {}) })
+    const workers = [busy, quiet].map(({ workflow }) => Durable.layer(workflow, { shutdownTimeout: 0 }))
+    return Effect.gen(function* () {
+      yield* Durable.start(quiet.Many, undefined, { id: "m" })
+      yield* TestClock.adjust("1 second")
+      yield* journal.send({ workflow: "Many1", id: "m" }, { kind: "signal", name: "Go", payload: "null", at: 0 })
+      for (let n = 0; n < 8; n++) {
+        const id = yield* Durable.start(busy.Many, undefined)
+        yield* TestClock.adjust("5 seconds")
+        yield* busy.Many.signal(id, "Go")
+      }
+      assert.strictEqual((yield* Durable.get(quiet.Many, "m")).state, "Work")
+    }).pipe(Effect.provide(Layer.provide(Layer.merge(workers[0]!, workers[1]!), silent)))
+  })
+
+  it.effect("the others continue when the first one stops", () => {
+    const { journal } = setUp()
+    const [first, second] = [many[0]!, many[1]!]
+    return Effect.gen(function* () {
+      const scope = yield* Scope.fork(yield* Effect.scope)
+      yield* Layer.buildWithScope(Durable.layer(first.workflow), scope)
+      const services = yield* Layer.build(Durable.layer(second.workflow, { shutdownTimeout: 0 }))
+      yield* Effect.gen(function* () {
+        yield* Durable.start(second.Many, undefined, { id: "m" })
+        yield* TestClock.adjust("1 second")
+        yield* Scope.close(scope, Exit.void)
+        yield* second.Many.signal("m", "Go")
+        yield* until(Effect.map(Durable.get(second.Many, "m"), ({ state }) => state === "Work"))
+      }).pipe(Effect.provideContext(services))
+    }).pipe(Effect.provide(journal))
+  })
+})

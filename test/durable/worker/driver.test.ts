@@ -1,0 +1,185 @@
+import { assert, describe, it } from "@effect/vitest"
+import { Clock, Effect, Exit, Fiber, Layer, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Errors from "sluice/Errors"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { ended } from "../../support/runs.ts"
+import { steppedClock } from "../../support/steppedClock.ts"
+
+class Order extends Workflow.define("Order")
+  .failure(Errors.CompensationFailed)
+  .signal("Approval", Schema.Struct({ by: Schema.String }))
+  .state("Reserve", Schema.String, ["Charge"])
+  .state("Charge", Schema.String, ["Approve"])
+  .state("Approve", Schema.String, ["Ship", "Rejected"])
+  .state("Ship", Schema.String, ["Shipped"])
+  .exit("Shipped", Schema.String)
+  .exit("Rejected", Schema.String, { rollback: true })
+  .start("Reserve") {}
+
+const log: Array<string> = []
+const order = Order.implement({
+  Reserve: Order.task("Reserve", ({ payload, to }) => {
+    log.push("reserve")
+    return to.Charge(payload)
+  }).compensate({ Charge: () => void log.push("unreserve") }),
+  Charge: Order.task("Charge", ({ payload, to }) => {
+    log.push("charge")
+    return Effect.succeed(to.Approve(payload))
+  }).compensate({ Approve: () => void log.push("refund") }),
+  Approve: Order.wait("Approve", { Approval: ({ signal, to }) => to.Ship(signal.by) }).after("3 days", ({ to }) =>
+    to.Rejected("late")
+  ),
+  Ship: ({ payload, to }) => to.Shipped.after("1 hour", payload)
+})
+
+it.effect("goes on in another process", () =>
+  Effect.gen(function* () {
+    log.length = 0
+    const memory = new Memory()
+    const live = Layer.suspend(() => Durable.layer(order)).pipe(
+      Layer.provide(Layer.sync(Journal, () => make(memory))),
+      Layer.fresh
+    )
+    yield* Effect.gen(function* () {
+      yield* Effect.forkChild(Order.run("one", { id: "o-1" }))
+      yield* Effect.forkChild(Order.run("two", { id: "o-2" }))
+      yield* TestClock.adjust("1 day")
+    }).pipe(Effect.provide(live))
+    yield* Effect.gen(function* () {
+      const one = yield* Effect.forkChild(Order.run("one", { id: "o-1" }))
+      const two = yield* Effect.forkChild(Order.run("two", { id: "o-2" }))
+      yield* TestClock.adjust("1 day")
+      yield* Order.signal("o-1", "Approval", { by: "Ada" })
+      yield* TestClock.adjust("3 hours")
+      assert.deepStrictEqual(yield* Fiber.join(one), { _tag: "Shipped", payload: "Ada" })
+      yield* TestClock.adjust("1 day")
+      assert.deepStrictEqual(yield* Fiber.join(two), { _tag: "Rejected", payload: "late" })
+    }).pipe(Effect.provide(live))
+    assert.deepStrictEqual(log, ["reserve", "charge", "reserve", "charge", "refund", "unreserve"])
+  })
+)
+
+class Visit extends Workflow.define("Visit")
+  .state("Ask", Schema.Void, ["Asked"])
+  .exit("Asked", Schema.Void)
+  .start("Ask") {}
+
+class Tour extends Workflow.define("Tour")
+  .state("Call", Schema.Void, ["Over"])
+  .exit("Over", Schema.Void)
+  .start("Call") {}
+
+it.effect("goes on at once with a run whose callee has ended while it was being written that it waits for that", () =>
+  Effect.gen(function* () {
+    const memory = make(new Memory())
+    const slow: Journal = {
+      ...memory,
+      commit: (change) => {
+        const isCaller = (change.standing?.waitsFor.length ?? 0) > 0
+        return isCaller ? Effect.delay(memory.commit(change), "2 seconds") : memory.commit(change)
+      }
+    }
+    const visit = Visit.implement({ Ask: ({ to }) => to.Asked.after("1 second") })
+    const tour = Tour.implement({ Call: Tour.call("Call", Visit, () => undefined, { Asked: ({ to }) => to.Over() }) })
+    const live = Durable.layer(tour).pipe(
+      Layer.provide(Durable.layer(visit)),
+      Layer.provide(Layer.succeed(Journal, slow))
+    )
+    yield* Effect.gen(function* () {
+      const fiber = yield* Effect.forkChild(Tour.run())
+      yield* TestClock.adjust("3 seconds")
+      assert.deepStrictEqual(fiber.pollUnsafe(), Exit.succeed({ _tag: "Over", payload: undefined }))
+    }).pipe(Effect.provide(live))
+  })
+)
+
+it("looks now and then for runs that it was not told of", async () => {
+  const memory = new Memory()
+  const deaf = Layer.sync(Journal, (): Journal => {
+    const journal = make(memory)
+    return { ...journal, own: () => journal.own(() => {}) }
+  })
+  const visit = Visit.implement({ Ask: ({ to }) => to.Asked() })
+  const { clock, now } = steppedClock()
+  const working = Layer.provide(Durable.layer(visit), deaf)
+  const started = Durable.start(Visit, undefined, { id: "v" }).pipe(
+    Effect.provide(Layer.provide(Durable.client(Visit), Layer.succeed(Journal, make(memory))))
+  )
+  const status = Effect.gen(function* () {
+    // The process has found nothing to do by then.
+    while (now() < 10) yield* Effect.sleep(1)
+    yield* started
+    while (now() < 31_000) yield* Effect.sleep(1)
+    return (yield* Durable.get(Visit, "v")).status
+  })
+  const run = status.pipe(Effect.provide(working), Effect.provideService(Clock.Clock, clock))
+  assert.strictEqual(await Effect.runPromise(run), "done")
+})
+
+class Door extends Workflow.define("Door")
+  .signal("Knock", Schema.Void, { reply: Schema.Void })
+  .state("Build", Schema.Void, ["Closed"])
+  .state("Closed", Schema.Void, ["Open"])
+  .exit("Open", Schema.Void)
+  .start("Build") {}
+
+const door = Door.implement({
+  Build: ({ to }) => Effect.as(Effect.sleep("1 hour"), to.Closed()),
+  Closed: Door.wait("Closed", { Knock: ({ to }) => to.Open().reply() })
+})
+
+describe("a process whose runs another one has taken over", () => {
+  /** An answer of the journal that a process may get now and then, but not without end. */
+  const answer = <A>(value: A) => {
+    let asked = 0
+    return Effect.suspend(() =>
+      ++asked < 100 ? Effect.succeed(value) : Effect.die("The journal is asked without end")
+    )
+  }
+
+  it.effect("waits between two looks for runs that are due", () => {
+    const memory = new Memory()
+    const journal = make(memory)
+    const none = answer([])
+    let isOwner = false
+    const take: Journal["take"] = (...which) => Effect.suspend(() => (isOwner ? journal.take(...which) : none))
+    const client = Layer.provide(Durable.client(Door), Layer.succeed(Journal, make(memory)))
+    return Effect.gen(function* () {
+      yield* Effect.provide(Durable.start(Door, undefined, { id: "d" }), client)
+      yield* TestClock.adjust("1 minute")
+      isOwner = true
+      yield* TestClock.adjust("2 hours")
+      assert.strictEqual((yield* Durable.get(Door, "d")).state, "Closed")
+    }).pipe(
+      Effect.provide(
+        Layer.provide(Durable.layer(door, { stopWithin: 0 }), Layer.succeed(Journal, { ...journal, take }))
+      )
+    )
+  })
+
+  it.effect("waits before it refuses a signal again", () => {
+    const journal = make(new Memory())
+    const lost = answer("Lost" as const)
+    let isOwner = false
+    const commit: Journal["commit"] = (change) =>
+      Effect.suspend(() => (isOwner || change.next !== undefined ? journal.commit(change) : lost))
+    return Effect.gen(function* () {
+      yield* Durable.start(Door, undefined, { id: "d" })
+      yield* TestClock.adjust("1 minute")
+      const knocking = yield* Effect.forkChild(Effect.flip(Door.signal("d", "Knock")))
+      yield* TestClock.adjust("1 minute")
+      assert.isUndefined(knocking.pollUnsafe())
+      isOwner = true
+      yield* TestClock.adjust("1 minute")
+      assert.instanceOf(yield* ended(knocking), Errors.NotWaiting)
+    }).pipe(
+      Effect.provide(
+        Layer.provide(Durable.layer(door, { stopWithin: 0 }), Layer.succeed(Journal, { ...journal, commit }))
+      )
+    )
+  })
+})

@@ -1,0 +1,297 @@
+/** Housekeeping of a Layer for durable runs, and the options that it refuses. */
+import { assert, describe, it } from "@effect/vitest"
+import { Cause, DateTime, Effect, Exit, Layer, Logger, Metric, Schema, Stream } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Errors from "sluice/Errors"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+
+class Note extends Workflow.define("Note")
+  .failure(Schema.String)
+  .state("Write", Schema.String, ["Done"])
+  .exit("Done", Schema.String)
+  .start("Write") {}
+
+const note = Note.implement({
+  Write: ({ payload, to }) => (payload === "" ? Effect.fail("nothing to write") : Effect.succeed(to.Done(payload)))
+})
+
+/** A process over a memory. */
+const over = (memory: Memory) => Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
+
+describe("keep", () => {
+  it.effect("deletes runs when their time has come, by how they have ended", () =>
+    Effect.gen(function* () {
+      yield* Note.run("a", { id: "done" })
+      yield* Effect.flip(Note.run("", { id: "failed" }))
+      yield* TestClock.adjust("3 days")
+      assert.deepStrictEqual(
+        (yield* Durable.list(Note)).map(({ id }) => id),
+        ["failed"]
+      )
+    }).pipe(Effect.provide(Durable.layer(note, { keep: { done: "2 days" } }).pipe(Layer.provide(over(new Memory())))))
+  )
+})
+
+/** A desk that answers for years. What it was opened with has to be undone. */
+class Desk extends Workflow.define("Desk")
+  .failure(Errors.CompensationFailed)
+  .signal("Ask", Schema.Int, { reply: Schema.Int })
+  .store({ asked: Schema.Int }, { asked: 0 })
+  .state("Open", Schema.String, ["Wait"])
+  .state("Wait", Schema.Int, ["Wait"])
+  .start("Open") {}
+
+const deskWith = (undone: Array<string>) =>
+  Desk.implement({
+    Open: Desk.task("Open", ({ to }) => to.Wait(0)).compensate({ Wait: ({ input }) => void undone.push(input) }),
+    Wait: Desk.wait("Wait", {
+      Ask: ({ payload, signal, store, to }) =>
+        Effect.as(
+          Effect.flatMap(store.get("asked"), (asked) => store.set("asked", asked + 1)),
+          to.Wait(payload + 1).reply(signal * 2)
+        )
+    })
+  })
+
+describe("keep.visits", () => {
+  it.effect("leaves a run its last steps, all that may have to be undone, its store and its id", () =>
+    Effect.gen(function* () {
+      const undone: Array<string> = []
+      const live = Durable.layer(deskWith(undone), { keep: { visits: 5 } }).pipe(Layer.provide(over(new Memory())))
+      yield* Effect.gen(function* () {
+        const id = yield* Durable.start(Desk, "room 7", { id: "desk" })
+        for (let n = 0; n < 30; n++) assert.strictEqual(yield* Desk.signal(id, "Ask", n), 2 * n)
+        yield* TestClock.adjust("20 seconds")
+        const numbers = () => Effect.map(Durable.history(Desk, id), (visits) => visits.map(({ seq }) => seq))
+        assert.deepStrictEqual(yield* numbers(), [0, 27, 28, 29, 30, 31])
+        // Who follows it from the start sees what is left.
+        const followed = Stream.runCollect(Stream.take(Durable.follow(Desk, id), 6))
+        assert.deepStrictEqual(
+          (yield* followed).map(({ seq }) => seq),
+          yield* numbers()
+        )
+
+        yield* Durable.fork(Desk, id, { from: 28, id: "copy" })
+        for (const gone of [1, 26]) {
+          const error = yield* Effect.flip(Durable.fork(Desk, id, { from: gone }))
+          assert.strictEqual(error._tag, "VisitNotFound")
+        }
+        yield* TestClock.adjust(1)
+        assert.strictEqual(yield* Desk.signal(id, "Ask", 7), 14)
+
+        yield* Durable.cancel(Desk, id)
+        yield* Effect.exit(Durable.wait(Desk, id))
+        assert.deepStrictEqual(undone, ["room 7"])
+        yield* TestClock.adjust("1 minute")
+        yield* Durable.retry(Desk, id)
+        yield* TestClock.adjust(1)
+        assert.strictEqual((yield* Durable.get(Desk, id)).state, "Wait")
+      }).pipe(Effect.provide(live))
+    })
+  )
+})
+
+/** Claims whose scans are doubled: on the way to the exit, or in the store. */
+class Claim extends Workflow.define("Claim")
+  .signal("Scan", Schema.String)
+  .store({ scans: Schema.String })
+  .state("File", Schema.String, ["Filed"])
+  .exit("Filed", Schema.String)
+  .start("File") {}
+
+const claim = Claim.implement({
+  File: Claim.wait("File", {
+    Scan: ({ payload, signal, store, to }) =>
+      payload === "store" ? Effect.as(store.set("scans", signal + signal), to.Filed("")) : to.Filed(signal + signal)
+  })
+})
+
+describe("payloadLimit", () => {
+  const claimsOver = (memory: Memory, payloadLimit: number) =>
+    Durable.layer(claim, { payloadLimit }).pipe(Layer.provide(over(memory)))
+  const clientOver = (memory: Memory) => Layer.provide(Durable.client(Claim), over(memory))
+  /** What somebody is told who gives a run too much. */
+  const refusal = <R>(asked: Effect.Effect<unknown, unknown, R>) =>
+    Effect.map(Effect.exit(asked), (exit) => {
+      const defect = Exit.isFailure(exit) && Cause.squash(exit.cause)
+      return /PayloadTooLarge: (.* has .*) bytes, and the limit is 100/.exec(String(defect))?.[1]
+    })
+  const large = "é".repeat(50)
+
+  it.effect("fails a run that passes on or stores too much, and keeps nothing of that", () =>
+    Effect.gen(function* () {
+      for (const [how, told] of [
+        ["pass on", "The payload for 'Filed', given by state 'File', has 122"],
+        ["store", "The value of store key 'scans', set in state 'File', has 122"]
+      ] as const) {
+        const id = yield* Durable.start(Claim, how)
+        yield* Claim.signal(id, "Scan", "é".repeat(30))
+        assert.strictEqual(yield* refusal(Durable.wait(Claim, id)), told)
+        const { state, status } = yield* Durable.get(Claim, id)
+        assert.deepStrictEqual([status, state], ["failed", "File"])
+      }
+    }).pipe(Effect.provide(claimsOver(new Memory(), 100)))
+  )
+
+  it.effect("refuses an input, another payload and a signal when they come", () =>
+    Effect.gen(function* () {
+      const id = yield* Durable.start(Claim, "small")
+      assert.strictEqual(yield* refusal(Durable.start(Claim, large)), "The input has 102")
+      assert.strictEqual(yield* refusal(Claim.signal(id, "Scan", large)), "The payload of signal 'Scan' has 102")
+      yield* Durable.cancel(Claim, id)
+      const retry = Durable.retry(Claim, id, { state: "File", payload: large })
+      assert.strictEqual(yield* refusal(retry), "The input has 102")
+      assert.deepStrictEqual(
+        (yield* Durable.list(Claim)).map((run) => run.id),
+        [id]
+      )
+    }).pipe(Effect.provide(claimsOver(new Memory(), 100)))
+  )
+
+  it.effect("is known to processes that only start runs", () =>
+    Effect.gen(function* () {
+      const memory = new Memory()
+      yield* Effect.provide(Effect.void, claimsOver(memory, 100))
+      yield* Effect.gen(function* () {
+        assert.strictEqual(yield* refusal(Durable.start(Claim, large)), "The input has 102")
+        yield* Effect.provide(Effect.void, claimsOver(memory, 200))
+        yield* Durable.start(Claim, large)
+      }).pipe(Effect.provide(clientOver(memory)))
+    })
+  )
+})
+
+it("a Layer lists everything that a journal could not keep", () => {
+  class Trip extends Workflow.define("Trip")
+    .failure(Errors.CompensationFailed)
+    .state("Book", Schema.Void, ["Done"])
+    .exit("Done", Schema.Void)
+    .start("Book") {}
+  const trip = Trip.implement({
+    Book: Trip.split("Book", { flight: () => 1, hotel: () => 2 })
+      .compensate({ flight: () => {}, hotel: () => {} })
+      .join(Join.all, ({ to }) => to.Done())
+  })
+  assert.throws(
+    () => Durable.layer(trip, { concurrency: 0, keep: { visits: 0 }, stopWithin: -1 }),
+    /compensates 'flight'.*\n.*'hotel'.*\n.*concurrency.*\n.*stopWithin.*\n.*keep.visits/
+  )
+})
+
+it.effect("a Layer says how the runs stand that it goes on with", () =>
+  Effect.gen(function* () {
+    const memory = new Memory()
+    const start = Effect.gen(function* () {
+      const at = DateTime.add(yield* DateTime.now, { days: 1 })
+      yield* Effect.forEach(["a", "b"], (id) => Durable.start(Note, "later", { id, at }))
+      yield* Durable.start(Note, "now")
+    })
+    yield* Effect.provide(start, Layer.provide(Durable.client(Note), over(memory)))
+    const logged: Array<unknown> = []
+    const logger = Logger.layer([Logger.make(({ message }) => void logged.push(message))])
+    const live = Durable.layer(note).pipe(Layer.provide([over(memory), logger]))
+    yield* Effect.provide(TestClock.adjust(1), live)
+    assert.deepStrictEqual(logged, [["Workflow 'Note' started with runs in its journal: 1 running, 2 waiting"]])
+  })
+)
+
+describe("readBack", () => {
+  it.effect("gives each state what was stored of its payload", () =>
+    Effect.gen(function* () {
+      const seen: Array<unknown> = []
+      const At = Schema.Struct({ at: Schema.Date })
+      class Copy extends Workflow.define("Copy")
+        .state("First", At, ["Second"])
+        .state("Second", At, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("First") {}
+      const given = { at: new Date(0), extra: true }
+      const copy = Copy.implement({
+        First: ({ to }) => to.Second(given),
+        Second: ({ payload, to }) => {
+          seen.push(payload)
+          return to.Done()
+        }
+      })
+      const run = (readBack: boolean) =>
+        Copy.run(given).pipe(Effect.provide(Durable.layer(copy, { readBack }).pipe(Layer.provide(over(new Memory())))))
+      yield* run(false)
+      yield* run(true)
+      assert.strictEqual(seen[0], given)
+      assert.deepStrictEqual(seen[1], { at: new Date(0) })
+    })
+  )
+})
+
+describe("what cannot be stored", () => {
+  it.effect("fails the run with the place and the reason, and what was done is undone", () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      class Point extends Schema.Class<Point>("Point")({ x: Schema.Number }) {}
+      class Draw extends Workflow.define("Draw")
+        .failure(Errors.CompensationFailed)
+        .state("Make", Schema.Void, ["Drawn"])
+        .exit("Drawn", Point)
+        .start("Make") {}
+      const draw = Draw.implement({
+        // It looks like a Point, and is none.
+        Make: Draw.task("Make", ({ to }) => to.Drawn({ x: 1 } as Point)).compensate({
+          Drawn: () => void log.push("undone")
+        })
+      })
+      const exit = yield* Effect.exit(
+        Draw.run(undefined, { id: "d" }).pipe(
+          Effect.provide(Durable.layer(draw).pipe(Layer.provide(over(new Memory()))))
+        )
+      )
+      assert.match(
+        String(exit),
+        /The payload for 'Drawn' does not match its schema \(state 'Make' of workflow 'Draw', run d\): .*Point/
+      )
+      assert.deepStrictEqual(log, ["undone"])
+    })
+  )
+})
+
+describe("metrics", () => {
+  const gauge = (name: string, status?: string) =>
+    Effect.map(Metric.snapshot, (metrics) =>
+      metrics
+        .filter(({ attributes, id }) => id === name && attributes?.["workflow.status"] === status)
+        .map(({ state }) => (state as { readonly value: number }).value)
+    )
+
+  it.effect("say how many runs stand how, and are counted again", () =>
+    Effect.gen(function* () {
+      const runs = (status: string) => gauge("workflow.durable_runs", status)
+      yield* Note.run("a")
+      yield* TestClock.adjust("1 minute")
+      assert.deepStrictEqual([yield* runs("done"), yield* runs("failed")], [[1], [0]])
+      yield* Effect.flip(Note.run(""))
+      yield* TestClock.adjust("1 minute")
+      assert.deepStrictEqual(yield* runs("failed"), [1])
+    }).pipe(
+      Effect.provide(
+        Durable.metrics(Note).pipe(Layer.provideMerge(Durable.layer(note)), Layer.provide(over(new Memory())))
+      ),
+      Effect.provideService(Metric.MetricRegistry, new Map())
+    )
+  )
+
+  it.effect("say how many runs are due that nobody has taken, and for how long", () =>
+    Effect.gen(function* () {
+      yield* Durable.start(Note, "a")
+      yield* TestClock.adjust("20 seconds")
+      yield* Durable.start(Note, "b")
+      yield* TestClock.adjust("40 seconds")
+      assert.deepStrictEqual([yield* gauge("workflow.backlog"), yield* gauge("workflow.backlog.age")], [[2], [60]])
+    }).pipe(
+      Effect.provide(
+        Durable.metrics(Note).pipe(Layer.provideMerge(Durable.client(Note)), Layer.provide(over(new Memory())))
+      ),
+      Effect.provideService(Metric.MetricRegistry, new Map())
+    )
+  )
+})

@@ -1,0 +1,31 @@
+/** Pictures in pages are those that the code draws. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { Data, Effect, Schema } from "effect"
+import { Diagram, Join, Workflow } from "sluice"
+import { expect, it } from "vitest"
+import { adExchange } from "../../../examples/ad-exchange/handlers.ts"
+
+const read = (path: string) => readFileSync(join(import.meta.dirname, "../../..", path), "utf8")
+
+it("that of the ad exchange shows it", () => {
+  expect(read("examples/ad-exchange/README.md")).toContain(`\`\`\`mermaid\n${Diagram.mermaid(adExchange)}\`\`\``)
+})
+
+it("that of the page about pictures shows the workflow that it begins with", () => {
+  class Failed extends Data.TaggedError("Failed") {}
+  class Checkout extends Workflow.define("Checkout")
+    .state("Check", Schema.String, ["Charge", "Declined"])
+    .state("Charge", Schema.String, ["Paid"])
+    .exit("Paid", Schema.String)
+    .exit("Declined", Schema.String)
+    .start("Check") {}
+  const checkout = Checkout.implement({
+    Check: Checkout.split("Check", { fraud: () => Effect.fail(new Failed()), shelf: () => Effect.fail(new Failed()) })
+      .join(Join.all, ({ to }) => to.Charge(""))
+      .timeout("100 millis")
+      .catch(({ to }) => to.Declined("")),
+    Charge: ({ payload, to }) => to.Paid(payload)
+  })
+  expect(read("docs/pictures.md")).toContain(`\`\`\`mermaid\n${Diagram.mermaid(checkout)}\`\`\``)
+})

@@ -1,0 +1,335 @@
+/** `sluice runs` as a user has it: of the packed package, on the file and the server whose runs a service is working on. */
+import { type ChildProcess, fork, spawn } from "node:child_process"
+import { once } from "node:events"
+import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { userInfo } from "node:os"
+import { join } from "node:path"
+import { Effect, Layer, Redacted } from "effect"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
+import { serverOfTests } from "../../durable/postgres.ts"
+import { executeSync, hasEnded, kill, whileAlive } from "../../support/children.ts"
+import { installed } from "../../types/project.ts"
+import { lost, Order, ordersIn, stuck } from "../page/shop.ts"
+import { durableModules } from "./durable.ts"
+import { ask, makePackedProject, own, packedCommand, recent, run, runHere, withoutReader } from "./project.ts"
+
+const server = serverOfTests()
+let project: string
+let command: Awaited<ReturnType<typeof packedCommand>>
+let service: ChildProcess
+beforeAll(async () => {
+  project = makePackedProject()
+  mkdirSync(join(project, "node_modules/@effect"))
+  symlinkSync(installed("@effect/sql-pg"), join(project, "node_modules/@effect/sql-pg"), "dir")
+  for (const [name, source] of Object.entries(durableModules)) writeFileSync(join(project, name), source)
+  command = await packedCommand(project)
+  const module = join(project, "service.mjs")
+  service = fork(module, [server().url], { cwd: project, execPath: recent, execArgv: [], stdio: "ignore" })
+  await whileAlive(service, once(service, "message"))
+})
+afterAll(async () => {
+  await kill(service)
+  rmSync(project, { recursive: true })
+})
+
+/** What was asked for, and nothing else. */
+const success = (stdout: string) => ({ code: 0, stdout, stderr: "" })
+
+/** What is wrong; `%` is the project. */
+const failure = (message: string, stdout = "") => ({
+  code: 1,
+  stdout,
+  stderr: `\nERROR\n  ${message.replaceAll("%", project)}\n`
+})
+
+/** A text with the same for every time in it. */
+const timeless = (text: string) => text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, "T")
+
+describe.each(["file", "server"] as const)("on a %s", (kind) => {
+  /** The arguments that say where the runs are, and how messages call that. */
+  const place = () => {
+    const { url } = server()
+    return kind === "file"
+      ? { args: ["--db", "orders.db"], name: `${project}/orders.db` }
+      : { args: ["--url", `${url}?schema=shop`], name: url.replace("postgres:password@", "") }
+  }
+
+  /** Runs `sluice runs`; the words of a line are its arguments, unless they are given as such. */
+  const runs = (line: string, ...args: ReadonlyArray<string>) =>
+    runHere(project, ["runs", ...line.split(" "), ...args, ...place().args], command)
+
+  /** What `sluice runs` writes when it does what it is asked for. */
+  const told = async (line: string) => {
+    const { stdout, ...ended } = await runs(line)
+    expect(ended).toEqual({ code: 0, stderr: "" })
+    return stdout
+  }
+
+  /** Starts an order, and gives what is written. */
+  const order = (id: string, item: string) =>
+    runs(
+      `start orders.mjs --id ${id} --tags`,
+      JSON.stringify({ item }),
+      "--input",
+      JSON.stringify({ item, card: "4111 1111" })
+    )
+
+  it("starts, signals, follows, shows, forks and deletes runs", async () => {
+    expect(await order("o-1", "lamp")).toEqual(success("o-1\n"))
+    expect(await order("o-1", "lamp")).toEqual(success("o-1\n"))
+    expect(await runs("signal o-1 Approval", '{"by":"Ada"}', "--by", "Eve")).toEqual(success(""))
+    const path = `  0  T  Charge  <redacted>
+  1  T  Approve  {"receipt":"lamp is paid"}
+  2  T  Shipped  {"by":"Ada"}
+`
+    const line = "o-1 (Order, version 1): done at Shipped since T\n"
+    expect(timeless(await told("show o-1 --follow"))).toBe(path + line)
+    const data = `  event Step  1
+  store paid  true
+  store pin  <redacted>
+`
+    const actions = `  T  started by ${userInfo().username}
+  T  Approval sent by Eve
+`
+    expect(timeless(await told("show o-1"))).toBe(line + path + data + actions)
+    expect(JSON.parse(await told("show o-1 --json"))).toMatchObject({
+      workflow: "Order",
+      status: "done",
+      events: { Step: 1 },
+      store: { paid: true, pin: "<redacted>" },
+      path: [{}, {}, { payload: { by: "Ada" } }],
+      actions: [{ action: "start" }, { action: "signal", signal: "Approval", by: "Eve" }]
+    })
+
+    expect(await runs("fork o-1 --from 1 --id o-2")).toEqual(success("o-2\n"))
+    expect(await runs("signal o-2 Ask")).toEqual(success('"lamp is paid"\n'))
+    expect(await runs("signal o-2 Approval", '{"by":"Bob"}')).toEqual(success(""))
+    expect(await told("show o-2 --follow")).toContain('Shipped  {"by":"Bob"}')
+    expect(await runs("purge --workflow Order --status done")).toEqual(success("0 runs deleted\n"))
+    expect(await runs("purge --workflow Order --status done --keep", "1 milli")).toEqual(success("2 runs deleted\n"))
+    expect(await runs("show o-2")).toEqual(failure(`There is no run 'o-2' in '${place().name}'`))
+  })
+
+  it("deletes those runs that have something in common, or the one of an id", async () => {
+    for (const id of ["d-1", "d-2", "d-3"]) await order(id, "nothing")
+    await order("d-4", "lamp")
+    for (const id of ["d-1", "d-2", "d-3"]) await told(`show ${id} --follow`)
+    const named = ["--reason", "There is no", "--tag", "item=nothing"]
+    expect(await runs("purge", ...named)).toEqual(success("0 runs deleted\n"))
+    const { stdout: listed } = await runs("purge --dry-run", ...named, "--keep", "1 milli")
+    expect(listed.match(/^\S+/gm)).toEqual(["d-3", "d-2", "d-1"])
+    const both = "'d-1' selects a single run: remove it, or remove `--status`, `--state`, `--reason` and `--tag`"
+    expect(await runs("purge d-1 --status done")).toEqual(failure(both))
+    expect(await runs("retry d-1 --tag item=lamp")).toEqual(failure(both))
+    expect(await runs("purge d-1")).toEqual(success("1 run deleted\n"))
+    expect(await runs("purge --state Charge", ...named, "--keep", "1 milli")).toEqual(success("2 runs deleted\n"))
+    expect(await runs("purge --tag item=lamp --keep", "1 milli")).toEqual(success("0 runs deleted\n"))
+    expect(await runs("purge d-4")).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/Run 'd-4' .* needs a run that has ended/)
+    })
+    expect(await runs("cancel d-4")).toEqual(success(""))
+  })
+
+  it("cancels runs, and lets those go on that have failed", async () => {
+    await order("c-1", "lamp")
+    expect(await runs("cancel c-1 --by Ada")).toEqual(success(""))
+    expect(await told("show c-1 --follow")).toMatch(/^c-1 \(Order, version 1\): cancelled at /m)
+    expect(timeless(await told("show c-1"))).toMatch(/^ {2}T {2}cancelled by Ada$/m)
+    expect(JSON.parse(await told("show c-1 --json")).actions).toMatchObject([
+      { action: "start", by: userInfo().username },
+      { action: "cancel", by: "Ada" }
+    ])
+    await order("f-1", "nothing")
+    const failed = "f-1 (Order, version 1): failed at Charge since T; There is no \\x1b[31mnothing\n"
+    expect(timeless(await told("show f-1 --follow"))).toBe(`  0  T  Charge  <redacted>\n${failed}`)
+    expect(await runs("retry f-1")).toEqual(success(""))
+    expect(await told("show f-1")).toContain(`retried by ${userInfo().username}`)
+    expect(timeless(await told("show f-1 --follow"))).toContain(failed)
+    expect(timeless(await told("list --status failed"))).toBe(failed)
+    await order("f-2", "gold")
+    expect(await told("show f-2 --follow")).toMatch(/failed at Charge since \S+; <redacted>\n$/)
+    expect(await runs("cancel f-1")).toEqual(failure("Run 'f-1' of workflow 'Order' has ended"))
+
+    // Several at once.
+    for (const id of ["m-1", "m-2"]) await order(id, "nothing")
+    for (const id of ["m-1", "m-2"]) await told(`show ${id} --follow`)
+    const named = ["--reason", "There is no", "--tag", "item=nothing"]
+    const { stdout: listed } = await runs("retry --dry-run", ...named)
+    expect(listed.match(/^\S+/gm)).toEqual(["m-2", "m-1", "f-1"])
+    expect(await runs("retry --state Charge", ...named)).toEqual(success("3 runs changed\n"))
+    expect(await runs("cancel --status waiting --tag item=vase")).toEqual(success("0 runs changed\n"))
+    expect(await runs("cancel")).toEqual(
+      failure(
+        "No run is selected: give the id of one, or select several with `--status`, `--state`, `--reason` or `--tag`"
+      )
+    )
+  })
+
+  it("says before a deploy which runs the new code could not go on with", async () => {
+    await order("w-1", "lamp")
+    expect(await runs("signal w-1 Approval", '{"by":"Ada"}')).toEqual(success(""))
+    await told("show w-1 --follow")
+    for (const id of ["w-2", "w-3", "w-4", "w-5"]) await runs(`fork w-1 --from 1 --id ${id}`)
+    expect(await runs("check next.mjs")).toEqual(success("4 runs in progress, 0 would stop\n"))
+    const report = `4 runs in progress, 4 would stop
+Order, version 1, at Approve: No migration from version 1 to 2: add one to \`migrations\` of \`Durable.layer\`
+  w-5, w-4, w-3, and 1 more
+`
+    expect(await runs("check no-migration.mjs")).toEqual(
+      failure("4 runs in progress would stop if you deployed '%/no-migration.mjs'", report)
+    )
+    const { code, stdout } = await runs("check two.mjs --json")
+    expect(code).toBe(1)
+    expect(JSON.parse(stdout).stranded[0]).toEqual({
+      workflow: "Order",
+      id: "w-5",
+      version: 1,
+      state: "Approve",
+      problem: "the module exports no workflow 'Order'"
+    })
+
+    // Nobody reads this: the exit code stays, and what follows a run ends.
+    const unread = (line: string) => {
+      const command = withoutReader(`sluice runs ${line} '${place().args.join("' '")}'`)
+      return run(recent, project, "bash", ["--norc", "-c", command])
+    }
+    expect(await unread("check no-migration.mjs")).toMatchObject({ code: 1, stdout: "" })
+    expect(await unread("show w-2 --follow")).toEqual(success(""))
+  })
+
+  it("refuses what it cannot do", async () => {
+    await order("same", "lamp")
+    expect(await runs("signal same Aproval")).toEqual(
+      failure("'Order' has no signal 'Aproval': its signals are Approval, Ask")
+    )
+    expect(await runs("signal same Approval", '{"by":1}')).toEqual(
+      failure(`The payload does not match the schema of signal 'Approval': Expected string at ["by"]`)
+    )
+    expect(await runs("start two.mjs --export First --id same --input null")).toEqual(success("same\n"))
+    expect(await runs("show same")).toEqual(
+      failure("'same' is a run of One and of Order: choose one with `--workflow`")
+    )
+    expect(await told("show same --workflow One")).toMatch(/^same \(One, version 1\): running at Begin /)
+    expect(await runs("signal same Approval --workflow One")).toEqual(
+      failure("'One' has no signal 'Approval': the journal knows no signals of version 1")
+    )
+    expect(await runs("start orders.mjs --input 1")).toEqual(
+      failure("The input does not match the schema of 'Order': Expected object")
+    )
+    expect(await runs("start parcels.mjs --input null")).toEqual(
+      failure("The input does not match the schema of 'Parcel': `--tags` lacks customer")
+    )
+    expect(await runs("start parcels.mjs --input null --id x-1 --priority 1 --tags", '{"customer":"Ada"}')).toEqual(
+      success("x-1\n")
+    )
+    expect(await runs("fork same --workflow One --from 3")).toEqual(
+      failure("Run 'same' of workflow 'One' has no visit 3")
+    )
+    const { code, stderr } = await runs("signal same Approval lamp")
+    expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining("Expected JSON") })
+  })
+
+  it("opens a page with the runs", async () => {
+    await order("p-1", "<b>lamp</b>")
+    expect(await runs("signal p-1 Approval", '{"by":"Ada"}')).toEqual(success(""))
+    await told("show p-1 --follow")
+    const main = join(project, "node_modules/sluice/dist/operate/cli/main.js")
+    // It knows what the service has left in the journal, or what a module says.
+    const source = kind === "file" ? ["orders.mjs"] : []
+    const page = spawn(recent, [main, "runs", "serve", ...source, ...place().args], { cwd: project })
+    onTestFinished(() => kill(page))
+    const [said] = await whileAlive(page, once(page.stdout, "data"))
+    const runsOfOrder = `${String(said).trim()}/Order`
+    const text = await (await fetch(`${runsOfOrder}/p-1`)).text()
+    expect(text).toContain("&#60;b&#62;lamp&#60;/b&#62; is paid")
+    expect(text).not.toContain("4111 1111")
+    expect(await (await fetch(`${String(said).trim()}?search=item:%3Cb%3Elamp%3C/b%3E`)).text()).toContain("Order/p-1")
+    const form = new URLSearchParams({ do: "fork", from: "1", id: "p-2" })
+    expect((await fetch(`${runsOfOrder}/p-1`, { method: "POST", body: form })).url).toBe(`${runsOfOrder}/p-2`)
+    const showsForm = async () => (await (await fetch(`${runsOfOrder}/p-2`)).text()).includes('name="payload.by"')
+    await vi.waitUntil(showsForm, { timeout: 600_000 })
+    page.kill()
+    await vi.waitUntil(() => hasEnded(page), { timeout: 600_000 })
+  })
+})
+
+it("deletes a failed run with steps to undo only by its id", async () => {
+  stuck.add("Eve")
+  lost.add("l-1")
+  const failing = Effect.gen(function* () {
+    yield* Durable.start(Order, { item: "l-1", card: Redacted.make("4111 1111") }, { id: "l-1" })
+    yield* Durable.signal(Order, "l-1", { signal: "Approval", payload: { by: "Eve", cents: 1 } })
+    yield* Effect.exit(Durable.wait(Order, "l-1"))
+  })
+  const journal = Layer.orDie(SqliteJournal.layer({ filename: join(project, "lost.db") }))
+  await Effect.runPromise(Effect.provide(failing, ordersIn(journal)))
+  const purge = (...args: ReadonlyArray<string>) =>
+    runHere(project, ["runs", "purge", ...args, "--db", "lost.db"], command)
+  const kept = "0 runs deleted, 1 kept because of steps to undo, a rate limit or a caller that exists\n"
+  expect(await purge("--workflow", "Order", "--status", "failed", "--keep", "1 milli")).toEqual(success(kept))
+  expect(await purge("--tag", "customer=l-1", "--keep", "1 milli")).toEqual(success(kept))
+  expect(await purge("--tag", "customer=l-1", "--keep", "1 milli", "--dry-run")).toEqual(success(""))
+  expect(await purge("l-1")).toEqual(success("1 run deleted\n"))
+})
+
+it("upgrades the tables when it is asked to, and not when it only looks", async () => {
+  copyFileSync(join(import.meta.dirname, "../../durable/formats/format-1.db"), join(project, "old.db"))
+  const old = (...args: ReadonlyArray<string>) => runHere(project, ["runs", ...args, "--db", "old.db"], command)
+  expect((await old("list")).stdout).toContain("o-Charge")
+  expect((await old("upgrade", "--dry-run")).stdout).toMatch(/^alter table sluice_run add column/)
+  expect(await old("upgrade")).toEqual(success("Upgraded the tables from format 1 to 4\n"))
+  expect(await old("upgrade")).toEqual(success("The tables have format 4 already\n"))
+  const inServer = (...args: ReadonlyArray<string>) =>
+    runHere(project, ["runs", ...args, "--url", `${server().url}?schema=made`], command)
+  expect((await inServer("list")).code).toBe(1)
+  expect(await inServer("upgrade")).toEqual(success("Created the tables, with format 4\n"))
+  expect(await inServer("list")).toEqual(success(""))
+  const env = { ...process.env, SLUICE_URL: `${server().url}?schema=made` }
+  expect(
+    executeSync(recent, [join(project, "node_modules/sluice/dist/operate/cli/main.js"), "runs", "list"], { env }).length
+  ).toBe(0)
+})
+
+it("moves the runs of a file to a server, unless a service works on them", async () => {
+  copyFileSync(join(import.meta.dirname, "../../durable/formats/format-1.db"), join(project, "moved.db"))
+  const target = ["--url", `${server().url}?schema=target`]
+  const move = (file: string) => runHere(project, ["runs", "move", "--db", file, ...target], command)
+  const approval = ["signal", "o-Approve", "Approval", '{"by":"Ada"}', "--by", "Eve", "--db", "moved.db"]
+  expect(await runHere(project, ["runs", ...approval], command)).toEqual(success(""))
+  expect(await move("orders.db")).toEqual(
+    failure("A service executes the runs in '%/orders.db': stop the service first")
+  )
+  expect((await move("moved.db")).stdout).toMatch(
+    /^\d+ runs moved: start the services with the journal in PostgreSQL\n$/
+  )
+  const { stdout } = await runHere(project, ["runs", "list", ...target], command)
+  expect(stdout).toContain("o-Charge")
+  const shown = await runHere(project, ["runs", "show", "o-Approve", ...target], command)
+  expect(timeless(shown.stdout)).toMatch(/\n {2}T {2}Approval sent by Eve\n$/)
+})
+
+it("asks for the place of the runs, and makes none", async () => {
+  const { url } = server()
+  const list = (...args: ReadonlyArray<string>) => runHere(project, ["runs", "list", ...args], command)
+  expect(await list("--db", "typo.db")).toEqual(failure("There is no file '%/typo.db'"))
+  const name = url.replace("postgres:password@", "")
+  expect(await list("--url", url)).toEqual(
+    failure(
+      `Schema 'sluice' of '${name}' has no journal: choose another schema with \`?schema=NAME\` at the end of the URL`
+    )
+  )
+  expect(await list()).toMatchObject({ code: 2, stderr: expect.stringContaining("--db") })
+  expect(await list("--url", "orders")).toMatchObject({ code: 2, stderr: expect.stringContaining("Expected a URL") })
+})
+
+it.skipIf(Number(ask(own, "process.versions.node").split(".")[0]) >= 24)(
+  "says that it needs a later Node",
+  async () => {
+    expect(await run(own, project, "sluice", ["runs", "list", "--db", "orders.db"])).toEqual(
+      failure(`The journal is not available: SQLite needs Node 24 or later, and this is ${ask(own, "process.version")}`)
+    )
+  }
+)

@@ -1,0 +1,206 @@
+/**
+ * `sluice publish` and `sluice check --against`, as the author of a change uses them.
+ */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { Effect, Layer } from "effect"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { until } from "../../durable/postgres.ts"
+import { runHere } from "../cli/project.ts"
+import { makeShop, orderModule, removeShops, type Shop } from "./shop.ts"
+
+let shop: Shop
+beforeAll(async () => {
+  shop = makeShop(orderModule(1))
+  expect(await shop.sluice("publish", "order.ts")).toEqual({ code: 0, stdout: "", stderr: "" })
+  shop.commit()
+})
+afterAll(removeShops)
+
+const check = (shop: Shop, ...more: ReadonlyArray<string>) =>
+  shop.sluice("check", "order.ts", "--against", "HEAD", ...more)
+
+const publishedIn = ({ file }: Shop) => readFileSync(file.replace(/ts$/, "published.ts"), "utf8")
+
+/** Renames a state, narrows the payload of another one, and wants a word of whoever approves. */
+const changes = {
+  '"Charge"': '"Pay"',
+  "Charge:": "Pay:",
+  "to.Charge": "to.Pay",
+  '"Approve", Schema.Struct({ cents: Schema.Int })':
+    '"Approve", Schema.Struct({ cents: Schema.Int, currency: Schema.String })',
+  "to.Approve(payload)": 'to.Approve({ ...payload, currency: "EUR" })',
+  "{ upTo: Schema.Int }": "{ upTo: Schema.Int.check(Schema.isGreaterThan(0)) }"
+}
+
+const migration = `
+import * as Durable from "sluice/durable"
+import { Order1 } from "./order.published.ts"
+export const fromV1 = Durable.migrate(Order1, Order, {
+  states: {
+    Approve: ({ payload, to }) => to.Approve({ ...payload, currency: "EUR" }),
+    Charge: ({ payload, to }) => to.Pay(payload)
+  },
+  signals: { Approval: ({ payload }) => ({ upTo: Math.max(payload.upTo, 1) }) }
+})
+`
+
+/** Has ten orders in a file: half of them have ended, and the others wait for an approval. */
+const runOrders = async (file: string, filename: string) => {
+  const { Order, order } = await import(file)
+  const live = Durable.layer(order as never).pipe(Layer.provide(SqliteJournal.layer({ filename })))
+  const running = Effect.gen(function* () {
+    for (const n of Array.from({ length: 10 }).keys()) {
+      const id = yield* Durable.start(Order, { cents: n * 100 + 50 } as never, { id: `o-${n}` })
+      yield* until(Durable.get(Order, id), ({ status }) => status !== "running")
+      if (n % 2 === 0) continue
+      yield* Effect.ignore(Order.signal(id, "Approval", { upTo: 1000 }))
+      yield* Durable.wait(Order, id)
+    }
+  })
+  await Effect.runPromise(Effect.provide(running, live as never) as never)
+}
+
+describe("a published table", () => {
+  it("has a line for each place, with its schema written out", () => {
+    expect(
+      publishedIn(shop)
+    ).toBe(`// Definitions whose runs may be in progress. \`npx sluice publish\` writes this file, and \`npx sluice check --against\` reads it.
+
+import { Schema } from "effect"
+import { Workflow } from "sluice"
+
+export class Order1 extends Workflow.define("Order", { version: 1 })
+  .signal("Approval", Schema.Struct({ upTo: Schema.Int }))
+  .state("Check", Schema.Struct({ cents: Schema.Int }), ["Approve", "Declined"])
+  .state("Approve", Schema.Struct({ cents: Schema.Int }), ["Charge", "Declined"])
+  .state("Charge", Schema.Struct({ cents: Schema.Int }), ["Shipped", "Declined"])
+  .exit("Shipped", Schema.String)
+  .exit("Declined", Schema.String, { rollback: true })
+  .start("Check") {}
+
+// Transitions that have a compensation.
+export const undone = {
+  Order1: { Check: ["Approve"] }
+}
+`)
+  })
+
+  it("fits the code that it was made of", async () => {
+    expect(await check(shop)).toEqual({
+      code: 0,
+      stdout:
+        "Order, version 1 of HEAD: all its runs can continue\n  5 of 6 parts match by their schemas, 1 was tested with example values\n",
+      stderr: ""
+    })
+  })
+})
+
+describe("a workflow without exits", () => {
+  it("is published and checked as any other", async () => {
+    const lamp = (colour: string) => `import { Schema } from "effect"
+import { Workflow } from "sluice"
+export class Lamp extends Workflow.define("Lamp")
+  .signal("Toggle")
+  .state("Off", Schema.Void, ["On"])
+  .state("On", Schema.${colour}, ["Off"])
+  .start("Off") {}
+export const lamp = Lamp.implement({
+  Off: Lamp.wait("Off", { Toggle: ({ to }) => to.On("red" as never) }),
+  On: Lamp.wait("On", { Toggle: ({ to }) => to.Off() })
+})
+`
+    const shop = makeShop(lamp("String"))
+    expect((await shop.sluice("publish", "order.ts")).stderr).toBe("")
+    shop.commit()
+    expect(await check(shop)).toMatchObject({ code: 0, stderr: "" })
+    const changed = await check(shop.change(lamp("Int")))
+    expect(changed.code).toBe(1)
+    expect(changed.stdout).toContain("at On")
+  })
+})
+
+describe("a change", () => {
+  it("is refused if it strands runs, with values that show why, and the migration that is missing", async () => {
+    const changed = shop.change(orderModule(1, changes))
+    const { code, stderr, stdout } = await check(changed)
+    expect({ code, stderr }).toEqual({
+      code: 1,
+      stderr: `\nERROR\n  '${changed.file}' could not continue runs of Order\n`
+    })
+    expect(stdout).toMatchInlineSnapshot(`
+      "Order, version 1 of HEAD: its runs could not continue, for 4 reasons
+        at Approve                        Missing key at ["currency"]
+                                          example: {"cents":0}
+        at Charge                         the state no longer exists
+                                          example: {"cents":0}
+        signal Approval                   Expected a value greater than 0 at ["upTo"]
+                                          example: {"upTo":0}
+        transition from Check to Approve  Missing key at ["currency"]
+                                          example: {"cents":0}
+        2 of 6 parts match by their schemas, 4 were tested with example values
+
+      Give 'Order' \`{ version: 2 }\`, and add this migration to the option \`migrations\` of \`Durable.layer\`:
+
+      export const fromV1 = Durable.migrate(Order1, Order, {
+        states: {
+          Approve: ({ payload, to }) => to.Approve({ ...payload /* and what is new */ }),
+          Charge: ({ payload, to }) => to./* the state where its runs continue */(payload)
+        },
+        signals: {
+          Approval: ({ payload }) => ({ ...payload /* and what is new */ })
+        }
+      })
+      "
+    `)
+  })
+
+  it("is described for a pull request, with the runs that there are", async () => {
+    const database = join(shop.file, "../orders.db")
+    await runOrders(shop.file, database)
+    const changed = shop.change(orderModule(1, { ...changes, "cents > 900": "cents > 500" }))
+    const { stdout } = await check(changed, "--markdown", "--db", database)
+    await expect(stdout).toMatchFileSnapshot("comment.md")
+  })
+
+  it("passes with the migration, as soon as its own table is published", async () => {
+    const changed = shop.change(orderModule(2, changes, migration))
+    const { code, stderr, stdout } = await check(changed)
+    expect(stdout).toContain("Order, version 1 of HEAD: all its runs can continue")
+    expect({ code, stderr }).toEqual({
+      code: 1,
+      stderr: `\nERROR\n  '${changed.file.replace(/ts$/, "published.ts")}' is out of date: run \`npx sluice publish ${changed.file}\`, and commit it\n`
+    })
+
+    expect(await changed.sluice("publish", "order.ts")).toEqual({ code: 0, stdout: "", stderr: "" })
+    const next = changed.change(orderModule(2, changes, migration))
+    expect(await check(next)).toMatchObject({ code: 0, stderr: "" })
+    expect(publishedIn(next).match(/^export class \w+/gm)).toEqual(["export class Order1", "export class Order2"])
+  })
+
+  it("is refused if it takes away what undoes a step", async () => {
+    const changed = shop.change(orderModule(1, { ".compensate({ Approve: () => Effect.void })": "" }))
+    expect((await check(changed)).stdout).toContain(
+      "transition from Check to Approve  the code has no compensation for it any more"
+    )
+  })
+
+  it("is compared with what there is", async () => {
+    expect(await shop.sluice("check", "order.ts", "--against", "nowhere")).toEqual({
+      code: 1,
+      stdout: "",
+      stderr: "\nERROR\n  'nowhere' is neither a file nor a Git revision: fetch it first, or check its name\n"
+    })
+  })
+})
+
+describe("the published table of an example", () => {
+  it("is that of its workflow", async () => {
+    const directory = join(import.meta.dirname, "../../../examples/durable-orders")
+    const published = join(directory, "order.published.ts")
+    const { code, stderr } = await runHere(directory, ["check", "order.ts", "--against", published])
+    expect({ code, stderr }).toEqual({ code: 0, stderr: "" })
+  })
+})

@@ -1,0 +1,86 @@
+/** Repositories of a shop whose order workflow is changed: each version is a folder of its own, as Node loads a file only once. */
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { executeSync } from "../../support/children.ts"
+import { installed } from "../../types/project.ts"
+import { runHere } from "../cli/project.ts"
+
+const published = `
+export class Order extends Workflow.define("Order", { version: VERSION })
+  .signal("Approval", Schema.Struct({ upTo: Schema.Int }))
+  .state("Check", Schema.Struct({ cents: Schema.Int }), ["Approve", "Declined"])
+  .state("Approve", Schema.Struct({ cents: Schema.Int }), ["Charge", "Declined"])
+  .state("Charge", Schema.Struct({ cents: Schema.Int }), ["Shipped", "Declined"])
+  .exit("Shipped", Schema.String)
+  .exit("Declined", Schema.String, { rollback: true })
+  .start("Check") {}
+
+export const order = Order.implement({
+  Check: Order.task("Check", ({ payload, to }) =>
+    payload.cents > 900 ? to.Declined("too expensive") : to.Approve(payload)
+  ).compensate({ Approve: () => Effect.void }),
+  Approve: Order.wait("Approve", {
+    Approval: ({ payload, signal, to }) => (signal.upTo < payload.cents ? to.Declined("too much") : to.Charge(payload))
+  }).after("1 day", ({ to }) => to.Declined("nobody approved it")),
+  Charge: ({ payload, to }) => to.Shipped(String(payload.cents))
+})
+`
+
+/** The module of the shop, with some texts replaced, and more code at its end. */
+export const orderModule = (version: number, changes: Readonly<Record<string, string>> = {}, more = ""): string => {
+  const definition = Object.entries(changes).reduce(
+    (text, [before, now]) => text.replaceAll(before, now),
+    published.replace("VERSION", String(version))
+  )
+  return `import { Effect, Schema } from "effect"\nimport { Workflow } from "sluice"\n${definition}${more}`
+}
+
+const folders: Array<string> = []
+
+/** Removes all repositories. */
+export const removeShops = (): void => {
+  for (const folder of folders.splice(0)) rmSync(folder, { recursive: true })
+}
+
+export interface Shop {
+  readonly file: string
+  readonly sluice: (...args: ReadonlyArray<string>) => ReturnType<typeof runHere>
+  readonly commit: () => void
+  /** The same repository in another folder, where the module is another one. */
+  readonly change: (module: string) => Shop
+}
+
+const shopIn = (folder: string, module: string): Shop => {
+  const git = (...args: ReadonlyArray<string>) => executeSync("git", args, { cwd: folder, stdio: "pipe" })
+  writeFileSync(join(folder, "order.ts"), module)
+  return {
+    file: join(folder, "order.ts"),
+    sluice: (...args) => runHere(folder, args),
+    commit: () => {
+      git("add", "--all", "--", "order*")
+      git("-c", "user.name=Ada", "-c", "user.email=ada@example.com", "commit", "--quiet", "--message", "All")
+    },
+    change: (module) => {
+      const copy = makeFolder()
+      cpSync(folder, copy, { recursive: true, verbatimSymlinks: true })
+      return shopIn(copy, module)
+    }
+  }
+}
+
+const makeFolder = (): string => {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "sluice-shop-")))
+  folders.push(folder)
+  return folder
+}
+
+/** Makes a repository with a first version of the module. */
+export const makeShop = (module: string): Shop => {
+  const folder = makeFolder()
+  executeSync("git", ["init", "--quiet"], { cwd: folder })
+  mkdirSync(join(folder, "node_modules"))
+  symlinkSync(installed("effect"), join(folder, "node_modules/effect"), "dir")
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "shop", private: true, type: "module" }))
+  return shopIn(folder, module)
+}

@@ -1,0 +1,101 @@
+/** Workflows that are not like others: one without an input, one whose runs began in another version, and one in two versions. */
+import { assert, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { HttpApi, HttpApiBuilder, HttpApiClient, OpenApi } from "effect/http-api"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Http from "sluice/http"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { send, served } from "./shop.ts"
+
+class Nightly extends Workflow.define("Nightly")
+  .state("Report", Schema.Void, ["Sent"])
+  .exit("Sent", Schema.String)
+  .start("Report") {}
+
+it.live("a run without an input needs no body", () => {
+  class Api extends HttpApi.make("Reports").add(Http.group(Nightly)) {}
+  const nightly = Durable.layer(Nightly.implement({ Report: ({ to }) => to.Sent("42 pages") }))
+  const routes = HttpApiBuilder.layer(Api).pipe(
+    Layer.provide(Http.layer(Api, Nightly)),
+    Layer.provide(Layer.provide(nightly, MemoryJournal.layer))
+  )
+  return Effect.gen(function* () {
+    assert.strictEqual((yield* send("POST", "/Nightly?wait=60s")).body.payload, "42 pages")
+    assert.strictEqual((yield* send("POST", "/Nightly", { wait: "60s" })).body.payload, "42 pages")
+    const client = yield* HttpApiClient.make(Api)
+    assert.strictEqual((yield* client.Nightly.start({ payload: { wait: "60s" } })).outcome?.payload, "42 pages")
+    assert.strictEqual((yield* send("POST", "/Nightly", { input: 1 })).status, 400)
+  }).pipe(Effect.provide(served(routes)))
+})
+
+it.live("nothing is shown of a payload that the definition cannot read", () => {
+  const table = Workflow.define("Login", { version: 2 }).exit("Done", Schema.Void)
+  class Old extends Workflow.define("Login")
+    .state("Ask", Schema.RedactedFromValue(Schema.String), ["Done"])
+    .exit("Done", Schema.Void)
+    .start("Ask") {}
+  class Login extends table.state("Enter", Schema.String, ["Done"]).start("Enter") {}
+  class Api extends HttpApi.make("Logins").add(Http.group(Login, { path: "/logins" })) {}
+
+  const memory = new Memory()
+  const journal = Layer.sync(Durable.Journal, () => make(memory))
+  const old = Layer.provide(Durable.client(Old), journal)
+  const routes = HttpApiBuilder.layer(Api).pipe(
+    Layer.provide(Http.layer(Api, Login)),
+    Layer.provide(Layer.provide(Durable.client(Login), journal))
+  )
+  return Effect.gen(function* () {
+    const secret = yield* Schema.decodeEffect(Schema.RedactedFromValue(Schema.String))("hunter2")
+    yield* Effect.provide(Durable.start(Old, secret, { id: "l-1" }), old)
+    const run = yield* send("GET", "/logins/l-1")
+    assert.deepInclude(run.body, { version: 1, state: null, stored: { state: "Ask" } })
+    for (const path of ["", "/l-1", "/l-1/history", "/l-1/history/0"]) {
+      const { status, text } = yield* send("GET", `/logins${path}`)
+      assert.strictEqual(status, 200)
+      assert.notInclude(text, "hunter2")
+    }
+    const client = yield* HttpApiClient.make(Api)
+    assert.strictEqual((yield* client.Login.get({ params: { id: "l-1" } })).state, undefined)
+
+    const { key, since } = (yield* make(memory).find("Login", "l-1"))!
+    const blocked = { status: "blocked", since, wakeAt: undefined, waitsFor: [], notes: undefined, reason: "" } as const
+    yield* make(memory).revise({ run: key, seq: 0, standing: blocked }, ["running"])
+    // Nothing says what it has in the present version.
+    assert.strictEqual((yield* send("POST", "/logins/l-1/retry", { state: "Enter", payload: "ada" })).status, 409)
+  }).pipe(Effect.provide(served(routes)))
+})
+
+it.live("two versions of a workflow are in one API, each under a name", () => {
+  const Sum = Schema.Struct({ cents: Schema.Int })
+  class Old extends Workflow.define("Pay").state("Ask", Schema.Int, ["Paid"]).exit("Paid", Schema.Int).start("Ask") {}
+  class Pay extends Workflow.define("Pay", { version: 2 }).state("Ask", Sum, ["Paid"]).exit("Paid", Sum).start("Ask") {}
+  class Api extends HttpApi.make("Payments").add(
+    Http.group(Old, { name: "OldPay", path: "/v1/pay" }),
+    Http.group(Pay, { path: "/v2/pay" })
+  ) {}
+
+  const memory = new Memory()
+  const runs = Layer.merge(
+    Durable.layer(Old.implement({ Ask: ({ payload, to }) => to.Paid(payload) })),
+    Durable.layer(Pay.implement({ Ask: ({ payload, to }) => to.Paid(payload) }))
+  )
+  const routes = HttpApiBuilder.layer(Api).pipe(
+    Layer.provide([Http.layer(Api, Old, { name: "OldPay" }), Http.layer(Api, Pay)]),
+    Layer.provide(
+      Layer.provide(
+        runs,
+        Layer.sync(Durable.Journal, () => make(memory))
+      )
+    )
+  )
+  return Effect.gen(function* () {
+    const client = yield* HttpApiClient.make(Api)
+    const old = yield* client.OldPay.start({ payload: { input: 7, wait: "60s" } })
+    assert.deepStrictEqual([old.version, old.outcome?.payload], [1, 7])
+    const present = yield* client.Pay.start({ payload: { input: { cents: 700 }, wait: "60s" } })
+    assert.deepStrictEqual([present.version, present.outcome?.payload], [2, { cents: 700 }])
+    assert.includeMembers(Object.keys(OpenApi.fromApi(Api).components.schemas), ["OldPayRun", "PayRun"])
+  }).pipe(Effect.provide(served(routes)))
+})

@@ -1,0 +1,42 @@
+/** Clients over HTTP see how far a run is, and what it has stored. */
+import { assert, it } from "@effect/vitest"
+import { Effect, Layer, Redacted, Schema } from "effect"
+import { HttpApi, HttpApiBuilder, HttpApiClient } from "effect/http-api"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Http from "sluice/http"
+import { runOf } from "../../../src/operate/http/responseSchemas.ts"
+import { Import, importing } from "../../durable/importing.ts"
+import { send, served } from "./shop.ts"
+
+class Api extends HttpApi.make("Imports").add(Http.group(Import, { path: "/imports" })) {}
+
+const routes = HttpApiBuilder.layer(Api).pipe(
+  Layer.provide(Http.layer(Api, Import)),
+  Layer.provide(Durable.layer(importing)),
+  Layer.provide(MemoryJournal.layer)
+)
+
+it.live("a run is told with its events and its store, without secrets", () =>
+  Effect.gen(function* () {
+    yield* send("POST", "/imports", { id: "i-1", input: 2 })
+    const { body, status } = yield* send("GET", "/imports/i-1?until=Check&wait=60s")
+    assert.strictEqual(status, 200)
+    assert.deepStrictEqual(body.events, { Progress: 2, Session: "<redacted>" })
+    assert.deepStrictEqual(body.store, { rows: 2, key: "<redacted>" })
+    const { runs } = (yield* send("GET", "/imports")).body
+    assert.doesNotHaveAnyKeys(runs[0], ["events", "store", "payload"])
+
+    const client = yield* HttpApiClient.make(Api)
+    const { events, store } = yield* client.Import.get({ params: { id: "i-1" } })
+    assert.deepStrictEqual([events.Progress, store.rows], [2, 2])
+    assert.throws(() => Redacted.value(events.Session!))
+
+    // A server of an older release tells none of them.
+    const { events: _, store: __, ...older } = body
+    const read = yield* Schema.decodeUnknownEffect(
+      Schema.toCodecJson(runOf(Import.graph) as Schema.Codec<unknown, unknown>)
+    )(older)
+    assert.deepInclude(read, { events: {}, store: {} })
+  }).pipe(Effect.provide(served(routes)))
+)

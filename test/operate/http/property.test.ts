@@ -1,0 +1,94 @@
+/** Whatever is sent that cannot be meant is refused with a reason, and starts nothing. */
+import { request } from "node:http"
+import { assert, it } from "@effect/vitest"
+import { Effect } from "effect"
+import { HttpServer } from "effect/http"
+import fc from "fast-check"
+import { character } from "../../support/character.ts"
+import { card, routes, send, served } from "./shop.ts"
+
+interface Sent {
+  readonly method: string
+  readonly path: string
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: string
+}
+
+/** Anything that Node lets into the path of a request. */
+const segment = fc.oneof(
+  fc.string({ minLength: 1, unit: "grapheme" }).map(encodeURIComponent),
+  fc.stringMatching(/^[!-~]{1,120}$/),
+  fc.constantFrom("..", "%2F", "%", "%00", "history", "signals", "cancel")
+)
+const value = fc.oneof(fc.stringMatching(/^[!-~]{0,40}$/), fc.string({ maxLength: 40 }).map(encodeURIComponent))
+const headers = fc.dictionary(
+  fc.constantFrom("idempotency-key", "last-event-id", "content-type", "origin", "accept", "cookie", "x-other"),
+  value,
+  { maxKeys: 3 }
+)
+
+/** A run as it could be started, with a value in one place that cannot be there. */
+const wrongStart = fc
+  .record({
+    place: fc.constantFrom("id", "wait", "input", "item", "card", "other"),
+    wrong: fc.oneof(
+      fc.jsonValue().filter((json) => typeof json !== "string"),
+      fc.constantFrom("", "..", "\u0000")
+    )
+  })
+  .filter(({ place, wrong }) => typeof wrong !== "string" || place === "id" || place === "wait" || place === "input")
+  .map(({ place, wrong }) => {
+    const input = { item: "lamp", card, ...(place === "item" || place === "card" ? { [place]: wrong } : {}) }
+    return JSON.stringify({ input, ...(place === "item" || place === "card" ? {} : { [place]: wrong }) })
+  })
+const body = fc.oneof(wrongStart, fc.json(), fc.string({ unit: character }))
+
+const wrong: fc.Arbitrary<Sent> = fc.oneof(
+  fc.record({ method: fc.constant("POST"), path: fc.constant("/orders"), headers, body }),
+  fc.record({
+    method: fc.constantFrom("GET", "POST", "PUT", "DELETE", "PATCH"),
+    // There is no run, so that whatever is asked of one is wrong.
+    path: fc.array(segment, { minLength: 1, maxLength: 4 }).map((segments) => `/orders/${segments.join("/")}`),
+    headers,
+    body
+  }),
+  fc.record({
+    method: fc.constant("GET"),
+    path: fc.tuple(segment, value).map(([name, value]) => `/orders?x${name}=${value}&limit=10000`),
+    headers,
+    body: fc.constant("")
+  })
+)
+
+/** Sends a request as it is, which no client does that knows what a URL is. */
+const sendTo = (port: number, { body, headers, method, path }: Sent) =>
+  new Promise<{ readonly status: number; readonly text: string }>((resolve, reject) => {
+    const sent = request(
+      { port, agent: false, method, path, headers: { "content-type": "application/json", ...headers } },
+      (response) => {
+        const chunks: Array<Buffer> = []
+        response.on("data", (chunk: Buffer) => chunks.push(chunk))
+        response.on("end", () => resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() }))
+      }
+    )
+    sent.on("error", reject)
+    sent.end(method === "GET" ? undefined : body)
+  })
+
+it.live("300 requests that cannot be meant", () =>
+  Effect.gen(function* () {
+    const { address } = yield* HttpServer.HttpServer
+    const port = "port" in address ? address.port : 0
+    yield* Effect.promise(() =>
+      fc.assert(
+        fc.asyncProperty(wrong, async (sent) => {
+          const { status, text } = await sendTo(port, sent)
+          assert.isTrue(status >= 400 && status < 500, `${status} ${text}`)
+          assert.isNotEmpty(JSON.parse(text).detail)
+        }),
+        { numRuns: 300 }
+      )
+    )
+    assert.deepStrictEqual((yield* send("GET", "/orders")).body, { runs: [] })
+  }).pipe(Effect.provide(served(routes)))
+)

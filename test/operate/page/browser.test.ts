@@ -1,0 +1,161 @@
+/** The page in a real browser: it follows what happens, its forms work with and without a script, and axe finds nothing wrong. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { AxeBuilder } from "@axe-core/playwright"
+import { afterAll, assert, layer } from "@effect/vitest"
+import { Effect, Layer, Redacted } from "effect"
+import { HttpServer } from "effect/http"
+import type { Page } from "playwright-core"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import * as Pages from "sluice/page"
+import { Chrome, open } from "../../support/chrome.ts"
+import { copyRun } from "../../support/copies.ts"
+import { Parcel, parcel } from "../../support/parcel.ts"
+import { served } from "../http/shop.ts"
+import { Order, shop } from "./shop.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "sluice-page-"))
+const filename = join(folder, "orders.db")
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const start = (id: string) => Durable.start(Order, { item: "lamp", card: Redacted.make("4111") }, { id })
+
+/** The page of a shop that keeps its runs in a file, and a browser. That ends first: a server waits for those who listen to it. */
+const browsed = Chrome.layer.pipe(Layer.provideMerge(shop({}, Layer.orDie(SqliteJournal.layer({ filename })))))
+
+/** The shop in a page of its own. */
+const openShop = (javaScriptEnabled = true) =>
+  HttpServer.addressFormattedWith((url) => open(url, { javaScriptEnabled }))
+
+/** A page of its own, for runs that hear signals while they work. */
+const parcelRuns = Layer.provide(Durable.layer(parcel), MemoryJournal.layer)
+const parcels = Layer.provideMerge(served(Layer.provide(Pages.layer({ workflows: [parcel] }), parcelRuns)), parcelRuns)
+
+/** Waits until the page says how its run stands. */
+const stands = (page: Page, words: string) => page.locator("#standing", { hasText: words }).waitFor()
+
+/** What axe finds wrong in the light, or in the dark. */
+const violations = async (page: Page, colorScheme: "light" | "dark") => {
+  await page.waitForLoadState()
+  await page.emulateMedia({ colorScheme })
+  const { violations } = await new AxeBuilder({ page }).setLegacyMode().analyze()
+  return violations.map(({ help, nodes }) => `${help}: ${nodes.map(({ html }) => html).join(", ")}`)
+}
+
+const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click()
+
+/** What would run, or break out, if it became markup. */
+const evil = `"><img src=x onerror="window.isBroken=true"><script>window.isBroken=true</script>\u0000\u202e</textarea>`
+
+layer(browsed, { excludeTestServices: true })("people", (it) => {
+  it.effect("follow runs and steer them", () =>
+    Effect.gen(function* () {
+      const page = yield* openShop()
+      yield* Effect.promise(() => page.goto("/runs"))
+      yield* start("o-1")
+      yield* Effect.promise(async () => {
+        // It was not there when the page was loaded.
+        await page.getByRole("link", { name: "o-1" }).waitFor()
+        assert.deepStrictEqual(await violations(page, "dark"), [])
+        await page.goto("/runs?search=o-1")
+        assert.deepStrictEqual(await violations(page, "light"), [])
+        await page.getByRole("link", { name: "Cancel all…" }).click()
+        assert.deepStrictEqual(await violations(page, "light"), [])
+        await page.getByRole("link", { name: "Back to the list" }).click()
+        await page.getByRole("link", { name: "o-1" }).click()
+        await stands(page, "Waiting at Approve")
+        assert.deepStrictEqual(await violations(page, "light"), [])
+
+        await press(page, "Cancel the run…")
+        await press(page, "Cancel the run")
+        await stands(page, "Cancelled at Approve")
+        await press(page, "Retry…")
+        await press(page, "Retry")
+        await stands(page, "Waiting at Approve")
+        await page.getByLabel("by").fill("Ada")
+      })
+      // Somebody else is quicker; what is typed is not lost for that.
+      yield* Durable.signal(Order, "o-1", { signal: "Approval", payload: { by: "Bob", cents: 1 } })
+      yield* Effect.promise(async () => {
+        await stands(page, "Done at Shipped")
+        assert.strictEqual(await page.getByLabel("by").inputValue(), "Ada")
+      })
+    })
+  )
+
+  it.effect("send signals to a run while it works", () =>
+    Effect.gen(function* () {
+      const page = yield* openShop()
+      yield* Durable.start(Parcel, "book", { id: "p-1" })
+      yield* Effect.repeat(Durable.get(Parcel, "p-1"), { until: ({ waitsFor }) => waitsFor.length > 0 }).pipe(
+        Effect.timeout("1 minute")
+      )
+      yield* Effect.promise(async () => {
+        await page.goto("/runs/Parcel/p-1")
+        await stands(page, "Running at Pack")
+        assert.notInclude(await page.locator("#standing").textContent(), "Move")
+        assert.deepStrictEqual(await page.locator("#next summary").allTextContents(), ["Send Cancel", "Send Move"])
+        assert.deepStrictEqual(await violations(page, "light"), [])
+        await page.locator("summary", { hasText: "Send Move" }).click()
+        await page.getByLabel("to", { exact: true }).fill("Rome")
+        await press(page, "Send Move")
+        await stands(page, "Running at Pack")
+        await page.getByLabel("why").fill("late")
+        await press(page, "Send Cancel")
+        await page.getByRole("status").filter({ hasText: 'Reply: "not sent to Rome"' }).waitFor()
+        await stands(page, "Done at Cancelled")
+      })
+    }).pipe(Effect.scoped, Effect.provide(parcels, { local: true }))
+  )
+
+  it.effect("find one run among 20,000 by its tag, and send it a signal, without a script", () =>
+    Effect.gen(function* () {
+      const page = yield* openShop(false)
+      yield* start("o-2")
+      yield* Effect.repeat(Durable.get(Order, "o-2"), { until: ({ status }) => status === "waiting" }).pipe(
+        Effect.timeout("1 minute")
+      )
+      copyRun(filename, "o-2", 20_000)
+      yield* Effect.promise(async () => {
+        await page.goto("/runs")
+        await page.getByRole("searchbox", { name: "Id" }).fill("customer:lamp-17777")
+        await press(page, "Find")
+        await page.waitForURL(/search=customer/)
+        assert.deepStrictEqual(await page.locator(".runs .id").allTextContents(), ["o-2-17777"])
+        await page.getByRole("link", { name: "o-2-17777" }).click()
+        await page.getByLabel("by").fill("Ada")
+        await page.getByLabel("cents").fill("15")
+        await press(page, "Send Approval")
+      })
+      assert.deepStrictEqual(yield* Durable.wait(Order, "o-2-17777"), { _tag: "Shipped", payload: "Ada" })
+      yield* Effect.promise(async () => {
+        await page.goto("/runs?search=o-2-1777&status=waiting")
+        await page.getByRole("link", { name: "Cancel all…" }).click()
+        await press(page, "Cancel 10 runs")
+        await page.getByRole("status").filter({ hasText: "10 runs changed." }).waitFor()
+      })
+      assert.strictEqual((yield* Effect.exit(Durable.wait(Order, "o-2-17770")))._tag, "Failure")
+    })
+  )
+
+  it.effect("see markup in ids and payloads as it is", () =>
+    Effect.gen(function* () {
+      const page = yield* openShop()
+      yield* Durable.start(Order, { item: evil, card: Redacted.make(evil) }, { id: evil })
+      yield* Effect.promise(async () => {
+        await page.goto("/runs")
+        await page.locator(".runs .id").first().click()
+        await stands(page, "Waiting at Approve")
+        await page.locator("#visits summary").first().click()
+        assert.include(await page.locator("#visits pre").first().textContent(), "onerror=")
+        assert.deepStrictEqual(await violations(page, "light"), [])
+        assert.isFalse(await page.evaluate(() => "isBroken" in globalThis))
+        await page.goto("/runs/Order")
+        assert.deepStrictEqual(await violations(page, "dark"), [])
+      })
+    })
+  )
+})

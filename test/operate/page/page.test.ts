@@ -1,0 +1,618 @@
+/** The page without a browser: what it shows, what its forms do, and that nothing which runs are given becomes markup. */
+import { createRequire } from "node:module"
+import { assert, it, layer } from "@effect/vitest"
+import { Effect, Fiber, Layer, Option, Redacted, Schedule, Schema, Stream } from "effect"
+import { HttpClient, HttpClientRequest, HttpRouter, HttpServer, UrlParams } from "effect/http"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Page from "sluice/page"
+import { Import, importing } from "../../durable/importing.ts"
+import { Onboarding, onboarding } from "../../support/onboarding.ts"
+import { served } from "../http/shop.ts"
+import { lost, Order, ordersIn, shop, soldOut, stuck } from "./shop.ts"
+
+/** It has no types of its own. */
+const { JSDOM }: { readonly JSDOM: new (html: string) => { readonly window: { readonly document: Document } } } =
+  createRequire(import.meta.url)("jsdom")
+
+const card = Redacted.make("4111 1111")
+const start = (id: string, item = "lamp") => Durable.start(Order, { item, card }, { id })
+
+/** Starts a run, and waits until it stands like that. */
+const until = (id: string, status: Durable.RunStatus) =>
+  Effect.repeat(Durable.get(Order, id), {
+    until: (run) => run.status === status,
+    schedule: Schedule.spaced("5 millis")
+  }).pipe(Effect.timeout("1 minute"))
+
+const answerTo = (request: HttpClientRequest.HttpClientRequest) =>
+  Effect.gen(function* () {
+    const response = yield* HttpClient.execute(request)
+    const text = yield* response.text
+    const { document } = new JSDOM(text).window
+    return { status: response.status, headers: response.headers, text, document, words: document.body.textContent }
+  })
+
+const get = (path: string, headers: Record<string, string> = {}) => answerTo(HttpClientRequest.get(path, { headers }))
+
+const post = (path: string, form: Record<string, string>, headers: Record<string, string> = {}) =>
+  answerTo(HttpClientRequest.bodyUrlParams(HttpClientRequest.post(path, { headers }), UrlParams.fromInput(form)))
+
+/** What a browser has in a field for several lines. */
+const textIn = (document: Document, name: string) =>
+  document.querySelector<HTMLTextAreaElement>(`textarea[name='payload.${name}']`)?.value
+
+const idsIn = (document: Document) => [...document.querySelectorAll(".runs .id")].map(({ textContent }) => textContent)
+
+layer(shop(), { excludeTestServices: true })("the list", (it) => {
+  it.effect("has all runs, a page at a time, and finds them by id, tag, state and status", () =>
+    Effect.gen(function* () {
+      const ids = Array.from({ length: 60 }, (_, n) => `o-${n}`)
+      for (const id of ids) yield* start(id, id === "o-7" ? "vase" : "lamp")
+      const seen: Array<string | null> = []
+      for (let path: string | null = "/runs"; path !== null; ) {
+        const { document }: { readonly document: Document } = yield* get(path)
+        seen.push(...idsIn(document))
+        path = document.querySelector("[rel=next]")?.getAttribute("href") ?? null
+      }
+      assert.deepStrictEqual(seen, ids.toReversed())
+
+      yield* until("o-7", "waiting")
+      yield* Durable.cancel(Order, "o-7")
+      yield* until("o-7", "cancelled")
+      const found = (query: string) => Effect.map(get(`/runs?${query}`), ({ document }) => idsIn(document))
+      assert.strictEqual((yield* found("search=o-5")).length, 11)
+      assert.deepStrictEqual(yield* found("search=customer:vase"), ["o-7"])
+      assert.deepStrictEqual(yield* found("status=cancelled"), ["o-7"])
+      assert.deepStrictEqual(yield* found("state=Shipped"), [])
+      const { document } = yield* get("/runs?status=cancelled")
+      assert.match(document.querySelector("#counts [aria-current]")!.textContent, /Cancelled 1$/)
+    })
+  )
+})
+
+layer(shop(), { excludeTestServices: true })("all runs of a list", (it) => {
+  const actionsOn = (document: Document) =>
+    [...document.querySelectorAll("[aria-label='With all of these runs'] a")].map(({ textContent }) => textContent)
+
+  it.effect("are retried, cancelled and deleted by a form that says first how many they are", () =>
+    Effect.gen(function* () {
+      soldOut.add("sofa")
+      for (const id of ["s-1", "s-2", "s-3"]) yield* start(id, "sofa")
+      yield* start("l-1")
+      for (const id of ["s-1", "s-2", "s-3"]) yield* until(id, "failed")
+      yield* until("l-1", "waiting")
+      assert.deepStrictEqual(actionsOn((yield* get("/runs")).document), [])
+      assert.deepStrictEqual(actionsOn((yield* get("/runs?status=failed")).document), ["Retry all…", "Delete all…"])
+      assert.deepStrictEqual(actionsOn((yield* get("/runs?status=waiting")).document), ["Cancel all…"])
+
+      /** Opens a form, and sends it as a browser does. */
+      const open = (query: string, what: string) =>
+        Effect.gen(function* () {
+          const { document, words } = yield* get(`/runs?${query}&do=${what}`)
+          const button = document.querySelector("main button")
+          const until = document.querySelector<HTMLInputElement>("[name=until]")!.value
+          const send = (more: Record<string, string> = {}) =>
+            post(button!.getAttribute("formaction")!, { do: button!.getAttribute("value")!, until, ...more })
+          return { words, button: button?.textContent, send }
+        })
+
+      soldOut.delete("sofa")
+      const retry = yield* open("search=customer:sofa", "retry")
+      assert.include(retry.words, "Retry 3 runs?")
+      assert.strictEqual((yield* Durable.get(Order, "s-1")).status, "failed")
+      yield* Durable.retry(Order, "s-3")
+      yield* until("s-3", "waiting")
+      assert.include((yield* retry.send()).words, "2 runs changed.")
+      for (const id of ["s-1", "s-2"]) yield* until(id, "waiting")
+
+      const cancel = yield* open("search=s-&state=Approve", "cancel")
+      assert.strictEqual(cancel.button, "Cancel 3 runs")
+      // Nobody has seen this one.
+      yield* Effect.sleep("2 millis")
+      yield* start("s-4", "sofa")
+      yield* until("s-4", "waiting")
+      assert.include((yield* cancel.send()).words, "3 runs changed.")
+      for (const id of ["s-1", "s-2", "s-3"]) yield* until(id, "cancelled")
+      assert.strictEqual((yield* Durable.get(Order, "s-4")).status, "waiting")
+
+      const all = yield* open("status=cancelled", "delete")
+      assert.include((yield* all.send()).words, "3 runs deleted.")
+      assert.deepStrictEqual(idsIn((yield* get("/runs")).document), ["s-4", "l-1"])
+      assert.isUndefined((yield* open("status=cancelled", "delete")).button)
+    })
+  )
+
+  it.effect("are selected by words of their reason, behind more runs than one page searches", () =>
+    Effect.gen(function* () {
+      for (const item of ["harp", "flute"]) soldOut.add(item)
+      const fail = (id: string, item: string) => Effect.andThen(start(id, item), Effect.exit(Durable.wait(Order, id)))
+      yield* fail("harp-1", "harp")
+      for (let n = 0; n < 999; n++) yield* fail(`flute-${n}`, "flute")
+      yield* fail("harp-2", "harp")
+      const { document } = yield* get("/runs?reason=no+harp")
+      assert.deepStrictEqual(idsIn(document), ["harp-2"])
+      assert.strictEqual(document.querySelector<HTMLInputElement>("[name=reason]")!.value, "no harp")
+      const older = yield* get(document.querySelector("[rel=next]")!.getAttribute("href")!)
+      assert.deepStrictEqual(idsIn(older.document), ["harp-1"])
+      assert.deepStrictEqual(idsIn((yield* get("/runs?reason=no+harp&status=waiting")).document), [])
+
+      assert.include((yield* get("/runs?reason=no+harp&do=retry")).words, "Retry 2 runs?")
+      const form = { do: "delete", until: String(Number.MAX_SAFE_INTEGER) }
+      assert.include((yield* post("/runs?reason=no+harp", form)).words, "2 runs deleted.")
+      assert.include((yield* post("/runs?reason=flute", form)).words, "999 runs deleted.")
+    })
+  )
+
+  it.effect("stay as they are without a filter, a known action or the time of the form", () =>
+    Effect.gen(function* () {
+      yield* start("o-1")
+      yield* until("o-1", "waiting")
+      const later = String(Number.MAX_SAFE_INTEGER)
+      yield* post("/runs", { do: "cancel", until: later })
+      yield* post("/runs?search=+", { do: "cancel", until: later })
+      yield* post("/runs?search=o-", { do: "constructor", until: later })
+      yield* post("/runs?search=o-", { do: "cancel" })
+      const gone = yield* post("/runs?workflow=Gone&status=waiting", { do: "cancel", until: later })
+      assert.include(gone.words, "0 runs changed.")
+      const foreign = { origin: "https://evil.example" }
+      assert.strictEqual((yield* post("/runs?search=o-", { do: "cancel", until: later }, foreign)).status, 403)
+      assert.strictEqual((yield* Durable.get(Order, "o-1")).status, "waiting")
+      assert.notInclude((yield* get("/runs?do=cancel")).words, "Cancel 1 run")
+    })
+  )
+
+  it.effect("are not cancelled if they came to the state or the status of the list after the form", () =>
+    Effect.gen(function* () {
+      soldOut.add("stool")
+      yield* start("j-1", "stool")
+      yield* until("j-1", "failed")
+      const { document } = yield* get("/runs?search=j-&state=Approve&do=cancel")
+      const shown = document.querySelector<HTMLInputElement>("[name=until]")!.value
+      soldOut.delete("stool")
+      // The run comes later than the form, if only by a millisecond.
+      yield* Effect.sleep("2 millis")
+      yield* Durable.retry(Order, "j-1")
+      yield* until("j-1", "waiting")
+      const cancel = (filter: string) => post(`/runs?search=j-${filter}`, { do: "cancel", until: shown })
+      for (const filter of ["&state=Approve", "&status=waiting"])
+        assert.include((yield* cancel(filter)).words, "0 runs changed.")
+      assert.include((yield* cancel("")).words, "1 run changed.")
+    })
+  )
+
+  it.effect("are not deleted while they have steps to undo", () =>
+    Effect.gen(function* () {
+      stuck.add("Eve")
+      lost.add("k-1")
+      yield* start("k-1", "k-1")
+      yield* Durable.signal(Order, "k-1", { signal: "Approval", payload: { by: "Eve", cents: 1 } })
+      yield* until("k-1", "failed")
+      const remove = post("/runs?search=k-", { do: "delete", until: "9e15" })
+      assert.include((yield* remove).words, "0 runs deleted, 1 kept because of steps to undo")
+      yield* Durable.resolve(Order, "k-1", "found by Ada")
+      assert.include((yield* remove).words, "1 run deleted.")
+    })
+  )
+})
+
+it.live("runs that count for a rate limit are not deleted together", () =>
+  Effect.gen(function* () {
+    class Payment extends Workflow.define("Payment")
+      .tag("bank", Schema.String, { rate: { limit: 1, window: "1 hour" } })
+      .state("Book", Schema.String, ["Booked"])
+      .exit("Booked", Schema.Void)
+      .start("Book") {}
+    const payment = Payment.implement({ Book: ({ to }) => to.Booked() })
+    const runs = Layer.provide(Durable.layer(payment, { tags: ({ input }) => ({ bank: input }) }), MemoryJournal.layer)
+    const page = Layer.provide(Page.layer({ workflows: [payment] }), runs)
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Payment, "north", { id: "p-1" })
+      yield* Durable.wait(Payment, "p-1")
+      const removed = yield* post("/runs?search=p-", { do: "delete", until: "9e15" })
+      assert.include(removed.words, "0 runs deleted, 1 kept")
+    }).pipe(Effect.provide(Layer.provideMerge(served(page), runs)))
+  })
+)
+
+layer(shop({ operator: ({ headers }) => headers["x-user"] }), { excludeTestServices: true })("a run", (it) => {
+  it.effect("says how it stands, what it was given but for what is redacted, and what can be done", () =>
+    Effect.gen(function* () {
+      yield* start("o-1")
+      yield* until("o-1", "waiting")
+      const { document, text, words } = yield* get("/runs/Order/o-1")
+      assert.match(
+        document.querySelector("#standing")!.textContent,
+        /^Waiting at Approve for < 1 min, for Approval or Refusal, continues in 2 d$/
+      )
+      assert.notInclude(text, "4111 1111")
+      assert.include(document.querySelector("#visit-0 pre")!.textContent, '"card": "<redacted>"')
+      assert.deepStrictEqual(
+        [...document.querySelectorAll("#diagram .wide .current text")]
+          .map(({ textContent }) => textContent)
+          .slice(0, 2),
+        ["Approve", "wait: Approval, Refusal, at most 2d"]
+      )
+      assert.include(words, "The run ends in its present state, and undoes these steps:Reserve")
+      assert.strictEqual((yield* get("/runs/Order/o-1/1")).text, '{"shelf":"lamp"}')
+    })
+  )
+
+  it.effect("takes a signal from a form, which says what is wrong with it and keeps the rest", () =>
+    Effect.gen(function* () {
+      yield* start("o-2")
+      const approval = { do: "signal", signal: "Approval", "payload.by": "Ada", "payload.cents": "1.5" }
+      const wrong = yield* post("/runs/Order/o-2", approval)
+      assert.strictEqual(wrong.status, 422)
+      const field = wrong.document.querySelector("[aria-invalid]")!
+      assert.deepStrictEqual([field.getAttribute("name"), field.getAttribute("value")], ["payload.cents", "1.5"])
+      assert.include(wrong.document.getElementById(field.getAttribute("aria-describedby")!)!.textContent, "integer")
+      assert.strictEqual(textIn(wrong.document, "by"), "Ada")
+
+      yield* post("/runs/Order/o-2", { ...approval, "payload.cents": "15" })
+      const run = yield* until("o-2", "done")
+      assert.deepStrictEqual(run.outcome, { _tag: "Shipped", payload: "Ada" })
+      assert.strictEqual((yield* post("/runs/Order/o-2", { ...approval, "payload.cents": "15" })).status, 409)
+    })
+  )
+
+  it.effect("refuses a form that is larger than a payload may be", () =>
+    Effect.gen(function* () {
+      yield* start("o-large")
+      yield* until("o-large", "waiting")
+      const large = yield* post("/runs/Order/o-large", {
+        do: "signal",
+        signal: "Approval",
+        "payload.by": "x".repeat(2 ** 20)
+      })
+      assert.strictEqual(large.status, 413)
+      assert.include(large.words, "The form is larger than a payload may be")
+      assert.strictEqual((yield* Durable.get(Order, "o-large")).status, "waiting")
+    })
+  )
+
+  it.effect("is cancelled, retried and forked", () =>
+    Effect.gen(function* () {
+      yield* start("o-3")
+      yield* until("o-3", "waiting")
+      yield* post("/runs/Order/o-3", { do: "cancel" })
+      yield* until("o-3", "cancelled")
+      assert.include((yield* get("/runs/Order/o-3")).document.querySelector("#facts")!.textContent, "UndoneReserve")
+      yield* post("/runs/Order/o-3", { do: "retry" })
+      yield* until("o-3", "waiting")
+      assert.strictEqual((yield* post("/runs/Order/o-3", { do: "retry" })).status, 409)
+      yield* post("/runs/Order/o-3", { do: "fork", from: "0", id: "o-3-again" })
+      assert.strictEqual((yield* until("o-3-again", "waiting")).state, "Approve")
+      assert.strictEqual((yield* post("/runs/Order/o-3", { do: "fork", from: "7" })).status, 404)
+    })
+  )
+
+  it.effect("says who has steered it", () =>
+    Effect.gen(function* () {
+      yield* start("o-by")
+      yield* until("o-by", "waiting")
+      yield* post("/runs/Order/o-by", { do: "cancel" }, { "x-user": "Ada <b>" })
+      yield* until("o-by", "cancelled")
+      yield* post("/runs/Order/o-by", { do: "retry" }, { "x-user": "Bob" })
+      yield* until("o-by", "waiting")
+      const approval = { do: "signal", signal: "Approval", "payload.by": "Ada", "payload.cents": "15" }
+      yield* post("/runs/Order/o-by", approval, { "x-user": "Eve" })
+      yield* until("o-by", "done")
+      const { document } = yield* get("/runs/Order/o-by")
+      const facts = document.querySelector("#facts")!.textContent
+      assert.match(
+        facts,
+        /Operatorscancelled by Ada <b> < 1 min agoretried by Bob < 1 min agoApproval sent by Eve < 1 min ago/
+      )
+      const marks = [...document.querySelectorAll("#timeline .mark title")].map(({ textContent }) => textContent)
+      assert.includeMembers(marks, ["cancelled by Ada <b>", "retried by Bob", "Approval sent by Eve"])
+    })
+  )
+
+  it.effect("is retried with another payload, from a form that has the present one but for what is hidden", () =>
+    Effect.gen(function* () {
+      soldOut.add("vase")
+      yield* start("o-5", "vase")
+      yield* until("o-5", "failed")
+      const { document } = yield* get("/runs/Order/o-5")
+      assert.deepStrictEqual([textIn(document, "item"), textIn(document, "card")], ["vase", ""])
+      const other = { do: "retry", state: "Reserve", "payload.item": "" }
+      const wrong = yield* post("/runs/Order/o-5", other)
+      assert.strictEqual(wrong.status, 422)
+      assert.isTrue(wrong.document.querySelector("#retry-with")!.hasAttribute("open"))
+      yield* post("/runs/Order/o-5", { ...other, "payload.item": "lamp" })
+      yield* until("o-5", "waiting")
+      const [again] = yield* Durable.history(Order, "o-5", { from: 1, limit: 1 })
+      assert.deepStrictEqual(again!.state === "Reserve" && Redacted.value(again!.payload.card), "4111 1111")
+      assert.strictEqual((yield* get("/runs/Order/o-5/2")).text, '{"shelf":"lamp"}')
+    })
+  )
+
+  it.effect("is not retried with another payload after earlier steps were undone", () =>
+    Effect.gen(function* () {
+      stuck.add("Eve")
+      yield* start("o-8")
+      yield* Durable.signal(Order, "o-8", { signal: "Approval", payload: { by: "Eve", cents: 1 } })
+      yield* until("o-8", "failed")
+      assert.isNull((yield* get("/runs/Order/o-8")).document.querySelector("#retry-with"))
+      const refused = yield* post("/runs/Order/o-8", { do: "retry", state: "Ship", "payload.by": "Ada" })
+      assert.strictEqual(refused.status, 409)
+      assert.include(refused.words, "it would continue without the steps that were undone")
+      assert.strictEqual((yield* Durable.get(Order, "o-8")).status, "failed")
+    })
+  )
+
+  it.effect("keeps the lines of its texts in forms, whatever they end with", () =>
+    Effect.gen(function* () {
+      const before = "\nvase\r\nfor roses\r\n"
+      soldOut.add(before)
+      yield* start("o-6", before)
+      yield* until("o-6", "failed")
+      /** Retries with what the form has, and some more. A browser sends each line with CR and LF. */
+      const retryWith = (more: string) =>
+        Effect.gen(function* () {
+          const item = textIn((yield* get("/runs/Order/o-6")).document, "item") + more
+          const form = { do: "retry", state: "Reserve", "payload.item": item.replaceAll("\n", "\r\n") }
+          const seq = (yield* Durable.get(Order, "o-6")).seq + 1
+          assert.strictEqual((yield* post("/runs/Order/o-6", form)).status, 200)
+          yield* until("o-6", "failed")
+          const [visit] = yield* Durable.history(Order, "o-6", { from: seq, limit: 1 })
+          return visit?.state === "Reserve" ? visit.payload.item : undefined
+        })
+      assert.strictEqual(yield* retryWith(""), before)
+      soldOut.add(`${before}red\r\nones`)
+      assert.strictEqual(yield* retryWith("red\nones"), `${before}red\r\nones`)
+
+      yield* start("o-7")
+      yield* until("o-7", "waiting")
+      yield* post("/runs/Order/o-7", {
+        do: "signal",
+        signal: "Approval",
+        "payload.by": "Ada\r\nEve",
+        "payload.cents": "1"
+      })
+      assert.deepStrictEqual((yield* until("o-7", "done")).outcome, { _tag: "Shipped", payload: "Ada\nEve" })
+    })
+  )
+
+  it.effect("is undone again, or by hand, when that has failed", () =>
+    Effect.gen(function* () {
+      stuck.add("Eve")
+      for (const id of ["v-1", "v-2"]) {
+        lost.add(id)
+        yield* start(id, id)
+        yield* Durable.signal(Order, id, { signal: "Approval", payload: { by: "Eve", cents: 1 } })
+        yield* until(id, "failed")
+      }
+      assert.include((yield* get("/runs/Order/v-1")).words, "The compensations of these steps failed:Reserve")
+      lost.clear()
+      yield* post("/runs/Order/v-1", { do: "undo" })
+      yield* Effect.repeat(Durable.toUndo(Order, "v-1"), {
+        until: ({ length }) => length === 0,
+        schedule: Schedule.spaced("5 millis")
+      })
+      yield* post("/runs/Order/v-2", { do: "resolve", why: "found by Ada" })
+      assert.strictEqual((yield* until("v-2", "undone")).reason, "found by Ada")
+    })
+  )
+
+  it.effect("tells those who look that there is something new", () =>
+    Effect.gen(function* () {
+      yield* start("o-4")
+      yield* until("o-4", "waiting")
+      const path = "/runs/Order/o-4"
+      const { document } = yield* get(path)
+      const isNew = (text: string) => !text.includes(`data: ${document.body.dataset.version}\n`)
+      const listening = Effect.flatMap(
+        HttpClient.get(path, { headers: { accept: "text/event-stream" } }),
+        ({ stream }) => Stream.runHead(Stream.filter(Stream.decodeText(stream), isNew))
+      )
+      // As a browser does, it asks again whenever it is told no more.
+      const told = yield* Effect.forkChild(Effect.repeat(listening, { until: Option.isSome }))
+      yield* Durable.cancel(Order, "o-4")
+      assert.isTrue(Option.isSome(yield* Fiber.join(told)))
+    })
+  )
+})
+
+layer(shop(), { excludeTestServices: true })("a workflow", (it) => {
+  it.effect("says how many runs stand where, and what has failed", () =>
+    Effect.gen(function* () {
+      stuck.add("Eve")
+      for (const id of ["o-1", "o-2", "o-3"]) yield* start(id)
+      yield* Durable.signal(Order, "o-1", { signal: "Approval", payload: { by: "Eve", cents: 1 } })
+      yield* until("o-1", "failed")
+      yield* until("o-3", "waiting")
+      const { document } = yield* get("/runs/Order")
+      const notes = [...document.querySelectorAll("#diagram .wide .node text")].map(({ textContent }) => textContent)
+      assert.include(notes, "2 runs")
+      const [, approve, ship] = [...document.querySelectorAll(".states tbody tr")].map(({ children }) => children)
+      assert.strictEqual(approve![1]!.textContent, "2")
+      assert.strictEqual(ship![4]!.textContent, "1 × no courier for Eve")
+      assert.include(document.querySelector("#versions")!.textContent, "2 × version 1")
+      assert.strictEqual((yield* get("/runs/Nothing")).status, 404)
+    })
+  )
+})
+
+it.effect("a page with hosts takes nothing from another site, nor under another name", () =>
+  Effect.gen(function* () {
+    const orders = yield* Layer.build(ordersIn(MemoryJournal.layer))
+    const page = Page.layer({ workflows: [Order], hosts: ["shop.example"] })
+    const { dispose, handler } = HttpRouter.toWebHandler(
+      Layer.provide(page, [Layer.succeedContext(orders), HttpServer.layerServices]),
+      { disableLogger: true }
+    )
+    yield* Effect.addFinalizer(() => Effect.promise(dispose))
+    const statusOf = (path: string, headers: Record<string, string>, body?: string) => {
+      const request = new Request(
+        `http://shop.example${path}`,
+        body === undefined ? { headers } : { headers, body, method: "POST" }
+      )
+      return Effect.map(
+        Effect.promise(() => handler(request)),
+        ({ status }) => status
+      )
+    }
+    const host = "shop.example"
+    assert.strictEqual(yield* statusOf("/runs", { host: "evil.example" }), 403)
+    assert.strictEqual(yield* statusOf("/runs", { host }), 200)
+    yield* Effect.provideContext(start("o-1"), orders)
+    const cancel = (headers: Record<string, string>) => statusOf("/runs/Order/o-1", { host, ...headers }, "do=cancel")
+    assert.strictEqual(yield* cancel({ "sec-fetch-site": "cross-site" }), 403)
+    assert.strictEqual(yield* cancel({ origin: "https://evil.example" }), 403)
+    assert.strictEqual(yield* cancel({ origin: "https://shop.example" }), 303)
+  })
+)
+
+it.live("a page that is read-only shows runs, and neither has nor takes forms", () =>
+  Effect.gen(function* () {
+    yield* start("o-1")
+    yield* until("o-1", "waiting")
+    const { document, status } = yield* get("/runs/Order/o-1")
+    assert.strictEqual(status, 200)
+    assert.lengthOf(document.querySelectorAll("form[method=post]"), 0)
+    const refused = yield* post("/runs/Order/o-1", { do: "cancel" })
+    assert.strictEqual(refused.status, 403)
+    assert.include(refused.words, "This page is read-only")
+    for (const path of ["/runs?search=o-", "/runs?search=o-&do=cancel"])
+      assert.notMatch((yield* get(path)).words, /Cancel (all|1 run)/)
+    assert.strictEqual((yield* post("/runs?search=o-", { do: "cancel", until: "9e15" })).status, 403)
+    assert.strictEqual((yield* Durable.get(Order, "o-1")).status, "waiting")
+  }).pipe(Effect.provide(shop({ readOnly: true })))
+)
+
+it.live("a page takes its own forms also where a browser does not say which site they are from", () =>
+  Effect.gen(function* () {
+    yield* start("o-1")
+    yield* until("o-1", "waiting")
+    const path = "/runs/Order/o-1"
+    // A proxy has changed the host. A browser sends its cookie along, and another site does not know what is in it.
+    const origin = "http://runs.example"
+    const { document, headers } = yield* get(path)
+    const [cookie = ""] = /^[^;]+/.exec(headers["set-cookie"]!)!
+    const tokens = [...document.querySelectorAll("form[method=post]")].map(
+      (form) => form.querySelector<HTMLInputElement>("[name=sluice-form]")?.value
+    )
+    const [token = ""] = tokens
+    assert.deepStrictEqual([...new Set(tokens)], [token])
+    const cancel = { do: "cancel", "sluice-form": token }
+    assert.strictEqual((yield* post(path, { do: "cancel" }, { origin, cookie })).status, 403)
+    assert.strictEqual((yield* post(path, cancel, { origin })).status, 403)
+    assert.strictEqual((yield* post(path, cancel, { origin, cookie, "sec-fetch-site": "same-site" })).status, 403)
+    assert.strictEqual((yield* until("o-1", "waiting")).status, "waiting")
+    assert.strictEqual((yield* post(path, cancel, { origin, cookie })).status, 200)
+    yield* until("o-1", "cancelled")
+    // So are those for many runs.
+    const list = "/runs?search=o-"
+    const field = (yield* get(`${list}&do=retry&status=cancelled`, { cookie })).document.querySelector(
+      "[name=sluice-form]"
+    )
+    assert.strictEqual(field?.getAttribute("value"), token)
+    const remove = { do: "delete", until: "9e15" }
+    assert.strictEqual((yield* post(list, remove, { origin, cookie })).status, 403)
+    assert.strictEqual((yield* Durable.get(Order, "o-1")).status, "cancelled")
+    assert.include((yield* post(list, { ...remove, "sluice-form": token }, { origin, cookie })).words, "1 run deleted")
+    assert.isUndefined((yield* get(path, { "sec-fetch-site": "none" })).headers["set-cookie"])
+  }).pipe(Effect.provide(shop()))
+)
+
+it.effect("a page below a prefix of a router leads to itself", () =>
+  Effect.gen(function* () {
+    const prefixed = Layer.effect(
+      HttpRouter.HttpRouter,
+      Effect.map(HttpRouter.HttpRouter, (router) => router.prefixed("/admin"))
+    )
+    const orders = ordersIn(MemoryJournal.layer)
+    const page = Layer.provide(Page.layer({ workflows: [Order] }), [prefixed, orders])
+    const { document } = yield* Effect.provide(get("/admin/runs/Order"), served(page))
+    const links = [...document.querySelectorAll("[href], [src], [action]")].map(
+      (element) => element.getAttribute("href") ?? element.getAttribute("src") ?? element.getAttribute("action")
+    )
+    assert.isAbove(links.length, 5)
+    for (const link of links) assert.match(link!, /^(\/admin\/runs|#main$)/)
+  })
+)
+
+it.live("what a signal is answered is said", () =>
+  Effect.gen(function* () {
+    const runs = Layer.provide(Durable.layer(onboarding), MemoryJournal.layer)
+    const page = Layer.provide(Page.layer({ workflows: [onboarding] }), runs)
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+      yield* Effect.repeat(Durable.get(Onboarding, "ada"), {
+        until: ({ status }) => status === "waiting",
+        schedule: Schedule.spaced("5 millis")
+      })
+      const confirm = (token: string) =>
+        post("/runs/Onboarding/ada", { do: "signal", signal: "Confirm", "payload.token": token })
+      assert.include((yield* confirm("?")).words, 'Reply: "wrong token"')
+      assert.include((yield* confirm("t")).words, 'Reply: "welcome"')
+    }).pipe(Effect.provide(Layer.provideMerge(served(page), runs)))
+  })
+)
+
+const evil = [
+  `"><script>alert(1)</script><img src=x onerror=alert(1)>`,
+  `'--></title></svg></textarea><script>alert(1)</script>`,
+  "\u0000\u0007\u001b[31m\u202e\u2028\uffff javascript:alert(1)",
+  "]]>&lt;script&gt;&#60;script&#62;"
+]
+
+layer(shop(), { excludeTestServices: true })("nothing breaks out", (it) => {
+  it.effect("of ids, tags, payloads, reasons, searches and forms", () =>
+    Effect.gen(function* () {
+      const tags = new Set<string>()
+      const look = (page: { readonly document: Document; readonly text: string }) => {
+        assert.isBelow(page.text.length, 200_000)
+        for (const element of page.document.querySelectorAll("*")) {
+          tags.add(element.localName)
+          for (const { name } of element.attributes) assert.notMatch(name, /^on/)
+        }
+        assert.strictEqual(page.document.querySelectorAll("script").length, 1)
+      }
+      for (const text of [...evil, "x".repeat(1_000_000)]) {
+        stuck.add(text)
+        yield* start(text, text)
+        yield* Durable.signal(Order, text, { signal: "Approval", payload: { by: text, cents: 1 } })
+        yield* until(text, "failed")
+        if (text.length < 1000) {
+          const path = `/runs/Order/${encodeURIComponent(text)}`
+          look(yield* get(path))
+          look(yield* post(path, { do: "signal", signal: "Refusal", "payload.why": text, "payload.pin": text }))
+          look(
+            yield* get(
+              `/runs?search=${encodeURIComponent(text)}&status=${encodeURIComponent(text)}&workflow=${encodeURIComponent(text)}`
+            )
+          )
+        }
+      }
+      yield* Durable.fork(Order, "x".repeat(1_000_000), { from: 0, id: "large" })
+      look(yield* get("/runs/Order/large"))
+      look(yield* get("/runs"))
+      assert.notInclude([...tags], "img")
+    })
+  )
+})
+
+layer(
+  Layer.unwrap(
+    Effect.sync(() => {
+      const imports = Layer.provide(Durable.layer(importing), MemoryJournal.layer)
+      return Layer.provideMerge(served(Layer.provide(Page.layer({ workflows: [importing] }), imports)), imports)
+    })
+  ),
+  { excludeTestServices: true }
+)("a run that tells how far it is", (it) => {
+  it.effect("shows that and its store, without secrets", () =>
+    Effect.gen(function* () {
+      yield* Durable.start(Import, 2, { id: "i-1" })
+      yield* Durable.wait(Import, "i-1", { until: "Check" })
+      const { document, text } = yield* get("/runs/Import/i-1")
+      const facts = Array.from(document.querySelectorAll("#facts dd p"), ({ textContent }) => textContent)
+      assert.includeMembers(facts, ["Progress 2", 'Session "<redacted>"', "rows 2", 'key "<redacted>"'])
+      assert.notInclude(text, "hunter2")
+    })
+  )
+})

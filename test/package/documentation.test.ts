@@ -1,0 +1,252 @@
+/**
+ * The documentation holds: every example in the README, in `docs` and in the doc comments of the sources compiles or fails as
+ * it says, and has no deprecated name. Every public name is documented, and the reference says what its comments say.
+ */
+import { globSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import {
+  isIdentifier,
+  isObjectLiteralExpression,
+  isQualifiedName,
+  type Node,
+  type SourceFile
+} from "typescript/unstable/ast"
+import {
+  API,
+  type Diagnostic as ApiDiagnostic,
+  type Symbol as ApiSymbol,
+  type Project,
+  SymbolFlags
+} from "typescript/unstable/sync"
+import { beforeAll, describe, expect, it } from "vitest"
+import { entries } from "../../.ci/entries.ts"
+import { readReference } from "../../.ci/reference.ts"
+import { type Block, blocksIn, blocksOf, fileOf } from "../support/blocks.ts"
+
+const root = join(import.meta.dirname, "../..")
+
+const reference = readReference()
+
+const read = (path: string) => readFileSync(join(root, path), "utf8")
+
+/** Shows that the compiler sees the blocks, and where: a line of the first is wrong, and four of the second have deprecated names. */
+const probe = blocksOf(
+  "probe.md",
+  `
+\`\`\`ts
+const right: number = 1
+const wrong: number = "1"
+\`\`\`
+
+\`\`\`ts
+import { Workflow } from "sluice"
+import type { DurableOptions } from "sluice/types"
+Workflow.cell
+const options: Partial<DurableOptions> = { stopWithin: "1 second" }
+type Declared = Workflow.RunInfo
+type Exported = Workflow.StateName<Workflow.AnyDefinition>
+\`\`\`
+`
+)
+
+const blocks = blocksIn(root)
+const examples = blocks.filter(({ info }) => info === "ts" || info === "ts error")
+
+/** What the documentation says the compiler says: the block of text right below a faulty example. */
+const messageBelow = ({ code, line, source }: Block): string | undefined => {
+  const below = blocks.find((other) => other.source === source && other.line > line)
+  const near = below !== undefined && below.line <= line + code.length + 3
+  return near && below.info === "text" ? below.code.join("\n") : undefined
+}
+
+interface Diagnostic {
+  readonly line: number
+  readonly message: string
+}
+
+/** What the compiler says of a file. */
+interface Findings {
+  readonly errors: ReadonlyArray<Diagnostic>
+  /** Deprecated names that the file uses. */
+  readonly deprecated: ReadonlyArray<Diagnostic>
+}
+
+/** The programs of `examples`, which the check of types compiles, too. */
+const programs = globSync(["examples/**/*.ts", "bench/*.ts"], { cwd: root })
+
+/** The path of a block in the program that the compiler sees. Only there does it have a file. */
+const pathOf = ({ line, source }: Block): string => join(root, `${source}.${line}.ts`)
+
+/** Compiles every block as a file of its own, and all programs of `examples`, in one run of the compiler. */
+const compile = (all: ReadonlyArray<Block>): ReadonlyMap<string, Findings> => {
+  const config = join(root, "tsconfig.documentation.json")
+  const inMemory = new Map(all.map((block) => [pathOf(block), fileOf(block, examples)]))
+  const files = [...programs.map((file) => join(root, file)), ...inMemory.keys()]
+  const compilerOptions = {
+    noUnusedLocals: false,
+    noUnusedParameters: false,
+    paths: Object.fromEntries(Object.entries(entries).map(([name, source]) => [name, [join(root, source)]]))
+  }
+  inMemory.set(config, JSON.stringify({ extends: "./tsconfig.json", compilerOptions, include: [], files }))
+  const api = new API({
+    cwd: root,
+    fs: { readFile: (path) => inMemory.get(path), fileExists: (path) => inMemory.has(path) || undefined }
+  })
+  try {
+    const project = api.updateSnapshot({ openProjects: [config] }).getProject(config)!
+    return new Map(files.map((path) => [path, findingsOf(project, path)]))
+  } finally {
+    api.close()
+  }
+}
+
+/** The compiler's suggestions "'x' is deprecated" and "The signature 'x' is deprecated". */
+const deprecations = [6385, 6387]
+
+const findingsOf = (project: Project, path: string): Findings => {
+  const { program } = project
+  const file = program.getSourceFile(path)!
+  const lineOf = (position: number) => file.getLineAndCharacterOfPosition(position).line + 1
+  return {
+    errors: [...program.getSyntacticDiagnostics(path), ...program.getSemanticDiagnostics(path)].map((error) => ({
+      line: lineOf(error.pos),
+      message: `error TS${error.code}: ${textOf(error)}`
+    })),
+    deprecated: [
+      ...program
+        .getSuggestionDiagnostics(path)
+        .filter(({ code }) => deprecations.includes(code))
+        .map(({ pos, text }) => ({ line: lineOf(pos), message: text })),
+      ...unreportedIn(project, file).map((name) => ({
+        line: lineOf(name.getStart()),
+        message: `'${name.getText()}' is deprecated.`
+      }))
+    ]
+  }
+}
+
+/** A message with those that explain it, as the compiler prints them. */
+const textOf = ({ messageChain = [], text }: Pick<ApiDiagnostic, "messageChain" | "text">, depth = 1): string =>
+  [text, ...messageChain.map((next) => "  ".repeat(depth) + textOf(next, depth + 1))].join("\n")
+
+/** Deprecated names that the compiler does not report: options, and types that a namespace only exports again. */
+const unreportedIn = ({ checker }: Project, file: SourceFile): ReadonlyArray<Node> => {
+  const found: Array<Node> = []
+  const isDeprecated = (symbol: ApiSymbol | undefined) =>
+    symbol?.getJsDocTags(checker).some((tag) => tag.name === "deprecated") ?? false
+  const visit = (node: Node): void => {
+    if (isQualifiedName(node)) {
+      const symbol = checker.getSymbolAtLocation(node.right)
+      if (symbol !== undefined && symbol.flags & SymbolFlags.Alias && isDeprecated(symbol)) found.push(node.right)
+    }
+    if (isObjectLiteralExpression(node)) {
+      const type = checker.getContextualType(node)
+      for (const property of node.properties) {
+        const name = "name" in property ? property.name : undefined
+        if (type === undefined || name === undefined || !isIdentifier(name)) continue
+        if (isDeprecated(checker.getPropertyOfType(type, name.text))) found.push(name)
+      }
+    }
+    node.forEachChild(visit)
+  }
+  visit(file)
+  return found
+}
+
+describe("an example", () => {
+  let findings: ReadonlyMap<string, Findings>
+  beforeAll(() => {
+    findings = compile([...probe, ...examples])
+  })
+  const errorsOf = (block: Block) => findings.get(pathOf(block))!.errors
+
+  it("is seen by the compiler, under its own line", () => {
+    expect(errorsOf(probe[0]!)).toEqual([
+      { line: 4, message: "error TS2322: Type 'string' is not assignable to type 'number'." }
+    ])
+    expect(findings.get(pathOf(probe[1]!))!.deprecated.map(({ line }) => line)).toEqual([10, 12, 11, 13])
+  })
+
+  it("is of every kind, and says what the compiler says", () => {
+    expect(new Set(examples.map(({ info, source }) => `${source} ${info}`))).toContain("README.md ts error")
+    expect(new Set(examples.map(({ source }) => source))).toContain("src/core/builder/Builder.ts")
+    expect(examples.filter((example) => messageBelow(example) !== undefined)).not.toEqual([])
+  })
+
+  it.each(examples.filter(({ info }) => info === "ts"))("compiles: $source:$line", (block) => {
+    expect(errorsOf(block)).toEqual([])
+  })
+
+  it.each(examples.filter(({ info }) => info === "ts error"))(
+    "does not compile, as it says: $source:$line",
+    (block) => {
+      const found = errorsOf(block)
+      const last = block.line + block.code.length - 1
+      expect(found).not.toEqual([])
+      expect(found.filter(({ line }) => line < block.line || line > last)).toEqual([])
+      const message = messageBelow(block)
+      if (message !== undefined) expect(found.map(({ message }) => message).join("\n")).toBe(message)
+    }
+  )
+
+  it.each([...new Set(examples.map(({ source }) => source))])("has no deprecated name: %s", (source) => {
+    const blocks = examples.filter((block) => block.source === source)
+    expect(blocks.flatMap((block) => findings.get(pathOf(block))!.deprecated)).toEqual([])
+  })
+
+  it.each(programs)("has no deprecated name: %s", (path) => {
+    expect(findings.get(join(root, path))!.deprecated).toEqual([])
+  })
+})
+
+describe("a public name", () => {
+  it("is found wherever it is exported from", () => {
+    expect(reference.names.map(({ name }) => name)).toEqual(
+      expect.arrayContaining([
+        "Workflow.define",
+        "Workflow.type",
+        "Join.allSettled",
+        "Errors.StateTimeout",
+        "sluice/scheduler.define",
+        "sluice/testing.run",
+        "sluice/testing/fast-check.scenarios",
+        "sluice/types.Task"
+      ])
+    )
+  })
+
+  it.each(reference.names)("has a doc comment whose first sentence ends with a period: $name", ({ comment }) => {
+    const [paragraph = ""] = comment.split("\n\n")
+    expect(paragraph).toMatch(/^[A-Z`"].*?\.(\s|$)/s)
+  })
+})
+
+describe("the reference", () => {
+  it("has the pages that the doc comments make, and no other", () => {
+    expect(globSync("*.md", { cwd: join(root, "docs/reference") }).sort()).toEqual(
+      reference.pages.map(({ file }) => file).sort()
+    )
+  })
+
+  it.each(reference.pages)(
+    "is not older than the doc comments, or `npm run reference` makes it anew: $file",
+    ({ file, text }) => {
+      expect(read(`docs/reference/${file}`)).toBe(text)
+    }
+  )
+
+  it("has deprecated names in a table only, with what replaces them", () => {
+    const { text } = reference.pages.find(({ file }) => file === "deprecated.md")!
+    expect(text).toContain('| `Diagram` | `import * as Diagram from "sluice/diagram"` |')
+    expect(text).not.toMatch(/\| *\|$/m)
+    expect(reference.pages.map(({ file }) => file)).not.toContain("Event.md")
+  })
+
+  it("has every public name under a heading of its own", () => {
+    for (const { name } of reference.names) {
+      const title = name.slice(0, name.lastIndexOf("."))
+      const { text } = reference.pages.find(({ text }) => text.startsWith(`# ${title}\n`))!
+      expect(text).toMatch(new RegExp(`^###? ${name.slice(title.length + 1)}$`, "m"))
+    }
+  })
+})
