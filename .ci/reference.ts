@@ -55,8 +55,8 @@ interface Export {
   readonly symbol: ts.Symbol
   /** The name or the form that replaces it; absent if it is not deprecated. */
   readonly replacement: string | undefined
-  /** Whether the module exports it by its name, and not by `export *`. */
-  readonly isNamed: boolean
+  /** Position of the export in its file. */
+  readonly position: number
 }
 
 /** A deprecated name, with its replacement. */
@@ -84,7 +84,7 @@ export const readReference = (): { readonly names: ReadonlyArray<PublicName>; re
       name: symbol.name,
       symbol: resolve(symbol),
       replacement: replacementOf(symbol) ?? replacementOf(resolve(symbol)),
-      isNamed: symbol.declarations?.some((one) => checker.getSymbolAtLocation(one.getSourceFile()) === module) ?? false
+      position: symbol.declarations?.[0]?.pos ?? 0
     }))
 
   const old: Array<OldName> = Object.entries(oldNames).map(([name, present]) => ({
@@ -115,8 +115,8 @@ export const readReference = (): { readonly names: ReadonlyArray<PublicName>; re
     const exported = presentOf(own === undefined ? "" : `${own}.`, exportsOf(checker.getSymbolAtLocation(source)!))
     const isModule = ({ symbol }: Export) => (symbol.flags & ts.SymbolFlags.ValueModule) !== 0
     if (specifier === "sluice/types") {
-      // Only the types that are exported by name are for users.
-      const exports = exported.filter(({ isNamed }) => isNamed)
+      const end = source.text.indexOf("// Types that only declaration files need.")
+      const exports = exported.filter(({ position }) => position < end)
       const usage = `import type { ${exports[0]!.name} } from "${specifier}"`
       return [{ title: specifier, file: "types.md", usage, intro: introOf(source), exports }]
     }

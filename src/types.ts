@@ -4,6 +4,7 @@
 
 // Types for signatures of your own. The reference has them.
 
+export type { EndedStatus, Priority, RunStatus } from "./core/base/status.ts"
 export type { Builder, DefinitionOptions, ExitOptions } from "./core/builder/Builder.ts"
 export type { Definition } from "./core/builder/Definition.ts"
 export type { RunsOf } from "./core/builder/errorsAndServices.ts"
@@ -95,6 +96,7 @@ export type {
 } from "./core/types/JoinRule.ts"
 export type { Exit, Fallback, InMemory, OwnEvent, Signal, State, Tag, Version, Written } from "./core/types/Place.ts"
 export type { RunOptions, SendOptions, StartingPoint, StartOptions } from "./core/types/RunOptions.ts"
+export type { RunAt, RunEnded, RunEndedIn, RunIn } from "./core/types/Snapshot.ts"
 export type { Cell, Store } from "./core/types/Store.ts"
 export type { AnyStub, StateOutcome, Stub, Stubbable, Stubs } from "./core/types/Stubs.ts"
 export type {
@@ -116,11 +118,7 @@ export type {
   RetryOptions,
   RetryPoint,
   Run,
-  RunAt,
-  RunEnded,
-  RunEndedIn,
   RunFilter,
-  RunIn,
   RunUnread,
   SentSignal,
   StateSummary,
@@ -131,7 +129,7 @@ export type {
   WaitOptions
 } from "./durable/client/DurableRun.ts"
 export type { OperatorAction, OperatorActionName } from "./durable/encoding/actions.ts"
-export type { Counts, EndedStatus, Journal, Priority, RunStatus } from "./durable/journal/Journal.ts"
+export type { Counts, Journal } from "./durable/journal/Journal.ts"
 export type { Migration } from "./durable/versions/Migration.ts"
 export type { DurableOptions, TagOptions as DurableTagOptions } from "./durable/worker/DurableOptions.ts"
 export type { CircuitBreakerOptions, Guard, RateLimiterOptions } from "./guard/options.ts"
@@ -182,44 +180,230 @@ export type { CalleeContext } from "./testing/stubLayer.ts"
 
 // Types that only declaration files need.
 
-export type * from "./core/builder/Builder.ts"
-// Two files have a type of this name.
-export type { RateOptions, TagOptions } from "./core/builder/Builder.ts"
-export type * from "./core/builder/errorsAndServices.ts"
-export type * from "./core/builder/Handler.ts"
-export type * from "./core/builder/Implementation.ts"
-export type * from "./core/builder/RunHandle.ts"
-export type * from "./core/types/Branches.ts"
-export type * from "./core/types/Cases.ts"
-export type * from "./core/types/Context.ts"
-export type * from "./core/types/Event.ts"
-export type * from "./core/types/EventOf.ts"
-export type * from "./core/types/Handlers.ts"
-export type * from "./core/types/Journal.ts"
-export type * from "./core/types/Keys.ts"
-export type * from "./core/types/KnownStrategy.ts"
-export type * from "./core/types/Literal.ts"
-export type * from "./core/types/Migration.ts"
-export type * from "./core/types/Name.ts"
-export type * from "./core/types/OneName.ts"
-export type * from "./core/types/Own.ts"
-export type * from "./core/types/Place.ts"
-export type * from "./core/types/Places.ts"
-export type * from "./core/types/Policy.ts"
-export type * from "./core/types/Problem.ts"
-export type * from "./core/types/Result.ts"
-export type * from "./core/types/RunOptions.ts"
-export type * from "./core/types/Scenarios.ts"
-export type * from "./core/types/Soundness.ts"
-export type * from "./core/types/Storable.ts"
-export type * from "./core/types/Store.ts"
-export type * from "./core/types/Stubs.ts"
-export type * from "./core/types/Table.ts"
-export type * from "./core/types/Transition.ts"
-export type * from "./core/types/Value.ts"
-export type * from "./durable/client/DurableRun.ts"
-export type * from "./durable/worker/DurableOptions.ts"
-export type * from "./scheduler/Job.ts"
-export type * from "./scheduler/Scheduler.ts"
-export type * from "./scheduler/Status.ts"
-export type * from "./scheduler/Trigger.ts"
+export type {
+  define,
+  KeptEventOptions,
+  makeDefinition,
+  NameOfExtra,
+  OptionsArguments,
+  OutcomeSchema,
+  RateOptions,
+  RunArguments,
+  Service,
+  ServiceKey,
+  ServiceTag,
+  SignalOptions,
+  serviceOf,
+  TagOptions,
+  workflowLayer
+} from "./core/builder/Builder.ts"
+export type { Error, Services } from "./core/builder/errorsAndServices.ts"
+export type { BranchUndoOptions, HandlerTypes, isHandler } from "./core/builder/Handler.ts"
+export type {
+  AnyWorkflow,
+  assemble,
+  CalleeKey,
+  JournalUnavailableOf,
+  makeWorkflow,
+  PartsKey,
+  Workflow,
+  WorkflowParts
+} from "./core/builder/Implementation.ts"
+export type { forkRun, RunHandle } from "./core/builder/RunHandle.ts"
+export type {
+  BranchEffects,
+  BranchParts,
+  Errors,
+  ForEachErrors,
+  ForEachResults,
+  ItemFailure,
+  ItemPlace,
+  ItemSuccess,
+  PartialResultsOf,
+  Policed,
+  PolicedEffects,
+  Results,
+  SettledResults,
+  SplitErrors,
+  SplitResults,
+  StrategyProblem
+} from "./core/types/Branches.ts"
+export type {
+  BranchCompensationCases,
+  CallerContext,
+  CaseResult,
+  CaseValue,
+  CatchCases,
+  CheckedBranchCompensationCases,
+  CheckedBranchNames,
+  CheckedCatchCases,
+  CheckedCompensationCases,
+  CheckedExitCases,
+  CheckedExitFunctions,
+  CheckedSignalCases,
+  CompensationCases,
+  ExitCases,
+  ExitFunctions,
+  MissingExitCases,
+  SignalCases
+} from "./core/types/Cases.ts"
+export type { AnyState, Context, SignalContext } from "./core/types/Context.ts"
+export type { EventOf } from "./core/types/EventOf.ts"
+export type {
+  CheckedFailures,
+  CheckedHandlers,
+  CheckedRecord,
+  CheckedRecords,
+  HandlerParts,
+  Handlers,
+  Merged,
+  MisnamedHandlers,
+  NumberedHandlers,
+  OtherErrors,
+  PolicyErrors,
+  SharedErrors,
+  SomeHandlers,
+  UndeclaredErrors
+} from "./core/types/Handlers.ts"
+export type { BranchSchemas, CheckedBranchSchemas, CheckedSchema, JournalSchema } from "./core/types/Journal.ts"
+export type { EventKey, ExitKeys, PlaceKey, SignalKeys, StateKeys, TargetKeys } from "./core/types/Keys.ts"
+export type { ComputedStrategy, KnownStrategy, WithoutFunctions } from "./core/types/KnownStrategy.ts"
+export type { AtLeastOne, Count, Percent, Share, TooMany } from "./core/types/Literal.ts"
+export type {
+  ArrivalContext,
+  CheckedCases,
+  MigrationArguments,
+  MigrationCases,
+  MigrationServices,
+  Successor
+} from "./core/types/Migration.ts"
+export type { Inherited, Literal, NameOf, NewPlace, Reserved, ReservedName, Twice } from "./core/types/Name.ts"
+export type { OneName, OnePlace, OneSignal } from "./core/types/OneName.ts"
+export type { OwnBranch, OwnItems, OwnTypes, OwnWork, TimeoutOf, ValueOf } from "./core/types/Own.ts"
+export type {
+  AnyKeptEvent,
+  AnyOwnEvent,
+  AnySignal,
+  AnyTag,
+  AnyVersion,
+  Extra,
+  KeptEvent,
+  PayloadSchema,
+  Place,
+  TagSchema
+} from "./core/types/Place.ts"
+export type {
+  AnyExtras,
+  AnyPlaces,
+  CheckedEvents,
+  CheckedPlaces,
+  CheckedSignals,
+  EachExtra,
+  FallbackKeys,
+  Inferred,
+  Known,
+  PlacesIn,
+  Records,
+  RolledBackState
+} from "./core/types/Places.ts"
+export type { FallbackOf, WithPolicy } from "./core/types/Policy.ts"
+export type {
+  AnyKey,
+  CheckedOptions,
+  IsUnchecked,
+  Misnamed,
+  MisnamedProblem,
+  NoProblem,
+  Problem,
+  Unchecked
+} from "./core/types/Problem.ts"
+export type {
+  AnyEffect,
+  AnyFunction,
+  CheckedPoll,
+  CheckedResult,
+  CheckedRoute,
+  CheckedTime,
+  NeverTaken,
+  Refused,
+  RefusedError,
+  Result,
+  ResultProblem,
+  Tagged,
+  TagOf
+} from "./core/types/Result.ts"
+export type {
+  OneState,
+  Payloads,
+  RunIdInUseOf,
+  RunTimeoutOf,
+  StringId,
+  TimeLimit,
+  Uncalled
+} from "./core/types/RunOptions.ts"
+export type { Failing, MissingArbitraries, ReachedName, ScenarioStubs } from "./core/types/Scenarios.ts"
+export type { SoundnessProblem, Undeclared } from "./core/types/Soundness.ts"
+export type { Storable } from "./core/types/Storable.ts"
+export type { AnyStore, CellRecord, CellSchema, ValueIn } from "./core/types/Store.ts"
+export type {
+  BranchOutcomes,
+  CheckedBranchOutcomes,
+  CheckedCallee,
+  CheckedItemOutcome,
+  CheckedOutcome,
+  CheckedStubs,
+  ItemOutcome,
+  NoItems,
+  NoWork,
+  OutcomeParts,
+  PartErrors,
+  StubServices,
+  WorkErrors
+} from "./core/types/Stubs.ts"
+export type {
+  Answer,
+  AnyDefinition,
+  Cells,
+  DeclaredTarget,
+  DefinitionTypes,
+  Failure,
+  FallbackName,
+  Input,
+  KeptEvents,
+  Outcome,
+  OwnEventName,
+  OwnEventPayload,
+  PassedSignal,
+  Payload,
+  PayloadSchemaOf,
+  ServiceOf,
+  SignalError,
+  StoreValues,
+  Table,
+  Tags,
+  VersionOf,
+  WithoutPayload,
+  WithPayload,
+  WorkflowName
+} from "./core/types/Table.ts"
+export type { AnsweringTargets, SignalTargets, ToPayload, ToVoid, Unanswered } from "./core/types/Transition.ts"
+export type { CheckedInput, CheckedItems, CheckedValue, Fine, InputValue, Source } from "./core/types/Value.ts"
+export type {
+  AnyRun,
+  AnyVisit,
+  Entry,
+  PlaceName,
+  RunData,
+  Snapshot,
+  VisitNotFoundOf
+} from "./durable/client/DurableRun.ts"
+export type {
+  ClientArguments,
+  DurableArguments,
+  Retention,
+  ServicesOfMigrations
+} from "./durable/worker/DurableOptions.ts"
+export type { Guards, JobArguments, JobValue, job, jobProblems, queueOf, runOptionsOf, Tick } from "./scheduler/Job.ts"
+export type { OneJob, SchedulerTypes } from "./scheduler/Scheduler.ts"
+export type { Status } from "./scheduler/Status.ts"
+export type { endOfTime, Timetable, timetable } from "./scheduler/Trigger.ts"

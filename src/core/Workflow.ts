@@ -12,7 +12,6 @@ import type { InMemory } from "./types/Place.ts"
 import type { NoProblem } from "./types/Problem.ts"
 import type { AnyDefinition, Failure, ServiceOf } from "./types/Table.ts"
 
-export type { Snapshot } from "../durable/client/DurableRun.ts"
 export { define } from "./builder/Builder.ts"
 export { call, signal } from "./builder/call.ts"
 export type { Error, Services } from "./builder/errorsAndServices.ts"
@@ -23,6 +22,7 @@ export type * from "./deprecated/workflowTypes.ts"
 export { failureContext } from "./engine/run/failurePosition.ts"
 export type { Context, SignalContext } from "./types/Context.ts"
 export type { EventOf } from "./types/EventOf.ts"
+export type { Snapshot } from "./types/Snapshot.ts"
 export type { AnyDefinition, Input, Outcome, Payload } from "./types/Table.ts"
 
 /**

@@ -3,12 +3,14 @@
  */
 import type { Effect } from "effect"
 import type { RunNotFound } from "../core/base/Errors.ts"
+import type { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
+import type * as Status from "../core/base/status.ts"
 import type { HasGraph } from "../core/graph/Graph.ts"
 import type { AnyDefinition, ExitName, ServiceOf } from "../core/types/Table.ts"
 import type * as Runs from "./client/DurableRun.ts"
 import * as operations from "./client/operations.ts"
 import { using } from "./client/service.ts"
-import type { JournalUnavailable, RunNotReady, VisitNotFound } from "./journal/durableErrors.ts"
+import type { RunNotReady, VisitNotFound } from "./journal/durableErrors.ts"
 import type * as Contract from "./journal/Journal.ts"
 import type * as Versions from "./versions/Migration.ts"
 import type * as Options from "./worker/DurableOptions.ts"
@@ -43,7 +45,7 @@ export type Counts = Contract.Counts
 /** @deprecated Write `import type { DurableOptions } from "sluice/types"`. */
 export type DurableOptions<M = ReadonlyArray<Versions.AnyMigration>> = Options.DurableOptions<M>
 /** @deprecated Write `import type { EndedStatus } from "sluice/types"`. */
-export type EndedStatus = Contract.EndedStatus
+export type EndedStatus = Status.EndedStatus
 /** @deprecated Write `import type { Migration } from "sluice/types"`. */
 export type Migration<Name extends string, From extends number, To extends number, R> = Versions.Migration<
   Name,
@@ -52,7 +54,7 @@ export type Migration<Name extends string, From extends number, To extends numbe
   R
 >
 /** @deprecated Write `import type { Priority } from "sluice/types"`. */
-export type Priority = Contract.Priority
+export type Priority = Status.Priority
 /** @deprecated Write `import type { RunEndedIn } from "sluice/types"`. */
 export type RunEndedIn<D extends AnyDefinition, X extends ExitName<D>> = Runs.RunEndedIn<D, X>
 /** @deprecated Write `import type { RunFilter } from "sluice/types"`. */

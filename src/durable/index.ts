@@ -46,11 +46,14 @@ import {
   Tracer
 } from "effect"
 import { type RunIdInUse, type RunNotFound, WorkflowDefinitionError } from "../core/base/Errors.ts"
+import type { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
+import { runStatuses } from "../core/base/status.ts"
 import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
 import { serviceOf } from "../core/builder/service.ts"
 import { makeRunId } from "../core/engine/run/runId.ts"
 import { watchOf } from "../core/engine/watch/Observation.ts"
 import type { Graph, HasGraph } from "../core/graph/Graph.ts"
+import type { PlaceName } from "../core/types/Snapshot.ts"
 import type { Storable } from "../core/types/Storable.ts"
 import type {
   Answer,
@@ -69,7 +72,6 @@ import type {
   CompletedStep,
   DurableStartOptions,
   Entry,
-  PlaceName,
   Reached,
   RetryOptions,
   Run,
@@ -86,8 +88,8 @@ import { waitUntil } from "./client/reachedStates.ts"
 import { type DurableService, makeService, using } from "./client/service.ts"
 import { summarize } from "./client/summary.ts"
 import { actionsOf, type OperatorAction } from "./encoding/actions.ts"
-import type { JournalUnavailable, RunNotReady, VisitNotFound } from "./journal/durableErrors.ts"
-import { type Counts, Journal, runStatuses } from "./journal/Journal.ts"
+import type { RunNotReady, VisitNotFound } from "./journal/durableErrors.ts"
+import { type Counts, Journal } from "./journal/Journal.ts"
 import type { AnyMigration } from "./versions/Migration.ts"
 import { migrationProblems } from "./versions/migrationProblems.ts"
 import { storageProblems } from "./versions/storageProblems.ts"
@@ -102,12 +104,13 @@ import type {
 import { measureRuns } from "./worker/measureRuns.ts"
 import { optionProblems, settingsOf } from "./worker/options.ts"
 
+export { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
+export type { RunStatus } from "../core/base/status.ts"
 export type { Run, Visit } from "./client/DurableRun.ts"
 export * from "./deprecated.ts"
 export { Operator } from "./encoding/actions.ts"
 export {
   InboxFull,
-  JournalUnavailable,
   NotDurable,
   PayloadNotStorable,
   PayloadTooLarge,
@@ -115,7 +118,7 @@ export {
   StepsNotKept,
   VisitNotFound
 } from "./journal/durableErrors.ts"
-export { Journal, type RunStatus } from "./journal/Journal.ts"
+export { Journal } from "./journal/Journal.ts"
 export { migrate } from "./versions/Migration.ts"
 export { once } from "./worker/once.ts"
 

@@ -1,6 +1,7 @@
 /** State of a job in the journal of its workflow. All processes with the scheduler share this state, and it outlives them. */
 import { Context, Effect, Option, Schedule, Semaphore } from "effect"
 import { RunIdInUse } from "../core/base/Errors.ts"
+import { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
 import { serviceOf } from "../core/builder/service.ts"
 import type { HasGraph } from "../core/graph/Graph.ts"
 import type { RunOptions } from "../core/types/RunOptions.ts"
@@ -8,7 +9,6 @@ import type { AnyDefinition } from "../core/types/Table.ts"
 import type { Client } from "../durable/client/Client.ts"
 import { command } from "../durable/client/operations.ts"
 import { ClientKey, type DurableService } from "../durable/client/service.ts"
-import { JournalUnavailable } from "../durable/journal/durableErrors.ts"
 import type { Job } from "./Job.ts"
 import type { JobState } from "./JobState.ts"
 

@@ -5,6 +5,7 @@
 import { Duration, Effect, Layer } from "effect"
 import type { IsEqual } from "type-fest"
 import { toLimit } from "../core/base/numbersAndTimes.ts"
+import type { RunStatus } from "../core/base/status.ts"
 import { type AnyWorkflow, PartsKey, type Workflow, type WorkflowParts } from "../core/builder/Implementation.ts"
 import type { Storable } from "../core/types/Storable.ts"
 import type {
@@ -19,7 +20,7 @@ import type {
 import { Client } from "../durable/client/Client.ts"
 import * as operations from "../durable/client/operations.ts"
 import * as Durable from "../durable/index.ts"
-import { Journal, type RunStatus } from "../durable/journal/Journal.ts"
+import { Journal } from "../durable/journal/Journal.ts"
 import { AssertionError } from "./AssertionError.ts"
 import { type Bounds, type Event, explore as search } from "./search/Search.ts"
 import { Stage } from "./search/Stage.ts"

@@ -1,9 +1,9 @@
 /** A process that has a journal, and does with it what `processes.ts` says. */
 import { PgClient } from "@effect/sql-pg"
 import { Cause, Context, Effect, Exit, Layer, Redacted, Scope } from "effect"
+import { JournalUnavailable } from "../../src/core/base/JournalUnavailable.ts"
 import * as PostgresJournal from "../../src/durable/backends/postgres/PostgresJournal.ts"
 import * as SqliteJournal from "../../src/durable/backends/sqlite/SqliteJournal.ts"
-import { JournalUnavailable } from "../../src/durable/journal/durableErrors.ts"
 import { Journal } from "../../src/durable/journal/Journal.ts"
 import type { Call, Options, Reply } from "./processes.ts"
 

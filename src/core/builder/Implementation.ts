@@ -1,7 +1,7 @@
 /** Workflow: a definition with a handler for every state. It is an immutable value that a program can run any number of times. */
 import { Array, type Cause, type DateTime, type Duration, Effect, Result, Schema, type Scope } from "effect"
-import type { JournalUnavailable } from "../../durable/journal/durableErrors.ts"
 import { WorkflowDefinitionError } from "../base/Errors.ts"
+import type { JournalUnavailable } from "../base/JournalUnavailable.ts"
 import { compile } from "../engine/compile.ts"
 import type { Node } from "../engine/model.ts"
 import { noInput, Run, type RunSettings } from "../engine/run/Run.ts"

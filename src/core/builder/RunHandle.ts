@@ -1,6 +1,5 @@
 /** Handle of a forked run: it watches the run, waits for it and ends it. */
 import { Effect, type Exit, Fiber, type Scope, Stream } from "effect"
-import type { Snapshot } from "../../durable/client/DurableRun.ts"
 import { type NotWaiting, RunNotFound } from "../base/Errors.ts"
 import type { Machine, Node } from "../engine/model.ts"
 import { Run, type RunSettings } from "../engine/run/Run.ts"
@@ -12,6 +11,7 @@ import { watchOf } from "../engine/watch/Observation.ts"
 import type { RunEvent } from "../types/Event.ts"
 import type { EventOf } from "../types/EventOf.ts"
 import type { OneSignal } from "../types/OneName.ts"
+import type { Snapshot } from "../types/Snapshot.ts"
 import type {
   Answer,
   AnyDefinition,

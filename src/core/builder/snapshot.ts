@@ -1,12 +1,12 @@
 /** Snapshot of a forked run, made from its events, with the statuses of durable runs. */
 import { Cause, DateTime, Effect, Equal, Exit, Option } from "effect"
-import type { Snapshot } from "../../durable/client/DurableRun.ts"
-import type { RunStatus } from "../../durable/journal/Journal.ts"
 import { causeLine } from "../base/errorLine.ts"
+import type { RunStatus } from "../base/status.ts"
 import type { Transition, Wait } from "../engine/model.ts"
 import type { Run } from "../engine/run/Run.ts"
 import { valuesOf } from "../graph/Store.ts"
 import type { RunEvent } from "../types/Event.ts"
+import type { Snapshot } from "../types/Snapshot.ts"
 import type { AnyDefinition } from "../types/Table.ts"
 
 /** Whether nothing of a run has changed between two snapshots. The payload is not compared, because it changes only with the visit. */

@@ -1,7 +1,7 @@
 /** Handlers as data: the functions of the user, and their options. */
 import type { Cause, Duration, Effect, Schedule } from "effect"
-import type { Priority } from "../../durable/journal/Journal.ts"
 import type { LimitInput } from "../base/numbersAndTimes.ts"
+import type { Priority } from "../base/status.ts"
 import type { Caller } from "../types/Event.ts"
 import type { Strategy } from "../types/JoinRule.ts"
 import type { JournalSchema } from "../types/Journal.ts"

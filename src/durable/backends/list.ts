@@ -6,7 +6,8 @@
  * end. With two indexes, the other one has then read at most twice as many runs.
  */
 import { Effect } from "effect"
-import { type RunFilter, runStatuses } from "../journal/Journal.ts"
+import { runStatuses } from "../../core/base/status.ts"
+import type { RunFilter } from "../journal/Journal.ts"
 
 /** An index of runs. */
 export interface Index {

@@ -18,6 +18,8 @@ import {
   Tracer
 } from "effect"
 import { InvalidOptions, NotWaiting, RunIdInUse, RunNotFound } from "../../core/base/Errors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { isEnded, type Priority, priorities, usualPriority } from "../../core/base/status.ts"
 import { originOf } from "../../core/engine/run/idempotencyKeys.ts"
 import { makeRunId } from "../../core/engine/run/runId.ts"
 import { Parked } from "../../core/engine/run/visitNotes.ts"
@@ -30,20 +32,16 @@ import type { AnyDefinition } from "../../core/types/Table.ts"
 import { cellOf, Operator } from "../encoding/actions.ts"
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
 import { writeSpan } from "../encoding/startSpan.ts"
-import { InboxFull, type JournalUnavailable, PayloadTooLarge } from "../journal/durableErrors.ts"
+import { InboxFull, PayloadTooLarge } from "../journal/durableErrors.ts"
 import {
   type Created,
   elsewhere,
-  isEnded,
   type Journal,
   type LoadedRun,
   mostSignals,
   type NewMessage,
   type NewRun,
-  type Priority,
-  priorities,
   type RunFilter as StoredFilter,
-  usualPriority,
   type Visit
 } from "../journal/Journal.ts"
 import { limitName, sizeOver, usualPayloadLimit } from "../journal/payloadLimit.ts"

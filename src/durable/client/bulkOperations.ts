@@ -3,8 +3,9 @@
  */
 import { Array, Clock, Effect } from "effect"
 import type { RunNotFound } from "../../core/base/Errors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { count } from "../../core/base/words.ts"
-import type { JournalUnavailable, RunNotReady } from "../journal/durableErrors.ts"
+import type { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { limitsName, readLimits } from "../journal/tagLimits.ts"
 

@@ -1,20 +1,13 @@
 /** Operations on a run from outside: stop, continue, retry, rewind and fork. */
 import { Cause, Clock, Effect, Record } from "effect"
 import { CompensationFailed, RunIdInUse, type RunNotFound } from "../../core/base/Errors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { isEnded, type RunStatus, runStatuses } from "../../core/base/status.ts"
 import { originOf } from "../../core/engine/run/idempotencyKeys.ts"
 import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
 import { storeChange } from "../encoding/runStore.ts"
-import { type JournalUnavailable, RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
-import {
-  type Change,
-  isEnded,
-  type LoadedRun,
-  type Message,
-  type Over,
-  type RunStatus,
-  runStatuses,
-  type Standing
-} from "../journal/Journal.ts"
+import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
+import type { Change, LoadedRun, Message, Over, Standing } from "../journal/Journal.ts"
 import { unblocked } from "../journal/runStatus.ts"
 import type { Client } from "./Client.ts"
 

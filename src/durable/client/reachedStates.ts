@@ -3,7 +3,7 @@
  */
 import { Effect, Option, Stream } from "effect"
 import type { RunNotFound } from "../../core/base/Errors.ts"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Visit } from "../journal/Journal.ts"
 import { driverOf } from "../worker/Driver.ts"
 import type { Client } from "./Client.ts"

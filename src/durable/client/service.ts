@@ -3,6 +3,8 @@
  */
 import { type Cause, Effect, Fiber, Latch, Option, type Scope, Stream } from "effect"
 import type { RunNotFound } from "../../core/base/Errors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { isEnded } from "../../core/base/status.ts"
 import { CalleeKey } from "../../core/builder/Implementation.ts"
 import type { RunHandle } from "../../core/builder/RunHandle.ts"
 import { type Service, serviceOf } from "../../core/builder/service.ts"
@@ -15,12 +17,11 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyEffect, CallOptions } from "../../core/graph/Spec.ts"
 import type { EventOf } from "../../core/types/EventOf.ts"
 import type { RunOptions, SendOptions } from "../../core/types/RunOptions.ts"
+import type { Snapshot } from "../../core/types/Snapshot.ts"
 import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
-import { type JournalUnavailable, NotDurable } from "../journal/durableErrors.ts"
-import { isEnded } from "../journal/Journal.ts"
+import { NotDurable } from "../journal/durableErrors.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import type { Client } from "./Client.ts"
-import type { Snapshot } from "./DurableRun.ts"
 import * as operations from "./operations.ts"
 
 /** The key under which a durable workflow has its client. */

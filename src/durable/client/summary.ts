@@ -3,10 +3,11 @@
  */
 import { Duration, Effect, Record } from "effect"
 import { causeLine } from "../../core/base/errorLine.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { openStatuses } from "../../core/base/status.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import { tally } from "../../observe/history/pictureTexts.ts"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
-import { type LoadedRun, openStatuses, type Visit } from "../journal/Journal.ts"
+import type { LoadedRun, Visit } from "../journal/Journal.ts"
 import type { Client } from "./Client.ts"
 import type { StateSummary, Summary } from "./DurableRun.ts"
 

@@ -3,7 +3,7 @@
  * wait because of the limits of their queue.
  */
 import { Clock, Effect } from "effect"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { isWorkedOn } from "../journal/runStatus.ts"
 import { describeQueue, limitsName, type QueueLimits, readLimits } from "../journal/tagLimits.ts"

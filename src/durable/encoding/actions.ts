@@ -4,7 +4,7 @@
  * signals. So their operators are stored with the signals, and are not read with the run.
  */
 import { Context, DateTime, Effect, Function } from "effect"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Journal, LoadedRun, Message } from "../journal/Journal.ts"
 import { hidden } from "./redaction.ts"

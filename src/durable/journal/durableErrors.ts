@@ -1,5 +1,6 @@
 /** Further errors of durable runs. They have their own file, so that a program with runs in memory does not bundle them. */
 import { Data, Schema } from "effect"
+import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
 /** A durable run has no visit with this number. */
 export class VisitNotFound extends Schema.TaggedError<VisitNotFound>()("VisitNotFound", {
@@ -23,21 +24,6 @@ export class RunNotReady extends Schema.TaggedError<RunNotReady>()("RunNotReady"
   override get message(): string {
     const { needs = "its status does not allow this", runId, status, workflow } = this
     return `Run '${runId}' of workflow '${workflow}' is ${status}: ${needs}`
-  }
-}
-
-/**
- * The journal of durable runs cannot be read or written now: its disk is full, its file is missing or locked, or its server cannot be
- * reached. Runs in progress wait until the journal is available. A call that starts a run or sends a signal fails with this error. Nothing
- * was started or sent then, unless `mayBeDone` is `true`: the answer of the server was lost. In this case, repeat the call with the same
- * id.
- */
-export class JournalUnavailable extends Schema.TaggedError<JournalUnavailable>()("JournalUnavailable", {
-  reason: Schema.String,
-  mayBeDone: Schema.optionalKey(Schema.Boolean)
-}) {
-  override get message(): string {
-    return `The journal is not available: ${this.reason}`
   }
 }
 

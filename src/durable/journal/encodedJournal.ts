@@ -2,8 +2,8 @@
  * Journal that stores the data of runs through a codec: payloads, inputs, store values, results, signals and reasons.
  */
 import { Array, Effect, Record } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { NotesData } from "../../core/engine/run/visitNotes.ts"
-import type { JournalUnavailable } from "./durableErrors.ts"
 import type {
   Change,
   Journal,

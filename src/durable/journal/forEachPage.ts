@@ -2,7 +2,7 @@
  * Reads all runs that match a filter, one page at a time. Other operations can use the journal between two pages.
  */
 import { Effect } from "effect"
-import type { JournalUnavailable } from "./durableErrors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Journal, LoadedRun, RunFilter } from "./Journal.ts"
 
 /** Number of runs that are read at once. */

@@ -1,7 +1,7 @@
 /**
  * Rules for tables of another release: what each database stores about its format, and when a process may use the tables.
  */
-import { JournalUnavailable } from "./durableErrors.ts"
+import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
 /** Oldest format whose release may write tables of the present one. A release with an older format has to wait. */
 export const oldestWriter = "1"

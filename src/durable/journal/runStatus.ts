@@ -1,14 +1,8 @@
 /** Rules for the status of a run and for the time when it is due, shared by all journals. */
+
+import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import { beginningAt, type NotesData, noNotes } from "../../core/engine/run/visitNotes.ts"
-import {
-  type Change,
-  isEnded,
-  type LoadedRun,
-  type Message,
-  type NewRun,
-  type RunStatus,
-  type Standing
-} from "./Journal.ts"
+import type { Change, LoadedRun, Message, NewRun, Standing } from "./Journal.ts"
 
 export const standingOf = ({ startedAt, wakeAt }: NewRun): Standing => {
   const rest = { since: startedAt, wakeAt, waitsFor: [], reason: undefined }

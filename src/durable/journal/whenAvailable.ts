@@ -2,9 +2,9 @@
  * Runs wait while their journal is not available. They do not fail for that reason.
  */
 import { Effect, Exit, Metric, Schedule } from "effect"
+import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Hooks } from "../../core/engine/model.ts"
 import { attribute } from "../../core/engine/watch/attributeNames.ts"
-import { JournalUnavailable } from "./durableErrors.ts"
 import type { Journal } from "./Journal.ts"
 import { journalStalled } from "./journalMetrics.ts"
 

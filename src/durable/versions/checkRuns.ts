@@ -1,10 +1,11 @@
 /** Check before a deploy: it finds the runs in flight that new code could not continue. */
 import { Array, Effect, Option, Result } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { openStatuses } from "../../core/base/status.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { codecsOf } from "../encoding/codecs.ts"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
 import { forEachPage } from "../journal/forEachPage.ts"
-import { type Journal, type LoadedRun, openStatuses } from "../journal/Journal.ts"
+import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import type { AnyMigration } from "./Migration.ts"
 import { Migrations } from "./Migrations.ts"
 import { Reader } from "./Reader.ts"

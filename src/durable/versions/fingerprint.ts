@@ -3,11 +3,11 @@
  * without a new version.
  */
 import { Effect, Equal, Record, Schema } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { hasRedacted } from "../encoding/redaction.ts"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
 import type { Journal } from "../journal/Journal.ts"
 
 /** A definition without its types. Each schema is the JSON Schema of the stored data. */

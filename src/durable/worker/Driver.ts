@@ -2,6 +2,8 @@
  * Executes the durable runs of one workflow: it takes due runs, starts new ones, and delivers messages to them.
  */
 import { type Clock, Context, Effect, type Exit, Fiber, Latch, Option, Result, Scope } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { type EndedStatus, isEnded, openStatuses } from "../../core/base/status.ts"
 import { count } from "../../core/base/words.ts"
 import type { WorkflowParts } from "../../core/builder/Implementation.ts"
 import { compile } from "../../core/engine/compile.ts"
@@ -13,20 +15,7 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import { cellOfMessage } from "../encoding/actions.ts"
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
 import { storeChange } from "../encoding/runStore.ts"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
-import {
-  type Change,
-  type Committed,
-  type Created,
-  type EndedStatus,
-  isEnded,
-  type Journal,
-  type LoadedRun,
-  type Message,
-  type NewRun,
-  openStatuses,
-  type Standing
-} from "../journal/Journal.ts"
+import type { Change, Committed, Created, Journal, LoadedRun, Message, NewRun, Standing } from "../journal/Journal.ts"
 import { Listeners } from "../journal/Listeners.ts"
 import { limitName } from "../journal/payloadLimit.ts"
 import { blocked, hasToQueue, queued, terminated, unblocked, woken } from "../journal/runStatus.ts"

@@ -1,6 +1,6 @@
 /** Drivers of this process that share a journal. They search for runs and read messages together, and a run of one may wait for a run of another. */
 import { type Clock, Effect } from "effect"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Journal, Message } from "../journal/Journal.ts"
 import { DueRuns } from "./DueRuns.ts"
 import { PoisonRuns } from "./PoisonRuns.ts"

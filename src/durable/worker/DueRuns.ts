@@ -3,8 +3,8 @@
  * so that its cost does not grow with their number.
  */
 import { Array, Cause, Effect, Latch, Record, Semaphore } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { sleepTowards } from "../../core/engine/time.ts"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun, Served } from "../journal/Journal.ts"
 
 /** Driver of one workflow, as the search needs it. */

@@ -1,9 +1,9 @@
 /** Options for all durable runs of a workflow. */
 import type { Duration } from "effect"
 import type { GreaterThan } from "type-fest"
+import type { EndedStatus } from "../../core/base/status.ts"
 import type { NoProblem } from "../../core/types/Problem.ts"
 import type { AnyDefinition, Input, Tags, VersionOf, WorkflowName } from "../../core/types/Table.ts"
-import type { EndedStatus } from "../journal/Journal.ts"
 import type { AnyMigration, Migration } from "../versions/Migration.ts"
 
 /** Options for the execution and the retention of durable runs. */

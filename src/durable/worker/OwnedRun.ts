@@ -4,6 +4,7 @@
 import { Cause, DateTime, Duration, Effect, Exit, type Fiber, Function, Latch, Option, Record, Result } from "effect"
 import { CompensationFailed } from "../../core/base/Errors.ts"
 import { errorLine } from "../../core/base/errorLine.ts"
+import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import type { CompletedStep, Hooks, Machine, Node, Reply, RunJournal, Transition } from "../../core/engine/model.ts"
 import { type Frame, guardStartOf } from "../../core/engine/run/frame.ts"
 import { Run } from "../../core/engine/run/Run.ts"
@@ -27,16 +28,7 @@ import { eventCell } from "../encoding/codecs.ts"
 import { type Cells, endingsCell, type SeparateStore, separateCell, writeEvents } from "../encoding/runStore.ts"
 import { withinSpan } from "../encoding/startSpan.ts"
 import { PayloadNotStorable, PayloadTooLarge, StepsNotKept } from "../journal/durableErrors.ts"
-import {
-  type Change,
-  type Committed,
-  isEnded,
-  type LoadedRun,
-  type Message,
-  type Part,
-  type RunStatus,
-  type Standing
-} from "../journal/Journal.ts"
+import type { Change, Committed, LoadedRun, Message, Part, Standing } from "../journal/Journal.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
 import { isWorkedOn } from "../journal/runStatus.ts"
 import type { ReadableRun } from "../versions/Reader.ts"

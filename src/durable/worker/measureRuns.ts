@@ -2,9 +2,10 @@
  * Updates the metrics of the runs in a journal: their number by status, and the length and age of their backlog.
  */
 import { Clock, Effect, Metric } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { openStatuses } from "../../core/base/status.ts"
 import { attribute } from "../../core/engine/watch/attributeNames.ts"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
-import { type Journal, openStatuses } from "../journal/Journal.ts"
+import type { Journal } from "../journal/Journal.ts"
 import { backlogAge, backlogLength, durableRuns } from "../journal/journalMetrics.ts"
 import { driverOf } from "./Driver.ts"
 

@@ -2,9 +2,10 @@
  * Retention: deletes ended runs after a time, and old visits of open runs.
  */
 import { Clock, Duration, Effect, Schedule } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import type { EndedStatus } from "../../core/base/status.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
-import type { EndedStatus, Journal } from "../journal/Journal.ts"
+import type { Journal } from "../journal/Journal.ts"
 import { limitsOf } from "../journal/tagLimits.ts"
 
 /** Retention of ended runs, by status. */

@@ -1,9 +1,9 @@
 /** Reads from the journal which steps and called runs a rollback has to undo. */
 import { Effect } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { CompletedStep } from "../../core/engine/model.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
 import type { Codecs } from "../encoding/codecs.ts"
-import type { JournalUnavailable } from "../journal/durableErrors.ts"
 import type { Journal, Step } from "../journal/Journal.ts"
 import type { Parts } from "../versions/completedParts.ts"
 

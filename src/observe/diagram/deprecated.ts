@@ -1,11 +1,11 @@
 /**
  * Older names of `sluice/diagram`.
  */
-import type * as Types from "../../types.ts"
+import type * as OptionsTypes from "./options.ts"
 
 /** @deprecated Write `import type { DiagramOptions } from "sluice/types"`. */
-export type DiagramOptions = Types.DiagramOptions
+export type DiagramOptions = OptionsTypes.DiagramOptions
 /** @deprecated Write `import type { Drawable } from "sluice/types"`. */
-export type Drawable = Types.Drawable
+export type Drawable = OptionsTypes.Drawable
 /** @deprecated Write `import type { DiagramSvgOptions } from "sluice/types"`. */
-export type SvgOptions = Types.DiagramSvgOptions
+export type SvgOptions = OptionsTypes.DiagramSvgOptions

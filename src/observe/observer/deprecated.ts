@@ -1,7 +1,7 @@
 /**
  * Older names of `sluice/observer`.
  */
-import type * as Types from "../../types.ts"
+import type * as OptionsTypes from "./options.ts"
 
 /** @deprecated Write `import type { ObserverOptions } from "sluice/types"`. */
-export type ObserverOptions = Types.ObserverOptions
+export type ObserverOptions = OptionsTypes.ObserverOptions

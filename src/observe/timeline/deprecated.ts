@@ -1,9 +1,9 @@
 /**
  * Older names of `sluice/timeline`.
  */
-import type * as Types from "../../types.ts"
+import type * as OptionsTypes from "./options.ts"
 
 /** @deprecated Write `import type { TimelineSvgOptions } from "sluice/types"`. */
-export type SvgOptions = Types.TimelineSvgOptions
+export type SvgOptions = OptionsTypes.TimelineSvgOptions
 /** @deprecated Write `import type { TimelineOptions } from "sluice/types"`. */
-export type TimelineOptions = Types.TimelineOptions
+export type TimelineOptions = OptionsTypes.TimelineOptions

@@ -1,9 +1,9 @@
 /** `sluice check --against`: finds the runs of published definitions that the code of a module could not continue. */
 import { existsSync } from "node:fs"
 import { Console, Effect, Option } from "effect"
+import { openStatuses } from "../../core/base/status.ts"
 import { visible } from "../../core/base/visible.ts"
 import { forEachPage } from "../../durable/journal/forEachPage.ts"
-import { openStatuses } from "../../durable/journal/Journal.ts"
 import { compareDecisions } from "../deploy/compareDecisions.ts"
 import { compareWith, type Deployed } from "../deploy/compareDefinition.ts"
 import type { Published } from "../deploy/publishedDefinitions.ts"

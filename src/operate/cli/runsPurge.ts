@@ -3,9 +3,9 @@
  */
 import { Clock, Console, Duration, Effect, Option, type Scope } from "effect"
 import { Command, Flag } from "effect/cli"
+import { type EndedStatus, endedStatuses } from "../../core/base/status.ts"
 import { describeRemoved, rateWindow, removable, removeAll } from "../../durable/client/bulkOperations.ts"
 import { RunNotReady } from "../../durable/journal/durableErrors.ts"
-import { type EndedStatus, endedStatuses } from "../../durable/journal/Journal.ts"
 import { forEachSelected, locateSelected, type Selected, selection, writeLines } from "./selectRuns.ts"
 import { refusing, type UserError, userErrors } from "./userErrors.ts"
 

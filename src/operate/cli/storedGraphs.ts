@@ -14,9 +14,9 @@ import {
   SchemaRepresentation,
   SchemaTransformation
 } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { TagSchema } from "../../core/types/Place.ts"
-import type { JournalUnavailable } from "../../durable/journal/durableErrors.ts"
 import type { Journal } from "../../durable/journal/Journal.ts"
 import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
 import { inWords } from "./describeRun.ts"

@@ -1,8 +1,9 @@
 /** Comparison of past decisions of runs with those of the present code. */
 import { Array, Effect, Record } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { endedStatuses } from "../../core/base/status.ts"
 import { codecsOf } from "../../durable/encoding/codecs.ts"
-import type { JournalUnavailable } from "../../durable/journal/durableErrors.ts"
-import { endedStatuses, type Journal, type LoadedRun, type Past } from "../../durable/journal/Journal.ts"
+import type { Journal, LoadedRun, Past } from "../../durable/journal/Journal.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
 import { Decider, type Deciding } from "./Decider.ts"
 

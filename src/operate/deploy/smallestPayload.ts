@@ -3,8 +3,8 @@
  * failure.
  */
 import { Effect, Option, Predicate, Result } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { type Codecs, codecsOf } from "../../durable/encoding/codecs.ts"
-import type { JournalUnavailable } from "../../durable/journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../../durable/journal/Journal.ts"
 import { pastOf } from "./compareDecisions.ts"
 import { Decider, type Deciding } from "./Decider.ts"

@@ -1,8 +1,9 @@
 /** Data of requests and responses. These types do not need Effect's HTTP modules, so `sluice/types` can have them. */
 
+import type { Priority, RunStatus } from "../../core/base/status.ts"
+import type { AnyRun, PlaceName } from "../../core/types/Snapshot.ts"
 import type { AnyDefinition, Payload, Tags } from "../../core/types/Table.ts"
-import type { AnyRun, AnyVisit, PlaceName, VisitUnread } from "../../durable/client/DurableRun.ts"
-import type { Priority, RunStatus } from "../../durable/journal/Journal.ts"
+import type { AnyVisit, VisitUnread } from "../../durable/client/DurableRun.ts"
 
 /** Request that starts a run. It has no `input` if the start state has no payload. */
 export interface StartRequest<Input> {

@@ -7,6 +7,7 @@ import type { Schema } from "effect"
 import type { HttpApiEndpoint, HttpApiGroup, HttpApiMiddleware, HttpApiSchema } from "effect/http-api"
 import type { IsEqual } from "type-fest"
 import type { RunIdInUse, RunNotFound } from "../../core/base/Errors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type {
   Answer,
   AnyDefinition,
@@ -17,7 +18,7 @@ import type {
   WorkflowName
 } from "../../core/types/Table.ts"
 import type { Entry, Run, Visit } from "../../durable/client/DurableRun.ts"
-import type { JournalUnavailable, RunNotReady, VisitNotFound } from "../../durable/journal/durableErrors.ts"
+import type { RunNotReady, VisitNotFound } from "../../durable/journal/durableErrors.ts"
 import type { HistoryQuery, HttpEvent, ListedVisit, ListQuery, RunPage, StartRequest } from "./HttpData.ts"
 
 // Declaration files of earlier releases name these types by this file.

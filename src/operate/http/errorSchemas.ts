@@ -3,6 +3,7 @@ import { Function, Schema, SchemaTransformation } from "effect"
 import { ProblemDetails } from "effect/http"
 import { HttpApiSchema } from "effect/http-api"
 import * as Errors from "../../core/base/Errors.ts"
+import { JournalUnavailable as Unavailable } from "../../core/base/JournalUnavailable.ts"
 import * as durable from "../../durable/journal/durableErrors.ts"
 
 const asProblem = <E extends Error>(
@@ -39,9 +40,9 @@ export const RunNotReady = asProblem(durable.RunNotReady, 409, "The status of th
 export const NotWaiting = asProblem(Errors.NotWaiting, 409, "The run does not wait for this signal now")
 export const InboxFull = asProblem(durable.InboxFull, 429, "Too many signals wait for the run")
 export const JournalUnavailable = asProblem(
-  durable.JournalUnavailable,
+  Unavailable,
   503,
   "The journal is not available",
   // The reason contains names of files and servers.
-  () => new durable.JournalUnavailable({ reason: "try again later" })
+  () => new Unavailable({ reason: "try again later" })
 )

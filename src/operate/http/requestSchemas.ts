@@ -1,7 +1,7 @@
 /** Schemas of requests for the runs of a workflow. `types/HttpGroup` contains their types. */
 import { Effect, Option, Record, Schema, SchemaAST, SchemaTransformation } from "effect"
+import { priorities, runStatuses } from "../../core/base/status.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import { priorities, runStatuses } from "../../durable/journal/Journal.ts"
 import { payloadOf, tagFields } from "./payloadSchemas.ts"
 
 /** Id of a new run that fits into a URL. Routers of Effect accept parameters of at most 100 characters. */

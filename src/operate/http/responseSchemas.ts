@@ -1,8 +1,8 @@
 /** Schemas of responses about the runs of a workflow. `types/HttpGroup` and `types/DurableRun` contain their types. */
 import { Function, Schema, SchemaTransformation } from "effect"
+import { runStatuses } from "../../core/base/status.ts"
 import type { Graph, GraphPlace } from "../../core/graph/Graph.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
-import { runStatuses } from "../../durable/journal/Journal.ts"
 import type { HttpEvent } from "./HttpData.ts"
 import { dataFields, named, shownPayloadOf, tagFields } from "./payloadSchemas.ts"
 

@@ -1,8 +1,8 @@
 /** Content of the page, and its addresses. */
 import { type Effect, Hash } from "effect"
 import type { RunNotFound } from "../../core/base/Errors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
-import type { JournalUnavailable } from "../../durable/journal/durableErrors.ts"
 import type { Drawable } from "../../observe/diagram/options.ts"
 import type { Served } from "../http/readRuns.ts"
 import { type Html, html, short } from "./html.ts"

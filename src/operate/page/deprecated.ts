@@ -3,4 +3,4 @@
 export type {
   /** @deprecated Write `import type { RunsOf } from "sluice/types"`. */
   RunsOf
-} from "../../types.ts"
+} from "../../core/builder/errorsAndServices.ts"

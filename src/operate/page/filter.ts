@@ -1,11 +1,12 @@
 /** Runs that an address selects, by workflow, status, state, reason, tag or the beginning of their ids. */
 import { Array, Effect, Option, Schema } from "effect"
 import type { RunNotFound } from "../../core/base/Errors.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { type RunStatus, runStatuses } from "../../core/base/status.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Client } from "../../durable/client/Client.ts"
 import type { RunFilter } from "../../durable/client/DurableRun.ts"
-import type { JournalUnavailable } from "../../durable/journal/durableErrors.ts"
-import { type LoadedRun, type RunStatus, runStatuses } from "../../durable/journal/Journal.ts"
+import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import type { Served } from "../http/readRuns.ts"
 import type { Site } from "./Site.ts"
 

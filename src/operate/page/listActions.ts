@@ -1,5 +1,6 @@
 /** Actions for all runs of a list: a view that first shows the number of these runs, and its form. */
 import { Clock, Effect, Option, Struct } from "effect"
+import { endedStatuses, openStatuses, type RunStatus } from "../../core/base/status.ts"
 import { count } from "../../core/base/words.ts"
 import {
   describeRemoved,
@@ -12,7 +13,7 @@ import {
 import type { Client } from "../../durable/client/Client.ts"
 import * as operations from "../../durable/client/operations.ts"
 import { using } from "../../durable/client/service.ts"
-import { endedStatuses, type LoadedRun, openStatuses, type RunStatus } from "../../durable/journal/Journal.ts"
+import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import type { Served } from "../http/readRuns.ts"
 import { type Found, filterOf, findRuns, reasonIn, workflowsOf } from "./filter.ts"
 import { type Html, html } from "./html.ts"

@@ -1,10 +1,11 @@
 /** List of runs: those that match a filter, the newest first, and the number of runs by status. */
 import { Clock, DateTime, Effect, Option } from "effect"
+import { type RunStatus, runStatuses } from "../../core/base/status.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run } from "../../durable/client/DurableRun.ts"
 import { using } from "../../durable/client/service.ts"
 import * as Durable from "../../durable/index.ts"
-import { type Counts, type RunStatus, runStatuses } from "../../durable/journal/Journal.ts"
+import type { Counts } from "../../durable/journal/Journal.ts"
 import type { Served } from "../http/readRuns.ts"
 import { filterOf, findRuns, reasonIn, workflowsOf } from "./filter.ts"
 import { type Html, html, table, typed } from "./html.ts"

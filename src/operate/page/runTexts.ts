@@ -1,8 +1,8 @@
 /** Texts and signs for runs. */
 import { String } from "effect"
+import type { RunStatus } from "../../core/base/status.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run } from "../../durable/client/DurableRun.ts"
-import type { RunStatus } from "../../durable/journal/Journal.ts"
 import { type Html, html, short } from "./html.ts"
 import type { Shown } from "./Site.ts"
 

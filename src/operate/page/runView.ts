@@ -1,12 +1,12 @@
 /** View of one run: its status and possible actions, its path in the diagram, its visits, and its data. */
 import { Clock, DateTime, Effect } from "effect"
+import { isEnded } from "../../core/base/status.ts"
 import { callerIdsOf } from "../../core/engine/run/idempotencyKeys.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run, Visit } from "../../durable/client/DurableRun.ts"
 import { describeAction, type OperatorAction } from "../../durable/encoding/actions.ts"
 import { eventWriter, longestListed, payloadWriter, storeWriter } from "../../durable/encoding/redaction.ts"
 import * as Durable from "../../durable/index.ts"
-import { isEnded } from "../../durable/journal/Journal.ts"
 import { formatMillis } from "../../observe/history/pictureTexts.ts"
 import { type Content, type Html, html, short, table } from "./html.ts"
 import type { Filled } from "./payloadFields.ts"

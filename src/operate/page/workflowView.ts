@@ -1,11 +1,12 @@
 /** View of one workflow: its runs at each state and exit, the durations of its steps, its failures, and its blocked runs. */
 import { Clock, Duration, Effect, Record } from "effect"
+import { isEnded, runStatuses } from "../../core/base/status.ts"
 import { count } from "../../core/base/words.ts"
 import type { GraphPlace } from "../../core/graph/Graph.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Summary } from "../../durable/client/DurableRun.ts"
 import * as Durable from "../../durable/index.ts"
-import { type Counts, isEnded, runStatuses } from "../../durable/journal/Journal.ts"
+import type { Counts } from "../../durable/journal/Journal.ts"
 import { formatMillis } from "../../observe/history/pictureTexts.ts"
 import { type Html, html, short, table } from "./html.ts"
 import { drawDiagram } from "./pictures.ts"

@@ -7,8 +7,9 @@
  * different one. The smallest differences from the usual course come first, so the first counterexample is the simplest one.
  */
 import { Clock, Context, Duration, Effect, Exit, type Fiber, Layer, Logger, Scheduler, Scope } from "effect"
+import { isEnded } from "../../core/base/status.ts"
 import { Memory, make } from "../../durable/backends/memory/MemoryJournal.ts"
-import { isEnded, Journal } from "../../durable/journal/Journal.ts"
+import { Journal } from "../../durable/journal/Journal.ts"
 import { type Option, Stage } from "./Stage.ts"
 
 /** Event that happens to a run from outside, at most once. */

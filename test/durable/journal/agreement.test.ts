@@ -2,13 +2,8 @@
 import { expect, it } from "@effect/vitest"
 import { Effect, Exit, Scope } from "effect"
 import fc from "fast-check"
-import {
-  endedStatuses,
-  type Journal,
-  priorities,
-  type RunFilter,
-  runStatuses
-} from "../../../src/durable/journal/Journal.ts"
+import { endedStatuses, priorities, runStatuses } from "../../../src/core/base/status.ts"
+import type { Journal, RunFilter } from "../../../src/durable/journal/Journal.ts"
 import { limitsName } from "../../../src/durable/journal/tagLimits.ts"
 import { memoryJournal, type Open, sqliteJournal } from "../kinds.ts"
 import { postgresJournal, serverOfTests } from "../postgres.ts"

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Latch, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
+import { type Priority, runStatuses } from "../../../src/core/base/status.ts"
 import {
   type Change,
   type Journal,
@@ -10,9 +11,7 @@ import {
   type NewMessage,
   type NewRun,
   type Part,
-  type Priority,
   type RunFilter,
-  runStatuses,
   type Standing
 } from "../../../src/durable/journal/Journal.ts"
 import { queued, standingOf } from "../../../src/durable/journal/runStatus.ts"

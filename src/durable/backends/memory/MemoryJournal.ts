@@ -5,6 +5,7 @@
  * owns the runs at a time, and the next owner continues them.
  */
 import { Array, Effect, Latch } from "effect"
+import { isEnded } from "../../../core/base/status.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import {
   type Change,
@@ -12,7 +13,6 @@ import {
   type Counts,
   elsewhere,
   firstSignals,
-  isEnded,
   type Journal,
   type LoadedRun,
   longestBacklog,

@@ -1,6 +1,6 @@
 /** Memory of journals that is also stored as a text, for a process that may end at any time. */
 import { Effect, type Scope } from "effect"
-import { JournalUnavailable } from "../../journal/durableErrors.ts"
+import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { Memory, make } from "./MemoryJournal.ts"
 

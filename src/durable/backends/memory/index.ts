@@ -3,7 +3,7 @@
  * keeps its runs.
  */
 import { Layer } from "effect"
-import type { JournalUnavailable } from "../../journal/durableErrors.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { Journal } from "../../journal/Journal.ts"
 import { openStored, type TextStorage } from "./browserStorage.ts"
 import { make } from "./MemoryJournal.ts"

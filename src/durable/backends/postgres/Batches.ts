@@ -3,7 +3,7 @@
  * nothing. While the server executes one batch, the next one is collected.
  */
 import { Cause, Effect } from "effect"
-import type { JournalUnavailable } from "../../journal/durableErrors.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { measureCommit } from "../../journal/journalMetrics.ts"
 
 /** Job to be written, with the callback of its caller. */

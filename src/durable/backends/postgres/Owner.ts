@@ -13,7 +13,7 @@
  */
 import { Clock, Effect, Latch, Predicate, Queue, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
-import type { JournalUnavailable } from "../../journal/durableErrors.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { ask, isForbidden, isUnanswered, longestAnswer, longestStatement, type Pool, pause } from "./connection.ts"
 import { keepSession, Session } from "./Session.ts"
 import type { Statements } from "./statements.ts"

@@ -11,8 +11,9 @@
 import { PgClient } from "@effect/sql-pg/PgClient"
 import { Clock, Duration, Effect, Function, Latch, Layer, Queue, RcRef, Schedule, type Scope, Semaphore } from "effect"
 import { InvalidOptions } from "../../../core/base/Errors.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../../core/base/numbersAndTimes.ts"
-import type { JournalUnavailable } from "../../journal/durableErrors.ts"
+import type { RunStatus } from "../../../core/base/status.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { type Codecs, codecProblems, encoded } from "../../journal/encodedJournal.ts"
 import {
@@ -26,7 +27,6 @@ import {
   type NamedSignal,
   type NewRun,
   type Part,
-  type RunStatus,
   type Served,
   type Step,
   type VersionCount,

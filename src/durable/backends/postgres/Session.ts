@@ -2,7 +2,7 @@
 import * as PgConnection from "@effect/sql-pg/PgConnection"
 import { Clock, Deferred, Effect, Exit, Fiber, type Queue, Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
-import type { JournalUnavailable } from "../../journal/durableErrors.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { answered, despiteLimits, failure, longestAnswer, type Pool, pause, withoutLimits } from "./connection.ts"
 
 export class Session {

@@ -7,7 +7,7 @@ import * as PgPool from "@effect/sql-pg/PgPool"
 import { Clock, Effect, Option, type Scope } from "effect"
 import type { Connection } from "effect/sql/SqlConnection"
 import { ConnectionError, SqlError } from "effect/sql/SqlError"
-import { JournalUnavailable } from "../../journal/durableErrors.ts"
+import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { newerTables } from "../../journal/oldestWriter.ts"
 
 /** Source of connections: the pool of a journal, or the client of the program. */

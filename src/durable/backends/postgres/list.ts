@@ -2,8 +2,9 @@
  * Finds the runs of a list on a server, and counts runs.
  */
 import { Effect } from "effect"
-import type { JournalUnavailable } from "../../journal/durableErrors.ts"
-import type { RunFilter, RunStatus } from "../../journal/Journal.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import type { RunStatus } from "../../../core/base/status.ts"
+import type { RunFilter } from "../../journal/Journal.ts"
 import {
   findKeys,
   fitting,

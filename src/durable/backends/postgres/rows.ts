@@ -1,7 +1,9 @@
 /**
  * Conversion between runs in the server and runs of a journal.
  */
-import type { Change, Committed, Created, Delivery, LoadedRun, NewRun, Part, RunStatus } from "../../journal/Journal.ts"
+
+import type { RunStatus } from "../../../core/base/status.ts"
+import type { Change, Committed, Created, Delivery, LoadedRun, NewRun, Part } from "../../journal/Journal.ts"
 import { dueAt, endsAtExit, isWorkedOn, standingOf } from "../../journal/runStatus.ts"
 
 /** Row of a run from `load`. */

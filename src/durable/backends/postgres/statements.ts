@@ -3,7 +3,8 @@
  * or notes has the condition `mayWrite`.
  */
 
-import { elsewhere, firstSignals, longestBacklog, mostSignals, priorities } from "../../journal/Journal.ts"
+import { priorities } from "../../../core/base/status.ts"
+import { elsewhere, firstSignals, longestBacklog, mostSignals } from "../../journal/Journal.ts"
 import { constant, identifier } from "./names.ts"
 import { mayWrite } from "./tables.ts"
 

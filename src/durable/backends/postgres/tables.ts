@@ -9,7 +9,7 @@
  */
 import { Clock, Effect, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
-import { JournalUnavailable } from "../../journal/durableErrors.ts"
+import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { oldestWriter, oldestWriterName, refusalOf } from "../../journal/oldestWriter.ts"
 import { despiteLimits, failure, isForbidden, isLocked, type Pool, refused, withoutLimits } from "./connection.ts"
 import { format1 } from "./formats/format1.ts"

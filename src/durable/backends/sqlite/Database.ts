@@ -8,7 +8,7 @@
 import { statSync } from "node:fs"
 import type { DatabaseSync } from "node:sqlite"
 import { Effect, type Scope } from "effect"
-import { JournalUnavailable } from "../../journal/durableErrors.ts"
+import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { measureCommit } from "../../journal/journalMetrics.ts"
 import { connect, failure, isLocked, patience, unavailable } from "./connection.ts"
 import { create } from "./tables.ts"

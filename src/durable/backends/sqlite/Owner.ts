@@ -10,7 +10,7 @@
  * All these times are those of the machine, and not of the clock that the program provides.
  */
 import { Effect, Function, Latch, type Scope } from "effect"
-import type { JournalUnavailable } from "../../journal/durableErrors.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { attempt } from "./connection.ts"
 import type { Database } from "./Database.ts"
 import { OwnerFile, touchedAt } from "./OwnerFile.ts"

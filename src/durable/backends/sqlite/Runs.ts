@@ -2,34 +2,30 @@
  * Runs in a file. The caller of a method that writes has already started a transaction.
  */
 import type { DatabaseSync, SQLInputValue, StatementSync } from "node:sqlite"
-import {
-  type Asked,
-  type Backlog,
-  type Change,
-  type Committed,
-  type Created,
-  type Delivery,
-  type EndedStatus,
-  isEnded,
-  type LoadedRun,
-  type Message,
-  type Move,
-  type NamedSignal,
-  type NewMessage,
-  type NewRun,
-  type Part,
-  type PartKey,
-  type Past,
-  type Priority,
-  priorities,
-  type RunFilter,
-  type RunStatus,
-  type Served,
-  type Standing,
-  type Step,
-  type VersionCount,
-  type Visit,
-  type Waiting
+import { type EndedStatus, isEnded, type Priority, priorities, type RunStatus } from "../../../core/base/status.ts"
+import type {
+  Asked,
+  Backlog,
+  Change,
+  Committed,
+  Created,
+  Delivery,
+  LoadedRun,
+  Message,
+  Move,
+  NamedSignal,
+  NewMessage,
+  NewRun,
+  Part,
+  PartKey,
+  Past,
+  RunFilter,
+  Served,
+  Standing,
+  Step,
+  VersionCount,
+  Visit,
+  Waiting
 } from "../../journal/Journal.ts"
 import {
   dueAt,

@@ -3,7 +3,7 @@
  */
 import type { DatabaseSync } from "node:sqlite"
 import { Clock, Effect, Function, Schedule, type Scope } from "effect"
-import { JournalUnavailable } from "../../journal/durableErrors.ts"
+import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { whyRefused } from "./fileProblems.ts"
 
 /** Opens a file, and creates it if it is missing. Does not wait for a lock. */

@@ -6,7 +6,7 @@ import { Context, Effect, Function, Layer, Option, Semaphore, Stream } from "eff
 import * as Reactivity from "effect/reactivity/Reactivity"
 import { SqlClient, type SqlConnection, SqlError, Statement } from "effect/sql"
 import { InvalidOptions } from "../../../core/base/Errors.ts"
-import type { JournalUnavailable } from "../../journal/durableErrors.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { connect, whileLocked } from "./connection.ts"
 import { filenameProblems, realPath } from "./fileProblems.ts"
 import { Runs } from "./Runs.ts"

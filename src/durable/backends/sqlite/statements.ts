@@ -1,6 +1,7 @@
 /** Statements for SQLite, except those for lists. Each one finds its rows by an index, however many there are. */
 import type { DatabaseSync, StatementSync } from "node:sqlite"
-import { firstSignals, longestBacklog, mostSignals, priorities } from "../../journal/Journal.ts"
+import { priorities } from "../../../core/base/status.ts"
+import { firstSignals, longestBacklog, mostSignals } from "../../journal/Journal.ts"
 import { presentPlace } from "../list.ts"
 
 /** Returns the statement that writes the row of a run. Format 1 does not have `column`. */

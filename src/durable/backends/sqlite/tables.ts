@@ -6,7 +6,7 @@
  */
 import type { DatabaseSync } from "node:sqlite"
 import { Effect } from "effect"
-import type { JournalUnavailable } from "../../journal/durableErrors.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { oldestWriter, oldestWriterName, refusalOf } from "../../journal/oldestWriter.ts"
 import { connect, failure, open, whileLocked } from "./connection.ts"
 

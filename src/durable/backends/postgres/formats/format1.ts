@@ -1,7 +1,7 @@
 /**
  * Format 1: the tables and functions of the first release. They are published, and never change.
  */
-import { priorities } from "../../../journal/Journal.ts"
+import { priorities } from "../../../../core/base/status.ts"
 import { settings } from "./functions.ts"
 
 /** Finds the run of each `given` item separately. Without statistics of the tables, a server might read all runs for each item. */
