@@ -5,7 +5,7 @@
 // Types for signatures of your own. The reference has them.
 
 export type { EndedStatus, Priority, RunStatus } from "./core/base/status.ts"
-export type { Builder, DefinitionOptions, ExitOptions } from "./core/builder/Builder.ts"
+export type { Builder, DefinitionOptions, ExitOptions, RateOptions, TagOptions } from "./core/builder/Builder.ts"
 export type { Definition } from "./core/builder/Definition.ts"
 export type { RunsOf } from "./core/builder/errorsAndServices.ts"
 export type {
@@ -187,14 +187,12 @@ export type {
   NameOfExtra,
   OptionsArguments,
   OutcomeSchema,
-  RateOptions,
   RunArguments,
   Service,
   ServiceKey,
   ServiceTag,
   SignalOptions,
   serviceOf,
-  TagOptions,
   workflowLayer
 } from "./core/builder/Builder.ts"
 export type { Error, Services } from "./core/builder/errorsAndServices.ts"

@@ -82,7 +82,7 @@ import type {
   VisitNotFoundOf,
   WaitOptions
 } from "./client/DurableRun.ts"
-import { endingIn } from "./client/goneCallees.ts"
+import { firstDeadlineIn } from "./client/goneCallees.ts"
 import * as operations from "./client/operations.ts"
 import { waitUntil } from "./client/reachedStates.ts"
 import { type DurableService, makeService, using } from "./client/service.ts"
@@ -93,7 +93,6 @@ import { type Counts, Journal } from "./journal/Journal.ts"
 import type { AnyMigration } from "./versions/Migration.ts"
 import { migrationProblems } from "./versions/migrationProblems.ts"
 import { storageProblems } from "./versions/storageProblems.ts"
-import { Driver } from "./worker/Driver.ts"
 import type {
   ClientArguments,
   DurableArguments,
@@ -103,6 +102,7 @@ import type {
 } from "./worker/DurableOptions.ts"
 import { measureRuns } from "./worker/measureRuns.ts"
 import { optionProblems, settingsOf } from "./worker/options.ts"
+import { Worker } from "./worker/Worker.ts"
 
 export { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
 export type { RunStatus } from "../core/base/status.ts"
@@ -158,11 +158,18 @@ export const layer = <D extends AnyDefinition, E, R, const M extends ReadonlyArr
     const watch = yield* Effect.withFiber((fiber) => Effect.succeed(watchOf(fiber)))
     const clock = yield* Clock.Clock
     const outer = Context.omit(Tracer.ParentSpan, Scope.Scope)(yield* Effect.context<never>())
-    const driver = new Driver(journal, parts, settingsOf(given), endingIn(journal, definition.name), watch, clock)
-    const client = new Client(definition, journal, tagsOf(given), driver)
+    const worker = new Worker(
+      journal,
+      parts,
+      settingsOf(given),
+      firstDeadlineIn(journal, definition.name),
+      watch,
+      clock
+    )
+    const client = new Client(definition, journal, tagsOf(given), worker)
     const self = makeService(client)
     // The handlers receive the service of their own workflow, as a workflow can call itself.
-    yield* driver.start(Context.add(outer, serviceOf(definition), self))
+    yield* worker.start(Context.add(outer, serviceOf(definition), self))
     return self
   })
   return provide(definition, service)

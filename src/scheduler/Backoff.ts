@@ -3,12 +3,12 @@ import { Cause, type Clock, Duration, Effect, Exit, Schedule } from "effect"
 
 type Failures = Schedule.Schedule<unknown, Cause.Cause<unknown>>
 
-type Step = Effect.Success<ReturnType<typeof Schedule.toStep<unknown, Cause.Cause<unknown>, never, never>>>
+type ScheduleStep = Effect.Success<ReturnType<typeof Schedule.toStep<unknown, Cause.Cause<unknown>, never, never>>>
 
 export class Backoff {
   private readonly schedule: Failures | undefined
   private readonly clock: Clock.Clock
-  private step: Step | undefined
+  private step: ScheduleStep | undefined
   /** Number of steps taken. */
   private steps = 0
   private delay = 0

@@ -45,8 +45,8 @@ export class DurableJob {
         const text = yield* journal.note(this.name)
         const before: JobState = text === undefined ? initial : JSON.parse(text)
         const after = change(before)
-        const isKept = after === before && text !== undefined
-        if (!isKept && !(yield* journal.replaceNote(this.name, text, JSON.stringify(after)))) continue
+        const isUnchanged = after === before && text !== undefined
+        if (!isUnchanged && !(yield* journal.replaceNote(this.name, text, JSON.stringify(after)))) continue
         onState(after)
         return after !== before
       }

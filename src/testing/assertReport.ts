@@ -77,7 +77,7 @@ type AnyReport = Report<AnyDefinition, unknown>
 type AnyExpected = Expected<AnyDefinition, unknown>
 
 /** Part of a report, and the expected value. `difference` is empty if they are equal. */
-interface Part {
+interface ReportPart {
   readonly name: keyof AnyExpected
   readonly actual: unknown
   readonly expected: unknown
@@ -87,7 +87,7 @@ interface Part {
 /** Parts whose difference shows how the run ended. */
 const showsEnding: ReadonlySet<keyof AnyExpected> = new Set(["outcome", "exit", "stuck"])
 
-const partsOf = (report: AnyReport, expected: AnyExpected): ReadonlyArray<Part> => {
+const partsOf = (report: AnyReport, expected: AnyExpected): ReadonlyArray<ReportPart> => {
   const { compensations, duration, events, exit, outcome, path, stuck } = expected
   const ending = describeEnd(report)
   return [
@@ -105,7 +105,11 @@ const partsOf = (report: AnyReport, expected: AnyExpected): ReadonlyArray<Part> 
 
 const millis = (duration: Duration.Input): string => `${Duration.toMillis(Duration.fromInputUnsafe(duration))} ms`
 
-const listPart = (name: Part["name"], actual: ReadonlyArray<unknown>, expected: ReadonlyArray<unknown>): Part => ({
+const listPart = (
+  name: ReportPart["name"],
+  actual: ReadonlyArray<unknown>,
+  expected: ReadonlyArray<unknown>
+): ReportPart => ({
   name,
   actual,
   expected,
@@ -115,7 +119,7 @@ const listPart = (name: Part["name"], actual: ReadonlyArray<unknown>, expected: 
       : differenceOf(expected.map(showItem), actual.map(showItem))
 })
 
-const valuePart = (name: Part["name"], actual: unknown, expected: unknown, absent = "nothing"): Part => ({
+const valuePart = (name: ReportPart["name"], actual: unknown, expected: unknown, absent = "nothing"): ReportPart => ({
   name,
   actual: actual ?? absent,
   expected,
@@ -137,7 +141,7 @@ const differenceOf = (expected: ReadonlyArray<string>, actual: ReadonlyArray<str
 const compensationsPart = (
   reported: ReadonlyArray<Compensation>,
   expected: ReadonlyArray<string | Partial<Compensation>>
-): Part =>
+): ReportPart =>
   listPart(
     "compensations",
     reported.map((compensation, index) => {
@@ -153,7 +157,7 @@ const pick = (value: object, pattern: object): object =>
 const eventsPart = (
   events: ReadonlyArray<RunEvent>,
   expected: ReadonlyArray<{ readonly _tag: RunEvent["_tag"] }>
-): Part => {
+): ReportPart => {
   const tags = new Set(expected.map(({ _tag }) => _tag))
   const keys = expected.reduce((keys, pattern) => Object.assign(keys, pattern), {})
   const actual = events.filter(({ _tag }) => tags.has(_tag)).map((event) => pick(event, keys))

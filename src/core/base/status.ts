@@ -38,4 +38,4 @@ export const priorities = [1, 2, 3, 4, 5] as const
 export type Priority = (typeof priorities)[number]
 
 /** Default priority of a run. */
-export const usualPriority: Priority = 3
+export const defaultPriority: Priority = 3

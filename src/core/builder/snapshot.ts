@@ -114,7 +114,7 @@ export class Snapshots {
       since: DateTime.makeUnsafe(since),
       // An instant that `DateTime` cannot represent never comes.
       wakeAt: Option.getOrUndefined(DateTime.make(waiting?.until ?? Number.NaN)),
-      waitsFor: isOpen ? [...new Set([...(waiting?.signals ?? []), ...run.node.ears])] : [],
+      waitsFor: isOpen ? [...new Set([...(waiting?.signals ?? []), ...run.node.policySignals])] : [],
       callee: undefined,
       attempt: next === undefined ? Math.max(1, run.attempt) : 1,
       stalled: undefined,

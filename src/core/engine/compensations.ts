@@ -7,7 +7,7 @@ import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, S
 import type { AnyFunction } from "../types/Result.ts"
 import type { BegunStep, CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "./model.ts"
 import { performing, tagOf, tapEffect, toEffect } from "./result.ts"
-import { Parked } from "./run/visitNotes.ts"
+import { Parked } from "./run/checkpoint.ts"
 
 /** Turns a function that chooses the transition into the work of a state. */
 export type Choosing = (choose: AnyFunction) => Perform
@@ -98,7 +98,8 @@ export const registering =
 const register = (undos: Undos, { frame, named, runtime: run }: Visit, result: unknown): void => {
   const undo = undos.get(tagOf(result))
   // Only a transition has the tag of a target.
-  if (undo !== undefined) run.steps.complete(undo, (result as Transition).payload, frame, run.lifeOf(named, frame))
+  if (undo !== undefined)
+    run.steps.complete(undo, (result as Transition).payload, frame, run.generationOf(named, frame))
 }
 
 /** Whether the work of a state always finishes once it has started. */
@@ -127,7 +128,7 @@ export const undoneUnless = (
   work: (finish: () => void, step: BegunStep) => AnyEffect
 ): AnyEffect =>
   Effect.suspend(() => {
-    const step = run.steps.begin(undo, begun, frame, run.lifeOf(named, frame))
+    const step = run.steps.begin(undo, begun, frame, run.generationOf(named, frame))
     let hasFinished = false
     const finish = () => {
       if (hasFinished) return
@@ -157,6 +158,6 @@ export const allOrNothing = (visit: Visit, work: (visit: Visit) => AnyEffect): A
     const { runtime: run } = visit
     const frame = run.frame(visit.frame)
     return Effect.onExitPrimitive(work(visit.within(frame)), (exit) =>
-      Exit.isSuccess(exit) || Cause.hasInterrupts(exit.cause) ? undefined : run.throwAway(frame, exit.cause)
+      Exit.isSuccess(exit) || Cause.hasInterrupts(exit.cause) ? undefined : run.discard(frame, exit.cause)
     )
   })

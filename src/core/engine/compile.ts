@@ -19,12 +19,12 @@ import {
   withPolicies,
   withShared
 } from "./policies.ts"
-import type { Layers } from "./run/visitNotes.ts"
+import type { Layers } from "./run/checkpoint.ts"
 import { Checks } from "./schemaChecks.ts"
 import { joinItems, joinNamed } from "./split/branches.ts"
 import { checkLimit, instantOf } from "./time.ts"
 import { callWorkflow } from "./work/calling.ts"
-import { type Heard, type HeardTime, hearing } from "./work/hearing.ts"
+import { type Heard, type HeardTime, listening } from "./work/listening.ts"
 import { pollForAnswer, waitForSignal } from "./work/waiting.ts"
 
 /** Compiles a validated graph with a handler for every state. */
@@ -53,7 +53,7 @@ export const compile = (graph: Graph, specs: ReadonlyMap<string, Spec>, shared: 
     nodes,
     compensates: [...specs.values()].some(compensates),
     answered: new Set(graph.signals.flatMap(({ name, reply }) => (reply === undefined ? [] : name))),
-    fleeting: new Set(graph.signals.flatMap((signal) => (isFleeting(signal) ? signal.name : []))),
+    droppedSignals: new Set(graph.signals.flatMap((signal) => (isFleeting(signal) ? signal.name : []))),
     checkEvent: checks && ((...given) => checks.event(...given)),
     shouldRollBack: shared.rollback,
     runs: new Map()
@@ -71,7 +71,7 @@ const compensates = ({ policies, work }: Spec): boolean =>
   calleesOf(work).length > 0
 
 /** Compiled handler. */
-interface Compiled extends Pick<Node, "perform" | "watched" | "layers" | "ears" | "hearsTimes"> {
+interface Compiled extends Pick<Node, "perform" | "watched" | "layers" | "policySignals" | "hearsTimes"> {
   /** Compensations by target, if the state loop registers them; otherwise `undefined`. */
   readonly undos: Undos | undefined
 }
@@ -82,13 +82,13 @@ const noWork: Compiled = {
   watched: () => undefined,
   layers: new Map(),
   undos: undefined,
-  ears: new Set(),
+  policySignals: new Set(),
   hearsTimes: false
 }
 
 const makeNode = (
   place: GraphPlace,
-  { ears, hearsTimes, layers, perform, watched }: Compiled,
+  { policySignals, hearsTimes, layers, perform, watched }: Compiled,
   edges: ReadonlyMap<string, Edge>,
   to: Targets,
   work: Work | undefined
@@ -103,10 +103,10 @@ const makeNode = (
     to,
     early,
     waitsFor,
-    hears: new Set([...waitsFor, ...ears]),
-    ears,
+    acceptedSignals: new Set([...waitsFor, ...policySignals]),
+    policySignals,
     hearsTimes,
-    needsSignals: early !== undefined || ears.size > 0 || (waitsFor.size > 0 && work?._tag !== "wait"),
+    needsSignals: early !== undefined || policySignals.size > 0 || (waitsFor.size > 0 && work?._tag !== "wait"),
     rollsBack: place.rollback === true,
     layers
   }
@@ -157,22 +157,29 @@ const compileHandler = (graph: Graph, state: string, spec: Spec, shared: SharedP
   const once = attempt(perform)
   const layers = layersOf([...own, ...others])
   const heard = heardBy(state, spec, isShared ? shared.policies : [], [...own, ...others])
-  const ears = new Set(heard?.signals.keys())
+  const policySignals = new Set(heard?.signals.keys())
   const hearsTimes = heard !== undefined && heard.times.length > 0
   if (heard !== undefined) {
     const around = isBare ? repeatable(once) : withShared(withPolicies(repeatable(once), own), others, work)
-    const listening = hearing(around, heard)
-    return { perform: listening, watched: listening, layers, undos: undefined, ears, hearsTimes }
+    const perform = listening(around, heard)
+    return { perform, watched: perform, layers, undos: undefined, policySignals, hearsTimes }
   }
   if (!isBare) {
     const watched = withShared(withPolicies(repeatable(once), own), others, work)
-    return { perform: watched, watched, layers, undos: undefined, ears, hearsTimes }
+    return { perform: watched, watched, layers, undos: undefined, policySignals, hearsTimes }
   }
   // The state loop registers the compensations of a task or a route without policies.
   const isDirect = (work._tag === "task" || work._tag === "route") && finish !== finishing
   return isDirect
-    ? { perform: makeWork(state, spec, registering(undefined), isBare), watched: once, layers, undos, ears, hearsTimes }
-    : { perform, watched: once, layers, undos: undefined, ears, hearsTimes }
+    ? {
+        perform: makeWork(state, spec, registering(undefined), isBare),
+        watched: once,
+        layers,
+        undos,
+        policySignals,
+        hearsTimes
+      }
+    : { perform, watched: once, layers, undos: undefined, policySignals, hearsTimes }
 }
 
 /**

@@ -155,7 +155,7 @@ export const withInput = <C extends object>(run: Pick<Run, "hasInput" | "givenIn
 export const pending: Pending = { pending: true }
 
 /** Result with which a function for a signal or a time keeps the run in its state. */
-export class Refusal implements Stay {
+export class StayResult implements Stay {
   readonly stay = true
   /** Reply to the signal, if the signal has one. For a time: the limit after which its function is called again. */
   readonly reply: unknown
@@ -165,7 +165,7 @@ export class Refusal implements Stay {
   }
 }
 
-export const stay = (reply?: unknown): Stay => new Refusal(reply)
+export const stay = (reply?: unknown): Stay => new StayResult(reply)
 
 /** `stay` in the context of a function for a time. */
 export const stayFor: StayFor = Object.assign(() => stay(), { after: (limit: LimitInput) => stay(limit) })

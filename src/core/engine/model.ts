@@ -10,10 +10,10 @@ import type { Address, AnyEffect, Callee, CompletedSteps } from "../graph/Spec.t
 import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts"
 import type { RuleName } from "../types/JoinRule.ts"
 import type { AnyStore } from "../types/Store.ts"
+import type { Checkpoint, Layers, Leave, Park, Parked, WaitNotes } from "./run/checkpoint.ts"
 import type { Frame, Undo } from "./run/frame.ts"
-import type { Life, Lives, Named } from "./run/idempotencyKeys.ts"
+import type { Generation, Generations, Named } from "./run/idempotencyKeys.ts"
 import type { Mailbox, Received } from "./run/mailbox.ts"
-import type { Layers, Leave, Notes, Park, Parked, WaitNotes } from "./run/visitNotes.ts"
 
 export type { Undo }
 
@@ -80,9 +80,9 @@ export interface Node {
   /** Signals that its work waits for. */
   readonly waitsFor: ReadonlySet<string>
   /** Signals that it hears: those that its work waits for, and those of its policies. */
-  readonly hears: ReadonlySet<string>
+  readonly acceptedSignals: ReadonlySet<string>
   /** Signals of its policies. The state hears them during its whole work. */
-  readonly ears: ReadonlySet<string>
+  readonly policySignals: ReadonlySet<string>
   /** Whether the state has functions that are called at certain times during its work. */
   readonly hearsTimes: boolean
   /** Whether all signals of the run must be loaded before the state starts. */
@@ -102,7 +102,7 @@ export interface Machine {
   /** The signals that have a reply. */
   readonly answered: ReadonlySet<string>
   /** Signals that a state drops if it does not hear them. */
-  readonly fleeting: ReadonlySet<string>
+  readonly droppedSignals: ReadonlySet<string>
   /** Checks an emitted event with its schema; `undefined` unless the workflow has the option `check`. */
   readonly checkEvent: ((state: string, event: string, payload: unknown) => void) | undefined
   /** Returns whether a failure is rolled back. */
@@ -144,15 +144,15 @@ export interface CompletedStep {
   readonly produced: unknown
   /** Frame of the visit in which the step was completed. */
   readonly frame: Frame | undefined
-  /** Life of the work that the step belongs to; `undefined` for the first life of the work of a state. */
-  readonly life?: Life | undefined
+  /** Generation of the work that the step belongs to; `undefined` for the first generation of the work of a state. */
+  readonly generation?: Generation | undefined
   /** Key of the step in the journal; absent until the step is written there. */
-  kept?: StepKey | undefined
+  storedAs?: StepKey | undefined
 }
 
 /** Started work, or a run that was called. The journal sets its key. */
 export interface BegunStep extends CompletedStep {
-  kept: StepKey | undefined
+  storedAs: StepKey | undefined
 }
 
 /** Key of a step: the number of its visit, and the number of earlier steps in that visit. */
@@ -164,13 +164,19 @@ export interface StepKey {
 /** Completed steps of a run that a rollback may have to undo. */
 export interface Steps extends CompletedSteps {
   /** Registers a completed step with its compensation, and with the payload of its target or its branch. */
-  complete(undo: Undo, produced: unknown, frame: Frame | undefined, life?: Life, kept?: StepKey): void
+  complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: Generation, kept?: StepKey): void
   /** Registers work that is about to start. A rollback undoes this work, unless `finish` has removed it. */
-  begin(undo: Undo, begun: CompletedBranch, frame: Frame | undefined, life?: Life, kept?: StepKey): BegunStep
+  begin(
+    undo: Undo,
+    begun: CompletedBranch,
+    frame: Frame | undefined,
+    generation?: Generation,
+    kept?: StepKey
+  ): BegunStep
   /** Removes work that has finished. */
   finish(step: CompletedStep): void
   /** Registers all steps of a callee. */
-  adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, life?: Life): void
+  adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, generation?: Generation): void
   /**
    * Removes and returns the steps that were completed since the last call. A journal stores them, and returns them when they have to be
    * undone.
@@ -197,20 +203,20 @@ export interface Run {
   readonly origin: string
   /** Storage format in which the run was started. It stays the same until the end of the run. */
   readonly format: RunFormat
-  /** Lives of the work of the present visit. */
-  readonly lives: Lives
-  /** Returns the present life of a branch, or of the work of the state. `undefined` means the first life of the work of the state. */
-  lifeOf(branch: Named | undefined, frame: Frame | undefined): Life | undefined
+  /** Generations of the work of the present visit. */
+  readonly generations: Generations
+  /** Returns the present generation of a branch, or of the work of the state. `undefined` means the first generation of the work of the state. */
+  generationOf(branch: Named | undefined, frame: Frame | undefined): Generation | undefined
   /** Returns the idempotency key of the present visit, or of one of its branches. */
   keyOf(branch: Named | undefined, frame: Frame | undefined): string
-  /** Returns the idempotency key of a life in a visit. */
-  keyAt(seq: number, life: Life | undefined): string
-  /** Returns the id of the run that a life calls. */
-  calleeIdOf(life: Life | undefined): string
-  /** Ends a life, because the run that it has called is about to be undone. The journal has the end of the life before the undo starts. */
-  endLife(life: Life | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined
-  /** Ends a life, because the run that it has called has failed. A retry calls another run. */
-  failLife(life: Life | undefined): void
+  /** Returns the idempotency key of a generation in a visit. */
+  keyAt(seq: number, generation: Generation | undefined): string
+  /** Returns the id of the run that a generation calls. */
+  calleeIdOf(generation: Generation | undefined): string
+  /** Ends a generation, because the run that it has called is about to be undone. The journal has the end of the generation before the undo starts. */
+  endGeneration(generation: Generation | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined
+  /** Ends a generation, because the run that it has called has failed. A retry calls another run. */
+  failGeneration(generation: Generation | undefined): void
   readonly workflow: string
   /** Name of the present state or exit. */
   readonly state: string
@@ -228,7 +234,7 @@ export interface Run {
   readonly store: AnyStore
   readonly mailbox: Mailbox
   /** Deadlines that count from the first visit of a state, in milliseconds since the epoch, by name. */
-  readonly endings: Map<string, number>
+  readonly firstDeadlines: Map<string, number>
   readonly steps: Steps
   readonly compensationTimeout: Duration.Duration | undefined
   /** Takes the oldest signal of one of these names, within a frame. */
@@ -256,7 +262,7 @@ export interface Run {
    * Discards the result of a frame, except the result of the inner frame `kept`. The completed steps of the frame are undone, and the
    * signals that it has taken are put back. Returns `undefined` if there is nothing to wait for.
    */
-  throwAway(frame: Frame, cause: Cause.Cause<unknown>, kept?: Frame): Effect.Effect<void> | undefined
+  discard(frame: Frame, cause: Cause.Cause<unknown>, kept?: Frame): Effect.Effect<void> | undefined
 }
 
 /**
@@ -272,7 +278,7 @@ export interface RunJournal {
   /** Number of attempts of the present visit that had ended before the visit restarted. */
   readonly attempt: number
   /** Notes of the present visit. */
-  readonly notes: Notes
+  readonly notes: Checkpoint
   /** Values of the store, by key. Empty keys are absent. */
   readonly cells: Map<string, unknown>
   /** Values of the store as the journal has them, by key. */
@@ -286,8 +292,8 @@ export interface RunJournal {
   heard(cells: ReadonlyMap<string, unknown>, answered: Reply | undefined): Effect.Effect<void>
   /** Writes that a wait is about to call the function for its deadline. After a crash, that function comes before any signal. */
   readonly expiring: Effect.Effect<void>
-  /** The `endings` of the run. */
-  readonly endings: Map<string, number>
+  /** The `firstDeadlines` of the run. */
+  readonly firstDeadlines: Map<string, number>
   readonly parts: PartJournal
   /** Whether the run is left to another process. This process then undoes nothing more. */
   readonly isLeft: boolean
@@ -317,17 +323,17 @@ export interface RunJournal {
 
 /** Part of the journal of a durable run for the work within its present visit. */
 export interface PartJournal {
-  /** Notes that a life starts. What an earlier process has left of this life then belongs to the same work, and is not undone. */
-  beginLife(life: Life | undefined): void
+  /** Notes that a generation starts. What an earlier process has left of this generation then belongs to the same work, and is not undone. */
+  beginGeneration(generation: Generation | undefined): void
   /**
-   * Returns the value that a life of a branch had produced before the visit restarted. The value comes with its key, if the journal has it.
+   * Returns the value that a generation of a branch had produced before the visit restarted. The value comes with its key, if the journal has it.
    */
-  valueOf(life: Life | undefined): Option.Option<{ readonly value: unknown; readonly key: StepKey }>
+  valueOf(generation: Generation | undefined): Option.Option<{ readonly value: unknown; readonly key: StepKey }>
   /** Writes the value of a branch, and the signal that the branch has taken for it. Returns the key of the step. */
   keep(
     state: string,
     branch: CompletedBranch,
-    life: Life | undefined,
+    generation: Generation | undefined,
     signal: Received | undefined
   ): Effect.Effect<StepKey>
   /** Returns an unused key. It is for a step that is not written, because it is undone in its own visit. */
@@ -336,24 +342,24 @@ export interface PartJournal {
   register(step: BegunStep): Effect.Effect<void>
   /** Notes that registered work has ended, finished or unfinished. Work that starts after that is a different piece of work. */
   ended(step: BegunStep, hasFinished: boolean): void
-  /** Lives of the present visit, with those that had ended before the visit restarted; `undefined` while all lives are first ones. */
-  readonly lives: Lives | undefined
+  /** Generations of the present visit, with those that had ended before the visit restarted; `undefined` while all generations are first ones. */
+  readonly generations: Generations | undefined
   /**
-   * Writes which steps are about to be undone, before the first compensation starts. It also writes which lives end with that, because no
-   * later work uses these lives. Returns `undefined` if everything is written already.
+   * Writes which steps are about to be undone, before the first compensation starts. It also writes which generations end with that, because no
+   * later work uses these generations. Returns `undefined` if everything is written already.
    */
   undoing(
     steps: ReadonlyArray<CompletedStep>,
-    lives: ReadonlyArray<Life>,
+    generations: ReadonlyArray<Generation>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined
   /**
-   * Notes the end of a life whose callee has failed. The journal writes it when the visit waits or ends. A process that restarts the visit
+   * Notes the end of a generation whose callee has failed. The journal writes it when the visit waits or ends. A process that restarts the visit
    * before that receives the same failure.
    */
-  failed(life: Life): void
-  /** Returns the id of the run that a life calls. After a crash, this is the run that the life had called before. */
-  calleeIdOf(life: Life): string
+  failed(generation: Generation): void
+  /** Returns the id of the run that a generation calls. After a crash, this is the run that the generation had called before. */
+  calleeIdOf(generation: Generation): string
   /** Undoes the remaining steps of an undo during which an earlier process has died; `undefined` if there are none. */
   readonly undoRest: Effect.Effect<void> | undefined
   /** Writes that a step has been undone. */

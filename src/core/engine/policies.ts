@@ -10,7 +10,7 @@ import { failed } from "./contexts.ts"
 import type { Hooks, Perform, Undo, Undos, Visit } from "./model.ts"
 import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { begunAround, type Frame, guardStartOf } from "./run/frame.ts"
-import { first, type Life } from "./run/idempotencyKeys.ts"
+import { first, type Generation } from "./run/idempotencyKeys.ts"
 import { checkLimit, durationOf } from "./time.ts"
 
 /**
@@ -151,7 +151,7 @@ const limited = (inner: Around, visit: Visit, duration: Duration.Duration, { lay
     const orElse = () => {
       const cause = Cause.fail(timedOut(duration))
       const failed = Effect.failCause(cause)
-      const undone = run.throwAway(frame, cause)
+      const undone = run.discard(frame, cause)
       return undone === undefined ? failed : Effect.andThen(undone, failed)
     }
     const within = (left: Duration.Duration) =>
@@ -203,25 +203,26 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     const { node, runtime: run } = visit
     const all = run.frame(visit.frame)
     const begun = begunAround(visit.frame)
-    const isOther = (frame: Frame) => begun !== undefined && !isSame(begun.life, run.lifeOf(visit.named, frame))
+    const isOther = (frame: Frame) =>
+      begun !== undefined && !isSame(begun.generation, run.generationOf(visit.named, frame))
     // Frames of starts that ended without a result, and that are not discarded yet.
     let cutOff: ReadonlyArray<readonly [frame: Frame, cause: Cause.Cause<unknown>]> = []
     let isOver = false
     const throwAwayCutOff = () => {
-      const undone = cutOff.map(([frame, cause]) => run.throwAway(frame, cause) ?? Effect.void)
+      const undone = cutOff.map(([frame, cause]) => run.discard(frame, cause) ?? Effect.void)
       cutOff = []
       return Effect.all(undone, { discard: true })
     }
     const once = Effect.suspend(() => {
       // The guard may start the work several times at once. For other systems, each start is a different piece of work.
-      const start = run.lives.openStart(guardStartOf(visit.frame))
+      const start = run.generations.openStart(guardStartOf(visit.frame))
       const frame = { ...run.frame(all), start }
       // The compensation of unfinished work knows only one key, so a start with another key needs its own.
       const work = isOther(frame) ? finished(inner, visit.within(frame), begun!.undo) : inner(visit.within(frame))
       const started = Effect.map(work, (result) => new Started(result, frame))
       return Effect.onExitPrimitive(started, (exit) => {
-        if (Exit.isFailure(exit)) run.lives.closeStart(start)
-        if (isOver) return run.throwAway(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
+        if (Exit.isFailure(exit)) run.generations.closeStart(start)
+        if (isOver) return run.discard(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
         // The end of the guard shows why this start has ended. If the guard starts the work again, this start is undone first.
         if (Exit.isFailure(exit)) cutOff = [...cutOff, [frame, exit.cause]]
         return undefined
@@ -232,16 +233,16 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     if (!Effect.isEffect(given)) throw invalidResult(run.workflow, node.name, "the guard", given)
     const settled = Effect.onExitPrimitive(given as AnyEffect, (exit) => {
       isOver = true
-      if (Exit.isFailure(exit)) return Cause.hasInterrupts(exit.cause) ? undefined : run.throwAway(all, exit.cause)
+      if (Exit.isFailure(exit)) return Cause.hasInterrupts(exit.cause) ? undefined : run.discard(all, exit.cause)
       const kept = exit.value instanceof Started ? exit.value.frame : undefined
       // If the guard keeps another start, the first start was unfinished.
       const lost = kept !== undefined && isOther(kept) ? begun!.frame! : all
-      return run.throwAway(lost, Cause.interrupt(), kept)
+      return run.discard(lost, Cause.interrupt(), kept)
     })
     return Effect.map(settled, (result) => (result instanceof Started ? result.result : result))
   })
 
-const isSame = (one: Life = first, other: Life = first): boolean => one.number === other.number
+const isSame = (one: Generation = first, other: Generation = first): boolean => one.number === other.number
 
 /**
  * Policies of the state itself. If a catch chooses a target, the compensations after the catch in the chain apply, as they do for the work.

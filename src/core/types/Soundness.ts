@@ -48,11 +48,11 @@ export type Undeclared<P extends Vertex, Names extends string> = P extends Verte
 
 type UndeclaredTarget<State extends string, Target extends string> = Target extends string
   ? {} extends { readonly [T in Target]: T }
-    ? `${Owner<State>} has a target of type string: write a literal, such as 'Paid'`
-    : `${Owner<State>} has the target '${Target}', which is not declared`
+    ? `${Subject<State>} has a target of type string: write a literal, such as 'Paid'`
+    : `${Subject<State>} has the target '${Target}', which is not declared`
   : never
 
-type Owner<State extends string> = State extends "*" ? "the fallback" : `state '${State}'`
+type Subject<State extends string> = State extends "*" ? "the fallback" : `state '${State}'`
 
 type Unreachable<Name extends string> = Name extends string ? `'${Name}' cannot be reached from the start` : never
 

@@ -23,7 +23,7 @@ export interface Index {
 }
 
 /** Part of an index that has not been searched to its end. */
-export interface Part {
+export interface IndexRange {
   readonly index: Index
   readonly values: ReadonlyArray<string>
   /** Key before which the part may have more runs. */
@@ -50,9 +50,9 @@ const firstShare = 4
 
 /** Finds the keys of the newest `limit` runs. `look` reads `most` runs of each part. */
 export const findKeys = <E>(
-  ways: ReadonlyArray<ReadonlyArray<Part>>,
+  ways: ReadonlyArray<ReadonlyArray<IndexRange>>,
   limit: number,
-  look: (parts: ReadonlyArray<Part>, most: number) => Effect.Effect<ReadonlyArray<Share>, E>
+  look: (parts: ReadonlyArray<IndexRange>, most: number) => Effect.Effect<ReadonlyArray<Share>, E>
 ): Effect.Effect<ReadonlyArray<number>, E> =>
   Effect.gen(function* () {
     const searches = ways.map((parts) => ({ parts, page: [] as ReadonlyArray<number> }))
@@ -79,12 +79,12 @@ export const waysTo = (
   { idPrefix = "", place, statuses, tags = {}, workflow }: RunFilter,
   workflows: ReadonlyArray<string>,
   before: number
-): ReadonlyArray<ReadonlyArray<Part>> => {
+): ReadonlyArray<ReadonlyArray<IndexRange>> => {
   if (statuses?.length === 0) return [[]]
   const runs: Index = { table: `${schema}.sluice_run`, key: "n", where: "true", conditions: [], isSorted: true }
   const partsOf = (others: Partial<Index>, ...parts: ReadonlyArray<ReadonlyArray<string>>) => {
     const index = { ...runs, ...others }
-    return parts.map((values): Part => ({ index, values, before }))
+    return parts.map((values): IndexRange => ({ index, values, before }))
   }
   const tagged = { table: `${schema}.sluice_tag`, key: "run", conditions: ["name =", "value ="] }
   const named = { conditions: ["workflow =", "id >=", "id <"], isSorted: false }
@@ -98,7 +98,7 @@ export const waysTo = (
   const conditions = ["workflow =", "status ="]
   const pairs = workflows.flatMap((workflow) => (statuses ?? runStatuses).map((status) => [workflow, status]))
   // Most runs of a large journal are `done`. So the index of statuses is the first to search for any other status.
-  const withOthers = (byStatus: ReadonlyArray<Part>) =>
+  const withOthers = (byStatus: ReadonlyArray<IndexRange>) =>
     statuses === undefined || statuses.includes("done") ? [...ways, byStatus] : [byStatus, ...ways]
   if (place === undefined) return withOthers(partsOf({ conditions }, ...pairs))
   const left = { where: isLeft, conditions: [...conditions, "place ="] }

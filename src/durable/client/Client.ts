@@ -1,6 +1,6 @@
 /**
  * Operations on the durable runs of a workflow, for any process with their journal: start, read, send, and wait for the end. A process that
- * also executes runs has a driver. The driver answers without the journal where it can.
+ * also executes runs has a worker. The worker answers without the journal where it can.
  */
 import {
   Array,
@@ -19,10 +19,10 @@ import {
 } from "effect"
 import { InvalidOptions, NotWaiting, RunIdInUse, RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import { isEnded, type Priority, priorities, usualPriority } from "../../core/base/status.ts"
+import { defaultPriority, isEnded, type Priority, priorities } from "../../core/base/status.ts"
+import { Parked } from "../../core/engine/run/checkpoint.ts"
 import { originOf } from "../../core/engine/run/idempotencyKeys.ts"
 import { makeRunId } from "../../core/engine/run/runId.ts"
-import { Parked } from "../../core/engine/run/visitNotes.ts"
 import type { Observe } from "../../core/engine/watch/observers.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { isFleeting } from "../../core/graph/heardSignals.ts"
@@ -38,7 +38,7 @@ import {
   elsewhere,
   type Journal,
   type LoadedRun,
-  mostSignals,
+  maxSignals,
   type NewMessage,
   type NewRun,
   type RunFilter as StoredFilter,
@@ -48,10 +48,10 @@ import { limitName, sizeOver, usualPayloadLimit } from "../journal/payloadLimit.
 import { longestWait, watch } from "../journal/watchRuns.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import { Migrations } from "../versions/Migrations.ts"
-import type { Given } from "../versions/Reader.ts"
-import type { Driver } from "../worker/Driver.ts"
-import { isCompensationFailed } from "../worker/OwnedRun.ts"
+import type { DecodedRun } from "../versions/Reader.ts"
+import { isCompensationFailed } from "../worker/Execution.ts"
 import { heardByWorkers } from "../worker/startUp.ts"
+import type { Worker } from "../worker/Worker.ts"
 import type { Run, RunFilter } from "./DurableRun.ts"
 import { TypedRuns } from "./TypedRuns.ts"
 import { whyStill } from "./whyStalled.ts"
@@ -89,19 +89,19 @@ export class Client {
   readonly migrations: Migrations
   readonly views: TypedRuns
   private readonly tagsOf: TagsOf
-  private readonly driver: Driver | undefined
+  private readonly worker: Worker | undefined
   /** Largest text that a run may receive, in bytes, if it is known here. */
   private payloadLimit: number | undefined
 
-  constructor(graph: Graph, journal: Journal, tagsOf: TagsOf, driver?: Driver) {
+  constructor(graph: Graph, journal: Journal, tagsOf: TagsOf, worker?: Worker) {
     this.graph = graph
     this.journal = journal
     this.codecs = codecsOf(graph)
-    this.migrations = driver?.migrations ?? new Migrations(graph, [], this.codecs)
+    this.migrations = worker?.migrations ?? new Migrations(graph, [], this.codecs)
     this.views = new TypedRuns(graph, this.codecs, this.migrations)
     this.tagsOf = tagsOf
-    this.driver = driver
-    this.payloadLimit = driver?.options.payloadLimit
+    this.worker = worker
+    this.payloadLimit = worker?.options.payloadLimit
   }
 
   /** Starts a run, unless one was started with this id and input before. */
@@ -116,7 +116,7 @@ export class Client {
       id = makeRunId(),
       latest,
       origin = originOf(id),
-      priority = usualPriority,
+      priority = defaultPriority,
       timeout
     }: StartOptions = {}
   ): Effect.Effect<Created, JournalUnavailable | RunIdInUse> {
@@ -210,7 +210,7 @@ export class Client {
   ): Effect.Effect<void, JournalUnavailable> {
     if (this.isSmall(text)) return Effect.void
     const { name: workflow } = this.graph
-    const asked = this.driver === undefined ? this.journal.note(limitName(workflow)) : Effect.undefined
+    const asked = this.worker === undefined ? this.journal.note(limitName(workflow)) : Effect.undefined
     return Effect.map(asked, (note) => {
       const limit = Number(note ?? this.payloadLimit ?? usualPayloadLimit)
       this.payloadLimit = limit
@@ -220,18 +220,18 @@ export class Client {
   }
 
   /** Creates a run that starts at an instant. */
-  create(run: Omit<NewRun, "wakeAt">, at: number, given?: Given): Effect.Effect<Created, JournalUnavailable> {
-    return this.driver?.create(run, at, given) ?? this.journal.create({ ...run, wakeAt: at })
+  create(run: Omit<NewRun, "wakeAt">, at: number, given?: DecodedRun): Effect.Effect<Created, JournalUnavailable> {
+    return this.worker?.create(run, at, given) ?? this.journal.create({ ...run, wakeAt: at })
   }
 
   /** Adds an observer to a run. It receives only events from this process. Returns a function that removes the observer. */
   observe(id: string, observe: Observe): () => void {
-    return this.driver?.observers.add(id, observe) ?? Function.constVoid
+    return this.worker?.observers.add(id, observe) ?? Function.constVoid
   }
 
-  /** Informs the driver of this process that a run is due at an instant. */
+  /** Informs the worker of this process that a run is due at an instant. */
   wake(at: number): void {
-    this.driver?.wake(at)
+    this.worker?.wake(at)
   }
 
   /** Reads a run from the journal. */
@@ -334,7 +334,7 @@ export class Client {
     const written = Latch.makeUnsafe()
     return Effect.gen({ self: this }, function* () {
       const { key } = yield* this.find(id)
-      const stop = this.driver?.followers.add(key, () => written.openUnsafe()) ?? Function.constVoid
+      const stop = this.worker?.followers.add(key, () => written.openUnsafe()) ?? Function.constVoid
       yield* Effect.addFinalizer(() => Effect.sync(stop))
       yield* watch(this.journal, key, written, wait)
       return written
@@ -366,11 +366,11 @@ export class Client {
     const { name: workflow } = this.graph
     const sending = this.journal.send({ workflow, id }, message)
     return Effect.flatMap(sending, (delivery): Effect.Effect<void, InboxFull | RunNotFound> => {
-      if (delivery._tag === "Sent" && this.driver?.deliver(delivery.message) === false) this.driver.wake()
+      if (delivery._tag === "Sent" && this.worker?.deliver(delivery.message) === false) this.worker.wake()
       const gone = { workflow, runId: id }
       if (delivery._tag === "NotFound") return Effect.fail(new RunNotFound(gone))
       if (delivery._tag === "Full") {
-        const reason = `Run '${id}' of workflow '${workflow}' has ${mostSignals} unread signals '${message.name}', which is the limit: send this one again later`
+        const reason = `Run '${id}' of workflow '${workflow}' has ${maxSignals} unread signals '${message.name}', which is the limit: send this one again later`
         return Effect.fail(new InboxFull({ ...gone, reason }))
       }
       return delivery._tag === "Ended" ? Effect.fail(new RunNotFound({ ...gone, hasEnded: true })) : Effect.void
@@ -474,7 +474,7 @@ export class Client {
       const called = { ...options, caller, priority }
       if (!isLeft) {
         const ended = this.run(start, input, input, called)
-        return this.driver?.whileIdle(caller, ended) ?? ended
+        return this.worker?.whileIdle(caller, ended) ?? ended
       }
       const started = this.start(start, input, input, called)
       return Effect.flatMap(this.waitFor(Effect.andThen(started, this.find(id))), (run) =>
@@ -499,7 +499,7 @@ export class Client {
         yield* this.waitFor(this.send(id, { kind: "cancel", name: "", payload: "null", at }))
       }
       const waiting = Effect.exit(this.waitFor(this.wait(id)))
-      const ended = yield* this.driver?.whileIdle(run.caller, waiting) ?? waiting
+      const ended = yield* this.worker?.whileIdle(run.caller, waiting) ?? waiting
       // The caller knows why the run has ended. It does not know yet that a compensation has failed.
       if (Exit.isFailure(ended) && ended.cause.reasons.some(isCompensationFailed)) yield* ended
     }).pipe(
@@ -526,7 +526,7 @@ export class Client {
   private waitFor<A, E>(
     effect: Effect.Effect<A, E | JournalUnavailable>
   ): Effect.Effect<A, Exclude<E, JournalUnavailable>> {
-    return this.driver?.waitFor(effect) ?? whenAvailable(this.journal, this.graph.name, effect)
+    return this.worker?.waitFor(effect) ?? whenAvailable(this.journal, this.graph.name, effect)
   }
 
   /**
@@ -534,14 +534,14 @@ export class Client {
    * before its start returns. The journal has only a copy of its error.
    */
   private ended<E = never>(id: string, starting?: Effect.Effect<Created, E>): Effect.Effect<Ended, E | Unreadable> {
-    const { driver } = this
+    const { worker } = this
     return Effect.suspend(() => {
       let ended: Ended | undefined
-      const stop = driver?.waiters.add(id, (exit) => {
+      const stop = worker?.waiters.add(id, (exit) => {
         ended = exit
       })
       // If this process executes runs, they wait for an unavailable journal. Their waiters do the same.
-      const ask = <A>(asked: Effect.Effect<A, JournalUnavailable>) => driver?.waitFor(asked) ?? asked
+      const ask = <A>(asked: Effect.Effect<A, JournalUnavailable>) => worker?.waitFor(asked) ?? asked
       const look = (): Effect.Effect<Ended, Unreadable> => {
         if (ended !== undefined) return Effect.succeed(ended)
         return Effect.flatMap(this.found(id, ask(this.journal.find(this.graph.name, id))), (run) =>
@@ -551,7 +551,7 @@ export class Client {
         )
       }
       // If the run has ended in this process, its result is known without the journal.
-      const lookWhenLeft = (key: number) => (driver === undefined ? look() : Effect.flatMap(driver.whenLeft(key), look))
+      const lookWhenLeft = (key: number) => (worker === undefined ? look() : Effect.flatMap(worker.whenLeft(key), look))
       const waiting =
         starting === undefined
           ? look()

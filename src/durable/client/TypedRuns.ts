@@ -3,7 +3,7 @@
  */
 import { DateTime, Predicate, Record } from "effect"
 import { causeLine } from "../../core/base/errorLine.ts"
-import type { NotesData } from "../../core/engine/run/visitNotes.ts"
+import type { NotesData } from "../../core/engine/run/checkpoint.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { isCell } from "../../core/graph/Store.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"

@@ -5,17 +5,17 @@
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Journal } from "../journal/Journal.ts"
 import type { EndingOf } from "../versions/completedParts.ts"
-import { driverOf } from "../worker/Driver.ts"
+import { workerOf } from "../worker/Worker.ts"
 import { Client } from "./Client.ts"
 
 /** Returns the functions that end callees of `caller` in another workflow. The owners of the callees execute that. */
-export const endingIn =
+export const firstDeadlineIn =
   (journal: Journal, caller: string): EndingOf =>
   (workflow) => {
-    const driver = driverOf(journal, workflow)
-    const graph = driver?.machine.graph ?? { ...unknown, name: workflow, version: 1 }
-    // If another process executes the callees, the driver of the caller waits for them.
-    const client = new Client(graph, journal, () => ({}), driver ?? driverOf(journal, caller))
+    const worker = workerOf(journal, workflow)
+    const graph = worker?.machine.graph ?? { ...unknown, name: workflow, version: 1 }
+    // If another process executes the callees, the worker of the caller waits for them.
+    const client = new Client(graph, journal, () => ({}), worker ?? workerOf(journal, caller))
     return {
       undo: (...given) => client.undo(...given),
       terminate: (id) => client.terminate(id)

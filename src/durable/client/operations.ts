@@ -7,7 +7,7 @@ import { originOf } from "../../core/engine/run/idempotencyKeys.ts"
 import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
 import { storeChange } from "../encoding/runStore.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
-import type { Change, LoadedRun, Message, Over, Standing } from "../journal/Journal.ts"
+import type { Change, LoadedRun, Message, Over, StatusRecord } from "../journal/Journal.ts"
 import { unblocked } from "../journal/runStatus.ts"
 import type { Client } from "./Client.ts"
 
@@ -182,7 +182,7 @@ const past = (client: Client, run: LoadedRun, seq: number) =>
 const resting = runStatuses.filter((status) => status !== "running" && status !== "undoing")
 
 /** Standing of a run that is due now. */
-const going = (now: number, rest: Partial<Standing> = {}): Standing => ({
+const going = (now: number, rest: Partial<StatusRecord> = {}): StatusRecord => ({
   ...{ status: "running", since: now, wakeAt: now, waitsFor: [], notes: undefined, reason: undefined },
   ...rest
 })
@@ -194,7 +194,10 @@ const revise = (
   action: OperatorActionName,
   needs: string,
   from: ReadonlyArray<RunStatus>,
-  changeOf: (run: LoadedRun, now: number) => (Omit<Change, "run" | "seq"> & { readonly standing: Standing }) | undefined
+  changeOf: (
+    run: LoadedRun,
+    now: number
+  ) => (Omit<Change, "run" | "seq"> & { readonly standing: StatusRecord }) | undefined
 ): Effect.Effect<void, Failure | RunNotReady> =>
   Effect.gen(function* () {
     const run = yield* client.find(id)

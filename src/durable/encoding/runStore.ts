@@ -5,8 +5,8 @@ import { Option, Record } from "effect"
 import type { CellRecord } from "../../core/types/Store.ts"
 import type { TextCodec } from "./codecs.ts"
 
-/** Name under which the journal keeps the `endings`. No key of a store has this name. */
-export const endingsCell = ""
+/** Name under which the journal keeps the `firstDeadlines`. No key of a store has this name. */
+export const firstDeadlinesCell = ""
 
 /**
  * Name under which the journal keeps values that a migrated run has stored before its next transition. Until then, the run has its old
@@ -51,11 +51,11 @@ export const writeEvents = (events: ReadonlyMap<string, WriteEvent>): Readonly<R
   )
 
 /** Values of a store, by key, with a record of the changes since the last write. */
-export class Cells extends Map<string, unknown> {
+export class StoreBuffer extends Map<string, unknown> {
   /** Keys that have changed since the last write, with the value that the journal has of each, if any. */
   private readonly written = new Map<string, Option.Option<unknown>>()
-  private keptEndings: string
-  private ownEndings: Map<string, number> | undefined
+  private storedDeadlines: string
+  private ownDeadlines: Map<string, number> | undefined
   /** Actions of operators on the run, as the store keeps them, until they are written. */
   private actions: Readonly<Record<string, string>> | undefined
   /** The last event of each key, until it is written. */
@@ -63,13 +63,13 @@ export class Cells extends Map<string, unknown> {
 
   constructor(kept: Readonly<Record<string, string>>) {
     super()
-    this.keptEndings = kept[endingsCell] ?? "{}"
+    this.storedDeadlines = kept[firstDeadlinesCell] ?? "{}"
   }
 
-  /** The `endings` of the run. Beside the store, they are the only data that a run takes from visit to visit. */
-  get endings(): Map<string, number> {
-    this.ownEndings ??= new Map(Object.entries(JSON.parse(this.keptEndings)))
-    return this.ownEndings
+  /** The `firstDeadlines` of the run. Beside the store, they are the only data that a run takes from visit to visit. */
+  get firstDeadlines(): Map<string, number> {
+    this.ownDeadlines ??= new Map(Object.entries(JSON.parse(this.storedDeadlines)))
+    return this.ownDeadlines
   }
 
   override set(name: string, value: unknown): this {
@@ -154,7 +154,7 @@ export class Cells extends Map<string, unknown> {
     isGoingOn: boolean
   ): Readonly<Record<string, string | null>> | undefined {
     const { actions, events } = this
-    if (this.written.size === 0 && this.ownEndings === undefined && actions === undefined && events === undefined)
+    if (this.written.size === 0 && this.ownDeadlines === undefined && actions === undefined && events === undefined)
       return undefined
     const texts: Array<[string, string | null]> = Object.entries({ ...actions, ...(events && writeEvents(events)) })
     this.actions = undefined
@@ -166,11 +166,12 @@ export class Cells extends Map<string, unknown> {
         if (isGoingOn) throw error
       }
     }
-    const endings = this.endings.size === 0 ? "{}" : JSON.stringify(Object.fromEntries(this.endings))
-    if (endings !== this.keptEndings) texts.push([endingsCell, endings])
+    const firstDeadlines =
+      this.firstDeadlines.size === 0 ? "{}" : JSON.stringify(Object.fromEntries(this.firstDeadlines))
+    if (firstDeadlines !== this.storedDeadlines) texts.push([firstDeadlinesCell, firstDeadlines])
     this.written.clear()
     this.events = undefined
-    this.keptEndings = endings
+    this.storedDeadlines = firstDeadlines
     return texts.length === 0 ? undefined : Object.fromEntries(texts)
   }
 }
@@ -180,8 +181,8 @@ export const readCells = (
   declared: CellRecord,
   kept: Readonly<Record<string, string>>,
   codecOf: (name: string) => TextCodec
-): Cells => {
-  const cells = new Cells(kept)
+): StoreBuffer => {
+  const cells = new StoreBuffer(kept)
   for (const [name, cell] of Object.entries(declared)) {
     if (Object.hasOwn(kept, name)) cells.set(name, codecOf(name).decode(kept[name]!))
     else if ("_tag" in cell && cell._tag === "Cell") cells.set(name, cell.initial)

@@ -1,5 +1,5 @@
 /**
- * Store of durable runs: plain data behind one small interface. The driver writes what has happened in a run, and the next owner of the
+ * Store of durable runs: plain data behind one small interface. The worker writes what has happened in a run, and the next owner of the
  * run reads it.
  *
  * A run is in one place at a time, its visits are numbered from 0, and each transition is a row. Messages from outside wait in the
@@ -11,16 +11,16 @@
 import { Context, type Effect, type Scope } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { EndedStatus, Priority, RunStatus } from "../../core/base/status.ts"
-import type { EndedLives } from "../../core/engine/run/idempotencyKeys.ts"
+import type { EndedGenerations } from "../../core/engine/run/idempotencyKeys.ts"
 
 /** Largest number of signals of one name in the inbox of a run. */
-export const mostSignals = 1000
+export const maxSignals = 1000
 
 /** Largest number of signals that `take` reads for a run. */
 export const firstSignals = 100
 
 /** Number of runs up to which a backlog is counted, so that counting a longer one takes no more time. */
-export const longestBacklog = 1000
+export const maxBacklog = 1000
 
 /** Value of `caller` if another journal stores the caller of a run. */
 export const elsewhere = -1
@@ -70,7 +70,7 @@ export interface NewRun extends RunRecord {
 }
 
 /** Properties of a run that change without a transition. */
-export interface Standing {
+export interface StatusRecord {
   readonly status: RunStatus
   /** Start of this status. */
   readonly since: number
@@ -120,8 +120,8 @@ export interface Part extends PartKey {
   /** Result of the part. For unfinished work, its name again, if it has one. For an item, the result together with the item. */
   readonly value: string
   /**
-   * Life of the work; absent for the first one. `2` is the second life of a state. `1.2` is the second life of a branch, in the first life
-   * of its state. For a target, the version of its payload may follow: `1.1.3` is the first life, in version 3.
+   * Generation of the work; absent for the first one. `2` is the second generation of a state. `1.2` is the second generation of a branch, in the first generation
+   * of its state. For a target, the version of its payload may follow: `1.1.3` is the first generation, in version 3.
    */
   readonly life?: string | undefined
   /** Whether a rollback undoes the part. */
@@ -138,8 +138,8 @@ export interface Step extends Part {
  * work are not used again. If the work is repeated, it has other idempotency keys.
  */
 export interface Over {
-  /** Lives that are over. */
-  readonly lives: EndedLives
+  /** Generations that are over. */
+  readonly lives: EndedGenerations
   /** Numbers of the parts of the visit that are about to be undone. */
   readonly parts: ReadonlyArray<number>
   /** Number of the first visit with an undone step. */
@@ -201,7 +201,7 @@ export interface Asked {
 }
 
 /** Run with all data that a process needs to continue it, however long its history is. */
-export interface LoadedRun extends RunRecord, Standing {
+export interface LoadedRun extends RunRecord, StatusRecord {
   /** Key of the run in the journal. */
   readonly key: number
   /**
@@ -252,7 +252,7 @@ export interface Change {
    * without a `wakeAt`. If the run parks and its inbox already has a message that it waits for, it is due at once. A blocked run is not:
    * the messages in its inbox have not helped it. If the run has ended, its caller receives a message.
    */
-  readonly standing?: Standing | undefined
+  readonly standing?: StatusRecord | undefined
 }
 
 /**
@@ -466,7 +466,7 @@ export interface Journal {
 
   /** Changes the standing of a run without an owner, if its status is one of `from`. Returns whether it did. */
   readonly revise: (
-    change: Change & { readonly standing: Standing },
+    change: Change & { readonly standing: StatusRecord },
     from: ReadonlyArray<RunStatus>
   ) => Effect.Effect<boolean, JournalUnavailable>
 

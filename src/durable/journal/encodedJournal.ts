@@ -3,7 +3,7 @@
  */
 import { Array, Effect, Record } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { NotesData } from "../../core/engine/run/visitNotes.ts"
+import type { NotesData } from "../../core/engine/run/checkpoint.ts"
 import type {
   Change,
   Journal,
@@ -13,7 +13,7 @@ import type {
   NewMessage,
   NewRun,
   Part,
-  Standing,
+  StatusRecord,
   Step,
   Visit
 } from "./Journal.ts"
@@ -179,7 +179,7 @@ const calledOnce = <A>(call: () => Effect.Effect<A, JournalUnavailable>): Effect
  * Applies a codec to the reason of a standing, as the reason may contain parts of a payload. If a run was blocked while it was undone, its
  * notes also have a reason.
  */
-const through = <S extends Standing>(standing: S, codec: (text: string) => string): S => {
+const through = <S extends StatusRecord>(standing: S, codec: (text: string) => string): S => {
   const { notes, reason } = standing
   const { undoing, ...rest } = JSON.parse(notes ?? "{}") as Partial<NotesData>
   const why = undoing?.reason

@@ -1,10 +1,10 @@
 /** Rules for the status of a run and for the time when it is due, shared by all journals. */
 
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
-import { beginningAt, type NotesData, noNotes } from "../../core/engine/run/visitNotes.ts"
-import type { Change, LoadedRun, Message, NewRun, Standing } from "./Journal.ts"
+import { beginningAt, type NotesData, noNotes } from "../../core/engine/run/checkpoint.ts"
+import type { Change, LoadedRun, Message, NewRun, StatusRecord } from "./Journal.ts"
 
-export const standingOf = ({ startedAt, wakeAt }: NewRun): Standing => {
+export const initialStatus = ({ startedAt, wakeAt }: NewRun): StatusRecord => {
   const rest = { since: startedAt, wakeAt, waitsFor: [], reason: undefined }
   return wakeAt === undefined || wakeAt <= startedAt
     ? { ...rest, status: "running", notes: undefined }
@@ -12,19 +12,19 @@ export const standingOf = ({ startedAt, wakeAt }: NewRun): Standing => {
 }
 
 /** Standing of a run that the present code cannot continue. */
-export const blocked = ({ notes, reason, status }: LoadedRun, since: number, why: string): Standing => {
+export const blocked = ({ notes, reason, status }: LoadedRun, since: number, why: string): StatusRecord => {
   const undoing: NotesData = { ...noNotes, undoing: { reason } }
   const kept = status === "undoing" ? JSON.stringify(undoing) : notes
   return { status: "blocked", since, wakeAt: undefined, waitsFor: [], notes: kept, reason: why }
 }
 
 /** Standing of a run that was terminated. */
-export const terminated = (since: number): Standing => ({
+export const terminated = (since: number): StatusRecord => ({
   ...{ status: "cancelled", since, wakeAt: undefined, waitsFor: [], notes: undefined, reason: undefined }
 })
 
 /** Standing with which a blocked run continues: the one that it had before. */
-export const unblocked = ({ notes }: LoadedRun, now: number): Standing => {
+export const unblocked = ({ notes }: LoadedRun, now: number): StatusRecord => {
   const { undoing } = JSON.parse(notes ?? "{}") as Partial<NotesData>
   const due = { since: now, wakeAt: now, waitsFor: [] }
   return undoing === undefined
@@ -33,7 +33,7 @@ export const unblocked = ({ notes }: LoadedRun, now: number): Standing => {
 }
 
 /** Standing of a run that waits behind other runs of its queue. It wakes at its deadline, which may come first. */
-export const queued = ({ deadline, notes }: LoadedRun, since: number): Standing => ({
+export const queued = ({ deadline, notes }: LoadedRun, since: number): StatusRecord => ({
   ...{ status: "queued", since, wakeAt: deadline, waitsFor: [], notes, reason: undefined }
 })
 
@@ -56,26 +56,26 @@ export const hasBegun = (run: LoadedRun): boolean =>
 export const endsAtExit = ({ standing }: Change): boolean => standing?.status === "done"
 
 /** Whether old visits of a run with this status may be deleted. A retry goes back to the first visit with an undone step. */
-export const mayBeTrimmed = ({ status }: Pick<Standing, "status">): boolean => trimmedStatuses.includes(status)
+export const mayBeTrimmed = ({ status }: Pick<StatusRecord, "status">): boolean => trimmedStatuses.includes(status)
 
 /** Statuses of runs whose old visits may be deleted. */
 export const trimmedStatuses: ReadonlyArray<RunStatus> = ["running", "waiting", "queued", "paused"]
 
 /** Whether a run with this status continues as soon as it gets a slot of its queue. */
-export const isInQueue = ({ status }: Standing): boolean => status === "queued" || status === "running"
+export const isInQueue = ({ status }: StatusRecord): boolean => status === "queued" || status === "running"
 
 /** Whether a run with this status lets other runs of its queue begin. */
-export const letsOthersGoOn = ({ status }: Standing): boolean =>
+export const letsOthersGoOn = ({ status }: StatusRecord): boolean =>
   isEnded(status) || status === "queued" || status === "paused" || status === "blocked"
 
 /** Standing of a waiting run that has to check again what it waits for. */
-export const woken = ({ notes, reason, since, status, waitsFor }: LoadedRun, now: number): Standing => ({
+export const woken = ({ notes, reason, since, status, waitsFor }: LoadedRun, now: number): StatusRecord => ({
   ...{ status, since, waitsFor, notes, reason },
   wakeAt: now
 })
 
 /** Whether a run with this standing has an owner, or needs one to continue. */
-export const isWorkedOn = ({ status, wakeAt }: Standing): boolean =>
+export const isWorkedOn = ({ status, wakeAt }: StatusRecord): boolean =>
   wakeAt === undefined && (status === "running" || status === "undoing")
 
 /** Whether a message is a signal, with or without a reply. */
@@ -88,17 +88,17 @@ export type Waking = Pick<Message, "kind" | "name" | "at">
  * Time at which a run is due that its owner has just given up, with these messages in its inbox. The messages of a blocked run do not
  * count: they have not helped it.
  */
-export const dueWhenLeft = (standing: Standing, inbox: ReadonlyArray<Waking>): number | undefined =>
+export const dueWhenLeft = (standing: StatusRecord, inbox: ReadonlyArray<Waking>): number | undefined =>
   dueAt(standing, standing.status === "blocked" ? [] : inbox)
 
 /** Time at which a run without an owner is due, from its standing and its messages. */
-export const dueAt = (standing: Standing, inbox: ReadonlyArray<Waking>): number | undefined => {
+export const dueAt = (standing: StatusRecord, inbox: ReadonlyArray<Waking>): number | undefined => {
   const { since, wakeAt } = standing
   const at = isWorkedOn(standing) ? since : inbox.find((message) => wakes(standing, message))?.at
   return at === undefined || wakeAt === undefined ? (at ?? wakeAt) : Math.min(at, wakeAt)
 }
 
-const wakes = ({ status, waitsFor }: Standing, { kind, name }: Waking): boolean => {
+const wakes = ({ status, waitsFor }: StatusRecord, { kind, name }: Waking): boolean => {
   if (isEnded(status)) return false
   if (status === "paused" || status === "blocked") return kind === "cancel" || kind === "terminate"
   return (kind !== "signal" && kind !== "ended") || waitsFor.includes(name)

@@ -65,7 +65,7 @@ export const moveOf = ({ tags: names }: QueueLimits, run: LoadedRun): Move | und
 /** Access to a queue within a transaction of a journal. */
 export interface Queue {
   /** Number of runs that have a slot. */
-  readonly places: () => number
+  readonly usedSlots: () => number
   /** Key of the next run in the order of the starts; `undefined` if that run is not queued. */
   readonly next: () => number | undefined
   /** Number of runs that have a slot, but have not been taken by a process since. */
@@ -82,7 +82,7 @@ export interface Queue {
 
 /** Lets the next runs of a queue begin, as far as its limits allow. */
 export const admit = ({ concurrency, rate }: QueueLimits, queue: Queue, now: number): void => {
-  const free = concurrency === undefined ? Number.POSITIVE_INFINITY : concurrency - queue.places()
+  const free = concurrency === undefined ? Number.POSITIVE_INFINITY : concurrency - queue.usedSlots()
   for (let admitted = 0; admitted < free; admitted++) {
     const next = queue.next()
     if (next === undefined) return

@@ -7,7 +7,7 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyFunction } from "../../core/types/Result.ts"
 import { type Codecs, codecsOf, type TextCodec } from "../encoding/codecs.ts"
 import { isDone, readItem, textOf } from "../encoding/keptItems.ts"
-import { endingsCell, type SeparateStore, separateCell } from "../encoding/runStore.ts"
+import { firstDeadlinesCell, type SeparateStore, separateCell } from "../encoding/runStore.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
 import type { AnyMigration } from "./Migration.ts"
 
@@ -21,13 +21,13 @@ export class Migrations {
   /** The versions whose runs can continue, the present one first. */
   readonly versions: ReadonlyArray<number>
   /** Migrations by the version from which they lead. */
-  private readonly steps: ReadonlyMap<number, Step>
+  private readonly steps: ReadonlyMap<number, VersionStep>
   private readonly signals: ReadonlySet<string>
   private readonly places: ReadonlySet<string>
   private readonly codecs: Codecs
 
   constructor(graph: Graph, migrations: ReadonlyArray<AnyMigration>, codecs: Codecs) {
-    this.steps = new Map(migrations.map((migration) => [migration.from.version, new Step(migration)]))
+    this.steps = new Map(migrations.map((migration) => [migration.from.version, new VersionStep(migration)]))
     this.versions = [graph.version, ...[...this.steps.keys()].sort((a, b) => b - a)]
     this.signals = new Set(graph.signals.map(({ name }) => name))
     this.places = new Set(graph.places.map(({ name }) => name))
@@ -138,7 +138,7 @@ export class Migrations {
   }
 
   /** Returns the migrations from the version of a run to the present one. Throws if an older version has no migration. */
-  private leadingFrom(version: number): ReadonlyArray<Step> {
+  private leadingFrom(version: number): ReadonlyArray<VersionStep> {
     if (this.versions.includes(version)) return this.from(version)
     throw new Error(
       `No migration from version ${version} to ${this.versions[0]}: add one to \`migrations\` of \`Durable.layer\``
@@ -146,7 +146,7 @@ export class Migrations {
   }
 
   /** Returns the migrations from a version to the present one, in order. */
-  private from(version: number): ReadonlyArray<Step> {
+  private from(version: number): ReadonlyArray<VersionStep> {
     const step = this.steps.get(version)
     return step === undefined ? [] : [step, ...this.from(step.version)]
   }
@@ -166,7 +166,7 @@ interface Stay {
   readonly payload: string
 }
 
-class Step {
+class VersionStep {
   /** Version to which the migration leads. */
   readonly version: number
   private readonly migration: AnyMigration
@@ -273,7 +273,7 @@ class Step {
   /** Values of the store keys that still exist. */
   cells(cells: Past["cells"]): Past["cells"] {
     const kept = Object.entries(cells).flatMap(([name, text]) => {
-      if (name === endingsCell) return [[name, text]]
+      if (name === firstDeadlinesCell) return [[name, text]]
       return Object.hasOwn(this.migration.to.cells, name) ? [[name, this.cell(name, text)]] : []
     })
     return Object.fromEntries(kept)
@@ -287,13 +287,13 @@ class Step {
 
 /** Renames a state in the store of a run, so that its deadlines that count from the first visit are kept. */
 const renamed = (cells: Past["cells"], before: string, now: string): Past["cells"] => {
-  const text = cells[endingsCell]
+  const text = cells[firstDeadlinesCell]
   if (before === now || text === undefined) return cells
   const isOwn = ([name]: readonly [string, unknown]) => name === before || name.startsWith(`${before}/after/`)
   const ends = Object.entries(JSON.parse(text))
   const own = ends.filter(isOwn).map(([name, end]) => [now + name.slice(before.length), end] as const)
   const others = ends.filter((end) => !isOwn(end))
-  return { ...cells, [endingsCell]: JSON.stringify(Object.fromEntries([...others, ...own])) }
+  return { ...cells, [firstDeadlinesCell]: JSON.stringify(Object.fromEntries([...others, ...own])) }
 }
 
 /** Returns the case for a name. Properties that every object inherits are no cases. */

@@ -3,22 +3,22 @@ import { Result } from "effect"
 import { errorLine, messageOf } from "../../core/base/errorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Codecs } from "../encoding/codecs.ts"
-import { type Cells, readCells } from "../encoding/runStore.ts"
+import { readCells, type StoreBuffer } from "../encoding/runStore.ts"
 import { firstSignals, type LoadedRun } from "../journal/Journal.ts"
 import { checkValue } from "./completedParts.ts"
 import type { Migrations } from "./Migrations.ts"
 
 /** Decoded data of a run that this process has just started. It need not be decoded again. */
-export interface Given {
+export interface DecodedRun {
   readonly input: unknown
   readonly payload: unknown
 }
 
 /** A run that can continue, with its decoded data. */
-export interface ReadableRun extends Given {
+export interface ReadableRun extends DecodedRun {
   /** The run in the present version. */
   readonly run: LoadedRun
-  readonly cells: Cells
+  readonly cells: StoreBuffer
   /** Whether the journal may have more signals of the run than were read with it. */
   readonly hasMoreSignals: boolean
 }
@@ -45,7 +45,7 @@ export class Reader {
   }
 
   /** Reads a run, or returns the reason why it cannot continue. */
-  read(loaded: LoadedRun, given?: Given): Result.Result<ReadableRun, string> {
+  read(loaded: LoadedRun, given?: DecodedRun): Result.Result<ReadableRun, string> {
     const { codecs, graph } = this
     return Result.try({
       try: () => {

@@ -7,7 +7,7 @@ import { type CalledRun, calleesOf, findUndo, undoOfRun } from "../../core/engin
 import { StateVisit } from "../../core/engine/contexts.ts"
 import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
 import { restored } from "../../core/engine/run/frame.ts"
-import { type Life, lifeOfCallee } from "../../core/engine/run/idempotencyKeys.ts"
+import { type Generation, generationOfCallee } from "../../core/engine/run/idempotencyKeys.ts"
 import { itemAgain, labelItem } from "../../core/engine/split/items.ts"
 import type { GraphWork } from "../../core/graph/Graph.ts"
 import type { Callee, Compensation, Spec } from "../../core/graph/Spec.ts"
@@ -40,19 +40,19 @@ export class Parts {
   }
 
   /** Writes a step that may have to be undone. */
-  write({ life, produced, undo: { callee, kind, state, target } }: CompletedStep, key: PartKey, run: Run): Step {
-    const part = { ...key, state, kind, life: writeLife(life), undo: true }
+  write({ generation, produced, undo: { callee, kind, state, target } }: CompletedStep, key: PartKey, run: Run): Step {
+    const part = { ...key, state, kind, generation: writeGeneration(generation), undo: true }
     if (target !== undefined) {
       const value = this.codecs.payload(target).encode(produced)
       // The visit may be of an older version than the payload that its step has produced.
       const [version, ...older] = this.migrations.versions
-      return { ...part, name: target, value, life: writeLife(life, older.length > 0 ? version : undefined) }
+      return { ...part, name: target, value, life: writeGeneration(generation, older.length > 0 ? version : undefined) }
     }
     // Without a target, the step is a branch, a callee, or unfinished work. All of these have the form of a branch.
     const branch = produced as CompletedBranch
     const name = branch.named?.name ?? ""
     if (kind === "run") return { ...part, name, value: JSON.stringify(callee) }
-    if (kind === "branch") return { ...this.writeBranch(state, branch, life, key, run), undo: true }
+    if (kind === "branch") return { ...this.writeBranch(state, branch, generation, key, run), undo: true }
     return {
       ...part,
       name,
@@ -61,14 +61,20 @@ export class Parts {
   }
 
   /** Writes a branch whose value is stored, whether or not the branch may have to be undone. */
-  writeBranch(state: string, branch: CompletedBranch, life: Life | undefined, key: PartKey, run: Run): Step {
+  writeBranch(
+    state: string,
+    branch: CompletedBranch,
+    generation: Generation | undefined,
+    key: PartKey,
+    run: Run
+  ): Step {
     const name = branch.named!.name
     const undo = findUndo(state, this.specs.get(state)!, "branch", name) !== undefined
     const text = this.codecOf(state, name).encode(branch.value)
     const kept = isItem(branch, run)
       ? ({ kind: "item", value: writeItem(branch, text) } as const)
       : ({ kind: "branch", value: text } as const)
-    return { ...key, ...kept, state, name, life: writeLife(life), undo }
+    return { ...key, ...kept, state, name, life: writeGeneration(generation), undo }
   }
 
   valueOf(part: Part): unknown {
@@ -83,7 +89,7 @@ export class Parts {
   /** Reads a step of a run. `visit` is the visit that the step belongs to. If the step cannot be read, its compensation fails. */
   read(stored: Step, visit: Visit | undefined, run: Run): CompletedStep {
     const { kind, n, seq } = stored
-    const place = { kept: { seq, n }, frame: restored, life: readLife(stored) }
+    const place = { kept: { seq, n }, frame: restored, generation: readGeneration(stored) }
     if (kind === "run") {
       const { name: id } = stored
       const value: CalledRun = { id, mayBeMissing: seq === run.seq }
@@ -186,8 +192,11 @@ const isItem = ({ label }: CompletedBranch, { format }: Run): boolean => label.i
 /** Whether a part is the whole work of its state, without a name. */
 const isWhole = ({ kind, value }: Pick<Part, "kind" | "value">): boolean => kind === "unfinished" && value === "null"
 
-/** Writes the life that a step belongs to; `undefined` for the first life. The life may have the version of the step behind it. */
-const writeLife = ({ branch, number, state }: Life = { state: 1, number: 1 }, version?: number): string | undefined => {
+/** Writes the generation that a step belongs to; `undefined` for the first generation. The generation may have the version of the step behind it. */
+const writeGeneration = (
+  { branch, number, state }: Generation = { state: 1, number: 1 },
+  version?: number
+): string | undefined => {
   if (version !== undefined) return `${state}.${number}.${version}`
   if (state === 1 && number === 1) return undefined
   return branch === undefined ? String(number) : `${state}.${number}`
@@ -199,10 +208,10 @@ const versionOf = ({ life }: Step): number | undefined => {
   return version === undefined ? undefined : Number(version)
 }
 
-/** Reads the life that a part belongs to. */
-export const readLife = (part: Part): Life => {
+/** Reads the generation that a part belongs to. */
+export const readGeneration = (part: Part): Generation => {
   const { kind, life = "1.1", name } = part
-  if (kind === "run") return lifeOfCallee(name)
+  if (kind === "run") return generationOfCallee(name)
   const [state = 1, number = state] = life.split(".").map(Number)
   return kind === "target" || isWhole(part) ? { state, number } : { state, branch: { name }, number }
 }

@@ -3,19 +3,19 @@
  * visit continues with the parts that it needs again. It undoes the others.
  */
 import type { BegunStep, CompletedBranch, CompletedStep } from "../../core/engine/model.ts"
-import { first, type Life, type Named } from "../../core/engine/run/idempotencyKeys.ts"
+import { first, type Generation, type Named } from "../../core/engine/run/idempotencyKeys.ts"
 import type { Part, PartKey } from "../journal/Journal.ts"
 
 export class RecoveredParts {
-  /** Completed branches, by life, until their values are needed. */
+  /** Completed branches, by generation, until their values are needed. */
   private readonly done = new Map<string, Part>()
   /** Unfinished work and called runs. The first equal step that starts again continues each of them. */
   private readonly begun = new Set<BegunStep>()
-  /** Lives that have started again. */
+  /** Generations that have started again. */
   private readonly again = new Set<string>()
 
-  addDone(branch: Part, life: Life): void {
-    this.done.set(nameOfLife(life), branch)
+  addDone(branch: Part, generation: Generation): void {
+    this.done.set(nameOfGeneration(generation), branch)
   }
 
   addBegun(step: BegunStep): void {
@@ -26,15 +26,15 @@ export class RecoveredParts {
     return this.done.size + this.begun.size === 0
   }
 
-  beginLife(life: Life | undefined): void {
+  beginGeneration(generation: Generation | undefined): void {
     // Most visits have no recovered parts, and it takes time to build the name of an item.
-    if (!this.isEmpty) this.again.add(nameOfLife(life))
+    if (!this.isEmpty) this.again.add(nameOfGeneration(generation))
   }
 
-  /** Removes and returns the completed part of a branch's life. A later attempt of the branch executes it again. */
-  takeDone(life: Life | undefined): Part | undefined {
+  /** Removes and returns the completed part of a branch's generation. A later attempt of the branch executes it again. */
+  takeDone(generation: Generation | undefined): Part | undefined {
     if (this.done.size === 0) return undefined
-    const name = nameOfLife(life)
+    const name = nameOfGeneration(generation)
     const part = this.done.get(name)
     this.done.delete(name)
     return part
@@ -54,24 +54,29 @@ export class RecoveredParts {
 
   /** Id of the run that a branch, or the state itself, had called. */
   calleeOf(branch: Named | undefined): string | undefined {
-    const called = [...this.begun].find(({ life, undo }) => undo.kind === "run" && life?.branch?.name === branch?.name)
+    const called = [...this.begun].find(
+      ({ generation, undo }) => undo.kind === "run" && generation?.branch?.name === branch?.name
+    )
     return called && nameOf(called)
   }
 
   /** Unfinished steps that no new step has continued. */
   get abandoned(): ReadonlyArray<BegunStep> {
-    return [...this.begun].filter(({ life, undo }) => undo.kind === "run" || !this.again.has(nameOfLife(life)))
+    return [...this.begun].filter(
+      ({ generation, undo }) => undo.kind === "run" || !this.again.has(nameOfGeneration(generation))
+    )
   }
 
   /** Completed branches that have a compensation and have not started again. */
   get unasked(): ReadonlyArray<PartKey> {
-    return [...this.done].flatMap(([life, part]) => (part.undo && !this.again.has(life) ? part : []))
+    return [...this.done].flatMap(([generation, part]) => (part.undo && !this.again.has(generation) ? part : []))
   }
 }
 
 const nameOf = ({ produced }: CompletedStep): string | undefined => (produced as CompletedBranch).named?.name
 
-const nameOfLife = ({ branch, number }: Life = first): string => JSON.stringify([branch?.name, number])
+const nameOfGeneration = ({ branch, number }: Generation = first): string => JSON.stringify([branch?.name, number])
 
-/** Returns a name that distinguishes steps: the id of a called run, or the life of other work. */
-const workOf = (step: CompletedStep): string => (step.undo.kind === "run" ? nameOf(step)! : nameOfLife(step.life))
+/** Returns a name that distinguishes steps: the id of a called run, or the generation of other work. */
+const workOf = (step: CompletedStep): string =>
+  step.undo.kind === "run" ? nameOf(step)! : nameOfGeneration(step.generation)

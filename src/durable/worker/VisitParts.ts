@@ -4,22 +4,22 @@
  */
 import { Cause, Effect, Option } from "effect"
 import type { BegunStep, CompletedBranch, CompletedStep, PartJournal } from "../../core/engine/model.ts"
-import { calleeIdOf, type Life, Lives } from "../../core/engine/run/idempotencyKeys.ts"
+import type { Checkpoint } from "../../core/engine/run/checkpoint.ts"
+import { calleeIdOf, type Generation, Generations } from "../../core/engine/run/idempotencyKeys.ts"
 import type { Received } from "../../core/engine/run/mailbox.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
-import type { Notes } from "../../core/engine/run/visitNotes.ts"
 import { isDone } from "../encoding/keptItems.ts"
 import type { Change, LoadedRun, Over, Part, PartKey, Visit } from "../journal/Journal.ts"
-import { readLife } from "../versions/completedParts.ts"
+import { readGeneration } from "../versions/completedParts.ts"
 import { RecoveredParts } from "./RecoveredParts.ts"
 import { stepsToUndo, type UndoHost } from "./stepsToUndo.ts"
 
 /** The run to which the parts belong. */
-interface Owner {
+interface PartsRun {
   readonly key: number
   readonly run: Run
   readonly seq: number
-  readonly notes: Notes
+  readonly notes: Checkpoint
   write(change: Pick<Change, "parts" | "settled" | "taken">): Effect.Effect<void>
 }
 
@@ -28,7 +28,7 @@ const none: ReadonlyArray<never> = []
 
 export class VisitParts implements PartJournal {
   private readonly host: UndoHost
-  private readonly owner: Owner
+  private readonly owner: PartsRun
   count: number
   /** Whether this process has written the value of a branch in the present visit. */
   hasKept = false
@@ -36,8 +36,8 @@ export class VisitParts implements PartJournal {
   private recovered: RecoveredParts | undefined
   /** The part `over` of the visit, as it is written: what was undone, or is about to be. `undefined` while there is none. */
   private over: (Over & { readonly key: PartKey }) | undefined
-  /** Lives whose callees have failed, until the failures are written. */
-  private failedLives: ReadonlyArray<Life> = none
+  /** Generations whose callees have failed, until the failures are written. */
+  private failedGenerations: ReadonlyArray<Generation> = none
   /** Number of runs that the visit had called before its restart. Only runs of format 1 need it. */
   private calls = 0
   /** Steps in the last change for the journal, in case the journal does not write it. */
@@ -48,7 +48,7 @@ export class VisitParts implements PartJournal {
   private tried: Set<string> | undefined
 
   /** `count` is the number of parts that ended attempts have left. */
-  constructor(host: UndoHost, owner: Owner, { parts }: Pick<LoadedRun, "parts">, count: number) {
+  constructor(host: UndoHost, owner: PartsRun, { parts }: Pick<LoadedRun, "parts">, count: number) {
     this.host = host
     this.owner = owner
     this.count = count
@@ -72,16 +72,17 @@ export class VisitParts implements PartJournal {
     if (kind === "over" || kind === "reply" || over?.parts.includes(n)) return
     if (kind === "unfinished" || kind === "run") {
       // If work around this part is discarded before the part starts again, this part is undone with it.
-      const { frame, kept, life, produced, undo } = host.parts.read({ ...part, kind }, visit, run)
+      const { frame, storedAs, generation, produced, undo } = host.parts.read({ ...part, kind }, visit, run)
       const by = notes.over.get(n)
       const within = by === undefined ? frame : notes.leftBy(by)
-      const step = run.steps.begin(undo, produced as CompletedBranch, within, life, kept)
+      const step = run.steps.begin(undo, produced as CompletedBranch, within, generation, storedAs)
       if (by === undefined) this.recovered.addBegun(step)
-      if (kind === "run" && run.format === 1) this.calls = Math.max(this.calls, life!.state - 1, life!.number - 1)
+      if (kind === "run" && run.format === 1)
+        this.calls = Math.max(this.calls, generation!.state - 1, generation!.number - 1)
     }
     // The branch is registered again when its value is needed. Parts of ended attempts are left out: the next attempt executes the branch
     // again.
-    else if (isDone(part) && n >= notes.parts) this.recovered.addDone(part, readLife(part))
+    else if (isDone(part) && n >= notes.parts) this.recovered.addDone(part, readGeneration(part))
   }
 
   /** Removes the parts of the ended visit, because the next one has started. */
@@ -90,44 +91,44 @@ export class VisitParts implements PartJournal {
     this.hasKept = false
     this.recovered = undefined
     this.over = undefined
-    this.failedLives = none
+    this.failedGenerations = none
     this.calls = 0
   }
 
-  get lives(): Lives | undefined {
-    return this.over && new Lives(this.over.lives)
+  get generations(): Generations | undefined {
+    return this.over && new Generations(this.over.lives)
   }
 
-  calleeIdOf(life: Life): string {
+  calleeIdOf(generation: Generation): string {
     const { calls, owner, recovered } = this
     const { run, seq } = owner
-    if (run.format > 1) return calleeIdOf(run.origin, seq, life)
+    if (run.format > 1) return calleeIdOf(run.origin, seq, generation)
     // In format 1, the callees of a state are numbered by its attempts. The attempts before the last one have failed.
-    const state = Math.max(life.state + calls, run.attempt)
-    return recovered?.calleeOf(life.branch) ?? calleeIdOf(run.origin, seq, { ...life, state })
+    const state = Math.max(generation.state + calls, run.attempt)
+    return recovered?.calleeOf(generation.branch) ?? calleeIdOf(run.origin, seq, { ...generation, state })
   }
 
-  beginLife(life: Life | undefined): void {
-    this.recovered?.beginLife(life)
+  beginGeneration(generation: Generation | undefined): void {
+    this.recovered?.beginGeneration(generation)
   }
 
-  valueOf(life: Life | undefined): Option.Option<{ readonly value: unknown; readonly key: PartKey }> {
-    const done = this.recovered?.takeDone(life)
+  valueOf(generation: Generation | undefined): Option.Option<{ readonly value: unknown; readonly key: PartKey }> {
+    const done = this.recovered?.takeDone(generation)
     return done === undefined ? Option.none() : Option.some({ value: this.host.parts.valueOf(done), key: done })
   }
 
   keep(
     state: string,
     branch: CompletedBranch,
-    life: Life | undefined,
+    generation: Generation | undefined,
     signal: Received | undefined
   ): Effect.Effect<PartKey> {
     return Effect.suspend(() => {
       const { host, owner } = this
       const key = this.newKey()
-      const parts = [host.parts.writeBranch(state, branch, life, key, owner.run)]
+      const parts = [host.parts.writeBranch(state, branch, generation, key, owner.run)]
       this.hasKept = true
-      return Effect.as(owner.write({ parts, taken: signal && [signal.place] }), key)
+      return Effect.as(owner.write({ parts, taken: signal && [signal.number] }), key)
     })
   }
 
@@ -139,16 +140,16 @@ export class VisitParts implements PartJournal {
     return Effect.suspend(() => {
       const { host, owner, recovered } = this
       const before = recovered?.takeBegun(step)
-      step.kept = before?.kept ?? this.newKey()
-      if (before === undefined) return owner.write({ parts: [host.parts.write(step, step.kept, owner.run)] })
+      step.storedAs = before?.storedAs ?? this.newKey()
+      if (before === undefined) return owner.write({ parts: [host.parts.write(step, step.storedAs, owner.run)] })
       owner.run.steps.finish(before)
       return Effect.void
     })
   }
 
-  ended({ kept }: BegunStep, hasFinished: boolean): void {
+  ended({ storedAs }: BegunStep, hasFinished: boolean): void {
     // `register` has set the key before the step started.
-    const { n, seq } = kept!
+    const { n, seq } = storedAs!
     if (hasFinished) this.finished = [...this.finished, { seq, n }]
     else this.owner.notes.giveUp(n)
   }
@@ -167,7 +168,7 @@ export class VisitParts implements PartJournal {
    */
   takeCompleted(unwritten?: Array<CompletedStep>): ReadonlyArray<Part> | undefined {
     const { host, owner } = this
-    const completed = owner.run.rollback?.takeCompleted().filter(({ kept }) => kept === undefined)
+    const completed = owner.run.rollback?.takeCompleted().filter(({ storedAs }) => storedAs === undefined)
     this.given = completed ?? none
     return completed?.flatMap((step) => {
       try {
@@ -191,11 +192,11 @@ export class VisitParts implements PartJournal {
     const { owner, recovered } = this
     if (recovered === undefined || recovered.isEmpty) return undefined
     // The work of the state itself has ended.
-    recovered.beginLife(owner.run.lifeOf(undefined, undefined))
+    recovered.beginGeneration(owner.run.generationOf(undefined, undefined))
     const { abandoned, unasked } = recovered
     this.recovered = undefined
     for (const step of abandoned) owner.run.steps.finish(step)
-    const left = [...abandoned.map(({ kept }) => kept!), ...unasked]
+    const left = [...abandoned.map(({ storedAs }) => storedAs!), ...unasked]
     return left.length === 0 ? undefined : this.undo(left, Cause.interrupt())
   }
 
@@ -212,7 +213,7 @@ export class VisitParts implements PartJournal {
     const names = new Set(left.map(nameOf))
     return Effect.flatMap(stepsToUndo(this.host, key, run), (steps) =>
       run.undoLeft(
-        steps.filter(({ kept }) => names.has(nameOf(kept!))),
+        steps.filter(({ storedAs }) => names.has(nameOf(storedAs!))),
         cause
       )
     )
@@ -222,36 +223,36 @@ export class VisitParts implements PartJournal {
   get toUndo(): Effect.Effect<ReadonlyArray<CompletedStep>> {
     const { key, run } = this.owner
     return Effect.map(stepsToUndo(this.host, key, run), (steps) =>
-      steps.filter(({ kept }) => kept === undefined || !this.tried?.has(nameOf(kept)))
+      steps.filter(({ storedAs }) => storedAs === undefined || !this.tried?.has(nameOf(storedAs)))
     )
   }
 
   undoing(
     steps: ReadonlyArray<CompletedStep>,
-    lives: ReadonlyArray<Life>,
+    generations: ReadonlyArray<Generation>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined {
     const { host, over, owner } = this
     const { seq } = owner
     const written = steps.flatMap((step) => this.writeStep(step))
-    const keys = steps.flatMap(({ kept }) => kept ?? [])
+    const keys = steps.flatMap(({ storedAs }) => storedAs ?? [])
     this.tried ??= new Set()
     for (const key of keys) this.tried.add(nameOf(key))
     const parts = keys.flatMap((key) => (key.seq === seq && !over?.parts.includes(key.n) ? key.n : []))
     const from = Math.min(over?.from ?? seq, ...keys.map(({ seq }) => seq))
-    if (lives.length === 0 && parts.length === 0 && from === (over?.from ?? seq)) return undefined
+    if (generations.length === 0 && parts.length === 0 && from === (over?.from ?? seq)) return undefined
     const now = { parts: [...(over?.parts ?? []), ...parts], from, cause: host.codecs.cause.encode(cause) }
-    const { part, settled } = this.replaceOver(now, lives)
+    const { part, settled } = this.replaceOver(now, generations)
     return owner.write({ parts: [...written, part], settled })
   }
 
   /** Gives a key to a step that is about to be undone, if it has none. Returns the part to write for it. */
   private writeStep(step: CompletedStep): ReadonlyArray<Part> {
-    if (step.kept !== undefined) return []
+    if (step.storedAs !== undefined) return []
     try {
       const key = this.newKey()
       const part = this.host.parts.write(step, key, this.owner.run)
-      step.kept = key
+      step.storedAs = key
       return [part]
     } catch {
       // This process undoes the step, although it cannot be encoded. If the process dies before that, no other process can undo it.
@@ -260,12 +261,12 @@ export class VisitParts implements PartJournal {
   }
 
   /** Replaces the part `over` of the present visit. Returns the change to write. */
-  private replaceOver(now: Omit<Over, "lives">, ended: ReadonlyArray<Life>) {
+  private replaceOver(now: Omit<Over, "lives">, ended: ReadonlyArray<Generation>) {
     const { over, owner } = this
-    const lives = new Lives(over?.lives)
-    for (const life of ended) lives.end(life)
+    const generations = new Generations(over?.lives)
+    for (const generation of ended) generations.end(generation)
     const key = this.newKey()
-    const value = { ...now, lives: lives.data } satisfies Over
+    const value = { ...now, lives: generations.data } satisfies Over
     this.over = { ...value, key }
     const { state } = owner.run
     const part: Part = { ...key, state, kind: "over", name: "", value: JSON.stringify(value), undo: false }
@@ -276,24 +277,27 @@ export class VisitParts implements PartJournal {
     const { over, owner, recovered } = this
     recovered?.forget(step)
     // A step without a key was never written. So there is nothing to update in the journal.
-    if (step.kept === undefined) return Effect.void
-    const { n, seq } = step.kept
+    if (step.storedAs === undefined) return Effect.void
+    const { n, seq } = step.storedAs
     owner.notes.over.delete(n)
     if (over !== undefined && seq === owner.seq) this.over = { ...over, parts: over.parts.filter((part) => part !== n) }
     return owner.write({ settled: [{ seq, n }] })
   }
 
-  failed(life: Life): void {
-    this.failedLives = [...this.failedLives, life]
+  failed(generation: Generation): void {
+    this.failedGenerations = [...this.failedGenerations, generation]
   }
 
-  /** Returns the changes for lives whose callees have failed. They are written as soon as the visit waits or ends. */
-  takeFailedLives(): Pick<Change, "parts" | "settled"> {
-    const { failedLives, host, over, owner } = this
-    if (failedLives.length === 0) return {}
-    this.failedLives = none
+  /** Returns the changes for generations whose callees have failed. They are written as soon as the visit waits or ends. */
+  takeFailedGenerations(): Pick<Change, "parts" | "settled"> {
+    const { failedGenerations, host, over, owner } = this
+    if (failedGenerations.length === 0) return {}
+    this.failedGenerations = none
     const now = over ?? { parts: [], from: owner.seq, cause: host.codecs.cause.encode(Cause.empty) }
-    const { part, settled } = this.replaceOver({ parts: now.parts, from: now.from, cause: now.cause }, failedLives)
+    const { part, settled } = this.replaceOver(
+      { parts: now.parts, from: now.from, cause: now.cause },
+      failedGenerations
+    )
     return { parts: [part], settled }
   }
 }

@@ -7,7 +7,7 @@ import { openStatuses } from "../../core/base/status.ts"
 import { attribute } from "../../core/engine/watch/attributeNames.ts"
 import type { Journal } from "../journal/Journal.ts"
 import { backlogAge, backlogLength, durableRuns } from "../journal/journalMetrics.ts"
-import { driverOf } from "./Driver.ts"
+import { workerOf } from "./Worker.ts"
 
 /** Counts the runs and the backlog of a workflow, and updates their metrics. */
 export const measureRuns = (journal: Journal, workflow: string): Effect.Effect<void, JournalUnavailable> =>
@@ -16,7 +16,7 @@ export const measureRuns = (journal: Journal, workflow: string): Effect.Effect<v
       Metric.update(Metric.withAttributes(gauge, { [attribute.workflow]: workflow, ...labels }), value)
     const open = yield* journal.counts(workflow, openStatuses)
     for (const status of openStatuses) yield* set(durableRuns, open[status] ?? 0, { [attribute.status]: status })
-    const ended = Object.entries(driverOf(journal, workflow)?.ended ?? {})
+    const ended = Object.entries(workerOf(journal, workflow)?.ended ?? {})
     for (const [status, runs] of ended) yield* set(durableRuns, runs, { [attribute.status]: status })
     const now = yield* Clock.currentTimeMillis
     const { length, since = now } = yield* journal.backlog(workflow, now)

@@ -18,7 +18,7 @@ import { whenAvailable } from "../journal/whenAvailable.ts"
 import { deleteEnded, deleteLater, onceTable, rowNameOf } from "./onceRows.ts"
 
 /** Parts of a task's context that `once` reads. */
-interface Given {
+interface OnceContext {
   readonly run: RunInfo
   readonly store: AnyStore
   readonly to: Targets
@@ -106,7 +106,7 @@ export const once =
   >) =>
   (context) => {
     // The types of the task describe what its function returns and needs. The context has these parts in every task.
-    const { run, store, to } = context as unknown as Given
+    const { run, store, to } = context as unknown as OnceContext
     const { key } = run
     // The id alone is not unique: another workflow may have a run with it, and a deleted run may have had it.
     const running = runOf({ store })

@@ -8,8 +8,8 @@ import type { AnyMigration } from "../versions/Migration.ts"
 import type { DurableOptions } from "./DurableOptions.ts"
 import type { Keep } from "./retention.ts"
 
-/** Options of a driver. */
-export interface DriverOptions {
+/** Options of a worker. */
+export interface WorkerOptions {
   /** Largest number of runs that execute at once. */
   readonly concurrency: number
   /** Time that runs have to end their present steps when the process stops. */
@@ -43,7 +43,7 @@ export const optionProblems = ({
   ...Object.entries(keep).flatMap(([status, kept]) => durationProblems(`\`keep.${status}\``, kept ?? 0))
 ]
 
-/** Returns the options of a driver, with defaults for missing ones. */
+/** Returns the options of a worker, with defaults for missing ones. */
 export const settingsOf = ({
   concurrency = 1000,
   keep = {},
@@ -53,7 +53,7 @@ export const settingsOf = ({
   readBack = false,
   stopWithin = "30 seconds",
   shutdownTimeout = stopWithin
-}: DurableOptions): DriverOptions => {
+}: DurableOptions): WorkerOptions => {
   const { cancelled = "30 days", done = "30 days", failed = Duration.infinity, undone = "30 days" } = keep
   return {
     ...{ concurrency, maxRecoveries, migrations, payloadLimit, readBack, visits: keep.visits },

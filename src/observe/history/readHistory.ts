@@ -206,7 +206,7 @@ class Recorder {
 
   private recordBranchEnd(run: RecordedRun, event: BranchEnd): void {
     const branch = branchOf(run, event)
-    end(branch, event.time, endings[event._tag], causeOf(event))
+    end(branch, event.time, outcomes[event._tag], causeOf(event))
     if (event._tag === "BranchSucceeded") append(this.completed, stepId(event), { run, what: branch })
   }
 
@@ -238,7 +238,7 @@ class Recorder {
       run.steps.push(undoing)
     }
     this.undoings.delete(stepId(event))
-    end(undoing, event.time, endings[event._tag], causeOf(event))
+    end(undoing, event.time, outcomes[event._tag], causeOf(event))
   }
 }
 
@@ -277,7 +277,7 @@ const straighten = (event: RunEvent, clock: Clock, beginning: number | undefined
   return { ...event, time: clock.last, ...until }
 }
 
-const endings = {
+const outcomes = {
   AttemptFailed: "failed",
   AttemptInterrupted: "interrupted",
   BranchSucceeded: "succeeded",
@@ -318,7 +318,7 @@ const recordAttempt = (
   endWait(visit, event.time)
   const attempt = attemptOf(visit, event)
   if (event._tag === "AttemptStarted") attempt.reportedAt = event.time
-  else end(attempt, event.time, endings[event._tag], causeOf(event))
+  else end(attempt, event.time, outcomes[event._tag], causeOf(event))
 }
 
 const recordRetry = (run: RecordedRun, event: EventOf<"Retried">): void => {

@@ -7,7 +7,7 @@ import type { WhyStill } from "../../durable/client/whyStalled.ts"
 import { describeAction, type OperatorAction, withoutActions } from "../../durable/encoding/actions.ts"
 import { causeCodec, eventIn } from "../../durable/encoding/codecs.ts"
 import { hidden } from "../../durable/encoding/redaction.ts"
-import { endingsCell, separateCell } from "../../durable/encoding/runStore.ts"
+import { firstDeadlinesCell, separateCell } from "../../durable/encoding/runStore.ts"
 import { isEncoded } from "../../durable/journal/encodedJournal.ts"
 import type { Journal, LoadedRun, Visit } from "../../durable/journal/Journal.ts"
 import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
@@ -99,7 +99,7 @@ export const readData = (
   { cells, version, workflow }: LoadedRun
 ): Effect.Effect<ShownData, JournalUnavailable> =>
   Effect.map(readFingerprint(journal, workflow, version), (known) => {
-    const { [endingsCell]: _, [separateCell]: __, ...all } = withoutActions(cells)
+    const { [firstDeadlinesCell]: _, [separateCell]: __, ...all } = withoutActions(cells)
     const [events, store] = Array.partition(Object.entries(all).sort(byName), ([cell, text]) => {
       const event = eventIn(cell)
       return event === undefined

@@ -15,7 +15,7 @@ const formats = ["mermaid", "dot", "svg", "json"] as const
 type Format = (typeof formats)[number]
 
 /** File endings by format. */
-const endings = {
+const extensions = {
   mermaid: [".mermaid", ".mmd"],
   dot: [".dot", ".gv"],
   svg: [".svg"],
@@ -82,12 +82,12 @@ const formatOf = (path: Path.Path, out: Option.Option<string>): Option.Option<Fo
     onNone: () => Option.some("mermaid"),
     onSome: (file) => {
       const ending = path.extname(file).toLowerCase()
-      return Option.fromUndefinedOr(formats.find((format) => endings[format].some((known) => known === ending)))
+      return Option.fromUndefinedOr(formats.find((format) => extensions[format].some((known) => known === ending)))
     }
   })
 
 const unknownEnding = (out: Option.Option<string>) => {
-  const expected = `a file that ends in ${formats.flatMap((format) => endings[format]).join(", ")}, or --format`
+  const expected = `a file that ends in ${formats.flatMap((format) => extensions[format]).join(", ")}, or --format`
   const value = Option.getOrElse(out, () => "")
   const error = new CliError.InvalidValue({ option: "out", value: visible(value), expected, kind: "flag" })
   return Effect.fail(new CliError.ShowHelp({ commandPath: ["sluice", "diagram"], errors: [error] }))

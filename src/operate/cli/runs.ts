@@ -4,7 +4,7 @@ import { Argument, Command, Flag } from "effect/cli"
 import type { RunNotFound } from "../../core/base/Errors.ts"
 import { errorLine, firstOf, messageOf } from "../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import { openStatuses, priorities, type RunStatus, runStatuses, usualPriority } from "../../core/base/status.ts"
+import { defaultPriority, openStatuses, priorities, type RunStatus, runStatuses } from "../../core/base/status.ts"
 import { visible } from "../../core/base/visible.ts"
 import { count } from "../../core/base/words.ts"
 import { makeRunId } from "../../core/engine/run/runId.ts"
@@ -140,7 +140,7 @@ const start = Command.make(
       priorities.map((priority) => [String(priority), priority] as const)
     ).pipe(
       Flag.withDescription("Priority of the run, from 1, the first, to 5. Default: 3"),
-      Flag.withDefault(usualPriority)
+      Flag.withDefault(defaultPriority)
     ),
     id: newId,
     by

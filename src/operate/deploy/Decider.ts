@@ -7,7 +7,7 @@ import { match, P } from "ts-pattern"
 import { causeLine } from "../../core/base/errorLine.ts"
 import type { LimitInput } from "../../core/base/numbersAndTimes.ts"
 import { compile } from "../../core/engine/compile.ts"
-import { answering, Refusal, stay, stayFor } from "../../core/engine/contexts.ts"
+import { answering, StayResult, stay, stayFor } from "../../core/engine/contexts.ts"
 import type { Machine, Targets, Transition } from "../../core/engine/model.ts"
 import { toEffect } from "../../core/engine/result.ts"
 import { noInput, Run } from "../../core/engine/run/Run.ts"
@@ -69,7 +69,7 @@ export class Decider {
     this.migrations = new Migrations(graph, migrations, this.codecs)
     const asking = [...specs].map(([state, { policies, work }]): [string, Spec] => {
       const around = sharesPolicies(graph, state) ? [...policies, ...shared] : policies
-      return [state, { work: this.asking(work), policies: this.hearing(work, around) }]
+      return [state, { work: this.asking(work), policies: this.listening(work, around) }]
     })
     this.machine = compile(graph, new Map(asking), { policies: [], except: [], rollback: () => false })
   }
@@ -178,7 +178,7 @@ export class Decider {
   }
 
   /** Returns a guard with the functions for the signals and times of a state. These functions decide in place of its work. */
-  private hearing(work: Work, policies: ReadonlyArray<Policy>): ReadonlyArray<Policy> {
+  private listening(work: Work, policies: ReadonlyArray<Policy>): ReadonlyArray<Policy> {
     const isWait = work._tag === "wait"
     const heard = policies.flatMap((policy) => (policy._tag === "on" ? [policy.cases] : []))
     const times = policies.flatMap((policy) => (policy._tag === "after" ? [policy] : []))
@@ -248,8 +248,8 @@ interface Context {
 const mostCalls = 10_000
 
 /** Returns the answer of a function that lets its state continue; `undefined` for any other answer. */
-const refusalIn = (answer: AnyEffect): Refusal | undefined =>
-  Exit.isExit(answer) && Exit.isSuccess(answer) && answer.value instanceof Refusal ? answer.value : undefined
+const refusalIn = (answer: AnyEffect): StayResult | undefined =>
+  Exit.isExit(answer) && Exit.isSuccess(answer) && answer.value instanceof StayResult ? answer.value : undefined
 
 /** Returns the end of a time limit that began at an instant, in milliseconds since the epoch. */
 const endOf = (until: WaitLimit["until"], context: object, at: number): number => {

@@ -59,7 +59,7 @@ export const compareWith = (published: Published, deployed: Deployed): Compared 
 }
 
 /** Part of a run, and the function with which the present code reads it. */
-interface Part extends Omit<Problem, "problem" | "example"> {
+interface StoredPiece extends Omit<Problem, "problem" | "example"> {
   readonly before: PayloadSchema
   /** Schema that reads the part; absent if a conversion may come first. */
   readonly now?: PayloadSchema | undefined
@@ -67,7 +67,7 @@ interface Part extends Omit<Problem, "problem" | "example"> {
   readonly read: (text: string) => void
 }
 
-const judge = ({ before, now, read, ...part }: Part): Problem | "known" | "tried" | "unknown" => {
+const judge = ({ before, now, read, ...part }: StoredPiece): Problem | "known" | "tried" | "unknown" => {
   const doubts = now === undefined ? undefined : doubtsOf(astOf(before), astOf(now))
   if (doubts?.length === 0) return "known"
   const texts = [...(doubts ?? []).map(({ narrowed }) => narrowed), astOf(before)].flatMap(textsOf(textCodec(before)))
@@ -104,7 +104,7 @@ const lineOf = (error: unknown): string => {
 // Definitions with payloads that have no schema are not published.
 const astOf = (payload: PayloadSchema): SchemaAST.AST => (payload as Schema.Top).ast
 
-const partsOf = ({ graph, kept, undone }: Published, deployed: Deployed): ReadonlyArray<Part> => {
+const partsOf = ({ graph, kept, undone }: Published, deployed: Deployed): ReadonlyArray<StoredPiece> => {
   const now = deployed.graph
   const { version } = graph
   const codecs = codecsOf(now)
@@ -131,7 +131,7 @@ const partsOf = ({ graph, kept, undone }: Published, deployed: Deployed): Readon
     ...graph.places
       .filter(({ kind }) => kind === "state")
       .map(
-        ({ name, payload: before }): Part => ({
+        ({ name, payload: before }): StoredPiece => ({
           kind: "state",
           name,
           before,
@@ -144,7 +144,7 @@ const partsOf = ({ graph, kept, undone }: Published, deployed: Deployed): Readon
         })
       ),
     // Runs do not use signals and store keys that the present code has removed.
-    ...graph.signals.flatMap(({ name, payload: before }): ReadonlyArray<Part> => {
+    ...graph.signals.flatMap(({ name, payload: before }): ReadonlyArray<StoredPiece> => {
       const signal = now.signals.find((signal) => signal.name === name)
       const read = (payload: string) => {
         const message = migrations.message({ n: 0, run: 0, kind: "signal", name, payload, at: 0 })
@@ -152,7 +152,7 @@ const partsOf = ({ graph, kept, undone }: Published, deployed: Deployed): Readon
       }
       return signal === undefined ? [] : [{ kind: "signal", name, before, now: direct(signal.payload), read }]
     }),
-    ...Object.entries(graph.cells).flatMap(([name, cell]): ReadonlyArray<Part> => {
+    ...Object.entries(graph.cells).flatMap(([name, cell]): ReadonlyArray<StoredPiece> => {
       // Without a readable input, a run cannot continue, so its store does not matter.
       if (now.cells[name] === undefined || input === undefined) return []
       const read = (text: string) =>
@@ -161,7 +161,7 @@ const partsOf = ({ graph, kept, undone }: Published, deployed: Deployed): Readon
     }),
     ...Object.entries(undone).flatMap(([state, targets]) =>
       targets.map(
-        (target): Part => ({
+        (target): StoredPiece => ({
           kind: "step",
           name: state,
           part: target,
@@ -182,7 +182,7 @@ const partsOf = ({ graph, kept, undone }: Published, deployed: Deployed): Readon
     ),
     ...Object.entries(kept).flatMap(([state, branches]) =>
       Object.entries(branches).map(
-        ([name, before]): Part => ({
+        ([name, before]): StoredPiece => ({
           kind: "branch",
           name: state,
           ...(name === "" ? {} : { part: name }),

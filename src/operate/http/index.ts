@@ -83,8 +83,8 @@ type Missing<Groups extends HttpApiGroup.Constraint, Name extends string> =
 type Needed<Groups extends HttpApiGroup.Constraint, D extends AnyDefinition, Name extends string> =
   | ServiceOf<D>
   | HttpRouter.HttpRouter
-  | Exclude<MiddlewareOf<HttpApiGroup.EndpointsWithIdentifier<Groups, Name>>, Given>
+  | Exclude<MiddlewareOf<HttpApiGroup.EndpointsWithIdentifier<Groups, Name>>, ProvidedServices>
 
 type MiddlewareOf<Endpoint> = HttpApiEndpoint.Middleware<Endpoint> | HttpApiEndpoint.MiddlewareServices<Endpoint>
 
-type Given = HttpApiMiddleware.ProblemDetails | HttpRouter.Provided
+type ProvidedServices = HttpApiMiddleware.ProblemDetails | HttpRouter.Provided

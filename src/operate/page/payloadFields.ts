@@ -24,15 +24,15 @@ export interface Filled {
 }
 
 /** Signal or state that receives a payload. */
-interface Given {
+interface PayloadReceiver {
   readonly name: string
   readonly payload: PayloadSchema
 }
 
 /** Returns the schema of a payload. The Layer of a durable workflow has checked that every payload has one. */
-const schemaOf = ({ payload }: Given) => payload as Schema.Codec<unknown, unknown>
+const schemaOf = ({ payload }: PayloadReceiver) => payload as Schema.Codec<unknown, unknown>
 
-const fieldsOf = (given: Given): ReadonlyArray<Field> => {
+const fieldsOf = (given: PayloadReceiver): ReadonlyArray<Field> => {
   const schema = schemaOf(given)
   if (SchemaAST.isVoid(schema.ast)) return []
   const ast = jsonOf(schema)
@@ -72,7 +72,7 @@ const membersOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> =>
 const nameOf = ({ property }: Field): string => (property === undefined ? "payload" : `payload.${property}`)
 
 /** Returns whether the form of a payload has fields. */
-export const hasFields = (given: Given): boolean => !SchemaAST.isVoid(schemaOf(given).ast)
+export const hasFields = (given: PayloadReceiver): boolean => !SchemaAST.isVoid(schemaOf(given).ast)
 
 /** Existing payload, in its stored form and in the form that may be shown. */
 interface Present {
@@ -80,7 +80,7 @@ interface Present {
   readonly shown: unknown
 }
 
-export const presentOf = (given: Given, payload: unknown): Present => {
+export const presentOf = (given: PayloadReceiver, payload: unknown): Present => {
   const schema = schemaOf(given)
   const jsonBy = (schema: PayloadSchema): unknown => JSON.parse(textCodec(schema).encode(payload))
   return { stored: jsonBy(schema), shown: jsonBy(masked(schema)) }
@@ -95,13 +95,17 @@ const partOf = ({ property }: Field, payload: unknown): unknown => {
 const isHidden = (part: unknown): boolean => part !== undefined && JSON.stringify(part).includes(hidden)
 
 /** Reads a payload from a form, or returns its problems. If the field of a hidden value is empty, the value from `present` stays. */
-export const readPayload = (given: Given, form: URLSearchParams, present?: Present): Result.Result<unknown, Filled> => {
+export const readPayload = (
+  given: PayloadReceiver,
+  form: URLSearchParams,
+  present?: Present
+): Result.Result<unknown, Filled> => {
   const fields = fieldsOf(given)
   const values = fields.flatMap((field) => {
     const before = partOf(field, present?.stored)
     const text = linesOf(form.get(nameOf(field)) ?? "", before)
-    const isKept = text === "" && isHidden(partOf(field, present?.shown))
-    const read = isKept ? [before] : valueOf(field, text)
+    const isUnchanged = text === "" && isHidden(partOf(field, present?.shown))
+    const read = isUnchanged ? [before] : valueOf(field, text)
     return read.map((value) => [field, value] as const)
   })
   const isWhole = fields.some(({ property }) => property === undefined)
@@ -151,7 +155,7 @@ const valueOf = ({ choices, empty, kind }: Field, text: string): ReadonlyArray<u
 }
 
 /** Returns a form with the visible parts of an existing payload. */
-export const filledWith = (given: Given, present: Present | undefined): Filled => {
+export const filledWith = (given: PayloadReceiver, present: Present | undefined): Filled => {
   const texts = fieldsOf(given).map((field) => [nameOf(field), textOf(field, partOf(field, present?.shown))])
   return { form: new URLSearchParams(texts), issues: new Map() }
 }
@@ -163,7 +167,7 @@ const textOf = ({ kind }: Field, part: unknown): string => {
 }
 
 /** Draws the fields of a payload, with their present texts and problems. */
-export const drawFields = (given: Given, filled: Filled | undefined): Html => {
+export const drawFields = (given: PayloadReceiver, filled: Filled | undefined): Html => {
   const other = filled?.issues.get("")
   return html`${other !== undefined && html`<p class="wrong">${other}</p>`}${fieldsOf(given).map((field) => {
     const { property } = field

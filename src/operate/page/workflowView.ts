@@ -46,7 +46,7 @@ ${drawBlocked(site, name, summary)}`
   })
 
 /** State or exit with the number of its runs. For an exit, these are all runs that have reached it. */
-interface Standing {
+interface PlaceCount {
   readonly place: GraphPlace
   readonly runs: number
 }
@@ -59,7 +59,7 @@ const runsAt = ({ kind }: GraphPlace, counts: Counts): number =>
 const drawStates = (
   site: Site,
   workflow: string,
-  standing: ReadonlyArray<Standing>,
+  standing: ReadonlyArray<PlaceCount>,
   { states }: Summary<AnyDefinition>
 ): Html =>
   table(

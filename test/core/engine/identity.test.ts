@@ -4,16 +4,16 @@ import {
   calleeIdOf,
   callerIdsOf,
   first,
+  type Generation,
+  Generations,
+  generationOfCallee,
   keyOf,
   keyOfUndo,
-  type Life,
-  Lives,
-  lifeOfCallee,
   originOf
 } from "../../../src/core/engine/run/idempotencyKeys.ts"
 
 const origin = "o-17/k3f9a2c1"
-const flight: Life = { state: 1, branch: { name: "flight" }, number: 1 }
+const flight: Generation = { state: 1, branch: { name: "flight" }, number: 1 }
 
 describe("a key", () => {
   it("has this form in format 2", () => {
@@ -54,7 +54,7 @@ describe("a called run", () => {
     "says which life has called it: %o",
     (life) => {
       const id = calleeIdOf(origin, 3, life)
-      expect(lifeOfCallee(id)).toEqual(life)
+      expect(generationOfCallee(id)).toEqual(life)
       expect(callerIdsOf(id)).toEqual([origin, "o-17"])
     }
   )
@@ -62,7 +62,7 @@ describe("a called run", () => {
 
 describe("lives", () => {
   it("are kept in a few numbers, however many are over", () => {
-    const lives = new Lives()
+    const lives = new Generations()
     const end = (...numbers: ReadonlyArray<number>) => {
       for (const number of numbers) lives.end({ state: 1, branch: flight.branch, number })
     }
@@ -71,12 +71,12 @@ describe("lives", () => {
     expect(lives.now(flight.branch, undefined)).toEqual({ ...flight, number: 2 })
     end(2, 4)
     expect(lives.data).toEqual({ ".flight": [4] })
-    expect(new Lives(lives.data).now(flight.branch, undefined).number).toBe(5)
+    expect(new Generations(lives.data).now(flight.branch, undefined).number).toBe(5)
     expect(lives.now(undefined, undefined)).toEqual(first)
   })
 
   it("are different for the starts of a guard that are at work at once", () => {
-    const lives = new Lives()
+    const lives = new Generations()
     const [one, two] = [lives.openStart(), lives.openStart()]
     const number = (start: typeof one) => lives.now(undefined, start).number
     expect([number(one), number(two), number(one)]).toEqual([1, 2, 1])
@@ -85,7 +85,7 @@ describe("lives", () => {
   })
 
   it("are the same for a guard and another one within it", () => {
-    const lives = new Lives()
+    const lives = new Generations()
     const outer = [lives.openStart(), lives.openStart()]
     const inner = outer.map((start) => lives.openStart(start))
     const number = (start: (typeof outer)[0]) => lives.now(undefined, start).number

@@ -85,7 +85,7 @@ describe("a mailbox", () => {
             const [signal] = taken.splice(step.back % (taken.length || 1), 1)
             if (signal === undefined) continue
             mailbox.putBack(signal)
-            list = [...list, [signal.place, signal.name] as const].toSorted(([a], [b]) => a - b)
+            list = [...list, [signal.number, signal.name] as const].toSorted(([a], [b]) => a - b)
           }
         }
       })

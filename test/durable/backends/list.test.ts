@@ -2,7 +2,7 @@
 import { expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import fc from "fast-check"
-import { findKeys, type Part, type Tables, waysTo } from "../../../src/durable/backends/list.ts"
+import { findKeys, type IndexRange, type Tables, waysTo } from "../../../src/durable/backends/list.ts"
 import type { RunFilter } from "../../../src/durable/journal/Journal.ts"
 
 const tables: Tables = { schema: "main", isHeld: "held", isLeft: "left" }
@@ -22,7 +22,7 @@ it("the newest runs are found among four times as many as the best index has bef
       const byTag = keys.filter((key) => runs[key]!.isAdas)
       const byStatus = keys.filter((key) => runs[key]!.hasFailed)
       let looked = 0
-      const look = ({ before, index }: Part, most: number) => {
+      const look = ({ before, index }: IndexRange, most: number) => {
         const all = (index.key === "run" ? byTag : byStatus).filter((key) => key < before)
         const share = all.slice(0, most)
         const found = share.filter(isWanted).slice(0, limit)

@@ -7,14 +7,14 @@ import {
   type Change,
   type Journal,
   type LoadedRun,
-  longestBacklog,
+  maxBacklog,
   type NewMessage,
   type NewRun,
   type Part,
   type RunFilter,
-  type Standing
+  type StatusRecord
 } from "../../../src/durable/journal/Journal.ts"
-import { queued, standingOf } from "../../../src/durable/journal/runStatus.ts"
+import { initialStatus, queued } from "../../../src/durable/journal/runStatus.ts"
 import { limitsName, type QueueLimits } from "../../../src/durable/journal/tagLimits.ts"
 import { publishLimits } from "../../../src/durable/worker/startUp.ts"
 import type { Open } from "../kinds.ts"
@@ -39,7 +39,7 @@ export const newRun = (id: string, rest: Partial<NewRun> = {}): NewRun => ({
   ...rest
 })
 
-export const standing = (status: Standing["status"], rest: Partial<Standing> = {}): Standing => ({
+export const standing = (status: StatusRecord["status"], rest: Partial<StatusRecord> = {}): StatusRecord => ({
   status,
   since: 2000,
   wakeAt: undefined,
@@ -97,7 +97,7 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
   })
 
   /** A run that was started and parked. */
-  const parked = (journal: Journal, id: string, rest: Partial<Standing> = {}, run: Partial<NewRun> = {}) =>
+  const parked = (journal: Journal, id: string, rest: Partial<StatusRecord> = {}, run: Partial<NewRun> = {}) =>
     Effect.gen(function* () {
       const { key } = yield* journal.create(newRun(id, run))
       yield* journal.commit({ run: key, seq: 0, standing: standing("waiting", rest) })
@@ -166,7 +166,7 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
           const run = newRun("later", { wakeAt: 9000 })
           const { key } = yield* journal.create(run)
           expect(yield* orderOf(journal, "later")).toMatchObject({
-            ...standingOf(run),
+            ...initialStatus(run),
             status: "waiting",
             wakeAt: 9000
           })
@@ -603,11 +603,11 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
       it.effect("counts a backlog up to a length, and knows its first run however many there are", () =>
         Effect.gen(function* () {
           const journal = yield* owned
-          const times = Array.from({ length: longestBacklog + 5 }, (_, i) => 5000 - i)
+          const times = Array.from({ length: maxBacklog + 5 }, (_, i) => 5000 - i)
           const create = (wakeAt: number) => journal.create(newRun(`${wakeAt}`, { wakeAt }))
           yield* Effect.forEach(times, create, { concurrency: "unbounded" })
           yield* journal.create(newRun("first", { wakeAt: 2000, priority: 5 }))
-          expect(yield* journal.backlog("Order", 9000)).toEqual({ length: longestBacklog, since: 2000 })
+          expect(yield* journal.backlog("Order", 9000)).toEqual({ length: maxBacklog, since: 2000 })
         })
       )
 
@@ -649,7 +649,7 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
     describe("a queue", () => {
       const inQueue = (journal: Journal, id: string, queue = "c-7", rest: Partial<NewRun> = {}) =>
         Effect.map(journal.create(newRun(id, { queue, wakeAt: 1000, ...rest })), ({ key }) => key)
-      const queue = (journal: Journal, run: number, rest: Partial<Standing> = {}) =>
+      const queue = (journal: Journal, run: number, rest: Partial<StatusRecord> = {}) =>
         journal.commit({ run, seq: 0, standing: standing("queued", rest) })
 
       it.effect("lets one run go on at a time, in the order in which they were started", () =>
@@ -1280,7 +1280,7 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
       it.effect("deletes runs that ended so before a time, the oldest first, and all that was kept of them", () =>
         Effect.gen(function* () {
           const journal = yield* owned
-          const end = (id: string, status: Standing["status"], since: number) =>
+          const end = (id: string, status: StatusRecord["status"], since: number) =>
             Effect.gen(function* () {
               const { key } = yield* journal.create(newRun(id, { tags: { t: "1" } }))
               yield* journal.send({ workflow: "Order", id }, signal("a", { id: "m" }))

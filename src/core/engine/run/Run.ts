@@ -18,16 +18,16 @@ import type {
   Visit
 } from "../model.ts"
 import { Observation, type Watch } from "../watch/Observation.ts"
+import type { WaitNotes } from "./checkpoint.ts"
 import { annotateFailure, pathLength } from "./failurePosition.ts"
 import type { Frame } from "./frame.ts"
-import { guardStartOf, isThrownAway } from "./frame.ts"
-import { calleeIdOf, first, keyOf, type Life, Lives, type Named, originOf } from "./idempotencyKeys.ts"
+import { guardStartOf, isDiscarded } from "./frame.ts"
+import { calleeIdOf, first, type Generation, Generations, keyOf, type Named, originOf } from "./idempotencyKeys.ts"
 import { Mailbox, type Received } from "./mailbox.ts"
 import type { OwnFiber, Restore } from "./ownFiber.ts"
 import { Rollback } from "./rollback.ts"
-import { endIfFailed, throwAway } from "./rollbackTriggers.ts"
+import { discard, endIfFailed } from "./rollbackTriggers.ts"
 import { makeRunId } from "./runId.ts"
-import type { WaitNotes } from "./visitNotes.ts"
 
 /** Marks a single step without an input. */
 export const noInput = Symbol("no input")
@@ -77,10 +77,10 @@ export class Run implements AnyRun {
   private readonly input: unknown
   private ownId: string | undefined
   private ownOrigin: string | undefined = undefined
-  private ownLives: Lives | undefined = undefined
+  private ownGenerations: Generations | undefined = undefined
   private ownStore: AnyStore | undefined = undefined
   private ownMailbox: Mailbox | undefined = undefined
-  private ownEndings: Map<string, number> | undefined = undefined
+  private ownDeadlines: Map<string, number> | undefined = undefined
   // The last states of the run, in a ring buffer.
   private readonly passed: Array<Node>
   private passedCount = 0
@@ -116,55 +116,55 @@ export class Run implements AnyRun {
     return this.settings?.format ?? 2
   }
 
-  get lives(): Lives {
-    this.ownLives ??= this.journal?.parts.lives ?? new Lives()
-    return this.ownLives
+  get generations(): Generations {
+    this.ownGenerations ??= this.journal?.parts.generations ?? new Generations()
+    return this.ownGenerations
   }
 
-  lifeOf(named: Named | undefined, frame: Frame | undefined): Life | undefined {
-    // Most visits have undone nothing, and need no `Lives`.
-    if (this.ownLives === undefined && this.journal?.parts.lives === undefined)
+  generationOf(named: Named | undefined, frame: Frame | undefined): Generation | undefined {
+    // Most visits have undone nothing, and need no `Generations`.
+    if (this.ownGenerations === undefined && this.journal?.parts.generations === undefined)
       return named && { state: 1, branch: named, number: 1 }
-    return this.lives.now(named, guardStartOf(frame))
+    return this.generations.now(named, guardStartOf(frame))
   }
 
   keyOf(named: Named | undefined, frame: Frame | undefined): string {
     // Most work belongs to a state in memory, and nothing was undone there.
-    if (named === undefined && this.ownLives === undefined && this.settings?.journal === undefined)
+    if (named === undefined && this.ownGenerations === undefined && this.settings?.journal === undefined)
       return `${this.origin}/${this.passedCount - 1}`
-    return this.keyAt(this.seq, this.lifeOf(named, frame))
+    return this.keyAt(this.seq, this.generationOf(named, frame))
   }
 
-  keyAt(seq: number, life: Life | undefined): string {
+  keyAt(seq: number, generation: Generation | undefined): string {
     // In format 1, a branch has the key of its state until it is undone.
-    const isShared = life?.number === 1 && this.format === 1
-    return keyOf(this.origin, seq, isShared ? { state: life.state, number: life.state } : life)
+    const isShared = generation?.number === 1 && this.format === 1
+    return keyOf(this.origin, seq, isShared ? { state: generation.state, number: generation.state } : generation)
   }
 
-  calleeIdOf(life: Life = first): string {
-    return this.journal?.parts.calleeIdOf(life) ?? calleeIdOf(this.origin, this.seq, life)
+  calleeIdOf(generation: Generation = first): string {
+    return this.journal?.parts.calleeIdOf(generation) ?? calleeIdOf(this.origin, this.seq, generation)
   }
 
-  endLife(life: Life = first, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
-    return this.lives.end(life) ? this.undoing([], [life], cause) : undefined
+  endGeneration(generation: Generation = first, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
+    return this.generations.end(generation) ? this.undoing([], [generation], cause) : undefined
   }
 
-  failLife(life: Life = first): void {
-    if (this.lives.end(life)) this.journal?.parts.failed(life)
+  failGeneration(generation: Generation = first): void {
+    if (this.generations.end(generation)) this.journal?.parts.failed(generation)
   }
 
   /**
    * Writes which steps are about to be undone, before the first compensation starts. It writes to the journal of this run, or to the
-   * journal of its caller. `lives` has the lives that end with that.
+   * journal of its caller. `generations` has the generations that end with that.
    */
   undoing(
     steps: ReadonlyArray<CompletedStep>,
-    lives: ReadonlyArray<Life>,
+    generations: ReadonlyArray<Generation>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined {
     return this.journal === undefined
       ? this.settings?.undoing?.(cause)
-      : this.journal.parts.undoing(steps, lives, cause)
+      : this.journal.parts.undoing(steps, generations, cause)
   }
 
   /** Undoes steps of the present visit that an earlier process has left. */
@@ -213,9 +213,9 @@ export class Run implements AnyRun {
     return this.ownMailbox
   }
 
-  get endings(): Map<string, number> {
-    this.ownEndings ??= this.journal?.endings ?? new Map()
-    return this.ownEndings
+  get firstDeadlines(): Map<string, number> {
+    this.ownDeadlines ??= this.journal?.firstDeadlines ?? new Map()
+    return this.ownDeadlines
   }
 
   get steps(): Steps {
@@ -229,36 +229,38 @@ export class Run implements AnyRun {
   }
 
   keeps(signal: string): boolean {
-    const { answered, fleeting } = this.machine
-    if (this.isDeaf) return !answered.has(signal) && !fleeting.has(signal)
-    return !fleeting.has(signal) || this.heard.has(signal)
+    const { answered, droppedSignals } = this.machine
+    if (this.isDeaf) return !answered.has(signal) && !droppedSignals.has(signal)
+    return !droppedSignals.has(signal) || this.heard.has(signal)
   }
 
   /** Signals that the run hears. Until the work of a state starts, these are the signals of its policies. */
   private get heard(): ReadonlySet<string> {
     const { beginsAt, next, node } = this
-    return next?.ears ?? (beginsAt === undefined ? node.hears : node.ears)
+    return next?.policySignals ?? (beginsAt === undefined ? node.acceptedSignals : node.policySignals)
   }
 
   /** Notes the target of a delayed transition, and drops the signals that the policies of the target do not hear. */
   headFor(next: Node): void {
     this.next = next
-    this.forget(next, next.ears)
+    this.forget(next, next.policySignals)
   }
 
   /** Ends the delay of a transition. The signals that came during the delay came in no state. */
   arrive(next: Node): void {
     // A target whose policies hear signals was entered before the delay.
-    this.next = next.ears.size === 0 ? next : undefined
-    this.forget(next, next.hears)
+    this.next = next.policySignals.size === 0 ? next : undefined
+    this.forget(next, next.acceptedSignals)
     this.next = undefined
   }
 
   /** Drops the signals that a place does not hear, unless they are kept for a later one. Returns the dropped signals. */
   forget(next: Node, heard: ReadonlySet<string>): ReadonlyArray<Received> {
-    const { fleeting } = this.machine
+    const { droppedSignals } = this.machine
     const early = next === this.node && next !== this.next ? undefined : next.early
-    const names = this.ownMailbox?.names.filter((name) => early?.has(name) || (fleeting.has(name) && !heard.has(name)))
+    const names = this.ownMailbox?.names.filter(
+      (name) => early?.has(name) || (droppedSignals.has(name) && !heard.has(name))
+    )
     if (names === undefined || names.length === 0) return []
     const dropped = this.mailbox.drop(new Set(names))
     for (const signal of dropped) this.dropSignal(signal)
@@ -269,10 +271,10 @@ export class Run implements AnyRun {
   enter(node: Node, payload: unknown): Visit {
     // A run with a journal has dropped these signals together with the transition.
     if (this.ownMailbox !== undefined && this.journal === undefined)
-      this.forget(node, this.beginsAt === undefined ? node.hears : node.ears)
+      this.forget(node, this.beginsAt === undefined ? node.acceptedSignals : node.policySignals)
     this.node = node
     this.attempt = 0
-    this.ownLives = undefined
+    this.ownGenerations = undefined
     this.passed[this.passedCount++ & (pathLength - 1)] = node
     return new StateVisit(this, node, payload, 1, undefined)
   }
@@ -318,10 +320,10 @@ export class Run implements AnyRun {
   claimKey(signal: number | undefined, frame: Frame | undefined): boolean {
     const { waitNotes } = this
     const { firstCall, keyHolder } = waitNotes
-    const life = this.lifeOf(undefined, frame)?.state ?? 1
-    if (firstCall?.life === life) return firstCall.signal === signal
+    const generation = this.generationOf(undefined, frame)?.state ?? 1
+    if (firstCall?.life === generation) return firstCall.signal === signal
     if (signal === undefined ? keyHolder === "signal" : keyHolder !== undefined) return false
-    waitNotes.firstCall = { life, signal }
+    waitNotes.firstCall = { life: generation, signal }
     return true
   }
 
@@ -329,13 +331,13 @@ export class Run implements AnyRun {
     this.taken = this.taken?.filter((taken) => taken.signal !== signal)
   }
 
-  throwAway(frame: Frame, cause: Cause.Cause<unknown>, kept?: Frame): Effect.Effect<void> | undefined {
+  discard(frame: Frame, cause: Cause.Cause<unknown>, kept?: Frame): Effect.Effect<void> | undefined {
     this.taken = this.taken?.filter((taken) => {
-      const isPutBack = isThrownAway(taken.frame, frame, kept)
+      const isPutBack = isDiscarded(taken.frame, frame, kept)
       if (isPutBack) this.mailbox.putBack(taken.signal)
       return !isPutBack
     })
-    return this.rollback === undefined ? undefined : throwAway(this, this.rollback, frame, this.annotate(cause), kept)
+    return this.rollback === undefined ? undefined : discard(this, this.rollback, frame, this.annotate(cause), kept)
   }
 
   /** Signals that the present visit has taken so far. */

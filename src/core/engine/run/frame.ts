@@ -1,6 +1,6 @@
 /** Frames: parts of a visit whose result may be discarded. */
 import type { Compensation } from "../../graph/Spec.ts"
-import type { GuardStart, Life } from "./idempotencyKeys.ts"
+import type { Generation, GuardStart } from "./idempotencyKeys.ts"
 
 /** Compensation, with the step that it undoes: a transition to a target, a branch, a callee, or unfinished work. */
 export interface Undo {
@@ -15,7 +15,7 @@ export interface Undo {
 /** Started work that is undone unless it finishes. */
 export interface Begun {
   readonly undo: Undo
-  readonly life?: Life | undefined
+  readonly generation?: Generation | undefined
   /** Frame in which the work has started. */
   readonly frame: Frame | undefined
 }
@@ -51,7 +51,7 @@ export const begunAround = (frame: Frame | undefined): Begun | undefined => {
 export const restored: Frame = { outer: undefined, from: 0 }
 
 /** Whether `inner` is discarded together with `frame`. The frame `kept` within `frame` is not discarded. */
-export const isThrownAway = (inner: Frame | undefined, frame: Frame, kept: Frame | undefined): boolean => {
+export const isDiscarded = (inner: Frame | undefined, frame: Frame, kept: Frame | undefined): boolean => {
   for (let at = inner; at !== undefined && at !== kept; at = at.outer) if (at === frame || at === restored) return true
   return false
 }

@@ -1,8 +1,8 @@
 /**
- * Identity of each piece of work: its idempotency key, the id of the run that it calls, and its lives.
+ * Identity of each piece of work: its idempotency key, the id of the run that it calls, and its generations.
  *
  * A piece of work is the work of a state, or one of its branches. Retries, crashes and deploys repeat it with the same key. As soon as the
- * work is undone, its life ends. The next execution then has another key, because another system may answer the old key with the undone
+ * work is undone, its generation ends. The next execution then has another key, because another system may answer the old key with the undone
  * result.
  */
 import { randomUuid } from "./runId.ts"
@@ -12,18 +12,18 @@ export interface Named {
   readonly name: string
 }
 
-/** One life of a piece of work. Each life has its own idempotency key. */
-export interface Life {
-  /** Number of the life of the state, from 1. */
+/** One generation of a piece of work. Each generation has its own idempotency key. */
+export interface Generation {
+  /** Number of the generation of the state, from 1. */
   readonly state: number
   /** The branch; absent for the work of the state itself. */
   readonly branch?: Named | undefined
-  /** Number of the life of the branch, from 1. Without a branch, it is equal to `state`. */
+  /** Number of the generation of the branch, from 1. Without a branch, it is equal to `state`. */
   readonly number: number
 }
 
-/** First life of the work of a state. */
-export const first: Life = { state: 1, number: 1 }
+/** First generation of the work of a state. */
+export const first: Generation = { state: 1, number: 1 }
 
 /**
  * Makes the text with which all keys of a run begin: its id, and 8 random letters and digits. An id may be used again by another workflow,
@@ -37,10 +37,10 @@ export const originOf = (id: string): string => {
 }
 
 /** Idempotency key of a piece of work in a visit. */
-export const keyOf = (origin: string, seq: number, life: Life = first): string => {
+export const keyOf = (origin: string, seq: number, generation: Generation = first): string => {
   // Most work belongs to a state itself, and was never undone.
-  if (life === first) return `${origin}/${seq}`
-  const { branch, number, state } = life
+  if (generation === first) return `${origin}/${seq}`
+  const { branch, number, state } = generation
   const again = number === 1 ? "" : `.${number}`
   return branch === undefined
     ? `${origin}/${seq}${again}`
@@ -48,11 +48,11 @@ export const keyOf = (origin: string, seq: number, life: Life = first): string =
 }
 
 /** Id of the run that a piece of work calls, with which all keys of that run begin. */
-export const calleeIdOf = (origin: string, seq: number, life: Life): string =>
-  life.branch === undefined ? `${origin}/${seq}/${life.state}` : keyOf(origin, seq, life)
+export const calleeIdOf = (origin: string, seq: number, generation: Generation): string =>
+  generation.branch === undefined ? `${origin}/${seq}/${generation.state}` : keyOf(origin, seq, generation)
 
-/** Returns the life that has called a run, from the id of that run. */
-export const lifeOfCallee = (id: string): Life => {
+/** Returns the generation that has called a run, from the id of that run. */
+export const generationOfCallee = (id: string): Generation => {
   const [, state = "1", name, number = "1"] = /\/(\d+)(?:\.([^/]+?)(?:\.(\d+))?)?$/.exec(id) ?? []
   return name === undefined
     ? { state: Number(state), number: Number(state) }
@@ -72,7 +72,7 @@ export const callerIdsOf = (id: string): ReadonlyArray<string> => {
  */
 export type KeyHolder = "signal" | "time" | "both"
 
-/** First function of a wait that was called in a life. It has the idempotency key of that life, even if it has failed. */
+/** First function of a wait that was called in a generation. It has the idempotency key of that generation, even if it has failed. */
 export interface FirstCall {
   readonly life: number
   /** Number of its signal; absent for the function of the deadline. */
@@ -94,42 +94,42 @@ const encodeName = (name: string): string =>
   encodeURIComponent(name.replace(/\p{Surrogate}/gu, "\ufffd")).replaceAll(".", "%2E")
 
 /**
- * Ended lives of one visit, as data. For each branch, the first number says that all lives from 1 up to this number have ended. The other
- * numbers are single lives after that.
+ * Ended generations of one visit, as data. For each branch, the first number says that all generations from 1 up to this number have ended. The other
+ * numbers are single generations after that.
  */
-export type EndedLives = Readonly<Record<string, ReadonlyArray<number>>>
+export type EndedGenerations = Readonly<Record<string, ReadonlyArray<number>>>
 
-/** One start of the work by a guard, with the number of the present life of each branch. */
+/** One start of the work by a guard, with the number of the present generation of each branch. */
 export interface GuardStart {
   /** Enclosing start by another guard. */
   readonly outer: GuardStart | undefined
   readonly numbers: Map<string, number>
 }
 
-/** Lives of the work of one visit. It knows which of them have ended. */
-export class Lives {
+/** Generations of the work of one visit. It knows which of them have ended. */
+export class Generations {
   private readonly ended: Map<string, ReadonlyArray<number>>
-  /** A guard may start its work several times at once. Each start has its own lives. */
+  /** A guard may start its work several times at once. Each start has its own generations. */
   private readonly starts = new Set<GuardStart>()
 
-  constructor(ended: EndedLives = {}) {
+  constructor(ended: EndedGenerations = {}) {
     this.ended = new Map(Object.entries(ended))
   }
 
-  get data(): EndedLives {
+  get data(): EndedGenerations {
     return Object.fromEntries(this.ended)
   }
 
-  /** Returns the present life of the work of a state, or of one of its branches. */
-  now(branch: Named | undefined, start: GuardStart | undefined): Life {
+  /** Returns the present generation of the work of a state, or of one of its branches. */
+  now(branch: Named | undefined, start: GuardStart | undefined): Generation {
     const state = this.numberOf("", start)
     return branch === undefined
       ? { state, number: state }
       : { state, branch, number: this.numberOf(nameOf(branch), start) }
   }
 
-  /** Ends a life. Returns false if it was over before. */
-  end({ branch, number }: Life): boolean {
+  /** Ends a generation. Returns false if it was over before. */
+  end({ branch, number }: Generation): boolean {
     const name = nameOf(branch)
     if (this.isOver(name, number)) return false
     const [last = 0, ...others] = this.ended.get(name) ?? []
@@ -152,8 +152,8 @@ export class Lives {
   }
 
   /**
-   * Returns the number of the present life in a start. A new number is that of the enclosing start, or otherwise the first one that may be
-   * free. Numbers are skipped if their life has ended, or if another start has them.
+   * Returns the number of the present generation in a start. A new number is that of the enclosing start, or otherwise the first one that may be
+   * free. Numbers are skipped if their generation has ended, or if another start has them.
    */
   private numberOf(name: string, start: GuardStart | undefined): number {
     const own = start?.numbers.get(name)
@@ -177,5 +177,5 @@ export class Lives {
 const isWithin = (start: GuardStart | undefined, outer: GuardStart): boolean =>
   start !== undefined && (start === outer || isWithin(start.outer, outer))
 
-/** Name under which lives are counted. The work of the state itself has an empty name. */
+/** Name under which generations are counted. The work of the state itself has an empty name. */
 const nameOf = (branch: Named | undefined): string => (branch === undefined ? "" : `.${branch.name}`)

@@ -13,7 +13,7 @@ import { reportNotUndone, warnOfLeftSteps } from "./unhandledFailures.ts"
 /** Applies the timeout of a run, and ends the run at its exit. */
 export const bounded = (run: Run, advance: AnyEffect): AnyEffect => {
   const timeout = run.settings?.timeout
-  return lasting(run, timeout === undefined ? advance : limit(run, advance, Duration.fromInputUnsafe(timeout)))
+  return withRunScope(run, timeout === undefined ? advance : limit(run, advance, Duration.fromInputUnsafe(timeout)))
 }
 
 /**
@@ -30,7 +30,7 @@ export const undoable = (run: Run, advance: () => AnyEffect): AnyEffect =>
       if (!isExit(outcome)) return outcome
       // The run may have interrupted itself.
       return Effect.flatMap(Effect.exit(restore(outcome)), (exit) =>
-        Exit.isSuccess(exit) && !run.node.rollsBack ? settleSteps(run, exit.value) : lasting(run, exit)
+        Exit.isSuccess(exit) && !run.node.rollsBack ? settleSteps(run, exit.value) : withRunScope(run, exit)
       )
     })
   )
@@ -71,7 +71,7 @@ const settleSteps = (run: Run, outcome: unknown): AnyEffect => {
 }
 
 /** Surrounds the rest of a run with its fiber, its scope, its log annotations and its end. This happens once, as soon as the run has to wait. */
-export const lasting = (run: Run, effect: AnyEffect): AnyEffect => {
+export const withRunScope = (run: Run, effect: AnyEffect): AnyEffect => {
   if (run.scope !== undefined) return effect
   const scope = Scope.makeUnsafe()
   run.scope = scope

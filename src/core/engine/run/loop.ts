@@ -11,10 +11,10 @@ import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Edge, Node, Transition, Visit } from "../model.ts"
 import { ignoreRejection, isExit, tagOf, toEffect, toEffectThen } from "../result.ts"
 import { endOf, sleepUntil } from "../time.ts"
-import { lasting } from "./lifetime.ts"
+import { Parked } from "./checkpoint.ts"
+import { withRunScope } from "./lifetime.ts"
 import type { Run } from "./Run.ts"
 import { endIfFailed } from "./rollbackTriggers.ts"
-import { Parked } from "./visitNotes.ts"
 
 /** Number of transitions without a wait after which a run yields to other fibers, as Effect's own run loop does. */
 const transitionsBeforeYield = 2048
@@ -36,7 +36,7 @@ export const advance = (run: Run, start: Node, entered: Transition): AnyEffect =
       let edge = isObject(result) && Effect.TypeId in result ? undefined : node.edges.get(tagOf(result))
       if (edge === undefined) {
         const effect = toEffectThen(result, (value) => resume(run, value))
-        if (!isExit(effect)) return lasting(run, effect)
+        if (!isExit(effect)) return withRunScope(run, effect)
         if (Exit.isFailure(effect)) return fail(run, effect.cause)
         result = effect.value
         edge = follow(run, result)
@@ -59,7 +59,7 @@ export const advance = (run: Run, start: Node, entered: Transition): AnyEffect =
 /** Executes the work of the present state, and returns its transition. */
 export const step = (run: Run, payload: unknown): AnyEffect => {
   const work = Effect.suspend(() => toEffect(run.node.perform(run.enter(run.node, payload))))
-  return lasting(
+  return withRunScope(
     run,
     Effect.tap(work, (result) => Effect.sync(() => follow(run, result)))
   )
@@ -75,13 +75,13 @@ const advanceOnce = (run: Run, visit: Visit): AnyEffect => {
   if (hooks === undefined && rest === undefined) {
     // A result that is available at once is written at once.
     const effect = toEffectThen(visit.node.watched(visit), (result) => leave(run, result))
-    return lasting(run, isExit(effect) && Exit.isSuccess(effect) ? leave(run, effect.value) : effect)
+    return withRunScope(run, isExit(effect) && Exit.isSuccess(effect) ? leave(run, effect.value) : effect)
   }
   const begin = Effect.suspend(() => toEffect(visit.node.watched(visit)))
   const visited = Effect.flatMap(rest === undefined ? begin : Effect.andThen(rest, begin), (result) =>
     Effect.as(end(run, result) ?? Effect.void, result)
   )
-  return lasting(
+  return withRunScope(
     run,
     Effect.flatMap(hooks === undefined ? visited : hooks.visit(visited), (result) => write(run, result))
   )
@@ -178,7 +178,7 @@ const moveOn = (run: Run, edge: Edge, result: unknown): AnyEffect => {
  */
 const delay = (run: Run, target: Node, { _tag, after = Duration.zero, payload }: Transition): AnyEffect => {
   const time = Effect.flatMap(endOf(after), (until) => {
-    if (target.ears.size > 0) {
+    if (target.policySignals.size > 0) {
       run.beginsAt = until
       return Effect.void
     }
@@ -189,7 +189,7 @@ const delay = (run: Run, target: Node, { _tag, after = Duration.zero, payload }:
       run.hooks?.woken()
     })
   })
-  return lasting(
+  return withRunScope(
     run,
     Effect.flatMap(time, () => advance(run, target, { _tag, payload }))
   )
@@ -197,7 +197,7 @@ const delay = (run: Run, target: Node, { _tag, after = Duration.zero, payload }:
 
 /** Yields to other fibers, and then continues. */
 const yieldFirst = (run: Run, node: Node, transition: Transition): AnyEffect =>
-  lasting(
+  withRunScope(
     run,
     Effect.flatMap(Effect.yieldNow, () => advance(run, node, transition))
   )

@@ -1,7 +1,7 @@
 /** Signals that a run was sent from outside, stored until a state takes them. */
 import { Effect, Exit, Latch, type Option } from "effect"
 import type { NotWaiting } from "../../base/Errors.ts"
-import type { WaitNotes } from "./visitNotes.ts"
+import type { WaitNotes } from "./checkpoint.ts"
 
 /** A signal that is sent. */
 export interface Sent {
@@ -14,7 +14,7 @@ export interface Sent {
 /** A signal that has come. */
 export interface Received extends Sent {
   /** Number of signals before this one, of all names. */
-  readonly place: number
+  readonly number: number
 }
 
 /** Signals of one run that no state has taken yet, the oldest first. */
@@ -31,7 +31,7 @@ export class Mailbox {
   wait: (WaitNotes & { readonly seq: number }) | undefined
 
   put(signal: Sent): void {
-    this.add({ ...signal, place: this.count++ })
+    this.add({ ...signal, number: this.count++ })
   }
 
   /** Names of the stored signals. */
@@ -127,7 +127,7 @@ export class Mailbox {
     for (const name of names) {
       const queue = this.queues.get(name)
       if (queue?.first === undefined) continue
-      if (oldest?.first === undefined || queue.first.place < oldest.first.place) oldest = queue
+      if (oldest?.first === undefined || queue.first.number < oldest.first.number) oldest = queue
     }
     return oldest
   }
@@ -155,12 +155,12 @@ class Queue {
   /** Adds a signal at its position: at the end, or near the beginning if the signal is put back. */
   add(signal: Received): void {
     const last = this.signals.at(-1)
-    if (last === undefined || last.place < signal.place) {
+    if (last === undefined || last.number < signal.number) {
       this.signals.push(signal)
       return
     }
     let at = this.start
-    while (this.signals[at]!.place < signal.place) at++
+    while (this.signals[at]!.number < signal.number) at++
     if (at === this.start && at > 0) this.signals[--this.start] = signal
     else this.signals.splice(at, 0, signal)
   }

@@ -19,8 +19,8 @@ import type {
 import { invalidResult, isUsable, toEffect } from "../result.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
 import type { Frame } from "./frame.ts"
-import { isThrownAway } from "./frame.ts"
-import { first, keyOfUndo, type Life, type Lives } from "./idempotencyKeys.ts"
+import { isDiscarded } from "./frame.ts"
+import { first, type Generation, type Generations, keyOfUndo } from "./idempotencyKeys.ts"
 
 /** Run with completed steps, as far as their compensations need it. */
 interface Origin extends Pick<RunInfo, "id"> {
@@ -29,15 +29,15 @@ interface Origin extends Pick<RunInfo, "id"> {
   /** The number of the present visit. */
   readonly seq: number
   readonly hasInput: boolean
-  readonly lives: Lives
+  readonly generations: Generations
   readonly givenInput: unknown
   readonly store: AnyStore
   readonly hooks: Hooks | undefined
   readonly journal: RunJournal | undefined
-  keyAt(seq: number, life: Life | undefined): string
+  keyAt(seq: number, generation: Generation | undefined): string
   undoing(
     steps: ReadonlyArray<CompletedStep>,
-    lives: ReadonlyArray<Life>,
+    generations: ReadonlyArray<Generation>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined
 }
@@ -46,20 +46,26 @@ class Completed implements CompletedStep {
   readonly undo: Undo
   readonly produced: unknown
   readonly frame: Frame | undefined
-  readonly life: Life | undefined
-  before: Step | undefined = undefined
+  readonly generation: Generation | undefined
+  before: ListedStep | undefined = undefined
   /**
    * Key of the step in the journal, or the number of its visit. A run in memory may have very many steps, and one field needs less memory
    * than two.
    */
   private at: StepKey | number
 
-  constructor(at: StepKey | number, undo: Undo, produced: unknown, frame: Frame | undefined, life: Life | undefined) {
+  constructor(
+    at: StepKey | number,
+    undo: Undo,
+    produced: unknown,
+    frame: Frame | undefined,
+    generation: Generation | undefined
+  ) {
     this.at = at
     this.undo = undo
     this.produced = produced
     this.frame = frame
-    this.life = life
+    this.generation = generation
   }
 
   /** Number of the visit that the step belongs to. */
@@ -67,11 +73,11 @@ class Completed implements CompletedStep {
     return typeof this.at === "number" ? this.at : this.at.seq
   }
 
-  get kept(): StepKey | undefined {
+  get storedAs(): StepKey | undefined {
     return typeof this.at === "number" ? undefined : this.at
   }
 
-  set kept(key: StepKey) {
+  set storedAs(key: StepKey) {
     this.at = key
   }
 }
@@ -88,33 +94,33 @@ class Adopted {
   readonly callee: Callee
   readonly rollback: Rollback
   readonly frame: Frame | undefined
-  readonly life: Life | undefined
-  before: Step | undefined = undefined
+  readonly generation: Generation | undefined
+  before: ListedStep | undefined = undefined
 
-  constructor(seq: number, callee: Callee, rollback: Rollback, frame?: Frame, life?: Life) {
+  constructor(seq: number, callee: Callee, rollback: Rollback, frame?: Frame, generation?: Generation) {
     this.seq = seq
     this.callee = callee
     this.rollback = rollback
     this.frame = frame
-    this.life = life
+    this.generation = generation
   }
 }
 
 /** Step in a linked list: each step refers to the one before it. A list is enough, because only a rollback reads the steps. */
-type Step = Completed | Adopted
+type ListedStep = Completed | Adopted
 
-const isFinished = (step: Step | undefined): boolean => step instanceof Begun && step.isFinished
+const isFinished = (step: ListedStep | undefined): boolean => step instanceof Begun && step.isFinished
 
 /** Steps of a run that are being undone, the last one at the end. */
 interface Undoing {
   readonly of: Rollback
-  readonly steps: Array<Step>
+  readonly steps: Array<ListedStep>
 }
 
 /** Completed steps of a run, and the steps whose compensation has failed. */
 export class Rollback implements Steps {
   private readonly origin: Origin
-  private last: Step | undefined
+  private last: ListedStep | undefined
   size = 0
   /** Whether the run ever had work that is undone unless it finishes. */
   private hasBegun = false
@@ -130,34 +136,40 @@ export class Rollback implements Steps {
     this.origin = origin
   }
 
-  complete(undo: Undo, produced: unknown, frame: Frame | undefined, life?: Life, kept?: StepKey): void {
-    this.push(new Completed(kept ?? this.origin.seq, undo, produced, frame, life))
+  complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: Generation, storedAs?: StepKey): void {
+    this.push(new Completed(storedAs ?? this.origin.seq, undo, produced, frame, generation))
   }
 
-  private push(step: Step): void {
+  private push(step: ListedStep): void {
     step.before = this.last
     this.last = step
     this.size++
   }
 
   /** Returns the steps after the first `count`, the last one at the end. */
-  private after(count: number): Array<Step> {
-    const steps: Array<Step> = []
+  private after(count: number): Array<ListedStep> {
+    const steps: Array<ListedStep> = []
     for (let step = this.last; steps.length < this.size - count; step = step!.before) steps.push(step!)
     return steps.reverse()
   }
 
   /** Removes the steps after the first `count`, and returns those that are to be undone. */
-  private takeAfter(count: number): Array<Step> {
+  private takeAfter(count: number): Array<ListedStep> {
     const steps = this.after(count)
     if (steps.length > 0) this.last = steps[0]!.before
     this.size -= steps.length
     return this.hasBegun ? steps.filter((step) => !isFinished(step)) : steps
   }
 
-  begin(undo: Undo, begun: CompletedBranch, frame: Frame | undefined, life?: Life, kept?: StepKey): BegunStep {
+  begin(
+    undo: Undo,
+    begun: CompletedBranch,
+    frame: Frame | undefined,
+    generation?: Generation,
+    storedAs?: StepKey
+  ): BegunStep {
     this.hasBegun = true
-    const step = new Begun(kept ?? this.origin.seq, undo, begun, frame, life)
+    const step = new Begun(storedAs ?? this.origin.seq, undo, begun, frame, generation)
     this.push(step)
     return step
   }
@@ -190,13 +202,13 @@ export class Rollback implements Steps {
   }
 
   /** Converts a step from a journal to a step of this run. */
-  private completed({ frame, kept, life, produced, undo }: CompletedStep): Completed {
-    return new Completed(kept ?? this.origin.seq, undo, produced, frame, life)
+  private completed({ frame, storedAs, generation, produced, undo }: CompletedStep): Completed {
+    return new Completed(storedAs ?? this.origin.seq, undo, produced, frame, generation)
   }
 
-  adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, life?: Life): void {
+  adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, generation?: Generation): void {
     // The `CompletedSteps` of another run are always a `Rollback`.
-    if (steps.size > 0) this.push(new Adopted(this.origin.seq, callee, steps as Rollback, frame, life))
+    if (steps.size > 0) this.push(new Adopted(this.origin.seq, callee, steps as Rollback, frame, generation))
   }
 
   /** Forgets the completed steps, so that they are never undone. */
@@ -206,15 +218,15 @@ export class Rollback implements Steps {
   }
 
   /** Removes all steps, and returns those that are to be undone. */
-  takeAll(): Array<Step> {
+  takeAll(): Array<ListedStep> {
     return this.takeAfter(0)
   }
 
   /** Removes and returns the steps that were completed within a frame, except the steps of the inner frame `kept`. */
-  takeWithin(frame: Frame, kept?: Frame): Array<Step> {
-    const taken: Array<Step> = []
+  takeWithin(frame: Frame, kept?: Frame): Array<ListedStep> {
+    const taken: Array<ListedStep> = []
     for (const step of this.takeAfter(frame.from)) {
-      if (isThrownAway(step.frame, frame, kept)) taken.push(step)
+      if (isDiscarded(step.frame, frame, kept)) taken.push(step)
       else this.push(step)
     }
     return taken
@@ -222,7 +234,7 @@ export class Rollback implements Steps {
 
   /** Whether `takeWithin` would return any step. */
   holds(frame: Frame, kept?: Frame): boolean {
-    return this.after(frame.from).some((step) => !isFinished(step) && isThrownAway(step.frame, frame, kept))
+    return this.after(frame.from).some((step) => !isFinished(step) && isDiscarded(step.frame, frame, kept))
   }
 
   /**
@@ -231,7 +243,7 @@ export class Rollback implements Steps {
    * compensations.
    */
   unwind(
-    take: () => Array<Step>,
+    take: () => Array<ListedStep>,
     cause: Cause.Cause<unknown>,
     limit: Duration.Duration | undefined,
     exit?: string
@@ -270,7 +282,7 @@ export class Rollback implements Steps {
     // The type of the workflow has the services of the compensations. Therefore the context of its run has them, too.
     const all = Effect.suspend(() => {
       const steps = take()
-      const written = this.endLives(steps, cause)
+      const written = this.endGenerations(steps, cause)
       return written === undefined
         ? undoAll({ of: this, steps })
         : Effect.andThen(written, undoAll({ of: this, steps }))
@@ -289,10 +301,15 @@ export class Rollback implements Steps {
     return Effect.uninterruptible(Effect.map(undone, () => this.noteFailure(cause, exit)))
   }
 
-  /** Ends the lives that steps of the present visit belong to. When their work is executed again, it has another key. */
-  private endLives(steps: ReadonlyArray<Step>, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
+  /** Ends the generations that steps of the present visit belong to. When their work is executed again, it has another key. */
+  private endGenerations(
+    steps: ReadonlyArray<ListedStep>,
+    cause: Cause.Cause<unknown>
+  ): Effect.Effect<void> | undefined {
     const { origin } = this
-    const ended = steps.flatMap(({ life = first, seq }) => (seq === origin.seq && origin.lives.end(life) ? life : []))
+    const ended = steps.flatMap(({ generation = first, seq }) =>
+      seq === origin.seq && origin.generations.end(generation) ? generation : []
+    )
     return origin.undoing(
       steps.filter((step) => step instanceof Completed),
       ended,
@@ -348,9 +365,9 @@ export class Rollback implements Steps {
   }
 
   /** Idempotency key of the compensation of a step. */
-  private keyOf({ kept, seq }: Completed): string {
+  private keyOf({ storedAs, seq }: Completed): string {
     const { journal, origin } = this.origin
-    const step = kept ?? journal?.parts.newKey() ?? { seq, n: this.count++ }
+    const step = storedAs ?? journal?.parts.newKey() ?? { seq, n: this.count++ }
     return keyOfUndo(origin, step.seq, step.n)
   }
 
@@ -360,7 +377,7 @@ export class Rollback implements Steps {
     const { origin } = this
     const branch = target === undefined ? branchOf(produced) : undefined
     const key = this.keyOf(completed)
-    const workKey = origin.keyAt(completed.seq, completed.life)
+    const workKey = origin.keyAt(completed.seq, completed.generation)
     const context = withInput(origin, {
       run: { id: origin.id, idempotencyKey: key, key, workKey },
       payload: branch === undefined ? produced : branch.payload,

@@ -15,7 +15,7 @@ interface Unwound {
 }
 
 /** Undoes the completed steps of a frame whose result is discarded. No policy retries or catches a failed compensation. */
-export const throwAway = (
+export const discard = (
   run: Unwound,
   rollback: Rollback,
   frame: Frame,

@@ -23,9 +23,9 @@ import { giving } from "../contexts.ts"
 import type { Perform, StepKey, Visit } from "../model.ts"
 import { isSurrounding } from "../policies.ts"
 import { invalidResult, isExit, isUsable, performing, tapEffect, toEffect, valueFor } from "../result.ts"
+import { Parked } from "../run/checkpoint.ts"
 import type { Frame } from "../run/frame.ts"
 import type { Received } from "../run/mailbox.ts"
-import { Parked } from "../run/visitNotes.ts"
 import { dieOf } from "../time.ts"
 import { callForBranch } from "../work/calling.ts"
 import { withinPolicies } from "./branchPolicies.ts"
@@ -67,7 +67,7 @@ export const joinNamed = (
       unfinished: undoOfBegun(state, compensation),
       policies: Object.hasOwn(policies, name) ? policies[name]!.filter(isSurrounding) : [],
       begin: (visit) => work(visit.of(own)),
-      isKept: Object.hasOwn(journal, name),
+      isStored: Object.hasOwn(journal, name),
       claim: signal && ((claims, visit) => claims.claim(signal, (signal) => giving(visit, { signal }, own))),
       calls: isCall(branch)
     }
@@ -75,7 +75,7 @@ export const joinNamed = (
   const compensated = named.some(({ calls, undo }) => calls || undo !== undefined)
   const rule = rulesOf(state, strategy, (values) => Object.fromEntries(names.map((name, i) => [name, values[i]])))
   const listens = named.some(({ claim }) => claim !== undefined)
-  const canPark = listens && named.every(({ isKept, policies }) => isKept && policies.length === 0)
+  const canPark = listens && named.every(({ isStored, policies }) => isStored && policies.length === 0)
   return fanOut(
     { rule, strategy, concurrency, join: choosing(join), compensated, listens, canPark },
     () => new Listed(named.length, (index) => named[index]!)
@@ -108,7 +108,7 @@ export const joinItems = (
       unfinished,
       policies: own,
       begin: (visit) => body(giving(visit, { item, index }, named)),
-      isKept: journal !== undefined,
+      isStored: journal !== undefined,
       claim:
         signal && ((claims, visit) => claims.claim(signal, (signal) => giving(visit, { item, index, signal }, named))),
       calls: isCall(each)
@@ -159,7 +159,7 @@ const fanOut =
   (plan: Plan, branchesOf: (visit: Visit) => Branches | Streamed): Perform =>
   (visit) => {
     const fan = (visit: Visit): AnyEffect =>
-      Effect.withFiber((parent) => new Fan(plan, visit, parent, branchesOf(visit)).run())
+      Effect.withFiber((parent) => new FanOut(plan, visit, parent, branchesOf(visit)).run())
     return plan.compensated ? allOrNothing(visit, fan) : fan(visit)
   }
 
@@ -179,7 +179,7 @@ interface Unfinished {
 }
 
 /** Branches of one visit, and their fibers. */
-class Fan {
+class FanOut {
   private readonly plan: Plan
   private readonly visit: Visit
   private readonly branches: Branches | Streamed
@@ -387,14 +387,14 @@ class Fan {
   }
 
   private beginOnce(branch: Branch, visit: Visit): AnyEffect {
-    const { calls, isKept, named, undo } = branch
+    const { calls, isStored, named, undo } = branch
     const { runtime: run } = visit
-    run.journal?.parts.beginLife(run.lifeOf(named, visit.frame))
+    run.journal?.parts.beginGeneration(run.generationOf(named, visit.frame))
     if (undo?.compensation.uninterruptible) {
       return Effect.uninterruptible(Effect.suspend(() => this.beginRemembering(branch, visit)))
     }
     try {
-      const isRemembered = undo !== undefined || calls || (isKept && run.journal !== undefined)
+      const isRemembered = undo !== undefined || calls || (isStored && run.journal !== undefined)
       return isRemembered ? this.beginRemembering(branch, visit) : toEffect(this.beginning(branch, visit))
     } catch (defect) {
       return Exit.die(defect)
@@ -413,7 +413,7 @@ class Fan {
       // Completed work and unfinished work are undone for different reasons, so each has its own frame.
       const frame = run.frame(visit.frame)
       this.done.push({ index, frame })
-      run.steps.complete(undo, { named, value, payload, label }, frame, run.lifeOf(named, visit.frame), key)
+      run.steps.complete(undo, { named, value, payload, label }, frame, run.generationOf(named, visit.frame), key)
     }
     if (unfinished === undefined && !calls) return this.produce(branch, visit, complete)
     this.unfinished ??= new Map()
@@ -452,15 +452,15 @@ class Fan {
     visit: Visit,
     complete: (value: unknown, key: StepKey | undefined) => void
   ): AnyEffect {
-    const { isKept, label, named } = branch
+    const { isStored, label, named } = branch
     const { payload, runtime: run } = visit
     const { journal } = run
-    if (journal === undefined || !isKept) {
+    if (journal === undefined || !isStored) {
       return tapEffect(this.beginning(branch, visit), (value) => {
         if (isUsable(value)) complete(value, undefined)
       })
     }
-    const known = journal.parts.valueOf(run.lifeOf(named, visit.frame))
+    const known = journal.parts.valueOf(run.generationOf(named, visit.frame))
     if (Option.isSome(known)) {
       const { key, value } = known.value
       return tapEffect(Exit.succeed(value), () => complete(value, key))
@@ -472,7 +472,7 @@ class Fan {
               journal.parts.keep(
                 visit.node.name,
                 { named, value, payload, label },
-                run.lifeOf(named, visit.frame),
+                run.generationOf(named, visit.frame),
                 signal
               ),
               (key) => {
@@ -616,7 +616,7 @@ class Fan {
     const late = proceeds && this.hasLate ? this.uncounted : []
     if (lost.length + late.length === 0) return go()
     const undone = [...lost, ...late.map((frame): Unfinished => ({ frame, cause: Cause.interrupt() }))].map(
-      ({ cause, frame }) => run.throwAway(frame, cause) ?? Effect.void
+      ({ cause, frame }) => run.discard(frame, cause) ?? Effect.void
     )
     return Effect.flatMap(Effect.all(undone, { discard: true }), go)
   }

@@ -22,7 +22,7 @@ export interface Branch extends Pick<CompletedBranch, "label"> {
   readonly unfinished: Undo | undefined
   readonly begin: Perform
   /** Whether the journal of a durable run stores the value of the branch. */
-  readonly isKept: boolean
+  readonly isStored: boolean
   /** Waits for the signal whose payload is the value of the branch; `undefined` for any other branch. */
   readonly claim: ((claims: Claims, visit: Visit) => Effect.Effect<Received>) | undefined
   /** Whether the branch calls another workflow, which is undone unless the branch finishes. */

@@ -4,7 +4,7 @@ import type { DistributedOmit } from "type-fest"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Heard, Retried, RunEvent } from "../../types/Event.ts"
 import type { BranchOfEvent, Decided, Hooks, Machine, RunJournal, Start, Transition, Undone, Wait } from "../model.ts"
-import { type Park, Parked } from "../run/visitNotes.ts"
+import { type Park, Parked } from "../run/checkpoint.ts"
 import { attribute, errorTypeOf } from "./attributeNames.ts"
 import { hasObservers, type Observe, observersIn } from "./observers.ts"
 

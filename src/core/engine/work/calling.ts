@@ -8,8 +8,8 @@ import { allOrNothing, type CalledRun, type Choosing, undoOfRun } from "../compe
 import { giving } from "../contexts.ts"
 import type { Perform, Steps, Transition, Undo, Visit } from "../model.ts"
 import { invalidResult, isUsable, toEffect } from "../result.ts"
+import { Parked } from "../run/checkpoint.ts"
 import { guardStartOf } from "../run/frame.ts"
-import { Parked } from "../run/visitNotes.ts"
 
 /** Makes the work of a call. In memory, signals find the callee by its id: the id of this run, and the name of the state. */
 export const callWorkflow = (state: string, { callee, cases, input }: CallWork, choosing: Choosing): Perform => {
@@ -45,25 +45,30 @@ const running = (
   // The context has what its type promises.
   const given: unknown = input(visit.context as never)
   if (!isUsable(given)) throw invalidResult(run.workflow, state, `the input of '${callee.name}'`, given)
-  const life = run.lifeOf(named, frame)
+  const generation = run.generationOf(named, frame)
   let called: CalledRun | undefined
   const calling = callee.run(given, {
     isLeft,
     id: `${run.id}/${name}`,
     get origin() {
-      return run.calleeIdOf(life)
+      return run.calleeIdOf(generation)
     },
     caller: { workflow: run.workflow, runId: run.id, state },
     compensationTimeout: run.compensationTimeout,
-    // If a callee undoes its own steps, the present life of the caller's work ends.
-    undoing: (cause) => run.endLife(life, cause),
-    adopt: (steps: CompletedSteps) => run.steps.adopt(callee, steps, frame, life),
+    // If a callee undoes its own steps, the present generation of the caller's work ends.
+    undoing: (cause) => run.endGeneration(generation, cause),
+    adopt: (steps: CompletedSteps) => run.steps.adopt(callee, steps, frame, generation),
     // The journal of the caller has the callee before the callee starts. It is therefore undone even if the caller does not continue the
     // call.
     adoptRun: (id) =>
       Effect.suspend(() => {
         called = { id, mayBeMissing: true }
-        const step = run.steps.begin(undo, { named: { name: id }, value: called, payload, label: {} }, frame, life)
+        const step = run.steps.begin(
+          undo,
+          { named: { name: id }, value: called, payload, label: {} },
+          frame,
+          generation
+        )
         return run.journal?.parts.register(step) ?? Effect.void
       }),
     address: run.journal?.address
@@ -74,7 +79,7 @@ const running = (
       return undefined
     }
     keepFailures(run.steps, exit.cause)
-    if (!Cause.hasInterrupts(exit.cause)) run.failLife(life)
+    if (!Cause.hasInterrupts(exit.cause)) run.failGeneration(generation)
     return undefined
   })
 }

@@ -8,13 +8,13 @@ import { toGraphPolicy } from "../../graph/fromHandlers.ts"
 import { namesOfTimes } from "../../graph/heardSignals.ts"
 import type { AnyEffect, PollWork, WaitWork } from "../../graph/Spec.ts"
 import { allOrNothing, type Choosing } from "../compensations.ts"
-import { beside, giving, pending, Refusal, signalled, timed } from "../contexts.ts"
+import { beside, giving, pending, StayResult, signalled, timed } from "../contexts.ts"
 import type { Perform, Visit } from "../model.ts"
 import { toEffect, valueFor } from "../result.ts"
+import { Parked, work } from "../run/checkpoint.ts"
 import { keyOfSignal, keyOfTime } from "../run/idempotencyKeys.ts"
 import type { Received } from "../run/mailbox.ts"
-import { Parked, work } from "../run/visitNotes.ts"
-import { checkLimit, endingIn, endOf, instantOf, noteEnding, sleepUntil } from "../time.ts"
+import { checkLimit, endOf, firstDeadlineIn, instantOf, noteFirstDeadline, sleepUntil } from "../time.ts"
 
 /** The reason for which a wait is over. */
 type Arrival = "signal" | "time"
@@ -46,7 +46,7 @@ export const waitForSignal = (
     if (limit === undefined) return undefined
     const alarm = visit.runtime.waitNotes.alarm
     if (alarm !== undefined) return alarm.at === null ? undefined : DateTime.makeUnsafe(alarm.at)
-    const first = limit.since === "first" ? endingIn(visit.runtime.endings, visit.node.name) : undefined
+    const first = limit.since === "first" ? firstDeadlineIn(visit.runtime.firstDeadlines, visit.node.name) : undefined
     if (first === Number.POSITIVE_INFINITY) return undefined
     const known = visit.runtime.journal?.notes.limits.get(work) ?? first
     if (known !== undefined) return DateTime.makeUnsafe(known)
@@ -74,14 +74,14 @@ export const waitForSignal = (
       const { runtime: run } = visit
       const isAnswered = run.machine.answered.has(signal.name)
       if (run.journal !== undefined) run.journal.notes.lastCall = "signal"
-      const own = run.claimKey(signal.place, visit.frame)
+      const own = run.claimKey(signal.number, visit.frame)
         ? visit
-        : beside(visit, { key: keyOfSignal(run.origin, signal.place), store: run.store })
+        : beside(visit, { key: keyOfSignal(run.origin, signal.number), store: run.store })
       const called = toEffect(handlers.get(signal.name)!(signalled(own, signal.payload, isAnswered)))
-      const isEnd = (chosen: unknown) => !(chosen instanceof Refusal)
+      const isEnd = (chosen: unknown) => !(chosen instanceof StayResult)
       const answered = visit.node.hearsTimes ? run.mailbox.answering(called, isEnd) : called
       return Effect.flatMap(answered, (chosen) => {
-        if (chosen instanceof Refusal) {
+        if (chosen instanceof StayResult) {
           visit.runtime.refuseSignal(signal, isAnswered ? Option.some(chosen.reply) : Option.none())
           return next(visit, ending && restOf(ending))
         }
@@ -102,13 +102,13 @@ export const waitForSignal = (
     const called =
       journal === undefined || names.size === 0 || isWritten ? call() : Effect.flatMap(journal.expiring, call)
     return Effect.flatMap(called, (chosen) => {
-      const stays = chosen instanceof Refusal
+      const stays = chosen instanceof StayResult
       if (time !== undefined && (stays || !isOnlyTime)) visit.runtime.hooks?.heard({ after: time }, stays)
       if (!stays) return Effect.succeed(chosen)
       return Clock.clockWith((clock) => {
         const until = nextCall(chosen, visit, clock)
         const calls = before + 1
-        if (limit?.since === "first") noteEnding(visit.runtime.endings, visit.node.name, until)
+        if (limit?.since === "first") noteFirstDeadline(visit.runtime.firstDeadlines, visit.node.name, until)
         if (hasKey) waitNotes.keyHolder ??= "time"
         waitNotes.alarm = { at: Number.isFinite(until) ? until : null, calls }
         const ending = Number.isFinite(until) ? { limit: DateTime.makeUnsafe(until), until, calls } : undefined
@@ -130,7 +130,7 @@ export const waitForSignal = (
     const isToWrite = notes?.lastCall === "time" && names.size > 0
     if (given === undefined) return next(visit, undefined, isToWrite)
     return Effect.flatMap(endOf(given), (until) => {
-      if (limit?.since === "first" && Number.isFinite(until)) run.endings.set(node.name, until)
+      if (limit?.since === "first" && Number.isFinite(until)) run.firstDeadlines.set(node.name, until)
       return next(visit, { limit: given, until, calls: run.waitNotes.alarm?.calls ?? 0 }, isToWrite)
     })
   }
@@ -153,7 +153,7 @@ const restOf = ({ calls, limit, until }: Ending): Ending => ({
 })
 
 /** Next call of the function for a time that has let its state continue, in milliseconds since the epoch. Infinite if there is none. */
-export const nextCall = ({ reply }: Refusal, { runtime: run }: Visit, clock: Clock.Clock): number =>
+export const nextCall = ({ reply }: StayResult, { runtime: run }: Visit, clock: Clock.Clock): number =>
   reply === undefined
     ? Number.POSITIVE_INFINITY
     : // The types allow nothing else here.

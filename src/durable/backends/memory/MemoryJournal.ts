@@ -15,10 +15,10 @@ import {
   firstSignals,
   type Journal,
   type LoadedRun,
-  longestBacklog,
   type Message,
   type Move,
-  mostSignals,
+  maxBacklog,
+  maxSignals,
   type NamedSignal,
   type NewRun,
   type Part,
@@ -26,7 +26,7 @@ import {
   type RunFilter,
   type RunRecord,
   type Served,
-  type Standing,
+  type StatusRecord,
   type Step,
   type Visit
 } from "../../journal/Journal.ts"
@@ -34,12 +34,12 @@ import {
   dueAt,
   dueWhenLeft,
   endsAtExit,
+  initialStatus,
   isInQueue,
   isSignal,
   isWorkedOn,
   letsOthersGoOn,
-  mayBeTrimmed,
-  standingOf
+  mayBeTrimmed
 } from "../../journal/runStatus.ts"
 import { admit, limitsName, moveOf, type Queue, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
 
@@ -47,7 +47,7 @@ import { admit, limitsName, moveOf, type Queue, readLimits, waitsForSlot } from 
 interface Kept {
   readonly key: number
   record: RunRecord
-  standing: Standing
+  standing: StatusRecord
   isFirst: boolean
   /** Whether a start may replace the run while it waits to begin. */
   readonly latest: boolean
@@ -177,7 +177,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
     const limits = readLimits(notes.get(limitsName(workflow)))
     const isDue = ({ isFirst, standing }: Kept) => isFirst && standing.status === "queued"
     const access: Queue = {
-      places: () => all.filter(({ isFirst }) => isFirst).length,
+      usedSlots: () => all.filter(({ isFirst }) => isFirst).length,
       next: () => {
         const next = all.find(({ isFirst, standing }) => !isFirst && isInQueue(standing))
         return next?.standing.status === "queued" ? next.key : undefined
@@ -236,7 +236,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
   }
 
   /** Writes the standing of a run. Returns whether a message in its inbox makes the parked run due. */
-  const stand = (run: Kept, standing: Standing): boolean => {
+  const stand = (run: Kept, standing: StatusRecord): boolean => {
     run.standing = standing
     if (!isWorkedOn(standing)) {
       run.holder = undefined
@@ -361,7 +361,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
           record.workflow === workflow && wakeAt !== undefined && wakeAt <= now ? wakeAt : []
         )
         return {
-          length: Math.min(times.length, longestBacklog),
+          length: Math.min(times.length, maxBacklog),
           since: times.length === 0 ? undefined : Math.min(...times)
         }
       }),
@@ -373,10 +373,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
         const { kind, name } = message
         if (messageId !== undefined && knownOf(run, name, messageId) !== undefined) return { _tag: "Known" }
         if (isEnded(run.standing.status)) return { _tag: "Ended" }
-        if (
-          isSignal(message) &&
-          run.inbox.filter((one) => one.kind === kind && one.name === name).length >= mostSignals
-        )
+        if (isSignal(message) && run.inbox.filter((one) => one.kind === kind && one.name === name).length >= maxSignals)
           return { _tag: "Full" }
         const sent = deliver(run, message)
         if (messageId !== undefined) {
@@ -573,7 +570,7 @@ const keep = (key: number, run: NewRun, holder: Turn | undefined): Kept => {
   const kept: Kept = {
     key,
     record: recordOf(run),
-    standing: standingOf(run),
+    standing: initialStatus(run),
     isFirst: false,
     latest,
     began: undefined,

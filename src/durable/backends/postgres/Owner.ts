@@ -77,7 +77,7 @@ const lookAgain = (peer: Peer, last: Watched | undefined): Watched => {
   }
 }
 
-export class Owner {
+export class PostgresOwner {
   private readonly client: Pool
   private readonly sql: Statements
   private readonly schema: string
@@ -102,7 +102,7 @@ export class Owner {
     sql: Statements,
     schema: string,
     lease: number,
-    changed: Owner["changed"],
+    changed: PostgresOwner["changed"],
     lost: () => void
   ) {
     this.client = client
@@ -231,7 +231,7 @@ export class Owner {
     this.lastMessage = Math.max(this.lastMessage, n)
     if (sender === String(this.n)) return
     if (isLate) this.late.add(n)
-    // By then, the drivers have read the first of these messages.
+    // By then, the workers have read the first of these messages.
     if (this.late.size > mostLate) this.late.delete(Math.min(...this.late))
     this.company.openUnsafe()
     this.changed()

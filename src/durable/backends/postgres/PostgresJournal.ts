@@ -40,7 +40,7 @@ import { ClockCheck } from "./ClockCheck.ts"
 import { ask, askOnce, askWithin, isTooLong, ownPool, type Pool } from "./connection.ts"
 import { countQuery, listKeys } from "./list.ts"
 import { canBeKept, checkTexts, explainLong, identifier, schemaProblems } from "./names.ts"
-import { Owner } from "./Owner.ts"
+import { PostgresOwner } from "./Owner.ts"
 import {
   type CreatedRow,
   fromChange,
@@ -98,7 +98,7 @@ const make = (
     const stopOwners = () => {
       for (const { lost } of owners) lost()
     }
-    const member = new Owner(client, statementsOf(schema, newest), schema, lease, notifyOwners, stopOwners)
+    const member = new PostgresOwner(client, statementsOf(schema, newest), schema, lease, notifyOwners, stopOwners)
     /** Reads the present format of the tables. A process that `works` on runs upgrades them to the format of this release. */
     const upgraded = (works: boolean) =>
       Effect.gen(function* () {
@@ -129,7 +129,7 @@ const make = (
       })
 
     /** Starts runs for a process with or without runs of its own. */
-    const start = (runs: ReadonlyArray<NewRun>, { held, n }: Pick<Owner, "held" | "n">) =>
+    const start = (runs: ReadonlyArray<NewRun>, { held, n }: Pick<PostgresOwner, "held" | "n">) =>
       Effect.gen(function* () {
         const given = runs.map((run) => fromNewRun(run, held !== undefined && run.wakeAt === undefined))
         let isRepeated = false
@@ -239,7 +239,7 @@ const make = (
     /** Opened when this journal closes. This ends a query for ended runs whose answer the network may have lost. */
     const closing = Latch.makeUnsafe()
     yield* Effect.addFinalizer(() => closing.open)
-    const endings = new Batches<number, boolean>(
+    const endChecks = new Batches<number, boolean>(
       (runs) =>
         Effect.raceFirst(
           Effect.as(
@@ -254,13 +254,13 @@ const make = (
       Function.constUndefined
     )
     const lookForEnds = Effect.suspend(() =>
-      Effect.forEach(ends.runs, (run) => Effect.map(endings.add(run), (hasEnded) => hasEnded && ends.notify(run)), {
+      Effect.forEach(ends.runs, (run) => Effect.map(endChecks.add(run), (hasEnded) => hasEnded && ends.notify(run)), {
         concurrency: "unbounded",
         discard: true
       })
     )
     /** This process receives notifications of ended runs as long as one of its callers waits for the end of a run. */
-    const hearing = yield* RcRef.make({
+    const listening = yield* RcRef.make({
       acquire: hearEnds(client, schema, ends, lookForEnds),
       idleTimeToLive: "10 seconds"
     })
@@ -399,7 +399,7 @@ const make = (
           return (yield* load(found.map(({ n }) => n)))[0]
         }),
 
-      awaitEnd: (run) => Effect.scoped(Effect.andThen(RcRef.get(hearing), ends.wait(run, endings.add(run)))),
+      awaitEnd: (run) => Effect.scoped(Effect.andThen(RcRef.get(listening), ends.wait(run, endChecks.add(run)))),
 
       stamps: (runs) =>
         Effect.map(

@@ -9,7 +9,7 @@ import {
   findKeys,
   fitting,
   type Index,
-  type Part,
+  type IndexRange,
   presentPlace,
   type Share,
   shareQueries,
@@ -49,7 +49,7 @@ export const listKeys = (
         : [filter.workflow]
     return yield* findKeys(waysTo(tables, filter, workflows, before), limit, (parts, most) =>
       Effect.gen(function* () {
-        const shares = new Map<Part, Share>()
+        const shares = new Map<IndexRange, Share>()
         for (const index of new Set(parts.map(({ index }) => index))) {
           const ofIndex = parts.filter((part) => part.index === index)
           const rows = yield* ask<Share & { i: number }>(
@@ -67,7 +67,7 @@ export const listKeys = (
 const shareQuery = (
   tables: Tables,
   index: Index,
-  parts: ReadonlyArray<Part>,
+  parts: ReadonlyArray<IndexRange>,
   filter: RunFilter,
   most: number,
   limit: number

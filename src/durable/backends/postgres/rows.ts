@@ -4,7 +4,7 @@
 
 import type { RunStatus } from "../../../core/base/status.ts"
 import type { Change, Committed, Created, Delivery, LoadedRun, NewRun, Part } from "../../journal/Journal.ts"
-import { dueAt, endsAtExit, isWorkedOn, standingOf } from "../../journal/runStatus.ts"
+import { dueAt, endsAtExit, initialStatus, isWorkedOn } from "../../journal/runStatus.ts"
 
 /** Row of a run from `load`. */
 export interface RunRow extends Pick<LoadedRun, "key" | "workflow" | "version" | "id" | "input" | "tags" | "priority"> {
@@ -69,7 +69,7 @@ export const toRun = ({
 /** Argument of `sluice_create`. `isHeld` says whether the process that creates the run becomes its owner. */
 export const fromNewRun = (run: NewRun, isHeld: boolean) => {
   const { compensationTimeout, latest: _latest, startedAt, wakeAt: _wakeAt, ...rest } = run
-  const standing = standingOf(run)
+  const standing = initialStatus(run)
   return {
     ...rest,
     started_at: startedAt,

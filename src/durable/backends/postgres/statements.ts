@@ -4,7 +4,7 @@
  */
 
 import { priorities } from "../../../core/base/status.ts"
-import { elsewhere, firstSignals, longestBacklog, mostSignals } from "../../journal/Journal.ts"
+import { elsewhere, firstSignals, maxBacklog, maxSignals } from "../../journal/Journal.ts"
 import { constant, identifier } from "./names.ts"
 import { mayWrite } from "./tables.ts"
 
@@ -78,7 +78,7 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
             and not exists (select from ${schema}.sluice_message as known where known.run = run.n and known.id = stored.id)
             and exists (
               select from ${schema}.sluice_message as untaken
-              where untaken.run = run.n and not taken and kind = $5 and name = $6 offset ${mostSignals - 1}
+              where untaken.run = run.n and not taken and kind = $5 and name = $6 offset ${maxSignals - 1}
             )
         ) then '{"tag": "Full"}'
         else to_jsonb(${schema}.sluice_send($1, $2, $3, stored.id, $5, $6, $7, $8))
@@ -113,11 +113,11 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
         where workflow = $1 and run.version > known.version and wake_at is not null
       ) from known where version is not null
     )
-    select least(count(wake_at), ${longestBacklog})::float8 as length, min(wake_at) as since
+    select least(count(wake_at), ${maxBacklog})::float8 as length, min(wake_at) as since
     from known cross join unnest(${levels}) as level (priority) cross join lateral (
       select wake_at from ${schema}.sluice_run as run
       where workflow = $1 and run.version = known.version and run.priority = level.priority and wake_at <= $2
-      order by wake_at limit ${longestBacklog}
+      order by wake_at limit ${maxBacklog}
     ) as due`,
   release: `update ${schema}.sluice_run as run set owner = null, wake_at = since,
       place = (select place from ${schema}.sluice_step as visit where visit.run = run.n and visit.seq = run.seq)

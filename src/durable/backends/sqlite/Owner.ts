@@ -30,7 +30,7 @@ interface Turn {
   readonly held: Set<number>
 }
 
-export class Owner {
+export class SqliteOwner {
   private readonly filename: string
   private readonly lease: number
   private readonly database: Database

@@ -21,7 +21,7 @@ import type {
   Past,
   RunFilter,
   Served,
-  Standing,
+  StatusRecord,
   Step,
   VersionCount,
   Visit,
@@ -31,11 +31,11 @@ import {
   dueAt,
   dueWhenLeft,
   endsAtExit,
+  initialStatus,
   isSignal,
   isWorkedOn,
   letsOthersGoOn,
   mayBeTrimmed,
-  standingOf,
   type Waking
 } from "../../journal/runStatus.ts"
 import {
@@ -184,7 +184,7 @@ export class Runs {
 
   /** Creates a run and returns its key; `undefined` if there is a run with this id. */
   private create(run: NewRun, isHeld: boolean): number | undefined {
-    const standing = standingOf(run)
+    const standing = initialStatus(run)
     const { changes, lastInsertRowid } = this.sql.createRun.run(
       run.workflow,
       run.id,
@@ -512,7 +512,7 @@ export class Runs {
   }
 
   /** Writes the standing of a run. Returns whether a message in its inbox makes the parked run due. */
-  private stand(run: number, { place, seq, version }: Visit, standing: Standing, isHeld: boolean): boolean {
+  private stand(run: number, { place, seq, version }: Visit, standing: StatusRecord, isHeld: boolean): boolean {
     const { notes, reason, since, status, waitsFor } = standing
     const isEnd = isEnded(status) && (notes ?? reason) === undefined
     if (isEnd && this.sql.end.run(status, since, seq, place, run, version).changes === 1) return false
@@ -559,7 +559,7 @@ export class Runs {
     const limits = this.limitsOf(workflow)
     const status = limits.rate === undefined ? "running" : "queued"
     const access: Queue = {
-      places: () => one<{ count: number }>(this.sql.places, workflow, queue)!.count,
+      usedSlots: () => one<{ count: number }>(this.sql.usedSlots, workflow, queue)!.count,
       next: () => one<{ n: number }>(this.sql.nextInQueue, workflow, queue)?.n,
       due: () => one<{ count: number }>(this.sql.dueInQueue, workflow, queue)!.count,
       begun: (n, after) => one<{ began: number }>(this.sql.begun, workflow, queue, after, n)?.began,
@@ -604,7 +604,7 @@ const toRun = (row: RunRow, visit: Visit): Omit<LoadedRun, "cells" | "parts" | "
   }
 }
 
-const toStanding = (row: RunRow): Standing => ({
+const toStanding = (row: RunRow): StatusRecord => ({
   status: row.status,
   since: row.since,
   wakeAt: row.wake_at ?? undefined,

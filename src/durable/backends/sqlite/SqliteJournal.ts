@@ -24,7 +24,7 @@ import type { SqliteOptions } from "../journalOptions.ts"
 import { attempt } from "./connection.ts"
 import { Database } from "./Database.ts"
 import { filenameProblems, realPath } from "./fileProblems.ts"
-import { Owner } from "./Owner.ts"
+import { SqliteOwner } from "./Owner.ts"
 import { Runs } from "./Runs.ts"
 import { transactionIn } from "./sqlClient.ts"
 
@@ -44,7 +44,7 @@ const make = (
       () => runs.epoch()
     )
     const runs = new Runs(database.db, () => database.afterCommit(ring))
-    const turns = new Owner(filename, lease, database, runs)
+    const turns = new SqliteOwner(filename, lease, database, runs)
 
     const bell = `${filename}-bell`
     /** Called at the start of each transaction that writes. Notifies the owner after the commit, if that is another process. */
@@ -84,13 +84,15 @@ const make = (
     }
 
     /** This process receives notifications as long as one of its callers executes runs, or waits for the end of a run. */
-    const hearing = yield* RcRef.make({
+    const listening = yield* RcRef.make({
       acquire: listen(bell, () => {
         notifyOwners()
         lookForEnds()
       })
     })
-    const turn = yield* RcRef.make({ acquire: Effect.andThen(RcRef.get(hearing), turns.own(notifyOwners, stopOwners)) })
+    const turn = yield* RcRef.make({
+      acquire: Effect.andThen(RcRef.get(listening), turns.own(notifyOwners, stopOwners))
+    })
 
     /**
      * Executes a write operation in the transaction of the caller, if it has one on this file. The owner of the runs is notified after the
@@ -183,7 +185,7 @@ const make = (
         }),
       awaitEnd: (run) =>
         Effect.andThen(
-          RcRef.get(hearing),
+          RcRef.get(listening),
           ends.wait(
             run,
             Effect.suspend(() =>

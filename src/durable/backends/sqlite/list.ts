@@ -8,7 +8,7 @@ import {
   findKeys,
   fitting,
   type Index,
-  type Part,
+  type IndexRange,
   type Share,
   shareQueries,
   type Tables,
@@ -41,7 +41,7 @@ const lookAt = (
   index: Index,
   filter: RunFilter,
   limit: number
-): ((part: Part, most: number) => Share) => {
+): ((part: IndexRange, most: number) => Share) => {
   const values = index.conditions.map((_, i) => `?${i + 1}`)
   const next = (i: number) => `?${values.length + i}`
   const conditions: Array<string> = []

@@ -1,7 +1,7 @@
 /** Statements for SQLite, except those for lists. Each one finds its rows by an index, however many there are. */
 import type { DatabaseSync, StatementSync } from "node:sqlite"
 import { priorities } from "../../../core/base/status.ts"
-import { firstSignals, longestBacklog, mostSignals } from "../../journal/Journal.ts"
+import { firstSignals, maxBacklog, maxSignals } from "../../journal/Journal.ts"
 import { presentPlace } from "../list.ts"
 
 /** Returns the statement that writes the row of a run. Format 1 does not have `column`. */
@@ -75,7 +75,7 @@ export const statements = {
   leaveQueue: "update sluice_run set is_first = 0 where n = ?",
   requeue: `update sluice_run set queue = ?, is_first = max(is_first, ?)
     where n = ? and status not in ('done', 'undone', 'failed', 'cancelled')`,
-  places: "select count(*) as count from sluice_run where workflow = ? and queue = ? and is_first = 1",
+  usedSlots: "select count(*) as count from sluice_run where workflow = ? and queue = ? and is_first = 1",
   nextInQueue: `select n from sluice_run where status = 'queued' and n = (
       select min(n) from (
         select min(n) as n from sluice_run where workflow = ?1 and queue = ?2 and is_first = 0 and status = 'queued'
@@ -133,7 +133,7 @@ export const statements = {
       select count(*) from (
         select 1 from part cross join sluice_run as run
           on workflow = ?1 and run.version = part.version and run.priority = part.priority and wake_at <= ?2
-        limit ${longestBacklog}
+        limit ${maxBacklog}
       )
     ) as length, (
       select min((
@@ -198,7 +198,7 @@ export const statements = {
   taken: `select n, run, kind, name, payload, at from sluice_message
     where run = ? and taken = 1 and kind in ('signal', 'ask') order by n`,
   isFull: `select 1 from sluice_message where run = ? and taken = 0 and kind = ? and name = ?
-    limit 1 offset ${mostSignals - 1}`,
+    limit 1 offset ${maxSignals - 1}`,
   inbox: "select n, run, kind, name, payload, at from sluice_message where run = ? and taken = 0 order by n",
   firstMessages: `select n, run, kind, name, payload, at from sluice_message
     where run = ?1 and taken = 0 and (kind <> 'signal' or n <= ifnull((

@@ -15,37 +15,46 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import { cellOfMessage } from "../encoding/actions.ts"
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
 import { storeChange } from "../encoding/runStore.ts"
-import type { Change, Committed, Created, Journal, LoadedRun, Message, NewRun, Standing } from "../journal/Journal.ts"
+import type {
+  Change,
+  Committed,
+  Created,
+  Journal,
+  LoadedRun,
+  Message,
+  NewRun,
+  StatusRecord
+} from "../journal/Journal.ts"
 import { Listeners } from "../journal/Listeners.ts"
 import { limitName } from "../journal/payloadLimit.ts"
 import { blocked, hasToQueue, queued, terminated, unblocked, woken } from "../journal/runStatus.ts"
 import { backoff, untilAvailable, type Waiting, whenAvailable } from "../journal/whenAvailable.ts"
 import { type EndingOf, Parts } from "../versions/completedParts.ts"
 import { Migrations } from "../versions/Migrations.ts"
-import { type Given, type ReadableRun, Reader } from "../versions/Reader.ts"
-import { Drivers } from "./Drivers.ts"
-import type { Admitted, DueRuns, Taker } from "./DueRuns.ts"
+import { type DecodedRun, type ReadableRun, Reader } from "../versions/Reader.ts"
 import { EventWriter } from "./EventWriter.ts"
-import { type Host, type Migrated, OwnedRun } from "./OwnedRun.ts"
-import type { DriverOptions } from "./options.ts"
+import { Execution, type Host, type Migrated } from "./Execution.ts"
+import type { WorkerOptions } from "./options.ts"
 import { describePoison } from "./PoisonRuns.ts"
+import type { Admitted, Poller, Taker } from "./Poller.ts"
 import { OldVisits, purge } from "./retention.ts"
 import { compare, publishLimits, report, unblock, wakeChanged, warnOfOlder } from "./startUp.ts"
 import { terminateCallees } from "./stepsToUndo.ts"
+import { WorkerGroup } from "./WorkerGroup.ts"
 
 /** Largest number of reasons for blocked runs that a process logs. One change of the code may block all runs. */
 const mostReasons = 20
 
-const driversOf = new WeakMap<Journal, Drivers<Driver>>()
+const workersOf = new WeakMap<Journal, WorkerGroup<Worker>>()
 
 /** Time until a process checks again whether a delayed suspect may start, in milliseconds. */
 const pause = 2000
 
-/** Returns the driver of this process that executes the runs of a workflow in a journal, if there is one. */
-export const driverOf = (journal: Journal, workflow: string): Driver | undefined =>
-  [...(driversOf.get(journal)?.all ?? [])].find((driver) => driver.workflow === workflow)
+/** Returns the worker of this process that executes the runs of a workflow in a journal, if there is one. */
+export const workerOf = (journal: Journal, workflow: string): Worker | undefined =>
+  [...(workersOf.get(journal)?.all ?? [])].find((worker) => worker.workflow === workflow)
 
-export class Driver implements Host, Taker {
+export class Worker implements Host, Taker {
   readonly workflow: string
   readonly machine: Machine
   readonly compensates: boolean
@@ -61,19 +70,19 @@ export class Driver implements Host, Taker {
   /** Functions that are called when this process has written a change of a run, by run key. */
   readonly followers = new Listeners<number, () => void>()
   isStopping = false
-  /** Whether the driver has stopped waiting for a journal that is not available. */
+  /** Whether the worker has stopped waiting for a journal that is not available. */
   private isClosed = false
   readonly journal: Journal
-  readonly options: DriverOptions
+  readonly options: WorkerOptions
   readonly parts: Parts
   readonly migrations: Migrations
   private readonly reader: Reader
   private readonly clock: Clock.Clock
-  private readonly drivers: Drivers<Driver>
+  private readonly workers: WorkerGroup<Worker>
   /** Runs effects with the services of the Layer, once it has started. */
   private fork = Effect.runForkWith(Context.empty())
   /** Runs that this process executes, by run key. */
-  private readonly active = new Map<number, OwnedRun>()
+  private readonly active = new Map<number, Execution>()
   /** Those of the active runs that only wait, by run key, with the number of their waits. */
   private readonly idle = new Map<number, number>()
   /** Whether this process may execute runs now. */
@@ -82,7 +91,7 @@ export class Driver implements Host, Taker {
   readonly ended: Record<EndedStatus, number> = { done: 0, undone: 0, failed: 0, cancelled: 0 }
   /** Reasons for blocked runs that this process has logged. */
   private readonly blockedFor = new Set<string>()
-  readonly due: DueRuns
+  readonly due: Poller
   /** Visits to delete; `undefined` if runs keep all of them. */
   private readonly oldVisits: OldVisits | undefined
   /** Keys of the runs that need all their signals when they are taken next. */
@@ -100,16 +109,16 @@ export class Driver implements Host, Taker {
   constructor(
     journal: Journal,
     { definition, shared, specs }: WorkflowParts,
-    options: DriverOptions,
+    options: WorkerOptions,
     endingOf: EndingOf,
     watch: Watch | undefined,
     clock: Clock.Clock
   ) {
     this.journal = journal
     this.workflow = definition.name
-    this.drivers = driversOf.get(journal) ?? new Drivers(journal)
-    driversOf.set(journal, this.drivers)
-    this.due = this.drivers.searchBy(clock)
+    this.workers = workersOf.get(journal) ?? new WorkerGroup(journal)
+    workersOf.set(journal, this.workers)
+    this.due = this.workers.searchBy(clock)
     this.options = options
     this.oldVisits = options.visits === undefined ? undefined : new OldVisits(options.visits)
     const machine = compile(definition, specs, shared)
@@ -166,14 +175,14 @@ export class Driver implements Host, Taker {
 
   /** Lets the next suspect start, if this run was a suspect and has made progress. */
   private clear(key: number): void {
-    if (this.drivers.suspects.clear(key)) this.due.lookAgain()
+    if (this.workers.suspects.clear(key)) this.due.lookAgain()
   }
 
   wakeSuspect(): Effect.Effect<void> | undefined {
-    const next = this.drivers.suspects.takeNext(this.now())
+    const next = this.workers.suspects.takeNext(this.now())
     if (next === undefined) return undefined
     // The next suspect may be a run of any workflow.
-    return Effect.map(this.waitFor(this.journal.bringForward(next, this.now())), () => this.drivers.wakeAll())
+    return Effect.map(this.waitFor(this.journal.bringForward(next, this.now())), () => this.workers.wakeAll())
   }
 
   inboxOf(run: number): Effect.Effect<ReadonlyArray<Message>> {
@@ -182,7 +191,7 @@ export class Driver implements Host, Taker {
     )
   }
 
-  writeSoon(run: OwnedRun): void {
+  writeSoon(run: Execution): void {
     this.eventWriter.add(run)
   }
 
@@ -205,14 +214,14 @@ export class Driver implements Host, Taker {
   start(context: Context.Context<never>): Effect.Effect<void, never, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
       this.fork = Effect.runForkWith(context)
-      const { drivers, workflow: name } = this
-      drivers.all.add(this)
+      const { workers, workflow: name } = this
+      workers.all.add(this)
       // The turn lasts until all runs in progress are written.
       const turn = yield* Effect.acquireRelease(Scope.make(), (scope, exit) => Scope.close(scope, exit))
       yield* Effect.addFinalizer(() =>
         Effect.ensuring(
           this.stop,
-          Effect.sync(() => drivers.all.delete(this))
+          Effect.sync(() => workers.all.delete(this))
         )
       )
       const owning = Effect.gen({ self: this }, function* () {
@@ -225,7 +234,7 @@ export class Driver implements Host, Taker {
             turn
           )
         )
-        yield* this.waitFor(drivers.skipMessages)
+        yield* this.waitFor(workers.skipMessages)
         this.isOwner = true
         yield* this.waitFor(this.journal.note(limitName(name), String(this.options.payloadLimit)))
         yield* this.waitFor(publishLimits(this.journal, this.graph))
@@ -241,9 +250,9 @@ export class Driver implements Host, Taker {
     })
   }
 
-  /** Versions of the workflow whose runs this process takes. Other versions may have drivers of their own in this process. */
+  /** Versions of the workflow whose runs this process takes. Other versions may have workers of their own in this process. */
   private get versionsHere(): ReadonlyArray<number> {
-    return [...this.drivers.all].flatMap(({ versions, workflow }) => (workflow === this.workflow ? versions : []))
+    return [...this.workers.all].flatMap(({ versions, workflow }) => (workflow === this.workflow ? versions : []))
   }
 
   /** Continues the blocked runs that the present code can, and logs the open runs. There may be many, so other runs continue meanwhile. */
@@ -265,7 +274,7 @@ export class Driver implements Host, Taker {
   }
 
   /** Writes a new run, and starts it if it is due and there is room. Returns its key, and whether its id was free. */
-  create(run: Omit<NewRun, "wakeAt">, at: number, given?: Given): Effect.Effect<Created, JournalUnavailable> {
+  create(run: Omit<NewRun, "wakeAt">, at: number, given?: DecodedRun): Effect.Effect<Created, JournalUnavailable> {
     return Effect.suspend(() => {
       const begins = this.isOwner && !this.isStopping && at <= this.now() && this.room > 0 && run.queue === undefined
       const created = Effect.map(this.journal.create({ ...run, wakeAt: begins ? undefined : at }), (created) => {
@@ -273,7 +282,7 @@ export class Driver implements Host, Taker {
         else if (created.isNew) this.wake(at)
         return created
       })
-      return begins ? this.handOver(created) : created
+      return begins ? this.transfer(created) : created
     })
   }
 
@@ -281,12 +290,12 @@ export class Driver implements Host, Taker {
    * Transfers runs from the journal to this process, or back. No other process would continue a run that is lost on the way. So a transfer
    * cannot be interrupted, and a process that stops waits for it. Messages that arrive for these runs meanwhile are read again afterwards.
    */
-  handOver<A, E>(handing: Effect.Effect<A, E>): Effect.Effect<A, E> {
+  transfer<A, E>(handing: Effect.Effect<A, E>): Effect.Effect<A, E> {
     const over = () => {
       if (--this.underWay === 0) this.settled.openUnsafe()
       const first = this.missed
       this.missed = Number.POSITIVE_INFINITY
-      if (Number.isFinite(first)) this.fork(this.waitFor(this.drivers.readMessages(first)))
+      if (Number.isFinite(first)) this.fork(this.waitFor(this.workers.readMessages(first)))
       return undefined
     }
     return Effect.uninterruptible(
@@ -311,7 +320,7 @@ export class Driver implements Host, Taker {
   }
 
   /** Writes that a run does not take a signal. Otherwise, a sender that expects a reply would wait until the state ends. */
-  refuse(run: OwnedRun, message: number): void {
+  refuse(run: Execution, message: number): void {
     const refusing = Effect.suspend(() => this.commit({ run: run.key, seq: run.seq, taken: [message] }))
     // The journal may have the next visit of the run already, while `run.seq` is still that of the last one.
     const again = (committed: Committed) => committed === "Lost" && this.active.get(run.key) === run
@@ -350,11 +359,11 @@ export class Driver implements Host, Taker {
 
   /** Handles a notification: another process has written a change, or has blocked the run with the key `blocked`. */
   private hear(blocked?: number): void {
-    const { drivers } = this
+    const { workers } = this
     if (blocked !== undefined) this.due.addBlocked(this, blocked)
-    if (drivers.listener !== this) return
-    drivers.wakeAll()
-    if (drivers.isBusy) this.fork(this.waitFor(drivers.readMessages()))
+    if (workers.listener !== this) return
+    workers.wakeAll()
+    if (workers.isBusy) this.fork(this.waitFor(workers.readMessages()))
   }
 
   /** Starts a search for due runs of this workflow at `at`, or earlier. Default: now. */
@@ -371,7 +380,7 @@ export class Driver implements Host, Taker {
   }
 
   admit(runs: ReadonlyArray<LoadedRun>): Admitted {
-    const [begin, wait] = this.drivers.suspects.admit(runs, this.now(), this.options.maxRecoveries)
+    const [begin, wait] = this.workers.suspects.admit(runs, this.now(), this.options.maxRecoveries)
     const keys = wait.map(({ key }) => key)
     return {
       giveBack: keys.length === 0 ? Effect.void : this.waitFor(this.journal.putOff(keys, this.now() + pause)),
@@ -394,7 +403,7 @@ export class Driver implements Host, Taker {
   }
 
   /** Continues a run that this process has taken, if the present code can. */
-  private begin(loaded: LoadedRun, given?: Given, isWhole = false): void {
+  private begin(loaded: LoadedRun, given?: DecodedRun, isWhole = false): void {
     const { inbox, key, recoveries, status } = loaded
     if (this.whole.delete(key)) {
       this.beginWhole(loaded)
@@ -437,7 +446,7 @@ export class Driver implements Host, Taker {
     const read = Effect.map(this.waitFor(this.journal.inbox([loaded.key])), (inbox) =>
       this.begin({ ...loaded, inbox }, undefined, true)
     )
-    this.fork(this.handOver(read))
+    this.fork(this.transfer(read))
   }
 
   /** Ends a run whose state a migration has changed into an exit, as soon as the journal has the exit. */
@@ -448,7 +457,7 @@ export class Driver implements Host, Taker {
       if (committed === "Lost") return
       this.work({ ...read, run: { ...read.run, visit: { ...next, seq: visit.seq + 1 }, parts: [] } })
     })
-    this.fork(this.handOver(moved))
+    this.fork(this.transfer(moved))
   }
 
   /** Executes a run. Its next transition also writes what a migration has `changed`. */
@@ -458,7 +467,7 @@ export class Driver implements Host, Taker {
       this.leave(read.run, woken(read.run, this.now()))
       return
     }
-    const owned = new OwnedRun(this, read, changed)
+    const owned = new Execution(this, read, changed)
     this.active.set(key, owned)
     this.fork(
       owned.work(() => {
@@ -473,10 +482,10 @@ export class Driver implements Host, Taker {
     )
   }
 
-  /** Passes the result of a run to its waiters. If the run has a caller, it wakes all drivers, because the caller may be due. */
+  /** Passes the result of a run to its waiters. If the run has a caller, it wakes all workers, because the caller may be due. */
   private passResult({ caller, id }: LoadedRun, exit: Exit.Exit<unknown, unknown>): void {
     for (const waiter of this.waiters.of(id) ?? []) waiter(exit)
-    if (caller !== undefined) this.drivers.wakeAll()
+    if (caller !== undefined) this.workers.wakeAll()
   }
 
   /** Blocks a run that the present code cannot continue. A terminated run ends instead: nothing is undone, so it needs no code. */
@@ -499,11 +508,11 @@ export class Driver implements Host, Taker {
   }
 
   /** Returns a run to the journal with a new standing. The run may be due again, or another run may be due in its place. */
-  private leave({ key, visit }: LoadedRun, standing: Standing, messages: ReadonlyArray<Message> = []): void {
+  private leave({ key, visit }: LoadedRun, standing: StatusRecord, messages: ReadonlyArray<Message> = []): void {
     const taken = messages.map(({ n }) => n)
     const cells = Object.fromEntries(messages.flatMap((message) => Object.entries(cellOfMessage(message))))
     const left = this.commit({ run: key, seq: visit.seq, standing, taken, cells })
-    this.fork(this.handOver(Effect.map(left, () => this.wake())))
+    this.fork(this.transfer(Effect.map(left, () => this.wake())))
   }
 
   private get stop(): Effect.Effect<void> {

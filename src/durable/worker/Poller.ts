@@ -7,22 +7,22 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { sleepTowards } from "../../core/engine/time.ts"
 import type { Journal, LoadedRun, Served } from "../journal/Journal.ts"
 
-/** Driver of one workflow, as the search needs it. */
+/** Worker of one workflow, as the search needs it. */
 export interface Taker {
   readonly workflow: string
-  /** Versions of the runs that the driver can continue. */
+  /** Versions of the runs that the worker can continue. */
   readonly versions: ReadonlyArray<number>
   readonly isStopping: boolean
-  /** Number of runs that the driver can start now. */
+  /** Number of runs that the worker can start now. */
   readonly room: number
   now(): number
-  /** Executes a transfer of runs from the journal to the driver. */
-  handOver<A, E>(transfer: Effect.Effect<A, E>): Effect.Effect<A, E>
-  /** Decides which of the runs that were taken for the driver may start. */
+  /** Executes a transfer of runs from the journal to the worker. */
+  transfer<A, E>(transfer: Effect.Effect<A, E>): Effect.Effect<A, E>
+  /** Decides which of the runs that were taken for the worker may start. */
   admit(runs: ReadonlyArray<LoadedRun>): Admitted
   /** Makes the next waiting suspect due. `undefined` if none may start. */
   wakeSuspect(): Effect.Effect<void> | undefined
-  /** Makes a run due that another process has blocked, if the code of the driver can continue it. */
+  /** Makes a run due that another process has blocked, if the code of the worker can continue it. */
   unblock(key: number): Effect.Effect<void>
   waitFor<A>(effect: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A>
 }
@@ -35,12 +35,12 @@ export interface Admitted {
   readonly begin: () => void
 }
 
-/** A driver that takes part in the search. */
+/** A worker that takes part in the search. */
 interface Member {
   readonly taker: Taker
   /** Earliest time at which one of its runs may be due. */
   next: number
-  /** Runs that other processes have blocked. The driver may have the code to continue them. */
+  /** Runs that other processes have blocked. The worker may have the code to continue them. */
   readonly blocked: Set<number>
 }
 
@@ -53,10 +53,10 @@ const longestIdle = 30_000
 /** Time until a process searches again for due runs that it could not take, in milliseconds: the first, and the longest. */
 const [shortestPause, longestPause] = [10, 1000]
 
-export class DueRuns {
+export class Poller {
   private readonly journal: Journal
   private readonly members = new Map<Taker, Member>()
-  /** Held by the driver whose fiber executes the search. */
+  /** Held by the worker whose fiber executes the search. */
   private readonly lead = Semaphore.makeUnsafe(1)
   private readonly woken = Latch.makeUnsafe()
   private retryAfter = shortestPause
@@ -65,7 +65,7 @@ export class DueRuns {
     this.journal = journal
   }
 
-  /** Starts a search for the due runs of a driver at `at`, or earlier. Default: now. */
+  /** Starts a search for the due runs of a worker at `at`, or earlier. Default: now. */
   wake(taker: Taker, at: number = taker.now()): void {
     const member = this.members.get(taker)
     if (member === undefined || at >= member.next) return
@@ -73,7 +73,7 @@ export class DueRuns {
     this.woken.openUnsafe()
   }
 
-  /** Starts a search for the due runs of all drivers. */
+  /** Starts a search for the due runs of all workers. */
   wakeAll(): void {
     for (const member of this.members.values()) member.next = Number.NEGATIVE_INFINITY
     this.woken.openUnsafe()
@@ -84,12 +84,12 @@ export class DueRuns {
     this.members.get(taker)?.blocked.add(key)
   }
 
-  /** Wakes the search, because a driver has room again or stops, or because the next suspect may start. */
+  /** Wakes the search, because a worker has room again or stops, or because the next suspect may start. */
   lookAgain(): void {
     this.woken.openUnsafe()
   }
 
-  /** Starts the runs of a driver when they are due, until the driver stops. */
+  /** Starts the runs of a worker when they are due, until the worker stops. */
   serve(taker: Taker): Effect.Effect<void> {
     const join = Effect.sync(() => {
       this.members.set(taker, { taker, next: Number.NEGATIVE_INFINITY, blocked: new Set() })
@@ -103,18 +103,18 @@ export class DueRuns {
     )
   }
 
-  /** Drivers that can start runs now. */
+  /** Workers that can start runs now. */
   private get ready(): ReadonlyArray<Member> {
     return [...this.members.values()].filter(({ taker }) => taker.room > 0 && !taker.isStopping)
   }
 
-  /** Executes the search for all drivers in the fiber of one of them, until that one stops. */
+  /** Executes the search for all workers in the fiber of one of them, until that one stops. */
   private search(leader: Taker): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
-      // The last leader may have stopped in the middle of a search, so the first one is for all drivers.
+      // The last leader may have stopped in the middle of a search, so the first one is for all workers.
       let nextForAll = Number.NEGATIVE_INFINITY
       while (!leader.isStopping) {
-        // A busy driver must not put off the regular search for the others.
+        // A busy worker must not put off the regular search for the others.
         if (leader.now() >= nextForAll) {
           nextForAll = leader.now() + longestIdle
           this.wakeAll()
@@ -152,7 +152,7 @@ export class DueRuns {
       const limit = limitOf(takers)
       const taken = yield* this.take(takers, now, limit)
       if (taken.length === limit) {
-        // A driver with little room must not slow down the others.
+        // A worker with little room must not slow down the others.
         for (const taker of new Set(taken))
           if (limit < batch && taker.room > limit && !taker.isStopping) yield* this.take([taker], now, limitOf([taker]))
         return
@@ -169,7 +169,7 @@ export class DueRuns {
     })
   }
 
-  /** Takes due runs, and passes them to their drivers. Returns the driver of each run. */
+  /** Takes due runs, and passes them to their workers. Returns the worker of each run. */
   private take(
     takers: ReadonlyArray<Taker>,
     now: number,
@@ -185,15 +185,15 @@ export class DueRuns {
         return chosen
       })
     })
-    return takers.reduce((transfer, taker) => taker.handOver(transfer), taking)
+    return takers.reduce((transfer, taker) => taker.transfer(transfer), taking)
   }
 }
 
-/** Executes an operation of a driver. A driver that has stopped interrupts its operations, but the search continues for the others. */
+/** Executes an operation of a worker. A worker that has stopped interrupts its operations, but the search continues for the others. */
 const unlessClosed = (operation: Effect.Effect<void>): Effect.Effect<void> =>
   Effect.catchCauseIf(operation, Cause.hasInterruptsOnly, () => Effect.void)
 
-/** Returns the number of runs for which each of the drivers has room. */
+/** Returns the number of runs for which each of the workers has room. */
 const limitOf = (takers: ReadonlyArray<Taker>): number => Math.min(batch, ...takers.map(({ room }) => room))
 
 const serves = ({ versions, workflow }: Taker, run: LoadedRun): boolean =>

@@ -1,22 +1,22 @@
-/** Drivers of this process that share a journal. They search for runs and read messages together, and a run of one may wait for a run of another. */
+/** Workers of this process that share a journal. They search for runs and read messages together, and a run of one may wait for a run of another. */
 import { type Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Journal, Message } from "../journal/Journal.ts"
-import { DueRuns } from "./DueRuns.ts"
 import { PoisonRuns } from "./PoisonRuns.ts"
+import { Poller } from "./Poller.ts"
 
-/** A driver, as the others need it. */
+/** A worker, as the others need it. */
 interface Member {
-  readonly due: DueRuns
-  /** Whether the driver executes runs, or is about to. */
+  readonly due: Poller
+  /** Whether the worker executes runs, or is about to. */
   readonly isBusy: boolean
-  /** Whether the journal notifies the driver of changes by other processes. */
+  /** Whether the journal notifies the worker of changes by other processes. */
   readonly isOwner: boolean
   deliver(message: Message): boolean
 }
 
-export class Drivers<Driver extends Member> {
-  readonly all = new Set<Driver>()
+export class WorkerGroup<Worker extends Member> {
+  readonly all = new Set<Worker>()
   readonly suspects = new PoisonRuns()
   /**
    * Number of the last message that was read from the journal. Messages that this process sends do not count. Before them, there may be
@@ -24,33 +24,33 @@ export class Drivers<Driver extends Member> {
    */
   private lastMessage = 0
   private readonly journal: Journal
-  private readonly searches = new WeakMap<Clock.Clock, DueRuns>()
+  private readonly searches = new WeakMap<Clock.Clock, Poller>()
 
   constructor(journal: Journal) {
     this.journal = journal
   }
 
-  /** Returns the search for the drivers with a clock. In tests, their clocks may differ. */
-  searchBy(clock: Clock.Clock): DueRuns {
-    const search = this.searches.get(clock) ?? new DueRuns(this.journal)
+  /** Returns the search for the workers with a clock. In tests, their clocks may differ. */
+  searchBy(clock: Clock.Clock): Poller {
+    const search = this.searches.get(clock) ?? new Poller(this.journal)
     this.searches.set(clock, search)
     return search
   }
 
-  /** Starts a search for the due runs of all drivers. */
+  /** Starts a search for the due runs of all workers. */
   wakeAll(): void {
     for (const due of new Set([...this.all].map(({ due }) => due))) due.wakeAll()
   }
 
-  /** Skips the messages so far, unless a driver needs them. Runs that are taken after this are loaded with their messages. */
+  /** Skips the messages so far, unless a worker needs them. Runs that are taken after this are loaded with their messages. */
   get skipMessages(): Effect.Effect<void, JournalUnavailable> {
     return Effect.map(this.journal.lastMessage, (last) => {
       if (!this.isBusy) this.lastMessage = last
     })
   }
 
-  /** Driver that handles a notification. The journal passes each one to all owners. */
-  get listener(): Driver | undefined {
+  /** Worker that handles a notification. The journal passes each one to all owners. */
+  get listener(): Worker | undefined {
     return [...this.all].find(({ isOwner }) => isOwner)
   }
 
@@ -63,8 +63,8 @@ export class Drivers<Driver extends Member> {
     return Effect.gen({ self: this }, function* () {
       const last = yield* this.journal.lastMessage
       const messages = yield* this.journal.messagesSince(n - 1)
-      const drivers = [...this.all]
-      const others = messages.filter((message) => !drivers.some((driver) => driver.deliver(message)))
+      const workers = [...this.all]
+      const others = messages.filter((message) => !workers.some((worker) => worker.deliver(message)))
       if (others.length > 0) this.wakeAll()
       this.lastMessage = Math.max(this.lastMessage, last, messages.at(-1)?.n ?? 0)
     })

@@ -6,15 +6,15 @@ import { Cause, type Clock, DateTime, Effect, Exit, Latch, Option } from "effect
 import type { LimitInput } from "../../base/numbersAndTimes.ts"
 import type { AnyEffect, PerRun, WaitLimit } from "../../graph/Spec.ts"
 import { makeStore, mirrored } from "../../graph/Store.ts"
-import { beside, Refusal, signalled, timed } from "../contexts.ts"
+import { beside, StayResult, signalled, timed } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import type { Around } from "../policies.ts"
 import { valueFor } from "../result.ts"
+import { type HeardNotes, Parked } from "../run/checkpoint.ts"
 import type { Frame } from "../run/frame.ts"
 import { keyOfSignal, keyOfTime } from "../run/idempotencyKeys.ts"
 import type { Received } from "../run/mailbox.ts"
-import { type HeardNotes, Parked } from "../run/visitNotes.ts"
-import { checkLimit, endingIn, instantOf, noteEnding, sleepUntil } from "../time.ts"
+import { checkLimit, firstDeadlineIn, instantOf, noteFirstDeadline, sleepUntil } from "../time.ts"
 import { answer, nextCall } from "./waiting.ts"
 
 /** A time that a state hears, and the function for it. */
@@ -35,10 +35,10 @@ export interface Heard {
 }
 
 /** Surrounds the work of a state with the signals and times that the state hears. */
-export const hearing =
+export const listening =
   (work: Around, heard: Heard): Around =>
   (visit) =>
-    Effect.clockWith((clock) => new Ear(work, heard, visit, clock).hear())
+    Effect.clockWith((clock) => new Listener(work, heard, visit, clock).hear())
 
 /** Time that a visit hears. It has its next instant, in milliseconds since the epoch, and the number of calls of its function. */
 interface Alarm {
@@ -57,7 +57,7 @@ interface Ended {
 }
 
 /** Visit of a state that hears signals or times. */
-class Ear {
+class Listener {
   private readonly work: Around
   private readonly heard: Heard
   private readonly visit: Visit
@@ -88,9 +88,9 @@ class Ear {
     // Signals and times that have come already are handled before the work. For example, a cancelled order is not charged first.
     const heard = Effect.flatMap(this.answerPresent(), (chosen) => {
       // The work does not start again, but an earlier process may have started it. Its completed steps are undone.
-      if (!(chosen instanceof Refusal)) return this.throwAway(run.frame(this.visit.frame), Exit.succeed(chosen))
+      if (!(chosen instanceof StayResult)) return this.discard(run.frame(this.visit.frame), Exit.succeed(chosen))
       // The run was woken only for a signal or a time. It waits again until its work starts.
-      return run.journal?.notes.isPutOff
+      return run.journal?.notes.isPostponed
         ? Effect.succeed(this.parked(new Parked({ for: "time", isWoken: true })))
         : this.hearWhileAtWork()
     })
@@ -113,15 +113,15 @@ class Ear {
     )
     const listened = Effect.map(Effect.exit(this.listen()), (exit): Ended => ({ exit, byFunction: true }))
     return Effect.flatMap(Effect.raceFirst(worked, listened), ({ byFunction, exit }) => {
-      if (byFunction) return this.throwAway(frame, exit)
+      if (byFunction) return this.discard(frame, exit)
       return Exit.isSuccess(exit) && exit.value instanceof Parked ? Effect.succeed(this.parked(exit.value)) : exit
     })
   }
 
   /** Undoes the work that a function has ended, and returns the result of that function. */
-  private throwAway(frame: Frame, chosen: Exit.Exit<unknown, unknown>): AnyEffect {
+  private discard(frame: Frame, chosen: Exit.Exit<unknown, unknown>): AnyEffect {
     const cause = Exit.isSuccess(chosen) ? Cause.interrupt() : chosen.cause
-    const undone = this.visit.runtime.throwAway(frame, cause)
+    const undone = this.visit.runtime.discard(frame, cause)
     if (undone === undefined) return chosen
     // A failure stays a failure, whatever happens while the work is undone.
     return Exit.isFailure(chosen) ? Effect.onExitPrimitive(chosen, () => undone) : Effect.andThen(undone, chosen)
@@ -154,7 +154,7 @@ class Ear {
       this.isBusy = true
       this.calm.closeUnsafe()
       return Effect.flatMap(this.call(happening), (chosen) => {
-        if (!(chosen instanceof Refusal)) return Effect.succeed(chosen)
+        if (!(chosen instanceof StayResult)) return Effect.succeed(chosen)
         this.isBusy = false
         this.calm.openUnsafe()
         return this.listen()
@@ -170,11 +170,11 @@ class Ear {
     return Effect.suspend(() => {
       // A signal that the work waits for still counts after a deadline.
       const { node, runtime: run } = this.visit
-      const isAwaited = run.journal?.notes.isPutOff !== true && run.mailbox.has(node.waitsFor)
+      const isAwaited = run.journal?.notes.isPostponed !== true && run.mailbox.has(node.waitsFor)
       const happening = this.next(isAwaited)
-      if (happening === undefined) return Effect.succeed(new Refusal(undefined))
+      if (happening === undefined) return Effect.succeed(new StayResult(undefined))
       return Effect.flatMap(this.call(happening), (chosen) =>
-        chosen instanceof Refusal ? this.answerPresent() : Effect.succeed(chosen)
+        chosen instanceof StayResult ? this.answerPresent() : Effect.succeed(chosen)
       )
     })
   }
@@ -208,7 +208,7 @@ class Ear {
     if (hooks === undefined) return this.perform(happening)
     const what = "alarm" in happening ? { after: happening.alarm.time.shown } : { signal: happening.signal.name }
     return Effect.onExitPrimitive(this.perform(happening), (exit) => {
-      if (Exit.isSuccess(exit)) hooks.heard(what, exit.value instanceof Refusal)
+      if (Exit.isSuccess(exit)) hooks.heard(what, exit.value instanceof StayResult)
       else if (!Cause.hasInterruptsOnly(exit.cause)) hooks.heard(what, false)
       return undefined
     })
@@ -227,22 +227,22 @@ class Ear {
       const { alarm } = happening
       const key = keyOfTime(origin, seq, alarm.time.name, alarm.calls)
       return Effect.flatMap(Effect.scoped(alarm.time.perform(timed(beside(visit, { key, store })))), (chosen) => {
-        if (!(chosen instanceof Refusal)) return Effect.succeed(chosen)
+        if (!(chosen instanceof StayResult)) return Effect.succeed(chosen)
         alarm.at = nextCall(chosen, visit, this.clock)
         alarm.calls++
-        if (alarm.time.since === "first") noteEnding(run.endings, this.nameOf(alarm.time), alarm.at)
+        if (alarm.time.since === "first") noteFirstDeadline(run.firstDeadlines, this.nameOf(alarm.time), alarm.at)
         return this.written(chosen, kept)
       })
     }
     const { signal } = happening
     const isAnswered = machine.answered.has(signal.name)
     const asked = signalled(
-      beside(visit, { key: keyOfSignal(origin, signal.place), store }),
+      beside(visit, { key: keyOfSignal(origin, signal.number), store }),
       signal.payload,
       isAnswered
     )
     return Effect.flatMap(Effect.scoped(this.heard.signals.get(signal.name)!(asked)), (chosen) => {
-      if (!(chosen instanceof Refusal)) return Effect.succeed(isAnswered ? answer(visit, signal, chosen) : chosen)
+      if (!(chosen instanceof StayResult)) return Effect.succeed(isAnswered ? answer(visit, signal, chosen) : chosen)
       const reply = isAnswered ? Option.some(chosen.reply) : Option.none()
       return Effect.map(this.written(chosen, kept, { signal, reply }), (chosen) => {
         run.settleSignal(signal)
@@ -253,7 +253,7 @@ class Ear {
   }
 
   private written(
-    refusal: Refusal,
+    refusal: StayResult,
     kept: ReadonlyMap<string, unknown> | undefined,
     answered?: { readonly signal: Received; readonly reply: Option.Option<unknown> }
   ): AnyEffect {
@@ -267,13 +267,13 @@ class Ear {
     const { runtime: run } = this.visit
     const { name, since, until } = time
     const known = run.journal?.notes.heard?.times[name]
-    const first = since === "first" ? endingIn(run.endings, this.nameOf(time)) : undefined
+    const first = since === "first" ? firstDeadlineIn(run.firstDeadlines, this.nameOf(time)) : undefined
     const end =
       known === undefined
         ? (first ?? instantOf(checkLimit("the deadline", valueFor<LimitInput>(this.visit, until), run), this.since))
         : (known.at ?? Number.POSITIVE_INFINITY)
     // If the last process died, the visit has its notes, but the run may have no such deadline yet.
-    if (since === "first") noteEnding(run.endings, this.nameOf(time), end)
+    if (since === "first") noteFirstDeadline(run.firstDeadlines, this.nameOf(time), end)
     return { time, at: end, calls: known?.calls ?? 0 }
   }
 

@@ -6,36 +6,42 @@ import { CompensationFailed } from "../../core/base/Errors.ts"
 import { errorLine } from "../../core/base/errorLine.ts"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import type { CompletedStep, Hooks, Machine, Node, Reply, RunJournal, Transition } from "../../core/engine/model.ts"
-import { type Frame, guardStartOf } from "../../core/engine/run/frame.ts"
-import { Run } from "../../core/engine/run/Run.ts"
-import { start, startUnwinding } from "../../core/engine/run/start.ts"
 import {
   beginningAt,
+  Checkpoint,
   type Layers,
   type Leave,
-  Notes,
   type NotesData,
   noNotes,
   type Park,
   Parked
-} from "../../core/engine/run/visitNotes.ts"
+} from "../../core/engine/run/checkpoint.ts"
+import { type Frame, guardStartOf } from "../../core/engine/run/frame.ts"
+import { Run } from "../../core/engine/run/Run.ts"
+import { start, startUnwinding } from "../../core/engine/run/start.ts"
 import { instantOf, sleepUntil } from "../../core/engine/time.ts"
 import type { Watch } from "../../core/engine/watch/Observation.ts"
 import type { Address, AnyEffect } from "../../core/graph/Spec.ts"
 import type { RunResumed } from "../../core/types/Event.ts"
 import { cellOfMessage } from "../encoding/actions.ts"
 import { eventCell } from "../encoding/codecs.ts"
-import { type Cells, endingsCell, type SeparateStore, separateCell, writeEvents } from "../encoding/runStore.ts"
+import {
+  firstDeadlinesCell,
+  type SeparateStore,
+  type StoreBuffer,
+  separateCell,
+  writeEvents
+} from "../encoding/runStore.ts"
 import { withinSpan } from "../encoding/startSpan.ts"
 import { PayloadNotStorable, PayloadTooLarge, StepsNotKept } from "../journal/durableErrors.ts"
-import type { Change, Committed, LoadedRun, Message, Part, Standing } from "../journal/Journal.ts"
+import type { Change, Committed, LoadedRun, Message, Part, StatusRecord } from "../journal/Journal.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
 import { isWorkedOn } from "../journal/runStatus.ts"
 import type { ReadableRun } from "../versions/Reader.ts"
 import { stepsToUndo, terminateCallees, type UndoHost } from "./stepsToUndo.ts"
 import { VisitParts } from "./VisitParts.ts"
 
-/** The parts of the driver that one run needs. */
+/** The parts of the worker that one run needs. */
 export interface Host extends UndoHost {
   readonly machine: Machine
   /** Whether the present code has compensations. An older version may have had some even if it has none. */
@@ -59,11 +65,11 @@ export interface Host extends UndoHost {
   /** Reads all messages that a run has not taken. */
   inboxOf(run: number): Effect.Effect<ReadonlyArray<Message>>
   /** Writes that a run does not take a signal. */
-  refuse(run: OwnedRun, message: number): void
+  refuse(run: Execution, message: number): void
   /** Makes sure that a run is loaded with all its signals next time. The signal for which it waits is not among the first ones. */
   takeWhole(run: number): void
   /** Schedules the writing of the events that a run keeps, in case no transition writes them before. */
-  writeSoon(run: Pick<OwnedRun, "writeEvents">): void
+  writeSoon(run: Pick<Execution, "writeEvents">): void
   /** Logs that an event could not be written. It does so once for each event name, because later events may fail, too. */
   refuseEvent(event: string, run: string, reason: string): void
   /** Lets another run execute while one only waits. */
@@ -82,15 +88,15 @@ export interface Migrated extends Pick<Change, "input" | "cells" | "taken"> {
 /** Reason why a run stops before it parks or ends: its process stops, another process owns it, or a message says so. */
 type Stop = "suspended" | "lost" | "paused" | "cancelled" | "terminated"
 
-export class OwnedRun implements RunJournal {
+export class Execution implements RunJournal {
   readonly key: number
   readonly run: Run
-  readonly cells: Cells
+  readonly cells: StoreBuffer
   seq: number
   /** Start of the work of the present visit, in milliseconds since the epoch. If the notes have a start, that one counts. */
   private began: number
   /** The notes of the present visit, once there is something to remember. */
-  private ownNotes: Notes | undefined
+  private ownNotes: Checkpoint | undefined
   /** Notes of the present visit as the journal has them. */
   private writtenNotes: string | undefined
   /** Layers of the policies of the present state. */
@@ -123,7 +129,7 @@ export class OwnedRun implements RunJournal {
   private hasMoreSignals = false
   readonly parts: VisitParts
   /** Standing to write if the process stops during a long wait. Such a wait stays in memory if a guard has to see its end. */
-  private held: Standing | undefined
+  private held: StatusRecord | undefined
 
   constructor(
     host: Host,
@@ -142,8 +148,8 @@ export class OwnedRun implements RunJournal {
     const node = machine.nodes.get(visit.place)!
     this.layers = node.layers
     this.writtenNotes = loaded.notes
-    this.ownNotes = loaded.notes === undefined ? undefined : new Notes(JSON.parse(loaded.notes), node.layers)
-    this.hasBegun = this.ownNotes === undefined || this.ownNotes.begun > 0 || !this.ownNotes.isPutOff
+    this.ownNotes = loaded.notes === undefined ? undefined : new Checkpoint(JSON.parse(loaded.notes), node.layers)
+    this.hasBegun = this.ownNotes === undefined || this.ownNotes.begun > 0 || !this.ownNotes.isPostponed
     this.began = (this.hasBegun ? undefined : this.ownNotes?.begins) ?? visit.at
     this.cells = cells
     this.payload = payload
@@ -162,8 +168,8 @@ export class OwnedRun implements RunJournal {
     this.parts.recover(loaded)
   }
 
-  get notes(): Notes {
-    this.ownNotes ??= new Notes(undefined, this.layers)
+  get notes(): Checkpoint {
+    this.ownNotes ??= new Checkpoint(undefined, this.layers)
     return this.ownNotes
   }
 
@@ -178,8 +184,8 @@ export class OwnedRun implements RunJournal {
     return inbox.length > 0 ? "message" : "time"
   }
 
-  get endings(): Map<string, number> {
-    return this.cells.endings
+  get firstDeadlines(): Map<string, number> {
+    return this.cells.firstDeadlines
   }
 
   get address(): Address {
@@ -218,12 +224,12 @@ export class OwnedRun implements RunJournal {
     const isOver = timeLeft !== undefined && !Duration.isPositive(timeLeft)
     if (stopped === undefined && this.mayMiss(run.node)) return Effect.flatMap(this.readSignals, () => this.begin())
     // While a run waits, its state still hears the signals and times of its policies. It handles them at once.
-    const hears = () => run.mailbox.has(run.node.ears) || notes!.hearsAt <= host.now()
-    if (stopped === undefined && (isOver || notes === undefined || notes.isDue(host.now()) || hears())) {
+    const hasNews = () => run.mailbox.has(run.node.policySignals) || notes!.hearsAt <= host.now()
+    if (stopped === undefined && (isOver || notes === undefined || notes.isDue(host.now()) || hasNews())) {
       if (!this.hasBegun) run.arrive(run.node)
       return notes?.restartsTimeouts ? Effect.andThen(warnOfTimeouts(run), start(run, payload)) : start(run, payload)
     }
-    const kept = { notes: loaded.notes, waitsFor: [...run.node.ears] }
+    const kept = { notes: loaded.notes, waitsFor: [...run.node.policySignals] }
     const written =
       stopped === undefined
         ? this.write({ standing: this.waiting(kept), ...this.withSignals(undefined, this.commands) })
@@ -252,7 +258,7 @@ export class OwnedRun implements RunJournal {
     }
     const isNotUndone = exit.cause.reasons.some(isCompensationFailed)
     // A completed run is undone because its caller is undone. A run whose deadline passed on the way to its exit has failed.
-    const undone = this.run.node.edges === undefined && !this.notes.isPutOff ? "undone" : "failed"
+    const undone = this.run.node.edges === undefined && !this.notes.isPostponed ? "undone" : "failed"
     // A run that had failed before it was cancelled has the status `failed`.
     const isCancelled = this.isToEnd && Cause.hasInterrupts(exit.cause) && !Cause.hasFails(exit.cause)
     const status = isNotUndone ? "failed" : isCancelled ? "cancelled" : undone
@@ -286,7 +292,7 @@ export class OwnedRun implements RunJournal {
       // Other code has sent a signal that this code cannot read. The run is blocked for that reason when it is taken next. A sender that
       // waits for a reply gets none.
       if (kind === "signal" && Result.isFailure(read)) return true
-      const signal = { name, payload: Result.getOrUndefined(read), place: n }
+      const signal = { name, payload: Result.getOrUndefined(read), number: n }
       const isWanted = Result.isSuccess(read) && (kind === "signal" || run.keeps(name))
       if (isWanted) {
         run.mailbox.putBack(signal)
@@ -351,7 +357,7 @@ export class OwnedRun implements RunJournal {
     // A cancellation or termination is taken only when the run has ended. Until then, it applies to every process.
     const commands = this.isToEnd ? [] : this.commands.splice(0)
     const isNext = transition.after === undefined && this.stopped !== "paused"
-    const heard = isNext ? node.hears : node.ears
+    const heard = isNext ? node.acceptedSignals : node.policySignals
     run.forget(node, heard)
     // A cancellation between the write and this code would undo the previous visit. The journal would reject that.
     const { parts: completed, taken } = this.withSignals(parts.takeCompleted(), commands)
@@ -366,7 +372,7 @@ export class OwnedRun implements RunJournal {
       run.commit()
       // Refuses signals that have arrived meanwhile, and that the next state does not hear. Otherwise, their senders would wait for its
       // end.
-      for (const { place } of run.forget(node, heard)) host.refuse(this, place)
+      for (const { number } of run.forget(node, heard)) host.refuse(this, number)
       const left = options.readBack ? { _tag: place, payload: codecs.payload(place).decode(next.payload) } : transition
       if (this.isOver) this.outcome = Exit.succeed(left)
       const isOnItsWay = standing === undefined || this.isOver || standing.status === "undoing"
@@ -402,13 +408,13 @@ export class OwnedRun implements RunJournal {
     const { takenSignals } = this.run
     if (takenSignals.length === 0) return { taken: commands, parts }
     const replies = takenSignals.flatMap((taken) => this.writeReply(taken))
-    return { taken: [...takenSignals.map(({ signal }) => signal.place), ...commands], parts: joined(parts, replies) }
+    return { taken: [...takenSignals.map(({ signal }) => signal.number), ...commands], parts: joined(parts, replies) }
   }
 
   private writeReply({ reply, signal }: Reply): ReadonlyArray<Part> {
     if (Option.isNone(reply)) return []
     const value = this.host.codecs.reply(signal.name).encode(reply.value)
-    const name = String(signal.place)
+    const name = String(signal.number)
     return [{ ...this.parts.newKey(), state: this.run.state, kind: "reply", name, value, undo: false }]
   }
 
@@ -440,7 +446,7 @@ export class OwnedRun implements RunJournal {
   }
 
   /** Standing of the run after a transition; `undefined` if it continues at once in its next state. */
-  private standingAfter(node: Node, { after }: Transition, at: number): Standing | undefined {
+  private standingAfter(node: Node, { after }: Transition, at: number): StatusRecord | undefined {
     const { edges, rollsBack } = node
     const wakeAt = after === undefined ? at : instantOf(after, at)
     const isPaused = this.stopped === "paused"
@@ -449,7 +455,7 @@ export class OwnedRun implements RunJournal {
       const { deadline = wakeAt } = this.loaded
       return isPaused
         ? this.standing("paused", { notes })
-        : this.standing("waiting", { notes, wakeAt: Math.min(wakeAt, deadline), waitsFor: [...node.ears] })
+        : this.standing("waiting", { notes, wakeAt: Math.min(wakeAt, deadline), waitsFor: [...node.policySignals] })
     }
     if (edges === undefined) return this.standing(rollsBack ? "undoing" : "done")
     if (isPaused) return this.standing("paused")
@@ -461,16 +467,16 @@ export class OwnedRun implements RunJournal {
       const standing = this.parkedFor(park)
       if (this.stopped === "paused") return this.pause({ notes: standing.notes })
       // Between two attempts, signals get no replies. A signal that waits for a reply from the last attempt is not kept for the next one.
-      if (park.for === "retry") this.run.forget(this.run.node, this.run.node.ears)
+      if (park.for === "retry") this.run.forget(this.run.node, this.run.node.policySignals)
       // These are the refused signals. The other signals that the attempt had taken are put back.
       return this.write({ standing, ...this.withSignals(this.parts.takeCompleted(), []) })
     })
   }
 
   /** Standing of the run while it waits for something. */
-  private parkedFor({ for: what, hasBranches, isWoken, run: callee, signals = [], until }: Park): Standing {
+  private parkedFor({ for: what, hasBranches, isWoken, run: callee, signals = [], until }: Park): StatusRecord {
     const { notes, run } = this
-    if (until !== undefined && (what === "retry" || what === "answer")) notes.putOff(until)
+    if (until !== undefined && (what === "retry" || what === "answer")) notes.postpone(until)
     if (isWoken === undefined) {
       // An attempt that waits continues when the run is woken. A retry waits between two attempts.
       notes.attempt = what === "retry" ? run.attempt : Math.max(0, run.attempt - 1)
@@ -498,13 +504,13 @@ export class OwnedRun implements RunJournal {
   }
 
   /** Writes that the run is paused. Signals get no replies until it continues. */
-  private pause(kept: Pick<Standing, "notes">): Effect.Effect<void> {
+  private pause(kept: Pick<StatusRecord, "notes">): Effect.Effect<void> {
     this.run.forget(this.run.node, new Set())
     return this.write({ standing: this.standing("paused", kept), ...this.withSignals(undefined, this.commands) })
   }
 
   /** Standing of a run that waits until its own deadline, or the first deadline of its visit. */
-  private waiting(rest: Partial<Standing>): Standing {
+  private waiting(rest: Partial<StatusRecord>): StatusRecord {
     const { deadline = Number.POSITIVE_INFINITY } = this.loaded
     return this.standing("waiting", { ...rest, wakeAt: Math.min(deadline, this.notes.end, this.notes.hearsAt) })
   }
@@ -522,7 +528,7 @@ export class OwnedRun implements RunJournal {
       const stored = this.cells.keep(cells, (name, value) => this.encodeValue(name, value))
       if (answered !== undefined) {
         const parts = this.writeReply(answered)
-        return this.write({ taken: [answered.signal.place], parts, cells: stored })
+        return this.write({ taken: [answered.signal.number], parts, cells: stored })
       }
       return this.writeNotes({}, stored)
     })
@@ -562,7 +568,7 @@ export class OwnedRun implements RunJournal {
         // A rollback at an exit has no reason.
         if (cause.reasons.length > 0) this.reason = host.codecs.cause.encode(cause)
         // The notes are kept only if the present visit has never started.
-        const putOff = notes.isPutOff ? JSON.stringify(notes.data) : undefined
+        const putOff = notes.isPostponed ? JSON.stringify(notes.data) : undefined
         yield* this.write({
           standing: this.standing("undoing", { reason: this.reason, notes: putOff }),
           parts: completed
@@ -611,7 +617,7 @@ export class OwnedRun implements RunJournal {
     })
   }
 
-  private standing(status: RunStatus, rest: Partial<Standing> = {}): Standing {
+  private standing(status: RunStatus, rest: Partial<StatusRecord> = {}): StatusRecord {
     const wakeAt = Number.isFinite(rest.wakeAt) ? rest.wakeAt : undefined
     return { waitsFor: [], notes: undefined, reason: undefined, ...rest, status, since: this.host.now(), wakeAt }
   }
@@ -635,7 +641,7 @@ export class OwnedRun implements RunJournal {
         : cells.takeWritten((name, value) => this.encodeValue(name, value), next !== undefined)
     const finished = parts.takeFinished()
     const isOver = next === undefined && standing !== undefined && standing.status !== "running"
-    const failed = isOver ? parts.takeFailedLives() : undefined
+    const failed = isOver ? parts.takeFailedGenerations() : undefined
     const written = {
       run: key,
       seq,
@@ -671,7 +677,7 @@ export class OwnedRun implements RunJournal {
   private besideOldStore(stored: Change["cells"]): Change["cells"] {
     const { changed, host, seq } = this
     if (changed === undefined || stored === undefined) return stored
-    const isInStore = (name: string) => name === endingsCell || Object.hasOwn(host.machine.graph.cells, name)
+    const isInStore = (name: string) => name === firstDeadlinesCell || Object.hasOwn(host.machine.graph.cells, name)
     const cells = { ...changed.cells, ...Record.filter(stored, (_, name) => isInStore(name)) }
     this.changed = { ...changed, cells: { ...cells, [separateCell]: null } }
     const keys = [...changed.separateKeys]

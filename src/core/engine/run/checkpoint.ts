@@ -126,7 +126,7 @@ export const beginningAt = (instant: number): string =>
   JSON.stringify({ ...noNotes, limits: { [beginning]: instant } } satisfies NotesData)
 
 /** The notes of one visit. */
-export class Notes implements WaitNotes {
+export class Checkpoint implements WaitNotes {
   attempt: number
   begun: number
   parts: number
@@ -208,18 +208,18 @@ export class Notes implements WaitNotes {
   }
 
   /** Postpones the visit until an instant. */
-  putOff(until: number): void {
+  postpone(until: number): void {
     this.limits.set(beginning, until)
   }
 
   /** Whether the visit is postponed, and has not continued since. */
-  get isPutOff(): boolean {
+  get isPostponed(): boolean {
     return this.limits.has(beginning)
   }
 
   /** Whether the visit has to continue now, at its time or at one of its deadlines. Otherwise it was woken too early. */
   isDue(now: number): boolean {
-    const isDue = !this.isPutOff || this.end <= now
+    const isDue = !this.isPostponed || this.end <= now
     if (isDue) this.limits.delete(beginning)
     return isDue
   }
