@@ -41,7 +41,7 @@ export class Parts {
 
   /** Writes a step that may have to be undone. */
   write({ generation, produced, undo: { callee, kind, state, target } }: CompletedStep, key: PartKey, run: Run): Step {
-    const part = { ...key, state, kind, generation: writeGeneration(generation), undo: true }
+    const part = { ...key, state, kind, life: writeGeneration(generation), undo: true }
     if (target !== undefined) {
       const value = this.codecs.payload(target).encode(produced)
       // The visit may be of an older version than the payload that its step has produced.
@@ -89,7 +89,7 @@ export class Parts {
   /** Reads a step of a run. `visit` is the visit that the step belongs to. If the step cannot be read, its compensation fails. */
   read(stored: Step, visit: Visit | undefined, run: Run): CompletedStep {
     const { kind, n, seq } = stored
-    const place = { kept: { seq, n }, frame: restored, generation: readGeneration(stored) }
+    const place = { storedAs: { seq, n }, frame: restored, generation: readGeneration(stored) }
     if (kind === "run") {
       const { name: id } = stored
       const value: CalledRun = { id, mayBeMissing: seq === run.seq }
