@@ -12,17 +12,9 @@ import type { SqlError } from "effect/sql/SqlError"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { oldestWriter, oldestWriterName, refusalOf } from "../../journal/oldestWriter.ts"
 import { despiteLimits, failure, isForbidden, isLocked, type Pool, refused, withoutLimits } from "./connection.ts"
-import { format1 } from "./formats/format1.ts"
-import { format2 } from "./formats/format2.ts"
-import { format3 } from "./formats/format3.ts"
-import { format4 } from "./formats/format4.ts"
+import { functions } from "./functions.ts"
 import { constant, identifier } from "./names.ts"
-
-/**
- * Statements for each format that upgrade the tables of the format before it. Published statements never change: a change is a further
- * format.
- */
-const upgrades: ReadonlyArray<ReadonlyArray<string>> = [format1, format2, format3, format4]
+import { upgrades } from "./upgrades.ts"
 
 /** Format of the tables in this release. */
 export const newest = upgrades.length
@@ -95,11 +87,8 @@ const upgrade = (query: Query, schema: string, works: boolean): Effect.Effect<nu
       yield* query(`create table ${made} (
         migration_id integer primary key, created_at timestamptz not null default now(), name text not null
       )`)
-    for (const [at, statements] of upgrades.entries()) {
-      if (at < format) continue
-      for (const statement of statements) yield* query(statement)
-      yield* query(`insert into ${made} (migration_id, name) values (${at + 1}, 'sluice')`)
-    }
+    for (const statement of statementsFrom(format)) yield* query(statement)
+    yield* query(`insert into ${made} (migration_id, name) select generate_series(${format + 1}, ${newest}), 'sluice'`)
     yield* query(
       "insert into sluice_note (name, text) values ($1, $2) on conflict (name) do update set text = excluded.text",
       oldestWriterName,
@@ -125,8 +114,9 @@ const whenUnlocked = (
 const inUse =
   "The tables of the journal cannot be upgraded while an open transaction uses them: end it. The upgrade is tried again every few seconds"
 
-/** Returns the statements that upgrade the tables of a format to those of this release. */
-export const statementsFrom = (format: number): ReadonlyArray<string> => upgrades.slice(format).flat()
+/** Returns the statements that upgrade a format to that of this release: the changes of the tables, then all functions. */
+export const statementsFrom = (format: number): ReadonlyArray<string> =>
+  format < newest ? [...upgrades.slice(format).flat(), ...functions] : []
 
 /** Returns the query for the oldest format whose release may write. `tables` is the quoted name of the schema. */
 const oldestIn = (tables: string): string =>

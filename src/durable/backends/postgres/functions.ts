@@ -1,0 +1,497 @@
+/**
+ * Server functions of a journal, as this release installs them. An upgrade replaces all of them, after it has changed the tables. A change
+ * of a function therefore needs a further format in `upgrades.ts`. Processes of earlier releases call the new functions during a deploy.
+ *
+ * In a transaction of the program, functions only add rows, as the transaction may stay open. The rest of the work is listed in
+ * `sluice_todo`. A process that executes runs does this work as soon as the transaction is committed. No transaction of the program
+ * therefore keeps a run locked for long.
+ */
+import { priorities } from "../../../core/base/status.ts"
+
+/**
+ * Settings of the functions that write. Planning a statement takes longer than executing it, so each session keeps one plan. The plan has
+ * to use indexes from each run to the next, as the session may have made it when the tables were empty. With a million runs, the server
+ * expects many results, and would compile the plan each time.
+ */
+const settings = `set search_path from current set plan_cache_mode to force_generic_plan set jit to off
+    set enable_seqscan to off set enable_hashjoin to off set enable_mergejoin to off`
+
+/** Finds the run of each `given` item separately. Without statistics of the tables, a server might read all runs for each item. */
+const runOfEach = `cross join lateral (
+          select n, started_at, version, owner from sluice_run where workflow = given.workflow and id = given.id limit 1
+        ) as run`
+
+/**
+ * Returns the cells of a run as they were when a visit began. Goes from one name to the next, and does not read all values that were
+ * written.
+ */
+const cells = `create or replace function sluice_cells(of_run bigint, before integer) returns jsonb language sql stable set search_path from current as $$
+      with recursive known (name) as (
+        select min(name) from sluice_cell where run = of_run
+        union all
+        select (select min(cell.name) from sluice_cell as cell where cell.run = of_run and cell.name > known.name)
+        from known where name is not null
+      )
+      select coalesce(jsonb_object_agg(known.name, cell.value) filter (where cell.value is not null), '{}')
+      from known cross join lateral (
+        select value from sluice_cell where run = of_run and name = known.name and seq < before order by seq desc limit 1
+      ) as cell
+    $$`
+
+/** Whether a message makes a run with this status due. */
+const wakes = `create or replace function sluice_wakes(status text, waits_for text[], kind text, name text) returns boolean
+    language sql immutable as $$
+      select case
+        when status in ('done', 'undone', 'failed', 'cancelled') then false
+        when status in ('paused', 'blocked') then kind in ('cancel', 'terminate')
+        else kind not in ('signal', 'ended') or name = any (waits_for)
+      end
+    $$`
+
+/** Puts a message into the inbox of a locked run, and notifies all processes except the sender. */
+const deliver = `create or replace function sluice_deliver(
+      sender integer, to_run bigint, message_id text, kind text, name text, payload text, sent_at float8
+    ) returns bigint language plpgsql ${settings} as $$
+    declare
+      message bigint;
+    begin
+      insert into sluice_message (run, id, kind, name, payload, at)
+        values (to_run, message_id, kind, name, payload, sent_at) returning n into message;
+      update sluice_run as run set wake_at = least(wake_at, sent_at)
+        where n = to_run and owner is null and sluice_wakes(run.status, run.waits_for, sluice_deliver.kind, sluice_deliver.name);
+      perform pg_notify(current_schema(), concat(sender, ' ', message));
+      return message;
+    end $$`
+
+/** Sends a message to a run. A sender without a number does not execute runs, or is in a transaction of the program. */
+const send = `create or replace function sluice_send(
+      sender integer, of_workflow text, run_id text, message_id text, kind text, name text, payload text, sent_at float8,
+      out tag text, out message bigint, out run bigint
+    ) language plpgsql ${settings} as $$
+    declare
+      present text;
+    begin
+      if sender is null then
+        -- This keeps the run from being deleted, and from nothing else.
+        select n, status into run, present from sluice_run where workflow = of_workflow and id = run_id for key share;
+      else
+        select n, status into run, present from sluice_run where workflow = of_workflow and id = run_id for no key update;
+      end if;
+      if not found then
+        tag := 'NotFound';
+      elsif exists (select from sluice_message as known where known.run = sluice_send.run and known.id = message_id) then
+        tag := 'Known';
+      elsif present in ('done', 'undone', 'failed', 'cancelled') then
+        tag := 'Ended';
+      elsif sender is null then
+        insert into sluice_message (run, id, kind, name, payload, at)
+          values (run, message_id, kind, name, payload, sent_at) on conflict do nothing returning n into message;
+        tag := case when message is null then 'Known' else 'Sent' end;
+        if message is not null then
+          insert into sluice_todo (run, message) values (run, message);
+          perform pg_notify(current_schema(), 'todo');
+        end if;
+      else
+        tag := 'Sent';
+        message := sluice_deliver(sender, run, message_id, kind, name, payload, sent_at);
+      end if;
+    end $$`
+
+/**
+ * Lets the next runs of a queue begin, as far as its limits allow. Without limits, one run executes at a time. Another transaction that
+ * does this at the same time sees the result. The rules are those of `journal/tagLimits.ts`.
+ */
+const admit = `create or replace function sluice_admit(of_workflow text, of_queue text, at float8) returns void language plpgsql ${settings} as $$
+    declare
+      limits jsonb;
+      free integer := 1;
+      span float8;
+      first bigint;
+      present text;
+      room integer;
+      begins float8;
+      wakes boolean := false;
+    begin
+      perform pg_advisory_xact_lock(hashtextextended(concat_ws(' ', current_schema(), of_workflow, of_queue), 0));
+      select note.text::jsonb into limits from sluice_note as note where name = concat('limits of ', of_workflow);
+      if found then
+        free := (limits->'concurrency')::integer;
+        span := (limits->'rate'->'window')::float8;
+      end if;
+      if free is not null then
+        free := free - (select count(*) from sluice_run where workflow = of_workflow and queue = of_queue and is_first);
+      end if;
+      loop
+        exit when free <= 0;
+        select min(run.n) into first from unnest(array['queued', 'running']) as stands (status) cross join lateral (
+          select n from sluice_run as run
+          where workflow = of_workflow and queue = of_queue and not is_first and run.status = stands.status
+          order by n limit 1
+        ) as run;
+        exit when first is null;
+        select status into present from sluice_run where n = first for no key update skip locked;
+        if not found then
+          insert into sluice_todo (run) values (first);
+          perform pg_notify(current_schema(), 'todo');
+          exit;
+        end if;
+        exit when present <> 'queued';
+        if span is not null then
+          -- In this order: a run that is taken meanwhile counts twice, and not never.
+          select (limits->'rate'->'limit')::integer - count(*) into room from sluice_run
+            where workflow = of_workflow and queue = of_queue and is_first and status = 'queued';
+          begins := case when room <= 0 then at else (
+            select began from sluice_run where workflow = of_workflow and queue = of_queue and began > at - span
+            order by began desc limit 1 offset room - 1
+          ) end + span;
+          if begins > at then
+            update sluice_run set wake_at = least(begins, deadline) where n = first and wake_at is distinct from least(begins, deadline);
+            wakes := wakes or found;
+            exit;
+          end if;
+        end if;
+        update sluice_run set status = case when span is null then 'running' else 'queued' end, since = at, wake_at = at, is_first = true
+          where n = first;
+        wakes := true;
+        free := free - 1;
+      end loop;
+      if wakes then
+        perform pg_notify(current_schema(), '');
+      end if;
+    end $$`
+
+/**
+ * Executes the tasks in `sluice_todo`. A task with a message wakes the run of this message. A task without a message lets the next run of
+ * the queue continue. Returns whether tasks are left because their runs are locked.
+ */
+const look = `create or replace function sluice_look() returns boolean language plpgsql ${settings} as $$
+    declare
+      todo record;
+      present record;
+    begin
+      for todo in select * from sluice_todo order by n limit 256 for update skip locked loop
+        select workflow, queue, since into present from sluice_run where n = todo.run for no key update skip locked;
+        if found then
+          if todo.message is null then
+            perform sluice_admit(present.workflow, present.queue, present.since);
+          else
+            update sluice_run as run set wake_at = least(wake_at, message.at) from sluice_message as message
+              where message.n = todo.message and not taken and run.n = todo.run and owner is null
+                and sluice_wakes(run.status, run.waits_for, message.kind, message.name);
+            perform pg_notify(current_schema(), concat(' ', todo.message));
+          end if;
+          delete from sluice_todo where n = todo.n;
+        elsif not exists (select from sluice_run where n = todo.run) then
+          delete from sluice_todo where n = todo.n;
+        end if;
+      end loop;
+      return exists (select from sluice_todo);
+    end $$`
+
+/**
+ * Stores runs. The creator becomes the owner of runs without a `wake_at`, unless it was declared dead.
+ *
+ * As long as only processes of the first release execute runs, new runs have the format of that release.
+ *
+ * A transaction of the program may have started a run with the same id, and stay open. A process that executes runs then gets no result,
+ * and waits for this run separately.
+ */
+const create = `create or replace function sluice_create(creator integer, runs jsonb) returns table (i integer, key float8, is_new boolean, is_held boolean)
+    language plpgsql ${settings} as $$
+    declare
+      created bigint[];
+      works boolean := creator is not null;
+      format integer;
+    begin
+      select n into creator from sluice_process where n = creator for key share;
+      select coalesce(max(knows), 2) into format from sluice_process;
+      begin
+      if works then
+        perform set_config('lock_timeout', '100ms', true);
+      end if;
+      with made as (
+        insert into sluice_run (workflow, id, version, input, started_at, deadline, compensation_timeout, caller, tags, queue,
+          priority, trace, status, since, wake_at, waits_for, notes, owner, seq, place, recoveries, origin, needs)
+        select workflow, id, version, input, started_at, deadline, compensation_timeout, caller, tags, queue, priority, trace,
+          status, since, case when creator is null then coalesce(wake_at, since) else wake_at end, '{}', notes,
+          case when wake_at is null then creator end, 0, case when creator is null or wake_at is not null then place end, 0,
+          case when format > 1 then origin end, case when format > 1 and origin is not null then 2 else 1 end
+        from jsonb_populate_recordset(null::sluice_run, runs)
+        on conflict do nothing
+        returning n
+      )
+      select coalesce(array_agg(n), '{}') into created from made;
+      exception when lock_not_available then
+        if works then
+          return;
+        end if;
+        raise;
+      end;
+
+      insert into sluice_step (run, seq, place, payload, at, version)
+        select n, 0, given.place, given.payload, started_at, run.version
+        from jsonb_to_recordset(runs) as given (workflow text, id text, place text, payload text)
+        ${runOfEach} where n = any (created);
+      insert into sluice_tag (name, value, run)
+        select tag.key, tag.value, n from sluice_run, jsonb_each_text(tags) as tag where n = any (created);
+      insert into sluice_cell (run, name, seq, value)
+        select n, cell.key, -1, cell.value
+        from jsonb_to_recordset(runs) as given (workflow text, id text, cells jsonb)
+        ${runOfEach}, jsonb_each_text(cells) as cell where n = any (created);
+      if exists (select from sluice_run where n = any (created) and owner is null) then
+        perform pg_notify(current_schema(), concat(creator));
+      end if;
+      return query select given.i, n::float8, n = any (created), n = any (created) and owner is not null
+        from jsonb_to_recordset(runs) as given (i integer, workflow text, id text)
+        ${runOfEach};
+    end $$`
+
+/**
+ * Starts a run, or replaces the run of its queue that waits to begin: `replaced` is the id of that run. Callers take turns. A transaction
+ * that has locked a run does not ask for a turn, as two transactions would then wait for each other.
+ */
+const startLatest = `create or replace function sluice_start_latest(creator integer, given jsonb, out key float8, out is_new boolean, out replaced text) language plpgsql ${settings} as $$
+    declare
+      started sluice_run := jsonb_populate_record(null::sluice_run, given);
+      waiting bigint;
+    begin
+      perform pg_advisory_xact_lock(hashtextextended(concat_ws(' ', current_schema(), 'latest', started.workflow, started.queue), 0));
+      select n, false into key, is_new from sluice_run where workflow = started.workflow and id = started.id;
+      if found then
+        return;
+      end if;
+      select n, id into waiting, replaced from sluice_run as run
+        where workflow = started.workflow and queue = started.queue and not is_first and status in ('running', 'queued', 'waiting') and latest
+          and seq = 0 and case when owner is null then (deadline > started.started_at) is not false else deadline is null end
+          and not exists (select from sluice_cell where run = run.n)
+          and not exists (select from sluice_message as message where message.run = run.n and not taken and kind not in ('signal', 'ask'))
+        order by n desc limit 1 for no key update;
+      if not found then
+        select created.key, created.is_new into key, is_new from sluice_create(creator, jsonb_build_array(given)) as created;
+        update sluice_run set latest = true where n = key;
+        return;
+      end if;
+      key := waiting;
+      is_new := false;
+      delete from sluice_tag where (name, value, run) in (
+        select tag.key, tag.value, n from sluice_run, jsonb_each_text(tags) as tag where n = waiting
+      );
+      update sluice_run as run
+        set version = started.version, input = started.input, deadline = started.deadline, compensation_timeout = started.compensation_timeout,
+          tags = started.tags, priority = started.priority, trace = started.trace, place = case when run.place is not null then started.place end,
+          wake_at = case when status = 'queued' then least(wake_at, started.deadline) else wake_at end
+        where n = waiting;
+      insert into sluice_tag (name, value, run) select tag.key, tag.value, waiting from jsonb_each_text(started.tags) as tag;
+      update sluice_step set version = started.version, place = started.place, payload = given->>'payload' where run = waiting and seq = 0;
+    end $$`
+
+/**
+ * Gives due runs to a process, one priority after the other, unless the process was declared dead. A queued run with a slot begins when a
+ * process takes it.
+ */
+const take = `create or replace function sluice_take(taker integer, workflows text[], versions integer[], until float8, most integer, knows integer)
+    returns table (run float8, level integer, due float8) language plpgsql ${settings} as $$
+    declare
+      rest integer := most;
+      taken integer;
+    begin
+      perform from sluice_process where n = taker for key share;
+      if not found then
+        return;
+      end if;
+      perform sluice_look();
+      foreach level in array array[${priorities}] loop
+        return query with due as (
+          select next.n, next.wake_at
+          from unnest(workflows, versions) as served (workflow, version) cross join lateral (
+            select n, wake_at from sluice_run as run
+            where run.workflow = served.workflow and run.version = served.version and priority = level and wake_at <= until and needs <= knows
+            order by wake_at, n limit rest for no key update skip locked
+          ) as next
+          order by next.wake_at, next.n limit rest
+        )
+        update sluice_run as run
+          set status = case when status in ('waiting', 'queued') then 'running' else status end,
+            since = case when status in ('waiting', 'queued') then until else since end,
+            began = case when is_first and status = 'queued' then until else began end,
+            wake_at = null, waits_for = '{}', owner = taker, place = null
+          from due where run.n = due.n
+          returning run.n::float8, level, due.wake_at;
+        get diagnostics taken = row_count;
+        rest := rest - taken;
+        exit when rest = 0;
+      end loop;
+    end $$`
+
+/**
+ * Writes changes. `written` has the numbers of the changes that it has written, now or before. `woken` has those whose runs have parked
+ * and are due at once. For a repeated change, this is not known any more: `woken` has it if its run has parked, as the run may be due.
+ *
+ * A cancelled run does not end at an exit, as the cancellation was confirmed. Its change is in `woken`, and is not written.
+ *
+ * A process of the first release would use results again that were undone. With such results, a run therefore needs format 2.
+ */
+const write = `create or replace function sluice_write(writer integer, given jsonb, out written integer[], out woken integer[])
+    language plpgsql ${settings} as $$
+    declare
+      changes sluice_change[];
+      has_parked boolean;
+      has_others boolean;
+      ended record;
+      freed record;
+    begin
+      perform from sluice_run
+        where n = any (array(select run from jsonb_to_recordset(given) as change (run bigint))) order by n for no key update;
+      select array_agg(change) filter (where (change.mark = run.mark) is not true and not is_told),
+          array_agg(i) filter (where change.mark = run.mark),
+          array_agg(i) filter (where change.mark = run.mark and parks or is_told),
+          bool_or(parks and change.status not in ('done', 'undone', 'failed', 'cancelled')),
+          bool_or(queue is not null or is_awaited)
+        into changes, written, woken, has_parked, has_others
+        from jsonb_populate_recordset(null::sluice_change, given) as change join sluice_run as run on run.n = change.run
+        cross join lateral (
+          select coalesce(obeys, false) and (change.mark = run.mark) is not true and exists (
+            select from sluice_message as message
+            where message.run = run.n and not taken and message.kind in ('cancel', 'terminate')
+          ) as is_told
+        ) as told
+        where change.mark = run.mark or run.seq = change.seq and case
+          when expected is null then run.owner = writer
+          else run.owner is null and run.status = any (expected)
+        end;
+
+      insert into sluice_step (run, seq, place, payload, at, version)
+        select run, seq + 1, place, payload, at, version from unnest(changes) where place is not null;
+      insert into sluice_cell (run, name, seq, value)
+        select run, cell.key, seq, cell.value from unnest(changes), jsonb_each_text(cells) as cell
+        on conflict (run, name, seq) do update set value = excluded.value;
+      insert into sluice_part (run, seq, n, state, kind, name, value, undo, life)
+        select run, part.* from unnest(changes),
+          jsonb_to_recordset(parts) as part (seq integer, n integer, state text, kind text, name text, value text, undo boolean, life text)
+        on conflict do nothing;
+      delete from sluice_part as part using unnest(changes) as change,
+          jsonb_to_recordset(settled) as gone (seq integer, n integer)
+        where part.run = change.run and part.seq = gone.seq and part.n = gone.n;
+      -- A visit that gets on with its parts is not what its processes have died of.
+      update sluice_run set recoveries = 0 where recoveries > 0 and n = any (array(
+        select run from unnest(changes) where jsonb_array_length(parts) > 0 or jsonb_array_length(settled) > 0
+      ));
+      update sluice_run set needs = 2 where needs < 2 and n = any (array(
+        select run from unnest(changes) where parts @> '[{"kind": "over"}]'
+      ));
+      update sluice_message as message set taken = true from unnest(changes) as change
+        where message.n = any (change.taken) and message.run = change.run;
+
+      update sluice_run as run set
+          seq = run.seq + (change.place is not null)::integer,
+          version = coalesce(change.version, run.version),
+          input = coalesce(change.input, run.input),
+          deadline = coalesce(change.deadline, run.deadline),
+          status = coalesce(change.status, run.status),
+          since = coalesce(change.since, run.since),
+          waits_for = coalesce(change.waits_for, run.waits_for),
+          notes = case when change.status is not null then change.notes when change.place is null then run.notes end,
+          reason = case when change.status is null then run.reason else change.reason end,
+          recoveries = case
+            when change.place is null and (parks is not true or change.status = 'blocked') then run.recoveries else 0
+          end,
+          mark = change.mark,
+          is_first = run.is_first and (change.status in ('done', 'undone', 'failed', 'cancelled')) is not true,
+          owner = case when parks is not true then run.owner end,
+          place = case
+            when run.owner is null or parks then coalesce(
+              change.place, run.place, (select place from sluice_step as visit where visit.run = run.n and visit.seq = change.seq)
+            )
+          end,
+          wake_at = case
+            when change.status is null or run.owner is not null and not parks then run.wake_at
+            when not parks then change.since
+            else least(change.wake_at, (
+              select message.at from sluice_message as message
+              where message.run = run.n and not taken and change.status <> 'blocked'
+                and sluice_wakes(change.status, change.waits_for, message.kind, message.name)
+              order by message.n limit 1
+            ))
+          end
+        from unnest(changes) as change where run.n = change.run and change.mark is not null;
+      if has_parked then
+        select woken || array_agg(i) into woken from unnest(changes) as change join sluice_run as run on run.n = change.run
+          where parks and run.wake_at is distinct from change.wake_at;
+      end if;
+
+      for ended in
+        select caller.n, run.id, run.since
+        from unnest(changes) as change
+        join sluice_run as run on run.n = change.run
+        join sluice_run as caller on caller.n = run.caller
+        where change.status in ('done', 'undone', 'failed', 'cancelled')
+        order by caller.n
+      loop
+        perform from sluice_run
+          where n = ended.n and status not in ('done', 'undone', 'failed', 'cancelled') for no key update skip locked;
+        if found then
+          perform sluice_deliver(writer, ended.n, null, 'ended', ended.id, 'null', ended.since);
+        elsif exists (select from sluice_run where n = ended.n and status not in ('done', 'undone', 'failed', 'cancelled')) then
+          with message as (
+            insert into sluice_message (run, kind, name, payload, at)
+              values (ended.n, 'ended', ended.id, 'null', ended.since) returning n
+          )
+          insert into sluice_todo (run, message) select ended.n, n from message;
+          perform pg_notify(current_schema(), 'todo');
+        end if;
+      end loop;
+      if has_others then
+        perform pg_notify(current_schema(), concat('ended ', run.n))
+          from unnest(changes) as change join sluice_run as run on run.n = change.run
+          where is_awaited and change.status in ('done', 'undone', 'failed', 'cancelled');
+        for freed in
+          select run.workflow, run.queue, max(run.since) as at, max(run.n) as run
+          from unnest(changes) as change join sluice_run as run on run.n = change.run
+          where queue is not null and change.status in ('done', 'undone', 'failed', 'cancelled', 'queued', 'paused', 'blocked')
+          group by run.workflow, run.queue order by run.workflow, run.queue
+        loop
+          if writer is null then
+            insert into sluice_todo (run) values (freed.run);
+            perform pg_notify(current_schema(), 'todo');
+          else
+            perform sluice_admit(freed.workflow, freed.queue, freed.at);
+          end if;
+        end loop;
+      end if;
+      -- Another process may have the code for it.
+      perform pg_notify(current_schema(), concat_ws(' ', 'blocked', run, writer)) from unnest(changes) where status = 'blocked';
+      written := array(select i from unnest(changes)) || written;
+    end $$`
+
+/** Gives up the runs of a process that ends or was declared dead, and notifies the other processes. */
+const leave = `create or replace function sluice_leave(process integer) returns void language plpgsql ${settings} as $$
+    begin
+      perform from sluice_process where n = process for update;
+      update sluice_run as run set owner = null, wake_at = since, recoveries = recoveries + 1,
+          place = (select place from sluice_step as visit where visit.run = run.n and visit.seq = run.seq)
+        where owner = process;
+      delete from sluice_process where n = process;
+      perform pg_notify(current_schema(), '');
+    end $$`
+
+/** `sluice_take` for processes of the first release, which may be active during a deploy. */
+const takeOfFormat1 = `create or replace function sluice_take(taker integer, workflows text[], versions integer[], until float8, most integer)
+    returns table (run float8, level integer, due float8) language sql set search_path from current as $$
+      select * from sluice_take(taker, workflows, versions, until, most, 1)
+    $$`
+
+/** Statements that install all functions. `takeOfFormat1` follows `take`: the server checks a body in plain SQL when it creates it. */
+export const functions: ReadonlyArray<string> = [
+  cells,
+  wakes,
+  deliver,
+  send,
+  admit,
+  look,
+  create,
+  startLatest,
+  take,
+  write,
+  leave,
+  takeOfFormat1
+]

@@ -1,0 +1,162 @@
+/** Tables, columns and indexes of a journal in a server, by the format that has added them. The functions are in `functions.ts`. */
+
+/** Format 1: the tables of the first release. */
+const format1: ReadonlyArray<string> = [
+  `create table sluice_process (
+      n integer generated always as identity primary key,
+      beats integer not null,
+      beats_every integer not null,
+      server timestamptz not null
+    )`,
+
+  `create table sluice_run (
+      n bigint generated always as identity primary key,
+      workflow text not null,
+      id text collate "C" not null,
+      version integer not null,
+      input text not null,
+      started_at float8 not null,
+      deadline float8,
+      compensation_timeout float8,
+      caller bigint,
+      tags jsonb not null,
+      queue text,
+      is_first boolean not null default false,
+      is_awaited boolean not null default false,
+      priority integer not null,
+      trace text,
+      status text not null,
+      since float8 not null,
+      wake_at float8,
+      waits_for text[] not null,
+      notes text,
+      reason text,
+      owner integer,
+      seq integer not null,
+      place text,
+      recoveries integer not null,
+      mark text,
+      unique (workflow, id)
+    ) with (fillfactor = 80)`,
+  "create index sluice_run_due on sluice_run (workflow, version, priority, wake_at, n) where wake_at is not null",
+  "create index sluice_run_owner on sluice_run (owner) where owner is not null",
+  // `workflow` is not the first column. Without statistics, a server might otherwise use this index to find a run by its id.
+  "create index sluice_run_status on sluice_run (status, workflow, n)",
+  "create index sluice_run_place on sluice_run (workflow, status, place, n) where place is not null",
+  `create index sluice_run_queue on sluice_run (workflow, queue, is_first, status, n) where queue is not null`,
+  `create index sluice_run_ended on sluice_run (workflow, status, since, n)
+      where status in ('done', 'undone', 'failed', 'cancelled')`,
+
+  `create table sluice_tag (
+      name text not null,
+      value text not null,
+      run bigint not null,
+      primary key (name, value, run)
+    )`,
+
+  `create table sluice_step (
+      run bigint not null,
+      seq integer not null,
+      place text not null,
+      payload text not null,
+      at float8 not null,
+      version integer not null,
+      primary key (run, seq)
+    )`,
+
+  `create table sluice_part (
+      run bigint not null,
+      seq integer not null,
+      n integer not null,
+      state text not null,
+      kind text not null,
+      name text not null,
+      value text not null,
+      undo boolean not null,
+      primary key (run, seq, n)
+    )`,
+
+  `create table sluice_cell (
+      run bigint not null,
+      name text not null,
+      seq integer not null,
+      value text,
+      primary key (run, name, seq)
+    )`,
+
+  `create table sluice_message (
+      n bigint generated always as identity primary key,
+      run bigint not null,
+      id text,
+      kind text not null,
+      name text not null,
+      payload text not null,
+      at float8 not null,
+      taken boolean not null default false
+    )`,
+  "create index sluice_message_inbox on sluice_message (run, n) where not taken",
+  "create unique index sluice_message_id on sluice_message (run, id)",
+
+  `create table sluice_note (
+      name text primary key,
+      text text not null
+    )`,
+
+  // Change of a run: see `Change`.
+  `create type sluice_change as (
+      i integer,
+      run bigint,
+      seq integer,
+      expected text[],
+      mark text,
+      place text,
+      payload text,
+      at float8,
+      version integer,
+      input text,
+      deadline float8,
+      cells jsonb,
+      parts jsonb,
+      settled jsonb,
+      taken bigint[],
+      status text,
+      since float8,
+      wake_at float8,
+      waits_for text[],
+      notes text,
+      reason text,
+      parks boolean
+    )`
+]
+
+/**
+ * Format 2 of runs. `needs` is the format that a process has to support to execute a run. `knows` is the format that a process supports.
+ * Processes of the first release may be active during a deploy.
+ */
+const format2: ReadonlyArray<string> = [
+  "alter table sluice_run add column origin text, add column needs integer not null default 1",
+  "alter table sluice_part add column life text",
+  "alter table sluice_process add column knows integer not null default 1",
+  "alter type sluice_change add attribute obeys boolean"
+]
+
+/** Format 3: the work that a transaction of the program leaves to a process that executes runs. */
+const format3: ReadonlyArray<string> = [
+  `create table sluice_todo (
+      n bigint generated always as identity primary key,
+      run bigint not null,
+      message bigint
+    )`
+]
+
+/** Format 4: limits of queues. */
+const format4: ReadonlyArray<string> = [
+  "alter table sluice_run add column latest boolean not null default false, add column began float8",
+  "create index sluice_run_began on sluice_run (workflow, queue, began) where began is not null"
+]
+
+/**
+ * Statements for each format that upgrade the tables of the format before it. Published statements never change: a change is a further
+ * format. If only functions change, that format has no statements here.
+ */
+export const upgrades: ReadonlyArray<ReadonlyArray<string>> = [format1, format2, format3, format4]

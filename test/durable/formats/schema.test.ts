@@ -1,0 +1,68 @@
+/** A schema in a server has the same tables and functions, whether this release has created it or has upgraded it. */
+import { realpathSync } from "node:fs"
+import { dirname, join } from "node:path"
+import { expect, it } from "@effect/vitest"
+import { Effect } from "effect"
+import { newest, prepare, statementsFrom } from "../../../src/durable/backends/postgres/tables.ts"
+import { execute } from "../../support/children.ts"
+import { findProgram } from "../../support/programs.ts"
+import { connect, serverOfTests } from "../postgres.ts"
+import { inServer } from "./copies.ts"
+
+const server = serverOfTests()
+
+const urlOf = (database: string) => server().url.replace(/[^/]+$/, database)
+
+/** Returns the definitions in the schema of the journal, and the formats that it lists as installed. */
+const schemaOf = Effect.fnUntraced(function* (database: string) {
+  // A `pg_dump` on the path may be older than the server, and would refuse it.
+  const program = join(dirname(realpathSync(findProgram("postgresql"))), "pg_dump")
+  const options = ["--schema-only", "--schema=sluice", `--dbname=${urlOf(database)}`]
+  const dump = yield* Effect.promise(() => execute(program, options))
+  const sql = yield* connect(urlOf(database))
+  return {
+    // The commands for psql have a random key.
+    definitions: dump.replace(/^\\.*\n/gm, ""),
+    formats: yield* sql`select migration_id, name from sluice.sluice_migration order by migration_id`
+  }
+})
+
+/** Creates or upgrades the tables in a database, as a process does before it executes runs. */
+const upgrade = (database: string) => Effect.flatMap(connect(urlOf(database)), (sql) => prepare(sql, "sluice", true))
+
+/** Returns the schema that this release creates in a new database. */
+const created = Effect.fnUntraced(function* (database: string) {
+  const sql = yield* connect(server().url)
+  yield* sql`create database ${sql(database)}`
+  yield* upgrade(database)
+  return yield* schemaOf(database)
+})
+
+/** Loads a stored format into a new database, and returns the name of the database. The age of its runs does not matter here. */
+const restored = (format: number) =>
+  Effect.as(inServer({ name: `format-${format}`, written: "2026-12-24" }, 0, server().url), `format-${format}`)
+
+const earlier = Array.from({ length: newest - 1 }, (_, index) => index + 1)
+
+it.live.each(earlier)("an upgrade of format %i leads to the same schema as a new database", (format) =>
+  Effect.gen(function* () {
+    const expected = yield* created(`new-${format}`)
+    const database = yield* restored(format)
+    expect((yield* schemaOf(database)).definitions).not.toBe(expected.definitions)
+    yield* upgrade(database)
+    expect(yield* schemaOf(database)).toEqual(expected)
+  }).pipe(Effect.scoped)
+)
+
+// No upgrade reaches a schema of the newest format. If this test fails, add a format to `upgrades.ts`, and store it with `write.ts`.
+it.live("a new database has the schema that was released as the newest format", () =>
+  Effect.gen(function* () {
+    const released = yield* schemaOf(yield* restored(newest))
+    expect(released.definitions).toContain("CREATE FUNCTION sluice.sluice_write(")
+    expect(yield* created("new")).toEqual(released)
+  }).pipe(Effect.scoped)
+)
+
+it("the newest format and later ones need no statement", () => {
+  expect([statementsFrom(newest), statementsFrom(newest + 1)]).toEqual([[], []])
+})
