@@ -5,12 +5,15 @@
  * It reads the sources with the compiler's own API. TypeDoc gives a heading to every type parameter, parameter and result, and copies
  * inherited members. Its pages have three times the lines, and are harder to read than the declarations.
  */
-import { mkdirSync, rmSync, writeFileSync } from "node:fs"
+import { readdirSync, rmSync, writeFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import ts from "typescript59"
 import { entries, oldNames } from "./entries.ts"
 
 const root = join(import.meta.dirname, "..")
+
+/** Pages of the reference that are not generated. Tests compare them with the engine. */
+export const writtenPages: ReadonlyArray<string> = ["event-order.md"]
 
 /** The names of the modules that are imported as a whole. */
 const namespaces: Readonly<Record<string, string>> = {
@@ -189,7 +192,7 @@ const isMoved = ({ name, replacement }: OldName): boolean =>
 const tableOf = (names: ReadonlyArray<OldName>): string =>
   [
     "# Old names",
-    "These work as they did, until 1.0. Editors mark them as deprecated.",
+    "These work as they did, in every later release too. Editors mark them as deprecated. [Upgrading](../upgrading.md#deprecated-names) says\nwhere a replacement behaves differently.",
     [
       "| old name | new name |",
       "| --- | --- |",
@@ -225,11 +228,12 @@ const firstSentence = (text: string): string => text.split("\n\n")[0]!.replaceAl
 const contents = (modules: ReadonlyArray<Module>): string =>
   [
     "# Reference",
-    "What the package exports, as its doc comments say it; `npm run reference` writes these pages. The [guides](../../README.md#documentation) say\nhow the parts go together. All names are there since 0.1.0. Until 1.0, a minor version may change any of them.",
+    "What the package exports, as its doc comments say it; `npm run reference` writes the pages of modules. The [guides](../../README.md#documentation) say\nhow the parts go together. Every name stays in all later releases: see the [two promises](../../README.md#two-promises).",
     [
       "| module | |",
       "| --- | --- |",
       ...modules.map(({ file, intro, title }) => `| [${title}](${file}) | ${firstSentence(intro)} |`),
+      "| [Order of events](event-order.md) | The events of a step, for each kind of handler and policy. |",
       "| [Old names](deprecated.md) | Names that have been replaced. |"
     ].join("\n"),
     ""
@@ -422,7 +426,6 @@ const block = (info: string, code: string): string => `\`\`\`${info}\n${code}\n\
 
 if (basename(process.argv[1] ?? "") === "reference.ts") {
   const folder = join(root, "docs/reference")
-  rmSync(folder, { recursive: true, force: true })
-  mkdirSync(folder, { recursive: true })
+  for (const file of readdirSync(folder)) if (!writtenPages.includes(file)) rmSync(join(folder, file))
   for (const { file, text } of readReference().pages) writeFileSync(join(folder, file), text)
 }

@@ -20,7 +20,7 @@ import {
 } from "typescript/unstable/sync"
 import { beforeAll, describe, expect, it } from "vitest"
 import { entries } from "../../.ci/entries.ts"
-import { readReference } from "../../.ci/reference.ts"
+import { readReference, writtenPages } from "../../.ci/reference.ts"
 import { type Block, blocksIn, blocksOf, fileOf } from "../support/blocks.ts"
 
 const root = join(import.meta.dirname, "../..")
@@ -222,9 +222,9 @@ describe("a public name", () => {
 })
 
 describe("the reference", () => {
-  it("has the pages that the doc comments make, and no other", () => {
+  it("has the pages that the doc comments make, the written ones, and no other", () => {
     expect(globSync("*.md", { cwd: join(root, "docs/reference") }).sort()).toEqual(
-      reference.pages.map(({ file }) => file).sort()
+      [...reference.pages.map(({ file }) => file), ...writtenPages].sort()
     )
   })
 

@@ -11,8 +11,13 @@ const cases = filesIn("cases").map((name) => `cases/${name}`)
 const right = filesIn("right").map((name) => `right/${name}`)
 
 it("has a case for every row of the table of mistakes", () => {
-  const table = readFileSync(join(here, "../../docs/errors.md"), "utf8")
-  const rows = Array.from(table.matchAll(/^\| M(\d+) \|/gm), ([, number]) => `cases/m${number!.padStart(2, "0")}-`)
+  const page = readFileSync(join(here, "../../docs/errors.md"), "utf8")
+  const [table = ""] = page.slice(page.indexOf("| mistake |")).split("\n\n")
+  // A row ends with a comment that names its cases. A row without one is reported with its text.
+  const rows = table
+    .split("\n")
+    .slice(2)
+    .map((row) => row.replace(/^.* <!-- (m\d\d) --> \|$/, "cases/$1-"))
   assert.isAbove(rows.length, 45)
   assert.deepStrictEqual(
     rows.filter((row) => !cases.some((file) => file.startsWith(row))),

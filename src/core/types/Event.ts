@@ -1,7 +1,7 @@
 /**
  * Events of a run, as data. Every event has a `_tag`, by which `Match` and ts-pattern distinguish it.
  *
- * `docs/observability.md` has the order of the events for each kind of handler.
+ * `docs/reference/event-order.md` has the order of the events for each kind of handler.
  */
 import type { Cause, Exit } from "effect"
 import type { RuleName } from "./JoinRule.ts"

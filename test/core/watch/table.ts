@@ -7,10 +7,9 @@ import type { Event } from "sluice"
 import { eventsOf, step, told } from "../../support/events.ts"
 import { problemsOf } from "../../support/wellFormed.ts"
 
-const text = readFileSync(join(import.meta.dirname, "../../../docs/observability.md"), "utf8")
-
-/** The cells of the rows of the table whose last column is this one. */
-const rowsBelow = (column: string): ReadonlyArray<ReadonlyArray<string>> => {
+/** The cells of the rows of the table on a page whose last column is this one. */
+const rowsBelow = (page: string, column: string): ReadonlyArray<ReadonlyArray<string>> => {
+  const text = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8")
   const lines = text
     .slice(text.indexOf(`| ${column} |`))
     .split("\n")
@@ -31,7 +30,7 @@ const codeIn = (cell = ""): ReadonlyArray<string> => [...cell.matchAll(/`([^`]+)
 
 /** What each event carries, as the documentation says. */
 export const fields: ReadonlyMap<string, ReadonlyArray<string>> = new Map(
-  rowsBelow("fields").map(([event, , carries]) => [codeIn(event)[0]!, codeIn(carries)])
+  rowsBelow("observability.md", "fields").map(([event, , carries]) => [codeIn(event)[0]!, codeIn(carries)])
 )
 
 /** A row of the table of orders: of what it is, what happens, and what is told in which order. */
@@ -41,7 +40,7 @@ interface Order {
   readonly steps: ReadonlyArray<string>
 }
 
-const rows = rowsBelow("after `StateEntered`")
+const rows = rowsBelow("reference/event-order.md", "after `StateEntered`")
 
 /** The table of orders. A first cell that is empty is as the last one above it that is not. */
 export const orders: ReadonlyArray<Order> = rows.map(([, what = "", steps], index) => ({
