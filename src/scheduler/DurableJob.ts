@@ -1,4 +1,5 @@
 /** State of a job in the journal of its workflow. All processes with the scheduler share this state, and it outlives them. */
+
 import { Context, Effect, Option, Schedule, Semaphore } from "effect"
 import { RunIdInUse } from "../core/base/Errors.ts"
 import { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
@@ -9,6 +10,7 @@ import type { AnyDefinition } from "../core/types/Table.ts"
 import type { Client } from "../durable/client/Client.ts"
 import { command } from "../durable/client/operations.ts"
 import { ClientKey, type DurableService } from "../durable/client/service.ts"
+import { jobName } from "../durable/journal/names.ts"
 import type { Job } from "./Job.ts"
 import type { JobState } from "./JobState.ts"
 
@@ -110,6 +112,6 @@ export const durableJobOf = (
   return Effect.map(Effect.context<never>(), (context) => {
     const service: Option.Option<Partial<DurableService>> = Context.getOption(context, serviceOf(graph))
     const client = Option.getOrUndefined(service)?.[ClientKey]
-    return client && new DurableJob(client, `entry ${id} of scheduler ${scheduler}`, context)
+    return client && new DurableJob(client, jobName(scheduler, id), context)
   })
 }

@@ -99,7 +99,7 @@ const register = (undos: Undos, { frame, named, runtime: run }: Visit, result: u
   const undo = undos.get(tagOf(result))
   // Only a transition has the tag of a target.
   if (undo !== undefined)
-    run.steps.complete(undo, (result as Transition).payload, frame, run.generationOf(named, frame))
+    run.steps.complete(undo, (result as Transition).payload, frame, run.keys.generationOf(named, frame))
 }
 
 /** Whether the work of a state always finishes once it has started. */
@@ -128,7 +128,7 @@ export const undoneUnless = (
   work: (finish: () => void, step: BegunStep) => AnyEffect
 ): AnyEffect =>
   Effect.suspend(() => {
-    const step = run.steps.begin(undo, begun, frame, run.generationOf(named, frame))
+    const step = run.steps.begin(undo, begun, frame, run.keys.generationOf(named, frame))
     let hasFinished = false
     const finish = () => {
       if (hasFinished) return

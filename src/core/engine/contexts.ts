@@ -46,7 +46,7 @@ export class StateVisit implements Visit {
 
   get run(): RunInfo {
     const { frame, named, own, runtime } = this
-    const key = own?.key ?? runtime.keyOf(named, frame)
+    const key = own?.key ?? runtime.keys.keyOf(named, frame)
     return { id: runtime.id, idempotencyKey: key, key }
   }
 
@@ -74,7 +74,7 @@ export class StateVisit implements Visit {
         Effect.sync(() => {
           run.machine.checkEvent?.(node.name, event, payload)
           run.hooks?.emitted(node.name, attempt, event, payload)
-          if (keep) run.journal?.emitted(node.name, event, payload)
+          if (keep) run.journal?.events.emitted(node.name, event, payload)
         })
     return Object.fromEntries(run.machine.graph.events.map(({ keep, name }) => [name, emit(name, keep)]))
   }

@@ -2,6 +2,7 @@
  * Types that the parts of the engine share: a compiled workflow, and a run as its work, policies and hooks see it. This file has only
  * types, so that no part has to import another part for its type.
  */
+
 import type { Cause, Duration, Effect, Exit, Option } from "effect"
 import type { CompensationFailed } from "../base/Errors.ts"
 import type { Limit } from "../base/numbersAndTimes.ts"
@@ -14,6 +15,7 @@ import type { Checkpoint, Layers, Leave, Park, Parked, WaitNotes } from "./run/c
 import type { Frame, Undo } from "./run/frame.ts"
 import type { Generation, Generations, Named } from "./run/idempotencyKeys.ts"
 import type { Mailbox, Received } from "./run/mailbox.ts"
+import type { RunFormat } from "./run/RunFormat.ts"
 
 export type { Undo }
 
@@ -190,22 +192,15 @@ export interface Steps extends CompletedSteps {
   keep(failure: CompensationFailed): void
 }
 
-/** Storage format of a run. In format 1, idempotency keys begin with the id of the run alone, and branches share the key of their state. */
-export type RunFormat = 1 | 2
-
-/** A run in progress. */
-export interface Run {
-  readonly machine: Machine
-  readonly id: string
-  /** The number of the present visit, from 0. */
-  readonly seq: number
+/** Identity of a run and of each piece of its work. */
+export interface Keys {
   /** Text with which all idempotency keys of the run begin. It is unique among all runs, of any workflow and any time. */
   readonly origin: string
-  /** Storage format in which the run was started. It stays the same until the end of the run. */
+  /** Rules of the stored format in which the run was started. */
   readonly format: RunFormat
   /** Generations of the work of the present visit. */
   readonly generations: Generations
-  /** Returns the present generation of a branch, or of the work of the state. `undefined` means the first generation of the work of the state. */
+  /** Returns the present generation of a branch, or of the work of the state. `undefined` means the first one of the work of the state. */
   generationOf(branch: Named | undefined, frame: Frame | undefined): Generation | undefined
   /** Returns the idempotency key of the present visit, or of one of its branches. */
   keyOf(branch: Named | undefined, frame: Frame | undefined): string
@@ -213,17 +208,55 @@ export interface Run {
   keyAt(seq: number, generation: Generation | undefined): string
   /** Returns the id of the run that a generation calls. */
   calleeIdOf(generation: Generation | undefined): string
-  /** Ends a generation, because the run that it has called is about to be undone. The journal has the end of the generation before the undo starts. */
+  /** Ends a generation, because its callee is about to be undone. The journal has that end before the undo starts. */
   endGeneration(generation: Generation | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined
-  /** Ends a generation, because the run that it has called has failed. A retry calls another run. */
+  /** Ends a generation, because its callee has failed. A retry calls another run. */
   failGeneration(generation: Generation | undefined): void
+  /** Makes the origin of the run its id, so that signals find the run. Two callees may have the same id. */
+  takeOriginAsId(): void
+}
+
+/** Signals and times of a run. */
+export interface Signals {
+  readonly mailbox: Mailbox
+  /** Start of the work of the present state, in milliseconds since the epoch. `undefined` unless the work starts later than the visit. */
+  beginsAt: number | undefined
+  /** Deadlines that count from the first visit of a state, in milliseconds since the epoch, by name. */
+  readonly firstDeadlines: Map<string, number>
+  /** Notes of the wait of the present visit. */
+  readonly waitNotes: WaitNotes
+  /** Whether the run takes a signal that comes now, in the present state or in a later one. */
+  keeps(signal: string): boolean
+  /** Takes the oldest signal of one of these names, within a frame. */
+  take(names: ReadonlySet<string>, frame: Frame | undefined): Received | undefined
+  /** Stores the reply to a signal that was taken. The sender receives the reply when the run leaves the state. */
+  answer(signal: Received, reply: unknown): void
+  /** Refuses a signal that was taken, with the reply if the signal has one. A refused signal is not put back. */
+  refuse(signal: Received, reply: Option.Option<unknown>): void
+  /**
+   * Notes that a wait calls the function for a signal, or for its deadline if `signal` is `undefined`. Returns whether that function has
+   * the idempotency key of the visit. The first function has it, and the others have keys of their own.
+   */
+  claimKey(signal: number | undefined, frame: Frame | undefined): boolean
+  /** Drops a signal that no function has received. */
+  drop(signal: Received): void
+  /**
+   * Removes a signal from those that the present visit has taken, because its result is final. A journal has written that result before.
+   */
+  settle(signal: Received): void
+}
+
+/** A run in progress. */
+export interface Run {
+  readonly machine: Machine
+  readonly id: string
+  /** The number of the present visit, from 0. */
+  readonly seq: number
+  readonly keys: Keys
+  readonly signals: Signals
   readonly workflow: string
   /** Name of the present state or exit. */
   readonly state: string
-  /** Start of the work of the present state, in milliseconds since the epoch. `undefined` unless the work starts later than the visit. */
-  beginsAt: number | undefined
-  /** Whether the run takes a signal that comes now, in the present state or in a later one. */
-  keeps(signal: string): boolean
   /** Number of the attempt, if policies count it. */
   attempt: number
   readonly hooks: Hooks | undefined
@@ -232,30 +265,8 @@ export interface Run {
   readonly hasInput: boolean
   readonly givenInput: unknown
   readonly store: AnyStore
-  readonly mailbox: Mailbox
-  /** Deadlines that count from the first visit of a state, in milliseconds since the epoch, by name. */
-  readonly firstDeadlines: Map<string, number>
   readonly steps: Steps
   readonly compensationTimeout: Duration.Duration | undefined
-  /** Takes the oldest signal of one of these names, within a frame. */
-  takeSignal(names: ReadonlySet<string>, frame: Frame | undefined): Received | undefined
-  /** Stores the reply to a signal that was taken. The sender receives the reply when the run leaves the state. */
-  answerSignal(signal: Received, reply: unknown): void
-  /** Refuses a signal that was taken, with the reply if the signal has one. A refused signal is not put back. */
-  refuseSignal(signal: Received, reply: Option.Option<unknown>): void
-  /** Notes of the wait of the present visit. */
-  readonly waitNotes: WaitNotes
-  /**
-   * Notes that a wait calls the function for a signal, or for its deadline if `signal` is `undefined`. Returns whether that function has
-   * the idempotency key of the visit. The first function has it, and the others have keys of their own.
-   */
-  claimKey(signal: number | undefined, frame: Frame | undefined): boolean
-  /** Drops a signal that no function has received. */
-  dropSignal(signal: Received): void
-  /**
-   * Removes a signal from those that the present visit has taken, because its result is final. A journal has written that result before.
-   */
-  settleSignal(signal: Received): void
   /** Starts a frame of the present visit. */
   frame(outer: Frame | undefined): Frame
   /**
@@ -275,16 +286,8 @@ export interface RunJournal {
   readonly address: Address
   /** The number of the present visit, from 0. */
   readonly seq: number
-  /** Number of attempts of the present visit that had ended before the visit restarted. */
-  readonly attempt: number
-  /** Notes of the present visit. */
-  readonly notes: Checkpoint
-  /** Values of the store, by key. Empty keys are absent. */
-  readonly cells: Map<string, unknown>
-  /** Values of the store as the journal has them, by key. */
-  readonly keptCells: Map<string, unknown>
-  /** Start of the work of the present visit, past or future, in milliseconds since the epoch. */
-  readonly begins: number
+  readonly visit: StoredVisit
+  readonly cells: StoredCells
   /**
    * Writes the result of a function that was called while the work continues. This includes the signal that it has taken, the reply, and
    * its changes of the store. `cells` has all values of the store, including these changes.
@@ -292,17 +295,50 @@ export interface RunJournal {
   heard(cells: ReadonlyMap<string, unknown>, answered: Reply | undefined): Effect.Effect<void>
   /** Writes that a wait is about to call the function for its deadline. After a crash, that function comes before any signal. */
   readonly expiring: Effect.Effect<void>
-  /** The `firstDeadlines` of the run. */
-  readonly firstDeadlines: Map<string, number>
   readonly parts: PartJournal
   /** Whether the run is left to another process. This process then undoes nothing more. */
   readonly isLeft: boolean
-  /** Whether the run was interrupted so that another process can continue it. */
-  readonly isSuspended: boolean
   /** Time until the deadline of the run, if it has one. */
   readonly timeLeft: Duration.Duration | undefined
   /** Writes the end of the visit and the next place of the run. Returns the transition, or a `Parked` if the run has to wait first. */
   writeTransition(transition: Transition): Effect.Effect<Transition | Parked>
+  /**
+   * Writes that the rollback starts, and restores the completed steps of the run. Returns `false` if this process undoes nothing: another
+   * process continues the run, or the run was terminated.
+   */
+  unwind(cause: Cause.Cause<unknown>): Effect.Effect<boolean>
+  readonly waits: JournalWaits
+  readonly stop: {
+    /** Whether the run was interrupted so that another process can continue it. */
+    readonly isSuspended: boolean
+    /** Executes a compensation as long as the run is not left to another process. */
+    whileKept(undo: AnyEffect): AnyEffect
+  }
+  readonly events: {
+    /** Stores an emitted event whose definition keeps it. */
+    emitted(state: string, event: string, payload: unknown): void
+  }
+}
+
+/** Present visit of a durable run. */
+export interface StoredVisit {
+  /** Number of attempts that had ended before the visit restarted. */
+  readonly attempt: number
+  readonly notes: Checkpoint
+  /** Start of the work, past or future, in milliseconds since the epoch. */
+  readonly begins: number
+}
+
+/** Values of the store of a durable run, by key. Empty keys are absent. */
+export interface StoredCells extends Map<string, unknown> {
+  /** Values as the journal has them. */
+  readonly kept: Map<string, unknown>
+  /** Deadlines that count from the first visit of a state. */
+  readonly firstDeadlines: Map<string, number>
+}
+
+/** Waits of a durable run. */
+export interface JournalWaits {
   /** Writes that the run waits. */
   park(park: Park): Effect.Effect<void>
   /**
@@ -310,15 +346,6 @@ export interface RunJournal {
    * the end of the wait.
    */
   longWaits(frame: Frame | undefined): Leave
-  /**
-   * Writes that the rollback starts, and restores the completed steps of the run. Returns `false` if this process undoes nothing: another
-   * process continues the run, or the run was terminated.
-   */
-  unwind(cause: Cause.Cause<unknown>): Effect.Effect<boolean>
-  /** Executes a compensation as long as the run is not left to another process. */
-  whileKept(undo: AnyEffect): AnyEffect
-  /** Stores an emitted event, if the definition keeps events of this name. */
-  emitted(state: string, event: string, payload: unknown): void
 }
 
 /** Part of the journal of a durable run for the work within its present visit. */

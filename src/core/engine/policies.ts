@@ -90,7 +90,7 @@ export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Aro
           if (layer === undefined) return Effect.retry(attempts, options)
           return journal === undefined
             ? Effect.retry(attempts, hooks === undefined ? options : reportingWaits(hooks, options))
-            : journal.notes.retried(layer, options, attempts, visit.frame, journal.longWaits(visit.frame))
+            : journal.visit.notes.retried(layer, options, attempts, visit.frame, journal.waits.longWaits(visit.frame))
         })
       })
       .with(
@@ -158,10 +158,10 @@ const limited = (inner: Around, visit: Visit, duration: Duration.Duration, { lay
       Effect.timeoutOrElse(inner(visit.within(frame)), { duration: left, orElse })
     const { journal } = run
     if (journal === undefined || layer === undefined) return within(duration)
-    return journal.notes.limited(layer, duration, (left) => {
+    return journal.visit.notes.limited(layer, duration, (left) => {
       if (left !== undefined) return within(left)
       // The attempt that reaches its timeout here was parked in the journal.
-      run.attempt = journal.notes.begun
+      run.attempt = journal.visit.notes.begun
       return orElse()
     })
   })
@@ -204,7 +204,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     const all = run.frame(visit.frame)
     const begun = begunAround(visit.frame)
     const isOther = (frame: Frame) =>
-      begun !== undefined && !isSame(begun.generation, run.generationOf(visit.named, frame))
+      begun !== undefined && !isSame(begun.generation, run.keys.generationOf(visit.named, frame))
     // Frames of starts that ended without a result, and that are not discarded yet.
     let cutOff: ReadonlyArray<readonly [frame: Frame, cause: Cause.Cause<unknown>]> = []
     let isOver = false
@@ -215,13 +215,13 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     }
     const once = Effect.suspend(() => {
       // The guard may start the work several times at once. For other systems, each start is a different piece of work.
-      const start = run.generations.openStart(guardStartOf(visit.frame))
+      const start = run.keys.generations.openStart(guardStartOf(visit.frame))
       const frame = { ...run.frame(all), start }
       // The compensation of unfinished work knows only one key, so a start with another key needs its own.
       const work = isOther(frame) ? finished(inner, visit.within(frame), begun!.undo) : inner(visit.within(frame))
       const started = Effect.map(work, (result) => new Started(result, frame))
       return Effect.onExitPrimitive(started, (exit) => {
-        if (Exit.isFailure(exit)) run.generations.closeStart(start)
+        if (Exit.isFailure(exit)) run.keys.generations.closeStart(start)
         if (isOver) return run.discard(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
         // The end of the guard shows why this start has ended. If the guard starts the work again, this start is undone first.
         if (Exit.isFailure(exit)) cutOff = [...cutOff, [frame, exit.cause]]

@@ -1,8 +1,10 @@
 /** Results of a user's function: a value, an Effect of one, or a generator that returns one. */
+
 import { Effect, Exit, Predicate } from "effect"
 import { InvalidResult, InvalidYield } from "../base/Errors.ts"
 import type { AnyEffect, PerRun } from "../graph/Spec.ts"
 import type { AnyFunction } from "../types/Result.ts"
+import { isExit } from "./effectInternals.ts"
 import type { Perform, Transition, Visit } from "./model.ts"
 
 /** Continues with the value of a function's result. */
@@ -41,13 +43,6 @@ export const tagOf = (result: unknown): string => (result as Transition | undefi
 /** Same as `Effect.isEffect`, but several times faster. The shared predicate has seen objects of every shape, and this `in` has not. */
 const isEffect = (value: unknown): value is AnyEffect =>
   ((typeof value === "object" && value !== null) || typeof value === "function") && Effect.TypeId in value
-
-const exitTypeId: keyof Exit.Exit<unknown, unknown> = "~effect/Exit"
-
-const hasExitTypeId = (effect: AnyEffect): effect is Exit.Exit<unknown, unknown> => exitTypeId in effect
-
-/** Same as `Exit.isExit`, but faster as long as Effect marks its exits with this key. */
-export const isExit: typeof hasExitTypeId = hasExitTypeId(Exit.void) ? hasExitTypeId : Exit.isExit
 
 /** Converts any of the three forms to an Effect. */
 export const toEffect = (result: unknown): AnyEffect => {

@@ -44,13 +44,14 @@ import {
   type RunFilter as StoredFilter,
   type Visit
 } from "../journal/Journal.ts"
-import { limitName, sizeOver, usualPayloadLimit } from "../journal/payloadLimit.ts"
+import { limitName } from "../journal/names.ts"
+import { sizeOver, usualPayloadLimit } from "../journal/payloadLimit.ts"
 import { longestWait, watch } from "../journal/watchRuns.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import { Migrations } from "../versions/Migrations.ts"
 import type { DecodedRun } from "../versions/Reader.ts"
-import { isCompensationFailed } from "../worker/Execution.ts"
-import { heardByWorkers } from "../worker/startUp.ts"
+import { heardByWorkers } from "../worker/maintenance/waking.ts"
+import { isCompensationFailed } from "../worker/nextStatus.ts"
 import type { Worker } from "../worker/Worker.ts"
 import type { Run, RunFilter } from "./DurableRun.ts"
 import { TypedRuns } from "./TypedRuns.ts"
@@ -97,7 +98,7 @@ export class Client {
     this.graph = graph
     this.journal = journal
     this.codecs = codecsOf(graph)
-    this.migrations = worker?.migrations ?? new Migrations(graph, [], this.codecs)
+    this.migrations = worker?.code.migrations ?? new Migrations(graph, [], this.codecs)
     this.views = new TypedRuns(graph, this.codecs, this.migrations)
     this.tagsOf = tagsOf
     this.worker = worker
@@ -221,7 +222,7 @@ export class Client {
 
   /** Creates a run that starts at an instant. */
   create(run: Omit<NewRun, "wakeAt">, at: number, given?: DecodedRun): Effect.Effect<Created, JournalUnavailable> {
-    return this.worker?.create(run, at, given) ?? this.journal.create({ ...run, wakeAt: at })
+    return this.worker?.intake.create(run, at, given) ?? this.journal.create({ ...run, wakeAt: at })
   }
 
   /** Adds an observer to a run. It receives only events from this process. Returns a function that removes the observer. */
@@ -551,7 +552,8 @@ export class Client {
         )
       }
       // If the run has ended in this process, its result is known without the journal.
-      const lookWhenLeft = (key: number) => (worker === undefined ? look() : Effect.flatMap(worker.whenLeft(key), look))
+      const lookWhenLeft = (key: number) =>
+        worker === undefined ? look() : Effect.flatMap(worker.active.whenLeft(key), look)
       const waiting =
         starting === undefined
           ? look()

@@ -7,7 +7,8 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { count } from "../../core/base/words.ts"
 import type { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { limitsName, readLimits } from "../journal/tagLimits.ts"
+import { limitsName } from "../journal/names.ts"
+import { readLimits } from "../journal/tagLimits.ts"
 
 /** Number of runs that are changed together, in one transaction if the journal supports that. */
 const batch = 100

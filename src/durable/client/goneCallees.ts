@@ -13,7 +13,7 @@ export const firstDeadlineIn =
   (journal: Journal, caller: string): EndingOf =>
   (workflow) => {
     const worker = workerOf(journal, workflow)
-    const graph = worker?.machine.graph ?? { ...unknown, name: workflow, version: 1 }
+    const graph = worker?.code.machine.graph ?? { ...unknown, name: workflow, version: 1 }
     // If another process executes the callees, the worker of the caller waits for them.
     const client = new Client(graph, journal, () => ({}), worker ?? workerOf(journal, caller))
     return {

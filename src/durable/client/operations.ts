@@ -181,7 +181,7 @@ const past = (client: Client, run: LoadedRun, seq: number) =>
 /** Statuses of runs without an owner. */
 const resting = runStatuses.filter((status) => status !== "running" && status !== "undoing")
 
-/** Standing of a run that is due now. */
+/** Status of a run that is due now. */
 const going = (now: number, rest: Partial<StatusRecord> = {}): StatusRecord => ({
   ...{ status: "running", since: now, wakeAt: now, waitsFor: [], notes: undefined, reason: undefined },
   ...rest

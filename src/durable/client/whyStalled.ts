@@ -5,8 +5,9 @@
 import { Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { limitsName } from "../journal/names.ts"
 import { isWorkedOn } from "../journal/runStatus.ts"
-import { describeQueue, limitsName, type QueueLimits, readLimits } from "../journal/tagLimits.ts"
+import { describeQueue, type QueueLimits, readLimits } from "../journal/tagLimits.ts"
 
 /** Time for which a run may be due without an owner before it counts as stalled, in milliseconds. Processes look for runs more often. */
 const patience = 60_000

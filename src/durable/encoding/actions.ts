@@ -3,10 +3,12 @@
  * name that no key has. Releases that do not know such entries leave them there, and the data of the run stays the same. There may be many
  * signals. So their operators are stored with the signals, and are not read with the run.
  */
+
 import { Context, DateTime, Effect, Function } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Journal, LoadedRun, Message } from "../journal/Journal.ts"
+import { actionCell, actionCellPattern } from "../journal/names.ts"
 import { hidden } from "./redaction.ts"
 
 /** Something that an operator can do with a run. */
@@ -41,20 +43,18 @@ export const Operator: Context.Reference<string | undefined> = Context.Reference
   }
 )
 
-type Cells = Readonly<Record<string, string>>
-
-const pattern = /^action (\d+) (\w+)$/
+type Entries = Readonly<Record<string, string>>
 
 /** Returns the entry that stores an action, if its operator has a name. */
-export const cellOf = (action: OperatorActionName, by: string | undefined, at: number): Cells | undefined =>
-  by === undefined ? undefined : { [`action ${at} ${action}`]: JSON.stringify(by) }
+export const cellOf = (action: OperatorActionName, by: string | undefined, at: number): Entries | undefined =>
+  by === undefined ? undefined : { [actionCell(at, action)]: JSON.stringify(by) }
 
 /** Returns the entry that stores the action in a message. The payload of the message is the name of the operator. */
-export const cellOfMessage = ({ at, kind, payload }: Message): Cells =>
-  kind === "ended" || payload === "null" ? {} : { [`action ${at} ${kind}`]: payload }
+export const cellOfMessage = ({ at, kind, payload }: Message): Entries =>
+  kind === "ended" || payload === "null" ? {} : { [actionCell(at, kind)]: payload }
 
-export const withoutActions = (cells: Cells): Cells =>
-  Object.fromEntries(Object.entries(cells).filter(([name]) => !pattern.test(name)))
+export const withoutActions = (cells: Entries): Entries =>
+  Object.fromEntries(Object.entries(cells).filter(([name]) => !actionCellPattern.test(name)))
 
 /** Reads the actions on a run, the oldest first. */
 export const actionsOf = (
@@ -64,7 +64,7 @@ export const actionsOf = (
   Effect.map(journal.namedSignals(key), (signals) =>
     [
       ...Object.entries(cells).flatMap(([name, by]) => {
-        const [, at, action] = pattern.exec(name) ?? []
+        const [, at, action] = actionCellPattern.exec(name) ?? []
         // Only actions have such names.
         return action === undefined ? [] : [{ action: action as OperatorActionName, ...byAndAt(by, Number(at)) }]
       }),

@@ -1,6 +1,7 @@
 /**
  * Codecs that write payloads, signals, store values and failures as texts, and read them, by the schemas of a definition.
  */
+
 import { Cause, Schema } from "effect"
 import { Anything } from "../../core/base/causeJson.ts"
 import { CompensationFailed, RunTimeout } from "../../core/base/Errors.ts"
@@ -8,6 +9,7 @@ import { causeLine, errorLine } from "../../core/base/errorLine.ts"
 import { type Graph, type GraphTag, isLimited } from "../../core/graph/Graph.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
+import { eventCell } from "../journal/names.ts"
 import { queueOf } from "../journal/tagLimits.ts"
 
 /**
@@ -35,9 +37,6 @@ const makeTextCodec = (schema: PayloadSchema): TextCodec => {
   const decode = Schema.decodeUnknownSync(json)
   return { encode: (value) => JSON.stringify(encode(value)), decode: (text) => decode(JSON.parse(text)) }
 }
-
-/** Name of the cell that has the last payload of a kept event. No store declares it, and older releases leave it unchanged. */
-export const eventCell = (name: string): string => `event ${name}`
 
 /** Name of the event that a cell belongs to, if it belongs to one. */
 export const eventIn = (cell: string): string | undefined => /^event (.*)$/s.exec(cell)?.[1]

@@ -1,18 +1,11 @@
 /**
  * The store of a durable run: its values by key, and the keys that have changed since the last write.
  */
+
 import { Option, Record } from "effect"
 import type { CellRecord } from "../../core/types/Store.ts"
+import { firstDeadlinesCell, separateCell } from "../journal/names.ts"
 import type { TextCodec } from "./codecs.ts"
-
-/** Name under which the journal keeps the `firstDeadlines`. No key of a store has this name. */
-export const firstDeadlinesCell = ""
-
-/**
- * Name under which the journal keeps values that a migrated run has stored before its next transition. Until then, the run has its old
- * version, whose processes could not read these values. No key of a store has this name.
- */
-export const separateCell = "migrated store"
 
 /** Values of some store `keys` as texts, with their version and the number of their visit. A key without a value was removed. */
 export interface SeparateStore {

@@ -176,7 +176,7 @@ const calledOnce = <A>(call: () => Effect.Effect<A, JournalUnavailable>): Effect
 }
 
 /**
- * Applies a codec to the reason of a standing, as the reason may contain parts of a payload. If a run was blocked while it was undone, its
+ * Applies a codec to the reason of a status, as the reason may contain parts of a payload. If a run was blocked while it was undone, its
  * notes also have a reason.
  */
 const through = <S extends StatusRecord>(standing: S, codec: (text: string) => string): S => {

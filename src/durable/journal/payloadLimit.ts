@@ -10,6 +10,3 @@ export const sizeOver = (text: string, limit: number): number | undefined => {
   const size = new TextEncoder().encode(text).length
   return size > limit ? size : undefined
 }
-
-/** Name of the note with the limit. Processes that execute the runs of a workflow write it, and processes that start runs read it. */
-export const limitName = (workflow: string): string => `payload limit of ${workflow}`

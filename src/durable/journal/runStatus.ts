@@ -11,19 +11,19 @@ export const initialStatus = ({ startedAt, wakeAt }: NewRun): StatusRecord => {
     : { ...rest, status: "waiting", notes: beginningAt(wakeAt) }
 }
 
-/** Standing of a run that the present code cannot continue. */
+/** Status of a run that the present code cannot continue. */
 export const blocked = ({ notes, reason, status }: LoadedRun, since: number, why: string): StatusRecord => {
   const undoing: NotesData = { ...noNotes, undoing: { reason } }
   const kept = status === "undoing" ? JSON.stringify(undoing) : notes
   return { status: "blocked", since, wakeAt: undefined, waitsFor: [], notes: kept, reason: why }
 }
 
-/** Standing of a run that was terminated. */
+/** Status of a run that was terminated. */
 export const terminated = (since: number): StatusRecord => ({
   ...{ status: "cancelled", since, wakeAt: undefined, waitsFor: [], notes: undefined, reason: undefined }
 })
 
-/** Standing with which a blocked run continues: the one that it had before. */
+/** Status with which a blocked run continues: the one that it had before. */
 export const unblocked = ({ notes }: LoadedRun, now: number): StatusRecord => {
   const { undoing } = JSON.parse(notes ?? "{}") as Partial<NotesData>
   const due = { since: now, wakeAt: now, waitsFor: [] }
@@ -32,7 +32,7 @@ export const unblocked = ({ notes }: LoadedRun, now: number): StatusRecord => {
     : { ...due, status: "undoing", notes: undefined, reason: undoing.reason }
 }
 
-/** Standing of a run that waits behind other runs of its queue. It wakes at its deadline, which may come first. */
+/** Status of a run that waits behind other runs of its queue. It wakes at its deadline, which may come first. */
 export const queued = ({ deadline, notes }: LoadedRun, since: number): StatusRecord => ({
   ...{ status: "queued", since, wakeAt: deadline, waitsFor: [], notes, reason: undefined }
 })
@@ -68,13 +68,13 @@ export const isInQueue = ({ status }: StatusRecord): boolean => status === "queu
 export const letsOthersGoOn = ({ status }: StatusRecord): boolean =>
   isEnded(status) || status === "queued" || status === "paused" || status === "blocked"
 
-/** Standing of a waiting run that has to check again what it waits for. */
+/** Status of a waiting run that has to check again what it waits for. */
 export const woken = ({ notes, reason, since, status, waitsFor }: LoadedRun, now: number): StatusRecord => ({
   ...{ status, since, waitsFor, notes, reason },
   wakeAt: now
 })
 
-/** Whether a run with this standing has an owner, or needs one to continue. */
+/** Whether a run with this status has an owner, or needs one to continue. */
 export const isWorkedOn = ({ status, wakeAt }: StatusRecord): boolean =>
   wakeAt === undefined && (status === "running" || status === "undoing")
 
@@ -91,7 +91,7 @@ export type Waking = Pick<Message, "kind" | "name" | "at">
 export const dueWhenLeft = (standing: StatusRecord, inbox: ReadonlyArray<Waking>): number | undefined =>
   dueAt(standing, standing.status === "blocked" ? [] : inbox)
 
-/** Time at which a run without an owner is due, from its standing and its messages. */
+/** Time at which a run without an owner is due, from its status and its messages. */
 export const dueAt = (standing: StatusRecord, inbox: ReadonlyArray<Waking>): number | undefined => {
   const { since, wakeAt } = standing
   const at = isWorkedOn(standing) ? since : inbox.find((message) => wakes(standing, message))?.at

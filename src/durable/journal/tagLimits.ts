@@ -22,9 +22,6 @@ export interface Rate {
   readonly window: number
 }
 
-/** Name of the note with the limits of a workflow. The processes that execute its runs write it. */
-export const limitsName = (workflow: string): string => `limits of ${workflow}`
-
 /** Limits of a workflow without a note. Releases that do not write the note have no other limits. */
 const oneAtATime: QueueLimits = { tags: [], concurrency: 1 }
 

@@ -7,8 +7,9 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyFunction } from "../../core/types/Result.ts"
 import { type Codecs, codecsOf, type TextCodec } from "../encoding/codecs.ts"
 import { isDone, readItem, textOf } from "../encoding/keptItems.ts"
-import { firstDeadlinesCell, type SeparateStore, separateCell } from "../encoding/runStore.ts"
+import type { SeparateStore } from "../encoding/runStore.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
+import { firstDeadlinesCell, separateCell } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */

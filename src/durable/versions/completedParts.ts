@@ -141,7 +141,7 @@ export class Parts {
     const work = this.specs.get(state)?.work
     if (work?._tag !== "forEach") return { named, label: { branch: name } }
     const visit = new StateVisit(run, run.machine.nodes.get(state)!, payload, 1, undefined)
-    const kept: KeptItem = run.format === 1 ? { index: Number(name) } : readItem(value)
+    const kept: KeptItem = run.keys.format.storesItems ? readItem(value) : { index: Number(name) }
     const item = "item" in kept ? kept.item : itemAgain(visit, work, name)
     return { named, label: labelItem(visit, work.name, item, kept.index) }
   }
@@ -187,7 +187,8 @@ export const checkValue = (part: Part, work: GraphWork | undefined): void => {
 /** Kind of a step for its compensation, which treats an item as a branch. */
 const kindOf = ({ kind }: Step): Undo["kind"] => (kind === "item" ? "branch" : kind)
 
-const isItem = ({ label }: CompletedBranch, { format }: Run): boolean => label.index !== undefined && format > 1
+const isItem = ({ label }: CompletedBranch, { keys }: Run): boolean =>
+  label.index !== undefined && keys.format.storesItems
 
 /** Whether a part is the whole work of its state, without a name. */
 const isWhole = ({ kind, value }: Pick<Part, "kind" | "value">): boolean => kind === "unfinished" && value === "null"

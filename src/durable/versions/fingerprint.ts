@@ -2,6 +2,7 @@
  * Fingerprint of a version of a definition, as plain JSON in the journal. It shows whether a definition was changed
  * without a new version.
  */
+
 import { Effect, Equal, Record, Schema } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
@@ -9,6 +10,7 @@ import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { hasRedacted } from "../encoding/redaction.ts"
 import type { Journal } from "../journal/Journal.ts"
+import { fingerprintName } from "../journal/names.ts"
 
 /** A definition without its types. Each schema is the JSON Schema of the stored data. */
 export interface Fingerprint {
@@ -36,9 +38,6 @@ export interface Fingerprint {
 
 /** Stored schemas by name. */
 type Schemas<More = unknown> = Readonly<Record<string, More & { readonly schema: unknown }>>
-
-/** Returns the name under which a journal keeps the fingerprint of a version. */
-export const fingerprintName = (workflow: string, version: number): string => `version ${version} of ${workflow}`
 
 /** Reads the fingerprint of a version from a journal; `undefined` if no process has executed runs of that version. */
 export const readFingerprint = (

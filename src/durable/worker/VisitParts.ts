@@ -2,24 +2,25 @@
  * Parts of the present visit of a run, as its journal has them: branches, called runs and other work. A part is unfinished, completed, or
  * about to be undone.
  */
+
 import { Cause, Effect, Option } from "effect"
-import type { BegunStep, CompletedBranch, CompletedStep, PartJournal } from "../../core/engine/model.ts"
-import type { Checkpoint } from "../../core/engine/run/checkpoint.ts"
-import { calleeIdOf, type Generation, Generations } from "../../core/engine/run/idempotencyKeys.ts"
+import type { BegunStep, CompletedBranch, CompletedStep, PartJournal, StoredVisit } from "../../core/engine/model.ts"
+import { type Generation, Generations } from "../../core/engine/run/idempotencyKeys.ts"
 import type { Received } from "../../core/engine/run/mailbox.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
 import { isDone } from "../encoding/keptItems.ts"
 import type { Change, LoadedRun, Over, Part, PartKey, Visit } from "../journal/Journal.ts"
 import { readGeneration } from "../versions/completedParts.ts"
+import type { Host } from "./Host.ts"
 import { RecoveredParts } from "./RecoveredParts.ts"
-import { stepsToUndo, type UndoHost } from "./stepsToUndo.ts"
+import { stepsToUndo } from "./stepsToUndo.ts"
 
 /** The run to which the parts belong. */
 interface PartsRun {
   readonly key: number
   readonly run: Run
   readonly seq: number
-  readonly notes: Checkpoint
+  readonly visit: StoredVisit
   write(change: Pick<Change, "parts" | "settled" | "taken">): Effect.Effect<void>
 }
 
@@ -27,7 +28,7 @@ interface PartsRun {
 const none: ReadonlyArray<never> = []
 
 export class VisitParts implements PartJournal {
-  private readonly host: UndoHost
+  private readonly host: Host
   private readonly owner: PartsRun
   count: number
   /** Whether this process has written the value of a branch in the present visit. */
@@ -38,7 +39,7 @@ export class VisitParts implements PartJournal {
   private over: (Over & { readonly key: PartKey }) | undefined
   /** Generations whose callees have failed, until the failures are written. */
   private failedGenerations: ReadonlyArray<Generation> = none
-  /** Number of runs that the visit had called before its restart. Only runs of format 1 need it. */
+  /** Number of runs that the visit had called before its restart. */
   private calls = 0
   /** Steps in the last change for the journal, in case the journal does not write it. */
   private given: ReadonlyArray<CompletedStep> = none
@@ -48,7 +49,7 @@ export class VisitParts implements PartJournal {
   private tried: Set<string> | undefined
 
   /** `count` is the number of parts that ended attempts have left. */
-  constructor(host: UndoHost, owner: PartsRun, { parts }: Pick<LoadedRun, "parts">, count: number) {
+  constructor(host: Host, owner: PartsRun, { parts }: Pick<LoadedRun, "parts">, count: number) {
     this.host = host
     this.owner = owner
     this.count = count
@@ -65,20 +66,20 @@ export class VisitParts implements PartJournal {
 
   private recoverPart(part: Part, visit: Visit): void {
     const { host, over, owner } = this
-    const { notes, run } = owner
+    const { run } = owner
+    const { notes } = owner.visit
     const { kind, n } = part
     this.recovered ??= new RecoveredParts()
     this.count = Math.max(this.count, n + 1)
     if (kind === "over" || kind === "reply" || over?.parts.includes(n)) return
     if (kind === "unfinished" || kind === "run") {
       // If work around this part is discarded before the part starts again, this part is undone with it.
-      const { frame, storedAs, generation, produced, undo } = host.parts.read({ ...part, kind }, visit, run)
+      const { frame, storedAs, generation, produced, undo } = host.code.parts.read({ ...part, kind }, visit, run)
       const by = notes.over.get(n)
       const within = by === undefined ? frame : notes.leftBy(by)
       const step = run.steps.begin(undo, produced as CompletedBranch, within, generation, storedAs)
       if (by === undefined) this.recovered.addBegun(step)
-      if (kind === "run" && run.format === 1)
-        this.calls = Math.max(this.calls, generation!.state - 1, generation!.number - 1)
+      if (kind === "run") this.calls = Math.max(this.calls, generation!.state - 1, generation!.number - 1)
     }
     // The branch is registered again when its value is needed. Parts of ended attempts are left out: the next attempt executes the branch
     // again.
@@ -102,10 +103,8 @@ export class VisitParts implements PartJournal {
   calleeIdOf(generation: Generation): string {
     const { calls, owner, recovered } = this
     const { run, seq } = owner
-    if (run.format > 1) return calleeIdOf(run.origin, seq, generation)
-    // In format 1, the callees of a state are numbered by its attempts. The attempts before the last one have failed.
-    const state = Math.max(generation.state + calls, run.attempt)
-    return recovered?.calleeOf(generation.branch) ?? calleeIdOf(run.origin, seq, { ...generation, state })
+    const earlier = { attempt: run.attempt, count: calls, sameWork: () => recovered?.calleeOf(generation.branch) }
+    return run.keys.format.calleeId(run.keys.origin, seq, generation, earlier)
   }
 
   beginGeneration(generation: Generation | undefined): void {
@@ -114,7 +113,7 @@ export class VisitParts implements PartJournal {
 
   valueOf(generation: Generation | undefined): Option.Option<{ readonly value: unknown; readonly key: PartKey }> {
     const done = this.recovered?.takeDone(generation)
-    return done === undefined ? Option.none() : Option.some({ value: this.host.parts.valueOf(done), key: done })
+    return done === undefined ? Option.none() : Option.some({ value: this.host.code.parts.valueOf(done), key: done })
   }
 
   keep(
@@ -126,7 +125,7 @@ export class VisitParts implements PartJournal {
     return Effect.suspend(() => {
       const { host, owner } = this
       const key = this.newKey()
-      const parts = [host.parts.writeBranch(state, branch, generation, key, owner.run)]
+      const parts = [host.code.parts.writeBranch(state, branch, generation, key, owner.run)]
       this.hasKept = true
       return Effect.as(owner.write({ parts, taken: signal && [signal.number] }), key)
     })
@@ -141,7 +140,7 @@ export class VisitParts implements PartJournal {
       const { host, owner, recovered } = this
       const before = recovered?.takeBegun(step)
       step.storedAs = before?.storedAs ?? this.newKey()
-      if (before === undefined) return owner.write({ parts: [host.parts.write(step, step.storedAs, owner.run)] })
+      if (before === undefined) return owner.write({ parts: [host.code.parts.write(step, step.storedAs, owner.run)] })
       owner.run.steps.finish(before)
       return Effect.void
     })
@@ -151,7 +150,7 @@ export class VisitParts implements PartJournal {
     // `register` has set the key before the step started.
     const { n, seq } = storedAs!
     if (hasFinished) this.finished = [...this.finished, { seq, n }]
-    else this.owner.notes.giveUp(n)
+    else this.owner.visit.notes.giveUp(n)
   }
 
   /** Returns the work that has finished since the last call. */
@@ -172,7 +171,7 @@ export class VisitParts implements PartJournal {
     this.given = completed ?? none
     return completed?.flatMap((step) => {
       try {
-        return host.parts.write(step, this.newKey(), owner.run)
+        return host.code.parts.write(step, this.newKey(), owner.run)
       } catch (error) {
         if (unwritten === undefined) throw error
         unwritten.push(step)
@@ -192,7 +191,7 @@ export class VisitParts implements PartJournal {
     const { owner, recovered } = this
     if (recovered === undefined || recovered.isEmpty) return undefined
     // The work of the state itself has ended.
-    recovered.beginGeneration(owner.run.generationOf(undefined, undefined))
+    recovered.beginGeneration(owner.run.keys.generationOf(undefined, undefined))
     const { abandoned, unasked } = recovered
     this.recovered = undefined
     for (const step of abandoned) owner.run.steps.finish(step)
@@ -204,7 +203,7 @@ export class VisitParts implements PartJournal {
     const { host, over, owner } = this
     if (over === undefined || over.parts.length === 0) return undefined
     const left = over.parts.map((n) => ({ seq: owner.seq, n }))
-    return this.undo(left, host.codecs.cause.decode(over.cause))
+    return this.undo(left, host.code.codecs.cause.decode(over.cause))
   }
 
   /** Undoes steps that earlier processes have left in the present visit. */
@@ -241,7 +240,7 @@ export class VisitParts implements PartJournal {
     const parts = keys.flatMap((key) => (key.seq === seq && !over?.parts.includes(key.n) ? key.n : []))
     const from = Math.min(over?.from ?? seq, ...keys.map(({ seq }) => seq))
     if (generations.length === 0 && parts.length === 0 && from === (over?.from ?? seq)) return undefined
-    const now = { parts: [...(over?.parts ?? []), ...parts], from, cause: host.codecs.cause.encode(cause) }
+    const now = { parts: [...(over?.parts ?? []), ...parts], from, cause: host.code.codecs.cause.encode(cause) }
     const { part, settled } = this.replaceOver(now, generations)
     return owner.write({ parts: [...written, part], settled })
   }
@@ -251,7 +250,7 @@ export class VisitParts implements PartJournal {
     if (step.storedAs !== undefined) return []
     try {
       const key = this.newKey()
-      const part = this.host.parts.write(step, key, this.owner.run)
+      const part = this.host.code.parts.write(step, key, this.owner.run)
       step.storedAs = key
       return [part]
     } catch {
@@ -279,7 +278,7 @@ export class VisitParts implements PartJournal {
     // A step without a key was never written. So there is nothing to update in the journal.
     if (step.storedAs === undefined) return Effect.void
     const { n, seq } = step.storedAs
-    owner.notes.over.delete(n)
+    owner.visit.notes.over.delete(n)
     if (over !== undefined && seq === owner.seq) this.over = { ...over, parts: over.parts.filter((part) => part !== n) }
     return owner.write({ settled: [{ seq, n }] })
   }
@@ -293,7 +292,7 @@ export class VisitParts implements PartJournal {
     const { failedGenerations, host, over, owner } = this
     if (failedGenerations.length === 0) return {}
     this.failedGenerations = none
-    const now = over ?? { parts: [], from: owner.seq, cause: host.codecs.cause.encode(Cause.empty) }
+    const now = over ?? { parts: [], from: owner.seq, cause: host.code.codecs.cause.encode(Cause.empty) }
     const { part, settled } = this.replaceOver(
       { parts: now.parts, from: now.from, cause: now.cause },
       failedGenerations

@@ -110,7 +110,8 @@ export const once =
     const { key } = run
     // The id alone is not unique: another workflow may have a run with it, and a deleted run may have had it.
     const running = runOf({ store })
-    const { journal, machine, origin, seq } = running
+    const { journal, machine, seq } = running
+    const { origin } = running.keys
     const codecs = codecsOf(machine.graph)
     let hasRead = false
     let conflicts = 0

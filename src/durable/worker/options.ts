@@ -6,7 +6,7 @@ import { countProblems, durationProblems } from "../../core/base/numbersAndTimes
 import { usualPayloadLimit } from "../journal/payloadLimit.ts"
 import type { AnyMigration } from "../versions/Migration.ts"
 import type { DurableOptions } from "./DurableOptions.ts"
-import type { Keep } from "./retention.ts"
+import type { Keep } from "./maintenance/retention.ts"
 
 /** Options of a worker. */
 export interface WorkerOptions {

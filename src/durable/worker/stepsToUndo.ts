@@ -1,26 +1,18 @@
 /** Reads from the journal which steps and called runs a rollback has to undo. */
+
 import { Effect } from "effect"
-import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { CompletedStep } from "../../core/engine/model.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
-import type { Codecs } from "../encoding/codecs.ts"
-import type { Journal, Step } from "../journal/Journal.ts"
-import type { Parts } from "../versions/completedParts.ts"
-
-export interface UndoHost {
-  readonly journal: Journal
-  readonly parts: Parts
-  readonly codecs: Codecs
-  /** Executes an operation on the journal, and repeats it while the journal is not available. */
-  waitFor<A>(effect: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A>
-}
+import type { Step } from "../journal/Journal.ts"
+import type { Host } from "./Host.ts"
 
 /** Largest number of steps that are read at once. */
 const page = 256
 
 /** Reads the completed steps of a run that a rollback has to undo, in order of completion. */
-export const stepsToUndo = (host: UndoHost, key: number, run: Run): Effect.Effect<ReadonlyArray<CompletedStep>> => {
-  const { journal, parts } = host
+export const stepsToUndo = (host: Host, key: number, run: Run): Effect.Effect<ReadonlyArray<CompletedStep>> => {
+  const { journal } = host
+  const { parts } = host.code
   const read = (part: Step) =>
     parts.needsVisit(part)
       ? Effect.map(host.waitFor(journal.visits(key, part.seq, 1)), ([visit]) => parts.read(part, visit, run))
@@ -38,8 +30,9 @@ export const stepsToUndo = (host: UndoHost, key: number, run: Run): Effect.Effec
 }
 
 /** Terminates the runs that a run has called. */
-export const terminateCallees = (host: UndoHost, key: number): Effect.Effect<void> => {
-  const { journal, parts } = host
+export const terminateCallees = (host: Host, key: number): Effect.Effect<void> => {
+  const { journal } = host
+  const { parts } = host.code
   const all = Effect.flatMap(host.waitFor(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER)), (steps) =>
     Effect.forEach(
       steps.filter(({ kind }) => kind === "run"),

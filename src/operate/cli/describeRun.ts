@@ -7,9 +7,9 @@ import type { WhyStill } from "../../durable/client/whyStalled.ts"
 import { describeAction, type OperatorAction, withoutActions } from "../../durable/encoding/actions.ts"
 import { causeCodec, eventIn } from "../../durable/encoding/codecs.ts"
 import { hidden } from "../../durable/encoding/redaction.ts"
-import { firstDeadlinesCell, separateCell } from "../../durable/encoding/runStore.ts"
 import { isEncoded } from "../../durable/journal/encodedJournal.ts"
 import type { Journal, LoadedRun, Visit } from "../../durable/journal/Journal.ts"
+import { firstDeadlinesCell, separateCell } from "../../durable/journal/names.ts"
 import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
 
 export const runJson = (run: LoadedRun, { queuedFor, stalled }: WhyStill = {}) => ({

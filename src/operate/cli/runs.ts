@@ -17,7 +17,7 @@ import { type Codecs, codecsOf, textCodec } from "../../durable/encoding/codecs.
 import { hidden } from "../../durable/encoding/redaction.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import { checkRuns, type Stranded } from "../../durable/versions/checkRuns.ts"
-import { heardByWorkers } from "../../durable/worker/startUp.ts"
+import { heardByWorkers } from "../../durable/worker/maintenance/waking.ts"
 import { actionLine, dataLines, readData, runJson, runLine, visitLine, visitReader } from "./describeRun.ts"
 import { type Located, locate, place, readUrl, workflow } from "./journal.ts"
 import { source } from "./loadModule.ts"

@@ -14,9 +14,10 @@ import {
   type RunFilter,
   type StatusRecord
 } from "../../../src/durable/journal/Journal.ts"
+import { limitsName } from "../../../src/durable/journal/names.ts"
 import { initialStatus, queued } from "../../../src/durable/journal/runStatus.ts"
-import { limitsName, type QueueLimits } from "../../../src/durable/journal/tagLimits.ts"
-import { publishLimits } from "../../../src/durable/worker/startUp.ts"
+import type { QueueLimits } from "../../../src/durable/journal/tagLimits.ts"
+import { publishLimits } from "../../../src/durable/worker/maintenance/limits.ts"
 import type { Open } from "../kinds.ts"
 
 /** A run that begins at 1,000. */

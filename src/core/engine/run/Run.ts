@@ -1,33 +1,22 @@
 /** Data of a run in progress. */
-import { type Cause, Duration, Effect, Option, type Scope } from "effect"
+
+import { type Cause, Duration, Effect, type Scope } from "effect"
 import { InputNotGiven } from "../../base/Errors.ts"
 import type { CallOptions } from "../../graph/Spec.ts"
 import { makeStore } from "../../graph/Store.ts"
 import type { AnyStore } from "../../types/Store.ts"
 import { StateVisit } from "../contexts.ts"
-import type {
-  Run as AnyRun,
-  CompletedStep,
-  Hooks,
-  Machine,
-  Node,
-  Reply,
-  RunFormat,
-  RunJournal,
-  Steps,
-  Visit
-} from "../model.ts"
+import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, Steps, Visit } from "../model.ts"
 import { Observation, type Watch } from "../watch/Observation.ts"
-import type { WaitNotes } from "./checkpoint.ts"
 import { annotateFailure, pathLength } from "./failurePosition.ts"
 import type { Frame } from "./frame.ts"
-import { guardStartOf, isDiscarded } from "./frame.ts"
-import { calleeIdOf, first, type Generation, Generations, keyOf, type Named, originOf } from "./idempotencyKeys.ts"
-import { Mailbox, type Received } from "./mailbox.ts"
+import type { Generation } from "./idempotencyKeys.ts"
 import type { OwnFiber, Restore } from "./ownFiber.ts"
+import type { RunFormat } from "./RunFormat.ts"
+import { RunKeys } from "./RunKeys.ts"
+import { RunSignals } from "./RunSignals.ts"
 import { Rollback } from "./rollback.ts"
 import { discard, endIfFailed } from "./rollbackTriggers.ts"
-import { makeRunId } from "./runId.ts"
 
 /** Marks a single step without an input. */
 export const noInput = Symbol("no input")
@@ -38,11 +27,6 @@ export interface RunSettings extends Partial<CallOptions> {
   readonly journal?: RunJournal
   /** Storage format of the run. Default: the present format. */
   readonly format?: RunFormat
-}
-
-/** A signal that a visit has taken. */
-export interface Taken extends Reply {
-  readonly frame: Frame | undefined
 }
 
 /** Property of a store with the run that it belongs to. Another copy of this package can read it, too. */
@@ -67,20 +51,10 @@ export class Run implements AnyRun {
   restore: Restore | undefined = undefined
   /** Fiber in which the states execute; `undefined` until the run has to wait. */
   ownFiber: OwnFiber | undefined = undefined
-  beginsAt: number | undefined = undefined
-  /** Target of a delayed transition, until the run enters it. */
-  private next: Node | undefined = undefined
-  /** Whether the run has ended, and takes no signals. */
-  private isDeaf = false
-  /** Signals that the present visit has taken, and may have to put back. */
-  private taken: ReadonlyArray<Taken> | undefined = undefined
   private readonly input: unknown
-  private ownId: string | undefined
-  private ownOrigin: string | undefined = undefined
-  private ownGenerations: Generations | undefined = undefined
+  private ownKeys: RunKeys | undefined = undefined
+  private ownSignals: RunSignals | undefined = undefined
   private ownStore: AnyStore | undefined = undefined
-  private ownMailbox: Mailbox | undefined = undefined
-  private ownDeadlines: Map<string, number> | undefined = undefined
   // The last states of the run, in a ring buffer.
   private readonly passed: Array<Node>
   private passedCount = 0
@@ -90,67 +64,27 @@ export class Run implements AnyRun {
     this.input = input
     this.node = start
     this.settings = settings
-    this.ownId = settings?.id
     this.passed = [start]
     this.hooks = watch === undefined ? undefined : new Observation(this, watch)
   }
 
   get id(): string {
-    this.ownId ??= makeRunId()
-    return this.ownId
+    return this.keys.id
   }
 
-  /** Makes the origin of the run its id, so that signals find the run. Two callees may have the same id. */
-  takeOriginAsId(): void {
-    this.ownId = this.origin
+  get keys(): RunKeys {
+    this.ownKeys ??= new RunKeys(this, this.settings)
+    return this.ownKeys
   }
 
-  get origin(): string {
-    const { settings } = this
-    // A random id is unique by itself.
-    this.ownOrigin ??= settings?.origin ?? (settings?.id === undefined ? this.id : originOf(this.id))
-    return this.ownOrigin
+  get signals(): RunSignals {
+    this.ownSignals ??= new RunSignals(this)
+    return this.ownSignals
   }
 
-  get format(): RunFormat {
-    return this.settings?.format ?? 2
-  }
-
-  get generations(): Generations {
-    this.ownGenerations ??= this.journal?.parts.generations ?? new Generations()
-    return this.ownGenerations
-  }
-
-  generationOf(named: Named | undefined, frame: Frame | undefined): Generation | undefined {
-    // Most visits have undone nothing, and need no `Generations`.
-    if (this.ownGenerations === undefined && this.journal?.parts.generations === undefined)
-      return named && { state: 1, branch: named, number: 1 }
-    return this.generations.now(named, guardStartOf(frame))
-  }
-
-  keyOf(named: Named | undefined, frame: Frame | undefined): string {
-    // Most work belongs to a state in memory, and nothing was undone there.
-    if (named === undefined && this.ownGenerations === undefined && this.settings?.journal === undefined)
-      return `${this.origin}/${this.passedCount - 1}`
-    return this.keyAt(this.seq, this.generationOf(named, frame))
-  }
-
-  keyAt(seq: number, generation: Generation | undefined): string {
-    // In format 1, a branch has the key of its state until it is undone.
-    const isShared = generation?.number === 1 && this.format === 1
-    return keyOf(this.origin, seq, isShared ? { state: generation.state, number: generation.state } : generation)
-  }
-
-  calleeIdOf(generation: Generation = first): string {
-    return this.journal?.parts.calleeIdOf(generation) ?? calleeIdOf(this.origin, this.seq, generation)
-  }
-
-  endGeneration(generation: Generation = first, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
-    return this.generations.end(generation) ? this.undoing([], [generation], cause) : undefined
-  }
-
-  failGeneration(generation: Generation = first): void {
-    if (this.generations.end(generation)) this.journal?.parts.failed(generation)
+  /** Signals of the run; `undefined` if its workflow has none, so that such a run pays nothing for them. */
+  get signalsIfAny(): RunSignals | undefined {
+    return this.machine.graph.signals.length === 0 ? undefined : this.signals
   }
 
   /**
@@ -208,16 +142,6 @@ export class Run implements AnyRun {
     return this.ownStore
   }
 
-  get mailbox(): Mailbox {
-    this.ownMailbox ??= new Mailbox()
-    return this.ownMailbox
-  }
-
-  get firstDeadlines(): Map<string, number> {
-    this.ownDeadlines ??= this.journal?.firstDeadlines ?? new Map()
-    return this.ownDeadlines
-  }
-
   get steps(): Steps {
     this.rollback ??= new Rollback(this)
     return this.rollback
@@ -228,53 +152,18 @@ export class Run implements AnyRun {
     return limit === undefined ? undefined : Duration.fromInputUnsafe(limit)
   }
 
-  keeps(signal: string): boolean {
-    const { answered, droppedSignals } = this.machine
-    if (this.isDeaf) return !answered.has(signal) && !droppedSignals.has(signal)
-    return !droppedSignals.has(signal) || this.heard.has(signal)
-  }
-
-  /** Signals that the run hears. Until the work of a state starts, these are the signals of its policies. */
-  private get heard(): ReadonlySet<string> {
-    const { beginsAt, next, node } = this
-    return next?.policySignals ?? (beginsAt === undefined ? node.acceptedSignals : node.policySignals)
-  }
-
-  /** Notes the target of a delayed transition, and drops the signals that the policies of the target do not hear. */
-  headFor(next: Node): void {
-    this.next = next
-    this.forget(next, next.policySignals)
-  }
-
-  /** Ends the delay of a transition. The signals that came during the delay came in no state. */
-  arrive(next: Node): void {
-    // A target whose policies hear signals was entered before the delay.
-    this.next = next.policySignals.size === 0 ? next : undefined
-    this.forget(next, next.acceptedSignals)
-    this.next = undefined
-  }
-
-  /** Drops the signals that a place does not hear, unless they are kept for a later one. Returns the dropped signals. */
-  forget(next: Node, heard: ReadonlySet<string>): ReadonlyArray<Received> {
-    const { droppedSignals } = this.machine
-    const early = next === this.node && next !== this.next ? undefined : next.early
-    const names = this.ownMailbox?.names.filter(
-      (name) => early?.has(name) || (droppedSignals.has(name) && !heard.has(name))
-    )
-    if (names === undefined || names.length === 0) return []
-    const dropped = this.mailbox.drop(new Set(names))
-    for (const signal of dropped) this.dropSignal(signal)
-    return dropped
+  /** Makes the results of the present visit final, and sends the replies. The visit has chosen its transition. */
+  commit(): void {
+    this.ownSignals?.commit()
   }
 
   /** Enters a state, and returns its visit. */
   enter(node: Node, payload: unknown): Visit {
     // A run with a journal has dropped these signals together with the transition.
-    if (this.ownMailbox !== undefined && this.journal === undefined)
-      this.forget(node, this.beginsAt === undefined ? node.acceptedSignals : node.policySignals)
+    if (this.ownSignals !== undefined && this.journal === undefined) this.ownSignals.enter(node)
     this.node = node
     this.attempt = 0
-    this.ownGenerations = undefined
+    this.ownKeys?.enter()
     this.passed[this.passedCount++ & (pathLength - 1)] = node
     return new StateVisit(this, node, payload, 1, undefined)
   }
@@ -285,77 +174,9 @@ export class Run implements AnyRun {
     return { outer, from: this.journal === undefined ? (this.rollback?.size ?? 0) : 0 }
   }
 
-  takeSignal(names: ReadonlySet<string>, frame: Frame | undefined): Received | undefined {
-    const signal = this.ownMailbox?.take(names)
-    const isNoted = frame !== undefined || this.journal !== undefined || signal?.answer !== undefined
-    if (signal !== undefined && isNoted) this.taken = [...(this.taken ?? []), { signal, frame, reply: Option.none() }]
-    return signal
-  }
-
-  answerSignal(signal: Received, reply: unknown): void {
-    this.taken = this.taken?.map((taken) => (taken.signal === signal ? { ...taken, reply: Option.some(reply) } : taken))
-  }
-
-  refuseSignal(signal: Received, reply: Option.Option<unknown>): void {
-    this.waitNotes.keyHolder ??= "signal"
-    this.settleSignal(signal)
-    // The journal has to write the refusal. Without a frame, the signal is never put back.
-    if (this.journal !== undefined) this.taken = [...(this.taken ?? []), { signal, frame: undefined, reply }]
-    signal.answer?.(reply)
-  }
-
-  dropSignal(signal: Received): void {
-    if (this.journal !== undefined)
-      this.taken = [...(this.taken ?? []), { signal, frame: undefined, reply: Option.none() }]
-    signal.answer?.(Option.none())
-  }
-
-  get waitNotes(): WaitNotes {
-    const { journal, mailbox, seq } = this
-    if (journal !== undefined) return journal.notes
-    if (mailbox.wait?.seq !== seq) mailbox.wait = { seq }
-    return mailbox.wait
-  }
-
-  claimKey(signal: number | undefined, frame: Frame | undefined): boolean {
-    const { waitNotes } = this
-    const { firstCall, keyHolder } = waitNotes
-    const generation = this.generationOf(undefined, frame)?.state ?? 1
-    if (firstCall?.life === generation) return firstCall.signal === signal
-    if (signal === undefined ? keyHolder === "signal" : keyHolder !== undefined) return false
-    waitNotes.firstCall = { life: generation, signal }
-    return true
-  }
-
-  settleSignal(signal: Received): void {
-    this.taken = this.taken?.filter((taken) => taken.signal !== signal)
-  }
-
   discard(frame: Frame, cause: Cause.Cause<unknown>, kept?: Frame): Effect.Effect<void> | undefined {
-    this.taken = this.taken?.filter((taken) => {
-      const isPutBack = isDiscarded(taken.frame, frame, kept)
-      if (isPutBack) this.mailbox.putBack(taken.signal)
-      return !isPutBack
-    })
+    this.ownSignals?.putBack(frame, kept)
     return this.rollback === undefined ? undefined : discard(this, this.rollback, frame, this.annotate(cause), kept)
-  }
-
-  /** Signals that the present visit has taken so far. */
-  get takenSignals(): ReadonlyArray<Taken> {
-    return this.taken ?? []
-  }
-
-  /** Makes the results of the present visit final, and sends the replies. The visit has chosen its transition. */
-  commit(): void {
-    if (this.taken !== undefined) for (const { reply, signal } of this.taken) signal.answer?.(reply)
-    this.taken = undefined
-  }
-
-  /** Informs the senders of signals that the run has ended without a reply. */
-  endSignals(): void {
-    this.isDeaf = true
-    if (this.taken !== undefined) for (const { signal } of this.taken) signal.answer?.(Option.none())
-    for (const { answer } of this.ownMailbox?.drop(this.machine.answered) ?? []) answer?.(Option.none())
   }
 
   /** The last states that the run has entered. */

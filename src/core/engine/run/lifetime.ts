@@ -2,7 +2,7 @@
 import { Cause, Context, Duration, Effect, Exit, Scope } from "effect"
 import { CompensationFailed, RunTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
-import { isExit } from "../result.ts"
+import { isExit } from "../effectInternals.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
 import { OwnFiber } from "./ownFiber.ts"
 import type { Run } from "./Run.ts"
@@ -99,7 +99,7 @@ export const withRunScope = (run: Run, effect: AnyEffect): AnyEffect => {
 /** Releases the resources of a run. If the run has failed, its completed steps are undone. */
 const ended = (run: Run, exit: Exit.Exit<unknown, unknown>): AnyEffect => {
   // The sender of a signal does not wait for the rollback.
-  if (Exit.isFailure(exit)) run.endSignals()
+  if (Exit.isFailure(exit)) run.signalsIfAny?.end()
   const released = Scope.closeUnsafe(run.scope!, exit)
   if (Exit.isSuccess(exit) && released === undefined) return exit
   return Effect.flatMap(Effect.exit(released ?? Effect.void), (released) => {

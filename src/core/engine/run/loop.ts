@@ -8,8 +8,9 @@
 import { Cause, Context, Duration, Effect, Exit, Scope } from "effect"
 import { InvalidTransition } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
+import { isClosed, isExit, isUnused } from "../effectInternals.ts"
 import type { Edge, Node, Transition, Visit } from "../model.ts"
-import { ignoreRejection, isExit, tagOf, toEffect, toEffectThen } from "../result.ts"
+import { ignoreRejection, tagOf, toEffect, toEffectThen } from "../result.ts"
 import { endOf, sleepUntil } from "../time.ts"
 import { Parked } from "./checkpoint.ts"
 import { withRunScope } from "./lifetime.ts"
@@ -52,7 +53,7 @@ export const advance = (run: Run, start: Node, entered: Transition): AnyEffect =
   }
   run.node = node
   // The sender of a signal does not wait for the rollback.
-  run.endSignals()
+  run.signalsIfAny?.end()
   return Effect.succeed(transition)
 }
 
@@ -69,7 +70,7 @@ export const step = (run: Run, payload: unknown): AnyEffect => {
 const advanceOnce = (run: Run, visit: Visit): AnyEffect => {
   const { hooks, journal } = run
   // The visit may have started before, and parked in the journal.
-  if (journal !== undefined) run.attempt = journal.attempt
+  if (journal !== undefined) run.attempt = journal.visit.attempt
   hooks?.entered(visit.payload)
   const rest = journal?.parts.undoRest
   if (hooks === undefined && rest === undefined) {
@@ -103,7 +104,7 @@ const end = (run: Run, result: unknown): AnyEffect | undefined => {
 const write = (run: Run, result: unknown): AnyEffect => {
   const { hooks, journal } = run
   if (journal === undefined) return next(run, result)
-  if (result instanceof Parked) return Effect.as(journal.park(result.park), result)
+  if (result instanceof Parked) return Effect.as(journal.waits.park(result.park), result)
   // Only a transition has an edge.
   const transition = result as Transition
   return Effect.flatMap(journal.writeTransition(transition), (kept) => {
@@ -145,7 +146,7 @@ const settle = (run: Run, result: unknown): AnyEffect | undefined => {
   if (run.rollback?.failure !== undefined) return endIfFailed(run.rollback)
   // A result that was available without a wait has used no scope.
   const { scope } = run
-  return scope === undefined || scope.state._tag === "Empty" ? undefined : Scope.close(scope, Exit.succeed(result))
+  return scope === undefined || isUnused(scope) ? undefined : Scope.close(scope, Exit.succeed(result))
 }
 
 /**
@@ -153,7 +154,7 @@ const settle = (run: Run, result: unknown): AnyEffect | undefined => {
  * at once. An unused scope is used again, and the context of the fiber stays as it is.
  */
 const withOpenScope = (run: Run, next: () => AnyEffect): AnyEffect =>
-  run.scope!.state._tag !== "Closed"
+  !isClosed(run.scope!)
     ? next()
     : Effect.withFiber((fiber) => {
         run.scope = Scope.makeUnsafe()
@@ -179,13 +180,13 @@ const moveOn = (run: Run, edge: Edge, result: unknown): AnyEffect => {
 const delay = (run: Run, target: Node, { _tag, after = Duration.zero, payload }: Transition): AnyEffect => {
   const time = Effect.flatMap(endOf(after), (until) => {
     if (target.policySignals.size > 0) {
-      run.beginsAt = until
+      run.signals.beginsAt = until
       return Effect.void
     }
-    run.headFor(target)
+    run.signalsIfAny?.headFor(target)
     run.hooks?.parked({ for: "transition", until })
     return Effect.map(sleepUntil(after), () => {
-      run.arrive(target)
+      run.signalsIfAny?.arrive(target)
       run.hooks?.woken()
     })
   })
@@ -202,6 +203,6 @@ const yieldFirst = (run: Run, node: Node, transition: Transition): AnyEffect =>
     Effect.flatMap(Effect.yieldNow, () => advance(run, node, transition))
   )
 
-/** Fails with a cause, and adds the position in the run. For a run that waits, `lasting` adds the position to all failures. */
+/** Fails with a cause, and adds the position in the run. For a run that waits, `withRunScope` adds the position to all failures. */
 const fail = (run: Run, cause: Cause.Cause<unknown>): AnyEffect =>
   Effect.failCause(run.scope === undefined && run.restore === undefined ? run.annotate(cause) : cause)

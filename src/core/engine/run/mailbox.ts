@@ -1,7 +1,6 @@
 /** Signals that a run was sent from outside, stored until a state takes them. */
 import { Effect, Exit, Latch, type Option } from "effect"
 import type { NotWaiting } from "../../base/Errors.ts"
-import type { WaitNotes } from "./checkpoint.ts"
 
 /** A signal that is sent. */
 export interface Sent {
@@ -27,8 +26,6 @@ export class Mailbox {
   private readonly waiting = new Set<() => void>()
   /** Latch that is closed while a function handles a signal that the work waits for. During that time, no deadline ends the state. */
   private answered: Latch.Latch | undefined
-  /** Notes of the last wait of a run in memory, with the number of its visit. */
-  wait: (WaitNotes & { readonly seq: number }) | undefined
 
   put(signal: Sent): void {
     this.add({ ...signal, number: this.count++ })

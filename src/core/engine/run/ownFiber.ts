@@ -2,8 +2,10 @@
  * Fiber in which a run executes its states, once it has to wait. When a fiber ends, Effect interrupts the fibers that it has forked. So the
  * fibers that handlers fork end with their run, and not with its caller.
  */
+
 import { Cause, Context, Effect, Exit, type Fiber, Scheduler } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
+import { dispatcherOf, schedulerOf } from "../effectInternals.ts"
 
 type AnyFiber = Fiber.Fiber<unknown, unknown>
 type AnyExit = Exit.Exit<unknown, unknown>
@@ -106,9 +108,9 @@ const sharing = new WeakSet<Scheduler.Scheduler>()
 
 /** Lets a run within `Effect.runSync` schedule its tasks through its caller. `Effect.runSync` only executes the tasks of its own fiber. */
 const withDispatcherOf = (caller: AnyFiber, context: Context.Context<never>): Context.Context<never> => {
-  const { scheduler } = caller.cache
+  const scheduler = schedulerOf(caller)
   if (scheduler.executionMode === "async" || sharing.has(scheduler)) return context
-  const dispatcher = caller.currentDispatcher
+  const dispatcher = dispatcherOf(caller)
   const shared: Scheduler.Scheduler = {
     executionMode: "sync",
     shouldYield: (fiber) => scheduler.shouldYield(fiber),

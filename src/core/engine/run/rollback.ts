@@ -10,6 +10,7 @@ import type {
   CompletedBranch,
   CompletedStep,
   Hooks,
+  Keys,
   RunJournal,
   StepKey,
   Steps,
@@ -20,21 +21,19 @@ import { invalidResult, isUsable, toEffect } from "../result.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
 import type { Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
-import { first, type Generation, type Generations, keyOfUndo } from "./idempotencyKeys.ts"
+import { first, type Generation, keyOfUndo } from "./idempotencyKeys.ts"
 
 /** Run with completed steps, as far as their compensations need it. */
 interface Origin extends Pick<RunInfo, "id"> {
-  readonly origin: string
+  readonly keys: Keys
   readonly workflow: string
   /** The number of the present visit. */
   readonly seq: number
   readonly hasInput: boolean
-  readonly generations: Generations
   readonly givenInput: unknown
   readonly store: AnyStore
   readonly hooks: Hooks | undefined
   readonly journal: RunJournal | undefined
-  keyAt(seq: number, generation: Generation | undefined): string
   undoing(
     steps: ReadonlyArray<CompletedStep>,
     generations: ReadonlyArray<Generation>,
@@ -269,7 +268,7 @@ export class Rollback implements Steps {
         current = undone
         const { journal } = of.origin
         const undo = of.undo(step, undone, cause)
-        return Effect.flatMap(Effect.exit(journal?.whileKept(undo) ?? undo), (exit) => {
+        return Effect.flatMap(Effect.exit(journal?.stop.whileKept(undo) ?? undo), (exit) => {
           current = undefined
           if (Exit.isSuccess(exit))
             return journal === undefined ? undoRest() : Effect.flatMap(journal.parts.undone(step), undoRest)
@@ -308,7 +307,7 @@ export class Rollback implements Steps {
   ): Effect.Effect<void> | undefined {
     const { origin } = this
     const ended = steps.flatMap(({ generation = first, seq }) =>
-      seq === origin.seq && origin.generations.end(generation) ? generation : []
+      seq === origin.seq && origin.keys.generations.end(generation) ? generation : []
     )
     return origin.undoing(
       steps.filter((step) => step instanceof Completed),
@@ -366,9 +365,9 @@ export class Rollback implements Steps {
 
   /** Idempotency key of the compensation of a step. */
   private keyOf({ storedAs, seq }: Completed): string {
-    const { journal, origin } = this.origin
+    const { journal, keys } = this.origin
     const step = storedAs ?? journal?.parts.newKey() ?? { seq, n: this.count++ }
-    return keyOfUndo(origin, step.seq, step.n)
+    return keyOfUndo(keys.origin, step.seq, step.n)
   }
 
   private undo(completed: Completed, step: Undone, cause: Cause.Cause<unknown>): AnyEffect {
@@ -377,7 +376,7 @@ export class Rollback implements Steps {
     const { origin } = this
     const branch = target === undefined ? branchOf(produced) : undefined
     const key = this.keyOf(completed)
-    const workKey = origin.keyAt(completed.seq, completed.generation)
+    const workKey = origin.keys.keyAt(completed.seq, completed.generation)
     const context = withInput(origin, {
       run: { id: origin.id, idempotencyKey: key, key, workKey },
       payload: branch === undefined ? produced : branch.payload,

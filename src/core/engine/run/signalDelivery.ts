@@ -6,7 +6,7 @@ import type { Machine, Run } from "../model.ts"
 import type { RunSettings } from "./Run.ts"
 
 /** A run with the options that it was started with. */
-type Startable = Run & { readonly settings: RunSettings | undefined; takeOriginAsId(): void }
+type Startable = Run & { readonly settings: RunSettings | undefined }
 
 /**
  * Whether a run is found here by its id. This is so if the run can be sent signals, or if a program has chosen its id. The id of any other
@@ -24,7 +24,7 @@ export const listed = (run: Startable, effect: AnyEffect): AnyEffect => {
       if (run.settings?.caller === undefined)
         return Effect.fail(new RunIdInUse({ workflow: run.workflow, runId: run.id }))
       // The id of a callee comes from its caller, and two callers may have equal ids.
-      run.takeOriginAsId()
+      run.keys.takeOriginAsId()
     }
     runs.set(run.id, run)
     return effect
@@ -59,23 +59,23 @@ export const deliver = (run: Run, name: string, payload: unknown, id?: string): 
     const signal = signals.find((signal) => signal.name === name)
     // Typed code cannot pass an undeclared name.
     if (signal === undefined) throw new WorkflowDefinitionError({ workflow, problems: [`'${name}' is not a signal`] })
-    const { deliveries } = run.mailbox
+    const { deliveries } = run.signals.mailbox
     const key = id === undefined ? undefined : JSON.stringify([name, id])
     const known = key === undefined ? undefined : deliveries.get(key)
     if (known !== undefined) return known
     if (signal.reply !== undefined) return ask(run, name, payload, key)
     if (key !== undefined) deliveries.set(key, Exit.void)
-    if (!run.keeps(name)) return Exit.void
+    if (!run.signals.keeps(name)) return Exit.void
     run.hooks?.signalled(name, payload)
-    run.mailbox.put({ name, payload })
+    run.signals.mailbox.put({ name, payload })
     return Exit.void
   })
 
 /** Delivers a signal with a reply to a run that takes it now or later. */
 const ask = (run: Run, signal: string, payload: unknown, key?: string): Effect.Effect<unknown, NotWaiting> => {
-  const { deliveries } = run.mailbox
+  const { deliveries } = run.signals.mailbox
   const notWaiting = () => Exit.fail(new NotWaiting({ workflow: run.workflow, runId: run.id, signal }))
-  if (!run.keeps(signal)) return notWaiting()
+  if (!run.signals.keeps(signal)) return notWaiting()
   const replied = Deferred.makeUnsafe<unknown, NotWaiting>()
   const reply = Deferred.await(replied)
   if (key !== undefined) deliveries.set(key, reply)
@@ -85,6 +85,6 @@ const ask = (run: Run, signal: string, payload: unknown, key?: string): Effect.E
     if (key !== undefined && Option.isNone(reply)) deliveries.delete(key)
     Deferred.doneUnsafe(replied, Option.match(reply, { onNone: notWaiting, onSome: Exit.succeed }))
   }
-  run.mailbox.put({ name: signal, payload, answer })
+  run.signals.mailbox.put({ name: signal, payload, answer })
   return reply
 }

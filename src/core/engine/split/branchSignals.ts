@@ -24,7 +24,7 @@ export class Claims {
 
   constructor(run: Run) {
     this.run = run
-    this.stop = run.mailbox.listen(() => this.offer())
+    this.stop = run.signals.mailbox.listen(() => this.offer())
   }
 
   get size(): number {
@@ -69,7 +69,7 @@ export class Claims {
   private offer(): void {
     if (this.isHeld) return
     let left: Array<Received> = []
-    const { mailbox } = this.run
+    const { mailbox } = this.run.signals
     for (let signal = mailbox.take(this.names); signal !== undefined; signal = mailbox.take(this.names)) {
       const claim = this.claimFor(signal)
       if (claim !== undefined) {
@@ -77,7 +77,7 @@ export class Claims {
         this.putBack(left)
         left = []
         claim.take(Effect.succeed(signal))
-      } else if (this.isComplete) this.run.dropSignal(signal)
+      } else if (this.isComplete) this.run.signals.drop(signal)
       else left.push(signal)
     }
     this.putBack(left)
@@ -85,7 +85,7 @@ export class Claims {
 
   private putBack(signals: ReadonlyArray<Received>): void {
     this.isHeld = true
-    for (const signal of signals) this.run.mailbox.putBack(signal)
+    for (const signal of signals) this.run.signals.mailbox.putBack(signal)
     this.isHeld = false
   }
 

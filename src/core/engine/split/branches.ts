@@ -20,9 +20,10 @@ import { concurrencyProblems } from "../../graph/validate.ts"
 import type { Strategy } from "../../types/JoinRule.ts"
 import { allOrNothing, type Choosing, isCall, undoneUnless, undoOfBegun, undoOfBranch } from "../compensations.ts"
 import { giving } from "../contexts.ts"
+import { isExit } from "../effectInternals.ts"
 import type { Perform, StepKey, Visit } from "../model.ts"
 import { isSurrounding } from "../policies.ts"
-import { invalidResult, isExit, isUsable, performing, tapEffect, toEffect, valueFor } from "../result.ts"
+import { invalidResult, isUsable, performing, tapEffect, toEffect, valueFor } from "../result.ts"
 import { Parked } from "../run/checkpoint.ts"
 import type { Frame } from "../run/frame.ts"
 import type { Received } from "../run/mailbox.ts"
@@ -99,7 +100,7 @@ export const joinItems = (
   const branchOf = (visit: Visit, names: ItemNames, item: unknown, index: number): Branch => {
     const body = workOf(index)
     const label = labelItem(visit, name, item, index)
-    const named = visit.runtime.format === 1 ? { name: String(index) } : new ItemName(names, label)
+    const named = visit.runtime.keys.format.storesItems ? new ItemName(names, label) : { name: String(index) }
     return {
       index,
       named,
@@ -278,7 +279,7 @@ class FanOut {
     const isUnfinished = this.unfinished !== undefined && this.unfinished.size > 0
     if (run.journal === undefined || !plan.canPark || rule.limit !== undefined || isUnfinished) return
     // These signals are for branches that have not started. The journal would wake the run for them at once, again and again.
-    if (run.mailbox.has(names)) return
+    if (run.signals.mailbox.has(names)) return
     this.leftTo = names
     this.decide("fail")
   }
@@ -389,7 +390,7 @@ class FanOut {
   private beginOnce(branch: Branch, visit: Visit): AnyEffect {
     const { calls, isStored, named, undo } = branch
     const { runtime: run } = visit
-    run.journal?.parts.beginGeneration(run.generationOf(named, visit.frame))
+    run.journal?.parts.beginGeneration(run.keys.generationOf(named, visit.frame))
     if (undo?.compensation.uninterruptible) {
       return Effect.uninterruptible(Effect.suspend(() => this.beginRemembering(branch, visit)))
     }
@@ -413,7 +414,7 @@ class FanOut {
       // Completed work and unfinished work are undone for different reasons, so each has its own frame.
       const frame = run.frame(visit.frame)
       this.done.push({ index, frame })
-      run.steps.complete(undo, { named, value, payload, label }, frame, run.generationOf(named, visit.frame), key)
+      run.steps.complete(undo, { named, value, payload, label }, frame, run.keys.generationOf(named, visit.frame), key)
     }
     if (unfinished === undefined && !calls) return this.produce(branch, visit, complete)
     this.unfinished ??= new Map()
@@ -460,7 +461,7 @@ class FanOut {
         if (isUsable(value)) complete(value, undefined)
       })
     }
-    const known = journal.parts.valueOf(run.generationOf(named, visit.frame))
+    const known = journal.parts.valueOf(run.keys.generationOf(named, visit.frame))
     if (Option.isSome(known)) {
       const { key, value } = known.value
       return tapEffect(Exit.succeed(value), () => complete(value, key))
@@ -472,7 +473,7 @@ class FanOut {
               journal.parts.keep(
                 visit.node.name,
                 { named, value, payload, label },
-                run.generationOf(named, visit.frame),
+                run.keys.generationOf(named, visit.frame),
                 signal
               ),
               (key) => {

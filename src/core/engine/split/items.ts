@@ -235,7 +235,8 @@ export const itemAgain = (visit: Visit, { items, name }: ForEachWork, wanted: st
   const given: unknown = items(visit.context as never)
   const names = new ItemNames()
   const isWanted = (item: unknown, index: number): boolean =>
-    visit.runtime.format === 1 ? String(index) === wanted : names.nameOf(labelItem(visit, name, item, index)) === wanted
+    (visit.runtime.keys.format.storesItems ? names.nameOf(labelItem(visit, name, item, index)) : String(index)) ===
+    wanted
   return Option.getOrThrowWith(
     Predicate.isIterable(given) ? Iterable.findFirst(given, isWanted) : Option.none(),
     () =>

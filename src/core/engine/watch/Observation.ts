@@ -1,8 +1,10 @@
 /** Events for the observers of a run, and spans for its tracer. A run without either has no observation. */
+
 import { Cause, Clock, Effect, Exit, type Fiber, Predicate, Record } from "effect"
 import type { DistributedOmit } from "type-fest"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Heard, Retried, RunEvent } from "../../types/Event.ts"
+import { isTraced } from "../effectInternals.ts"
 import type { BranchOfEvent, Decided, Hooks, Machine, RunJournal, Start, Transition, Undone, Wait } from "../model.ts"
 import { type Park, Parked } from "../run/checkpoint.ts"
 import { attribute, errorTypeOf } from "./attributeNames.ts"
@@ -18,7 +20,7 @@ export interface Watch {
 
 /** Returns the observers of the runs of a fiber, including the `holder` of a handle. `undefined` if there are no observers. */
 export const watchOf = (fiber: Fiber.Fiber<unknown, unknown>, holder?: Observe): Watch | undefined => {
-  const traced = fiber.cache.tracer !== undefined && fiber.cache.tracerEnabled
+  const traced = isTraced(fiber)
   // Most runs have no observer, and this check has to be fast for them.
   if (holder === undefined && !traced && !hasObservers()) return undefined
   const others = observersIn(fiber.context)
@@ -37,7 +39,7 @@ interface Watched {
   readonly state: string
   readonly attempt: number
   readonly machine: Pick<Machine, "graph">
-  readonly journal: Pick<RunJournal, "isSuspended"> | undefined
+  readonly journal: Pick<RunJournal, "stop"> | undefined
 }
 
 /** Event without the fields that identify the run. */
@@ -106,7 +108,7 @@ export class Observation implements Hooks {
         this.isUnderWay = false
         const isParked = Exit.isSuccess(exit)
           ? exit.value instanceof Parked
-          : this.watched.journal?.isSuspended === true
+          : this.watched.journal?.stop.isSuspended === true
         if (isParked) this.sign({ _tag: "RunParked", duration })
         else this.sign({ _tag: "RunFinished", exit, duration })
         return undefined

@@ -45,18 +45,18 @@ const running = (
   // The context has what its type promises.
   const given: unknown = input(visit.context as never)
   if (!isUsable(given)) throw invalidResult(run.workflow, state, `the input of '${callee.name}'`, given)
-  const generation = run.generationOf(named, frame)
+  const generation = run.keys.generationOf(named, frame)
   let called: CalledRun | undefined
   const calling = callee.run(given, {
     isLeft,
     id: `${run.id}/${name}`,
     get origin() {
-      return run.calleeIdOf(generation)
+      return run.keys.calleeIdOf(generation)
     },
     caller: { workflow: run.workflow, runId: run.id, state },
     compensationTimeout: run.compensationTimeout,
     // If a callee undoes its own steps, the present generation of the caller's work ends.
-    undoing: (cause) => run.endGeneration(generation, cause),
+    undoing: (cause) => run.keys.endGeneration(generation, cause),
     adopt: (steps: CompletedSteps) => run.steps.adopt(callee, steps, frame, generation),
     // The journal of the caller has the callee before the callee starts. It is therefore undone even if the caller does not continue the
     // call.
@@ -79,7 +79,7 @@ const running = (
       return undefined
     }
     keepFailures(run.steps, exit.cause)
-    if (!Cause.hasInterrupts(exit.cause)) run.failGeneration(generation)
+    if (!Cause.hasInterrupts(exit.cause)) run.keys.failGeneration(generation)
     return undefined
   })
 }

@@ -73,13 +73,13 @@ class Listener {
   private isOver = false
 
   constructor(work: Around, heard: Heard, visit: Visit, clock: Clock.Clock) {
-    const { beginsAt, journal } = visit.runtime
+    const { journal, signals } = visit.runtime
     this.work = work
     this.heard = heard
     this.visit = visit
     this.clock = clock
     this.names = new Set(heard.signals.keys())
-    this.since = journal?.begins ?? beginsAt ?? clock.currentTimeMillisUnsafe()
+    this.since = journal?.visit.begins ?? signals.beginsAt ?? clock.currentTimeMillisUnsafe()
     this.alarms = heard.times.map((time) => this.alarmOf(time))
   }
 
@@ -90,14 +90,14 @@ class Listener {
       // The work does not start again, but an earlier process may have started it. Its completed steps are undone.
       if (!(chosen instanceof StayResult)) return this.discard(run.frame(this.visit.frame), Exit.succeed(chosen))
       // The run was woken only for a signal or a time. It waits again until its work starts.
-      return run.journal?.notes.isPostponed
+      return run.journal?.visit.notes.isPostponed
         ? Effect.succeed(this.parked(new Parked({ for: "time", isWoken: true })))
         : this.hearWhileAtWork()
     })
     return Effect.map(heard, (result) => {
-      run.beginsAt = undefined
+      run.signals.beginsAt = undefined
       // The next state has deadlines of its own.
-      run.mailbox.endAnswering()
+      run.signals.mailbox.endAnswering()
       return result
     })
   }
@@ -130,11 +130,11 @@ class Listener {
   /** Starts the work. If a transition takes effect later, the work waits until then. */
   private begin(visit: Visit): AnyEffect {
     const { runtime: run } = visit
-    const { beginsAt } = run
+    const { beginsAt } = run.signals
     if (beginsAt === undefined) return this.work(visit)
     run.hooks?.parked({ for: "transition", until: beginsAt })
     return Effect.flatMap(sleepUntil(DateTime.makeUnsafe(beginsAt)), () => {
-      run.beginsAt = undefined
+      run.signals.beginsAt = undefined
       run.hooks?.woken()
       return this.work(visit)
     })
@@ -149,7 +149,7 @@ class Listener {
   private listen(): AnyEffect {
     return Effect.suspend(() => {
       if (this.isOver) return Effect.never
-      const happening = this.next(this.visit.runtime.mailbox.isAnswering)
+      const happening = this.next(this.visit.runtime.signals.mailbox.isAnswering)
       if (happening === undefined) return Effect.flatMap(this.arrival, () => this.listen())
       this.isBusy = true
       this.calm.closeUnsafe()
@@ -170,7 +170,7 @@ class Listener {
     return Effect.suspend(() => {
       // A signal that the work waits for still counts after a deadline.
       const { node, runtime: run } = this.visit
-      const isAwaited = run.journal?.notes.isPostponed !== true && run.mailbox.has(node.waitsFor)
+      const isAwaited = run.journal?.visit.notes.isPostponed !== true && run.signals.mailbox.has(node.waitsFor)
       const happening = this.next(isAwaited)
       if (happening === undefined) return Effect.succeed(new StayResult(undefined))
       return Effect.flatMap(this.call(happening), (chosen) =>
@@ -181,7 +181,7 @@ class Listener {
 
   /** Returns the first signal or time that has come. No time counts while the work handles a signal that it waits for. */
   private next(isAnswering: boolean): Happening | undefined {
-    const signal = this.visit.runtime.takeSignal(this.names, this.visit.frame)
+    const signal = this.visit.runtime.signals.take(this.names, this.visit.frame)
     if (signal !== undefined) return { signal }
     const now = this.clock.currentTimeMillisUnsafe()
     const { end } = this
@@ -196,7 +196,7 @@ class Listener {
 
   private get arrival(): Effect.Effect<void> {
     const { end, names, visit } = this
-    const { mailbox } = visit.runtime
+    const { mailbox } = visit.runtime.signals
     const comes = Number.isFinite(end) ? sleepUntil(DateTime.makeUnsafe(end)) : Effect.never
     const time = mailbox.isAnswering ? mailbox.whenAnswered : comes
     return names.size === 0 ? time : Effect.raceFirst(mailbox.await(names), time)
@@ -218,10 +218,11 @@ class Listener {
   private perform(happening: Happening): AnyEffect {
     const { visit } = this
     const { runtime: run } = visit
-    const { journal, machine, origin, seq } = run
+    const { journal, machine, seq } = run
+    const { origin } = run.keys
     // The work may be repeated, and then changes the store again. The changes of this function are written at once, without the changes of
     // the work.
-    const kept = journal?.keptCells
+    const kept = journal?.cells.kept
     const store = kept === undefined ? run.store : mirrored(run.store, makeStore(machine.graph.cells, kept))
     if ("alarm" in happening) {
       const { alarm } = happening
@@ -230,7 +231,8 @@ class Listener {
         if (!(chosen instanceof StayResult)) return Effect.succeed(chosen)
         alarm.at = nextCall(chosen, visit, this.clock)
         alarm.calls++
-        if (alarm.time.since === "first") noteFirstDeadline(run.firstDeadlines, this.nameOf(alarm.time), alarm.at)
+        if (alarm.time.since === "first")
+          noteFirstDeadline(run.signals.firstDeadlines, this.nameOf(alarm.time), alarm.at)
         return this.written(chosen, kept)
       })
     }
@@ -245,7 +247,7 @@ class Listener {
       if (!(chosen instanceof StayResult)) return Effect.succeed(isAnswered ? answer(visit, signal, chosen) : chosen)
       const reply = isAnswered ? Option.some(chosen.reply) : Option.none()
       return Effect.map(this.written(chosen, kept, { signal, reply }), (chosen) => {
-        run.settleSignal(signal)
+        run.signals.settle(signal)
         signal.answer?.(reply)
         return chosen
       })
@@ -266,14 +268,14 @@ class Listener {
   private alarmOf(time: HeardTime): Alarm {
     const { runtime: run } = this.visit
     const { name, since, until } = time
-    const known = run.journal?.notes.heard?.times[name]
-    const first = since === "first" ? firstDeadlineIn(run.firstDeadlines, this.nameOf(time)) : undefined
+    const known = run.journal?.visit.notes.heard?.times[name]
+    const first = since === "first" ? firstDeadlineIn(run.signals.firstDeadlines, this.nameOf(time)) : undefined
     const end =
       known === undefined
         ? (first ?? instantOf(checkLimit("the deadline", valueFor<LimitInput>(this.visit, until), run), this.since))
         : (known.at ?? Number.POSITIVE_INFINITY)
     // If the last process died, the visit has its notes, but the run may have no such deadline yet.
-    if (since === "first") noteFirstDeadline(run.firstDeadlines, this.nameOf(time), end)
+    if (since === "first") noteFirstDeadline(run.signals.firstDeadlines, this.nameOf(time), end)
     return { time, at: end, calls: known?.calls ?? 0 }
   }
 
@@ -287,7 +289,7 @@ class Listener {
     const { alarms, since } = this
     const times = alarms.map(({ at, calls, time }) => [time.name, { at: Number.isFinite(at) ? at : null, calls }])
     if (alarms.length > 0)
-      this.visit.runtime.journal!.notes.heard = { since, times: Object.fromEntries(times) } satisfies HeardNotes
+      this.visit.runtime.journal!.visit.notes.heard = { since, times: Object.fromEntries(times) } satisfies HeardNotes
   }
 
   /** Adds the signals that the state hears to a wait in the journal. */

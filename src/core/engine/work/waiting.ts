@@ -44,17 +44,18 @@ export const waitForSignal = (
   const expire = limit === undefined ? undefined : choosing(limit.then)
   const limitOf = (visit: Visit): Limit | undefined => {
     if (limit === undefined) return undefined
-    const alarm = visit.runtime.waitNotes.alarm
+    const alarm = visit.runtime.signals.waitNotes.alarm
     if (alarm !== undefined) return alarm.at === null ? undefined : DateTime.makeUnsafe(alarm.at)
-    const first = limit.since === "first" ? firstDeadlineIn(visit.runtime.firstDeadlines, visit.node.name) : undefined
+    const first =
+      limit.since === "first" ? firstDeadlineIn(visit.runtime.signals.firstDeadlines, visit.node.name) : undefined
     if (first === Number.POSITIVE_INFINITY) return undefined
-    const known = visit.runtime.journal?.notes.limits.get(work) ?? first
+    const known = visit.runtime.journal?.visit.notes.limits.get(work) ?? first
     if (known !== undefined) return DateTime.makeUnsafe(known)
     return checkLimit("the deadline", valueFor(visit, limit.until), visit.runtime)
   }
   /** Waits for a signal or the deadline, and returns which of them has come. */
   const arrival = (visit: Visit, ending: Ending | undefined, isToWrite: boolean): Effect.Effect<Arrival | Parked> => {
-    const signal = Effect.as(visit.runtime.mailbox.await(names), "signal" as const)
+    const signal = Effect.as(visit.runtime.signals.mailbox.await(names), "signal" as const)
     const parked = park(visit, names, ending?.until, isToWrite)
     if (ending === undefined) return parked ?? signal
     const time = Effect.as(sleepUntil(ending.limit), "time" as const)
@@ -65,7 +66,7 @@ export const waitForSignal = (
       if (arrived instanceof Parked) return Effect.succeed(arrived)
       visit.runtime.hooks?.woken(visit.attempt)
       // A signal that has come when the deadline passes still counts.
-      const signal = visit.runtime.takeSignal(names, visit.frame)
+      const signal = visit.runtime.signals.take(names, visit.frame)
       if (signal === undefined) {
         // A guard may have started this wait twice, and the other wait has taken the signal.
         if (arrived === "signal" || expire === undefined) return next(visit, ending && restOf(ending))
@@ -73,16 +74,16 @@ export const waitForSignal = (
       }
       const { runtime: run } = visit
       const isAnswered = run.machine.answered.has(signal.name)
-      if (run.journal !== undefined) run.journal.notes.lastCall = "signal"
-      const own = run.claimKey(signal.number, visit.frame)
+      if (run.journal !== undefined) run.journal.visit.notes.lastCall = "signal"
+      const own = run.signals.claimKey(signal.number, visit.frame)
         ? visit
-        : beside(visit, { key: keyOfSignal(run.origin, signal.number), store: run.store })
+        : beside(visit, { key: keyOfSignal(run.keys.origin, signal.number), store: run.store })
       const called = toEffect(handlers.get(signal.name)!(signalled(own, signal.payload, isAnswered)))
       const isEnd = (chosen: unknown) => !(chosen instanceof StayResult)
-      const answered = visit.node.hearsTimes ? run.mailbox.answering(called, isEnd) : called
+      const answered = visit.node.hearsTimes ? run.signals.mailbox.answering(called, isEnd) : called
       return Effect.flatMap(answered, (chosen) => {
         if (chosen instanceof StayResult) {
-          visit.runtime.refuseSignal(signal, isAnswered ? Option.some(chosen.reply) : Option.none())
+          visit.runtime.signals.refuse(signal, isAnswered ? Option.some(chosen.reply) : Option.none())
           return next(visit, ending && restOf(ending))
         }
         return Effect.succeed(isAnswered ? answer(visit, signal, chosen) : chosen)
@@ -93,10 +94,11 @@ export const waitForSignal = (
    * whether the journal has the start of this call already.
    */
   const end = (visit: Visit, expire: Perform, before: number, isWritten: boolean): AnyEffect => {
-    const { journal, origin, seq, store, waitNotes } = visit.runtime
-    const hasKey = before === 0 && visit.runtime.claimKey(undefined, visit.frame)
-    const own = hasKey ? visit : beside(visit, { key: keyOfTime(origin, seq, "wait", before), store })
-    if (journal !== undefined) journal.notes.lastCall = "time"
+    const { journal, keys, seq, signals, store } = visit.runtime
+    const { waitNotes } = signals
+    const hasKey = before === 0 && visit.runtime.signals.claimKey(undefined, visit.frame)
+    const own = hasKey ? visit : beside(visit, { key: keyOfTime(keys.origin, seq, "wait", before), store })
+    if (journal !== undefined) journal.visit.notes.lastCall = "time"
     const call = () => toEffect(expire(timed(own)))
     // Without this write, a signal that comes during a crash would overtake a function that has begun.
     const called =
@@ -108,7 +110,7 @@ export const waitForSignal = (
       return Clock.clockWith((clock) => {
         const until = nextCall(chosen, visit, clock)
         const calls = before + 1
-        if (limit?.since === "first") noteFirstDeadline(visit.runtime.firstDeadlines, visit.node.name, until)
+        if (limit?.since === "first") noteFirstDeadline(visit.runtime.signals.firstDeadlines, visit.node.name, until)
         if (hasKey) waitNotes.keyHolder ??= "time"
         waitNotes.alarm = { at: Number.isFinite(until) ? until : null, calls }
         const ending = Number.isFinite(until) ? { limit: DateTime.makeUnsafe(until), until, calls } : undefined
@@ -119,7 +121,7 @@ export const waitForSignal = (
   }
   const wait = (visit: Visit): AnyEffect => {
     const { node, runtime: run } = visit
-    const notes = run.journal?.notes
+    const notes = run.journal?.visit.notes
     if (notes?.isExpiring) {
       notes.isExpiring = false
       notes.limits.delete(work)
@@ -130,8 +132,8 @@ export const waitForSignal = (
     const isToWrite = notes?.lastCall === "time" && names.size > 0
     if (given === undefined) return next(visit, undefined, isToWrite)
     return Effect.flatMap(endOf(given), (until) => {
-      if (limit?.since === "first" && Number.isFinite(until)) run.firstDeadlines.set(node.name, until)
-      return next(visit, { limit: given, until, calls: run.waitNotes.alarm?.calls ?? 0 }, isToWrite)
+      if (limit?.since === "first" && Number.isFinite(until)) run.signals.firstDeadlines.set(node.name, until)
+      return next(visit, { limit: given, until, calls: run.signals.waitNotes.alarm?.calls ?? 0 }, isToWrite)
     })
   }
   return isBare ? wait : (visit) => allOrNothing(visit, wait)
@@ -141,7 +143,7 @@ export const waitForSignal = (
 export const answer = ({ runtime: run }: Visit, signal: Received, chosen: unknown): unknown => {
   if (!Predicate.hasProperty(chosen, "_tag") || !Predicate.hasProperty(chosen, "reply")) return chosen
   const { reply, ...transition } = chosen
-  run.answerSignal(signal, reply)
+  run.signals.answer(signal, reply)
   return transition
 }
 
@@ -171,7 +173,7 @@ const park = (
 ): Effect.Effect<Arrival | Parked> | undefined => {
   const { hooks, journal } = run
   if (hooks === undefined && journal === undefined) return undefined
-  const isOver = !isToWrite && run.mailbox.has(names)
+  const isOver = !isToWrite && run.signals.mailbox.has(names)
   const what = names.size === 0 ? { for: "time" as const } : { for: "signal" as const, signals: [...names] }
   const park = until === undefined ? what : { ...what, until }
   if (!isOver) hooks?.parked(park, attempt)
@@ -179,12 +181,12 @@ const park = (
     ? undefined
     : Effect.map(Clock.currentTimeMillis, (now) => {
         // The results of earlier functions are written before the function for the deadline, which goes first after a crash.
-        const mayExpire = !isToWrite && (journal.notes.lastCall === undefined || names.size === 0)
+        const mayExpire = !isToWrite && (journal.visit.notes.lastCall === undefined || names.size === 0)
         if (isOver || (mayExpire && until !== undefined && until <= now)) {
-          journal.notes.limits.delete(work)
+          journal.visit.notes.limits.delete(work)
           return isOver ? "signal" : "time"
         }
-        if (until !== undefined) journal.notes.limits.set(work, until)
+        if (until !== undefined) journal.visit.notes.limits.set(work, until)
         return new Parked(park)
       })
 }
@@ -204,7 +206,7 @@ export const pollForAnswer = (state: string, { ask, failures, schedule }: PollWo
   return (visit) =>
     Effect.suspend(() => {
       const { attempt, runtime: run } = visit
-      const before = run.journal?.notes.tries.get(work)
+      const before = run.journal?.visit.notes.tries.get(work)
       let asked = before?.count ?? 0
       let failed = before?.failed ?? 0
       let tolerated: { readonly cause?: Cause.Cause<unknown> } = {}
@@ -238,11 +240,11 @@ export const pollForAnswer = (state: string, { ask, failures, schedule }: PollWo
       const repeated =
         run.journal === undefined
           ? Effect.repeat(tolerant, reported)
-          : run.journal.notes.repeated(
+          : run.journal.visit.notes.repeated(
               reported,
               (until) => ({ for: "answer", until, failed, ...tolerated }),
               tolerant,
-              run.journal.longWaits(visit.frame)
+              run.journal.waits.longWaits(visit.frame)
             )
       const answered = Effect.flatMap(repeated, (given) =>
         given instanceof Parked ? Effect.succeed(given) : Effect.fail(new PollExhausted({ state, asked, ...last }))

@@ -30,6 +30,7 @@ import {
   type Step,
   type Visit
 } from "../../journal/Journal.ts"
+import { limitsName } from "../../journal/names.ts"
 import {
   dueAt,
   dueWhenLeft,
@@ -41,7 +42,7 @@ import {
   letsOthersGoOn,
   mayBeTrimmed
 } from "../../journal/runStatus.ts"
-import { admit, limitsName, moveOf, type Queue, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
+import { admit, moveOf, type Queue, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
 
 /** Run in the memory. */
 interface Kept {

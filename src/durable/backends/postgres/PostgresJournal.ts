@@ -32,8 +32,9 @@ import {
   type VersionCount,
   type Visit
 } from "../../journal/Journal.ts"
+import { limitsName } from "../../journal/names.ts"
 import { isWorkedOn, trimmedStatuses } from "../../journal/runStatus.ts"
-import { limitsName, moveOf, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
+import { moveOf, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
 import type { PostgresOptions } from "../journalOptions.ts"
 import { Batches } from "./Batches.ts"
 import { ClockCheck } from "./ClockCheck.ts"

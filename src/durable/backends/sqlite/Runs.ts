@@ -27,6 +27,7 @@ import type {
   Visit,
   Waiting
 } from "../../journal/Journal.ts"
+import { limitsName } from "../../journal/names.ts"
 import {
   dueAt,
   dueWhenLeft,
@@ -38,15 +39,7 @@ import {
   mayBeTrimmed,
   type Waking
 } from "../../journal/runStatus.ts"
-import {
-  admit,
-  limitsName,
-  moveOf,
-  type Queue,
-  type QueueLimits,
-  readLimits,
-  waitsForSlot
-} from "../../journal/tagLimits.ts"
+import { admit, moveOf, type Queue, type QueueLimits, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
 import { listKeys } from "./list.ts"
 import { prepare, type Statements } from "./statements.ts"
 import { checkFormat, formatOf, upgrade } from "./tables.ts"

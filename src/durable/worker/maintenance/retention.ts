@@ -2,11 +2,11 @@
  * Retention: deletes ended runs after a time, and old visits of open runs.
  */
 import { Clock, Duration, Effect, Schedule } from "effect"
-import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { EndedStatus } from "../../core/base/status.ts"
-import type { Graph } from "../../core/graph/Graph.ts"
-import type { Journal } from "../journal/Journal.ts"
-import { limitsOf } from "../journal/tagLimits.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import type { EndedStatus } from "../../../core/base/status.ts"
+import type { Graph } from "../../../core/graph/Graph.ts"
+import type { Journal } from "../../journal/Journal.ts"
+import { limitsOf } from "../../journal/tagLimits.ts"
 
 /** Retention of ended runs, by status. */
 export type Keep = { readonly [S in EndedStatus]: Duration.Duration }

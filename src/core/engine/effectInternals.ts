@@ -1,0 +1,27 @@
+/**
+ * Inner parts of Effect that the engine reads for speed. They are in Effect's types, but not in its guides. So a new version of Effect
+ * has to be checked against this file alone.
+ */
+import { Exit, type Fiber, type Scheduler, type Scope } from "effect"
+import type { AnyEffect } from "../graph/Spec.ts"
+
+type AnyFiber = Fiber.Fiber<unknown, unknown>
+
+const exitTypeId: keyof Exit.Exit<unknown, unknown> = "~effect/Exit"
+
+const hasExitTypeId = (effect: AnyEffect): effect is Exit.Exit<unknown, unknown> => exitTypeId in effect
+
+/** Same as `Exit.isExit`, but faster as long as Effect marks its exits with this key. */
+export const isExit: typeof hasExitTypeId = hasExitTypeId(Exit.void) ? hasExitTypeId : Exit.isExit
+
+/** Whether a scope has no finalizer, and is not closed. */
+export const isUnused = (scope: Scope.Scope): boolean => scope.state._tag === "Empty"
+
+export const isClosed = (scope: Scope.Scope): boolean => scope.state._tag === "Closed"
+
+/** Whether a fiber has a tracer of the program, and makes spans. */
+export const isTraced = ({ cache }: AnyFiber): boolean => cache.tracer !== undefined && cache.tracerEnabled
+
+export const schedulerOf = (fiber: AnyFiber): Scheduler.Scheduler => fiber.cache.scheduler
+
+export const dispatcherOf = (fiber: AnyFiber): Scheduler.SchedulerDispatcher => fiber.currentDispatcher

@@ -1,0 +1,101 @@
+/** Identity of a run and of each piece of its work. A run creates this object when it first needs its id or a key. */
+import type { Cause, Effect } from "effect"
+import type { CompletedStep, Keys, RunJournal } from "../model.ts"
+import { type Frame, guardStartOf } from "./frame.ts"
+import { calleeIdOf, first, type Generation, Generations, type Named, originOf } from "./idempotencyKeys.ts"
+import { presentFormat, type RunFormat } from "./RunFormat.ts"
+import { makeRunId } from "./runId.ts"
+
+/** A run, as far as its keys need it. */
+interface Keyed {
+  readonly seq: number
+  readonly journal: RunJournal | undefined
+  undoing(
+    steps: ReadonlyArray<CompletedStep>,
+    generations: ReadonlyArray<Generation>,
+    cause: Cause.Cause<unknown>
+  ): Effect.Effect<void> | undefined
+}
+
+/** Identity that a run was given at its start. */
+interface GivenIdentity {
+  readonly id?: string | undefined
+  readonly origin?: string | undefined
+  readonly format?: RunFormat | undefined
+}
+
+export class RunKeys implements Keys {
+  private readonly run: Keyed
+  private readonly given: GivenIdentity | undefined
+  private ownId: string | undefined
+  private ownOrigin: string | undefined = undefined
+  private ownGenerations: Generations | undefined = undefined
+
+  constructor(run: Keyed, given: GivenIdentity | undefined) {
+    this.run = run
+    this.given = given
+    this.ownId = given?.id
+  }
+
+  get id(): string {
+    this.ownId ??= makeRunId()
+    return this.ownId
+  }
+
+  takeOriginAsId(): void {
+    this.ownId = this.origin
+  }
+
+  get origin(): string {
+    const { given } = this
+    // A random id is unique by itself.
+    this.ownOrigin ??= given?.origin ?? (given?.id === undefined ? this.id : originOf(this.id))
+    return this.ownOrigin
+  }
+
+  get format(): RunFormat {
+    return this.given?.format ?? presentFormat
+  }
+
+  get generations(): Generations {
+    this.ownGenerations ??= this.run.journal?.parts.generations ?? new Generations()
+    return this.ownGenerations
+  }
+
+  /** Forgets the generations of the last visit. */
+  enter(): void {
+    this.ownGenerations = undefined
+  }
+
+  generationOf(named: Named | undefined, frame: Frame | undefined): Generation | undefined {
+    // Most visits have undone nothing, and need no `Generations`.
+    if (this.ownGenerations === undefined && this.run.journal?.parts.generations === undefined)
+      return named && { state: 1, branch: named, number: 1 }
+    return this.generations.now(named, guardStartOf(frame))
+  }
+
+  keyOf(named: Named | undefined, frame: Frame | undefined): string {
+    const { journal, seq } = this.run
+    // Most work belongs to a state in memory, and nothing was undone there.
+    if (named === undefined && this.ownGenerations === undefined && journal === undefined)
+      return `${this.origin}/${seq}`
+    return this.keyAt(seq, this.generationOf(named, frame))
+  }
+
+  keyAt(seq: number, generation: Generation | undefined): string {
+    return this.format.workKey(this.origin, seq, generation)
+  }
+
+  calleeIdOf(generation: Generation = first): string {
+    const { journal, seq } = this.run
+    return journal?.parts.calleeIdOf(generation) ?? calleeIdOf(this.origin, seq, generation)
+  }
+
+  endGeneration(generation: Generation = first, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
+    return this.generations.end(generation) ? this.run.undoing([], [generation], cause) : undefined
+  }
+
+  failGeneration(generation: Generation = first): void {
+    if (this.generations.end(generation)) this.run.journal?.parts.failed(generation)
+  }
+}

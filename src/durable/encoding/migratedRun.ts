@@ -1,0 +1,34 @@
+/** Changes of a migration, which are written with the next transition of the run. Until then, the run has its old version. */
+import { Record } from "effect"
+import type { Graph } from "../../core/graph/Graph.ts"
+import type { Change } from "../journal/Journal.ts"
+import { firstDeadlinesCell, separateCell } from "../journal/names.ts"
+import type { SeparateStore } from "./runStore.ts"
+
+/** Changes of a migration to the input, the store and the inbox. */
+export interface Migrated extends Pick<Change, "input" | "cells" | "taken"> {
+  /** Store keys whose values a process with the old version of the run cannot read. */
+  readonly separateKeys: ReadonlySet<string>
+}
+
+/**
+ * Splits changes of the store for a write without a transition. Values that processes with the old version cannot read are stored
+ * separately. Returns the changes to write now, and those for the next transition.
+ */
+export const besideOldStore = (
+  migrated: Migrated,
+  stored: NonNullable<Change["cells"]>,
+  graph: Graph,
+  seq: number
+): { readonly now: Change["cells"]; readonly later: Migrated } => {
+  const { separateKeys } = migrated
+  const isInStore = (name: string) => name === firstDeadlinesCell || Object.hasOwn(graph.cells, name)
+  const cells = { ...migrated.cells, ...Record.filter(stored, (_, name) => isInStore(name)) }
+  const later = { ...migrated, cells: { ...cells, [separateCell]: null } }
+  const keys = [...separateKeys]
+  if (!keys.some((name) => Object.hasOwn(stored, name))) return { now: stored, later }
+  const own = Record.filter(cells, (value, name): value is string => value !== null && separateKeys.has(name))
+  const separate: SeparateStore = { version: graph.version, seq, keys, cells: own }
+  const shared = Record.filter(stored, (_, name) => !separateKeys.has(name))
+  return { now: { ...shared, [separateCell]: JSON.stringify(separate) }, later }
+}

@@ -1,0 +1,42 @@
+/** The parts of a worker that the execution of one run needs. */
+import type { Effect } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import type { Hooks } from "../../core/engine/model.ts"
+import type { Watch } from "../../core/engine/watch/Observation.ts"
+import type { Change, Committed, Journal, Message } from "../journal/Journal.ts"
+import type { EventWriter } from "./EventWriter.ts"
+import type { WorkerOptions } from "./options.ts"
+import type { WorkflowCode } from "./WorkflowCode.ts"
+
+export interface Host {
+  readonly journal: Journal
+  readonly code: WorkflowCode
+  readonly options: WorkerOptions
+  readonly eventWriter: EventWriter
+  /** Whether the process is about to end, so that no visit may start. */
+  readonly isStopping: boolean
+  /** Observers of a run. */
+  watchOf(id: string): Watch | undefined
+  /** Milliseconds since the epoch. */
+  now(): number
+  /** Runs an Effect in a fiber of its own, with the services of the Layer. */
+  fork(effect: Effect.Effect<unknown>): void
+  /** Executes an operation on the journal, and repeats it while the journal is not available. */
+  waitFor<A>(effect: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A>
+  /** Writes a change as soon as the journal is available. */
+  commit(change: Change): Effect.Effect<Committed>
+  /** Does the same, and continues with the result. If the change has to wait, `watching` receives that. */
+  commitThen<A>(
+    change: Change,
+    watching: Pick<Hooks, "stalled"> | undefined,
+    then: (committed: Committed) => Effect.Effect<A>
+  ): Effect.Effect<A>
+  /** Reads all messages that a run has not taken. */
+  inboxOf(run: number): Effect.Effect<ReadonlyArray<Message>>
+  /** Writes that a run does not take a signal. */
+  refuse(run: { readonly key: number; readonly seq: number }, message: number): void
+  /** Makes sure that a run is loaded with all its signals next time. The signal for which it waits is not among the first ones. */
+  takeWhole(run: number): void
+  /** Lets another run execute while one only waits. */
+  whileIdle<A, E>(run: number, waiting: Effect.Effect<A, E>): Effect.Effect<A, E>
+}

@@ -1,0 +1,204 @@
+/** Intake of one worker: it brings new and due runs into the process, and gives back those that may not execute. */
+import { Effect, Result } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { cellOfMessage } from "../encoding/actions.ts"
+import type { Migrated } from "../encoding/migratedRun.ts"
+import type { Change, Created, LoadedRun, Message, NewRun, StatusRecord } from "../journal/Journal.ts"
+import { blocked, queued, terminated, unblocked, woken } from "../journal/runStatus.ts"
+import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
+import { type Admission, decide } from "./admission.ts"
+import type { Host } from "./Host.ts"
+import type { PoisonRuns } from "./PoisonRuns.ts"
+import type { Admitted, Taker } from "./Poller.ts"
+import { terminateCallees } from "./stepsToUndo.ts"
+import type { Transfers } from "./Transfers.ts"
+
+/** Largest number of reasons for blocked runs that a process logs. One change of the code may block all runs. */
+const mostReasons = 20
+
+/** Time until a process checks again whether a delayed suspect may start, in milliseconds. */
+const pause = 2000
+
+/** The worker that executes the runs. */
+interface Executor extends Host {
+  readonly transfers: Transfers
+  /** Whether this process may execute runs now. */
+  readonly isOwner: boolean
+  /** Number of runs that the worker can start now. */
+  readonly room: number
+  /** Executes a run. Its next transition also writes what a migration has changed. */
+  execute(read: ReadableRun, migrated: Migrated | undefined): void
+  wake(at?: number): void
+}
+
+/** The workers of this process in the same journal. */
+interface Neighbours {
+  readonly suspects: PoisonRuns
+  wakeAll(): void
+}
+
+export class Intake implements Taker {
+  private readonly worker: Executor
+  private readonly workers: Neighbours
+  readonly workflow: string
+  readonly versions: ReadonlyArray<number>
+  /** Keys of the runs that need all their signals when they are taken next. */
+  readonly whole = new Set<number>()
+  /** Reasons for blocked runs that this process has logged. */
+  private readonly blockedFor = new Set<string>()
+
+  constructor(worker: Executor, workers: Neighbours) {
+    this.worker = worker
+    this.workers = workers
+    this.workflow = worker.code.graph.name
+    this.versions = worker.code.migrations.versions
+  }
+
+  get isStopping(): boolean {
+    return this.worker.isStopping
+  }
+
+  get room(): number {
+    return this.worker.room
+  }
+
+  now(): number {
+    return this.worker.now()
+  }
+
+  transfer<A, E>(transfer: Effect.Effect<A, E>): Effect.Effect<A, E> {
+    return this.worker.transfers.execute(transfer)
+  }
+
+  waitFor<A>(effect: Effect.Effect<A, JournalUnavailable>): Effect.Effect<A> {
+    return this.worker.waitFor(effect)
+  }
+
+  wakeSuspect(): Effect.Effect<void> | undefined {
+    const next = this.workers.suspects.takeNext(this.now())
+    if (next === undefined) return undefined
+    // The next suspect may be a run of any workflow.
+    return Effect.map(this.waitFor(this.worker.journal.bringForward(next, this.now())), () => this.workers.wakeAll())
+  }
+
+  /** Writes a new run, and starts it if it is due and there is room. Returns its key, and whether its id was free. */
+  create(run: Omit<NewRun, "wakeAt">, at: number, given?: DecodedRun): Effect.Effect<Created, JournalUnavailable> {
+    return Effect.suspend(() => {
+      const begins =
+        this.worker.isOwner && !this.isStopping && at <= this.now() && this.room > 0 && run.queue === undefined
+      const created = Effect.map(this.worker.journal.create({ ...run, wakeAt: begins ? undefined : at }), (created) => {
+        if (created.isHeld) this.begin(asNew(created.key, run), given)
+        else if (created.isNew) this.worker.wake(at)
+        return created
+      })
+      return begins ? this.transfer(created) : created
+    })
+  }
+
+  admit(runs: ReadonlyArray<LoadedRun>): Admitted {
+    const [begin, wait] = this.workers.suspects.admit(runs, this.now(), this.worker.options.maxRecoveries)
+    const keys = wait.map(({ key }) => key)
+    return {
+      giveBack: keys.length === 0 ? Effect.void : this.waitFor(this.worker.journal.putOff(keys, this.now() + pause)),
+      begin: () => {
+        for (const run of begin) this.begin(run)
+      }
+    }
+  }
+
+  unblock(key: number): Effect.Effect<void> {
+    const { workflow } = this
+    const unblocking = Effect.gen({ self: this }, function* () {
+      const [run] = yield* this.worker.journal.list({ workflow, statuses: ["blocked"] }, key + 1, 1)
+      if (run?.key !== key || run.recoveries > this.worker.options.maxRecoveries) return
+      if (Result.isFailure(this.worker.code.reader.read({ ...run, inbox: yield* this.worker.journal.inbox([key]) })))
+        return
+      const standing = unblocked(run, this.now())
+      if (yield* this.worker.journal.revise({ run: key, seq: run.visit.seq, standing }, ["blocked"])) this.worker.wake()
+    })
+    return this.waitFor(unblocking)
+  }
+
+  /** Continues a run that this process has taken, if the present code can. */
+  private begin(loaded: LoadedRun, given?: DecodedRun, isWhole = false): void {
+    const admission: Admission = this.whole.delete(loaded.key)
+      ? { _tag: "LoadSignals" }
+      : decide(this.worker, loaded, this.now(), given, isWhole)
+    if (admission._tag === "Execute") this.execute(admission.read, admission.migrated)
+    else if (admission._tag === "Queue") this.leave(loaded, queued(loaded, this.now()))
+    else if (admission._tag === "Block") this.block(loaded, admission.reason)
+    else if (admission._tag === "MoveToExit") this.move(admission.read, admission.cells)
+    else this.beginWhole(loaded)
+  }
+
+  private execute(read: ReadableRun, migrated?: Migrated): void {
+    if (this.isStopping) this.leave(read.run, woken(read.run, this.now()))
+    else this.worker.execute(read, migrated)
+  }
+
+  /** Continues a run as soon as all its signals are loaded. */
+  private beginWhole(loaded: LoadedRun): void {
+    const read = Effect.map(this.waitFor(this.worker.journal.inbox([loaded.key])), (inbox) =>
+      this.begin({ ...loaded, inbox }, undefined, true)
+    )
+    this.worker.fork(this.transfer(read))
+  }
+
+  /** Ends a run whose state a migration has changed into an exit, as soon as the journal has the exit. */
+  private move(read: ReadableRun, cells: Change["cells"]): void {
+    const { input, key, visit } = read.run
+    const next = { ...visit, at: this.now() }
+    const moved = Effect.map(this.worker.commit({ run: key, seq: visit.seq, next, input, cells }), (committed) => {
+      if (committed === "Lost") return
+      this.execute({ ...read, run: { ...read.run, visit: { ...next, seq: visit.seq + 1 }, parts: [] } })
+    })
+    this.worker.fork(this.transfer(moved))
+  }
+
+  /** Blocks a run that the present code cannot continue. A terminated run ends instead: nothing is undone, so it needs no code. */
+  private block(run: LoadedRun, reason: string): void {
+    const since = this.now()
+    const isTerminated = run.inbox.some(({ kind }) => kind === "terminate")
+    if (isTerminated) {
+      this.worker.fork(
+        Effect.map(terminateCallees(this.worker, run.key), () => this.leave(run, terminated(since), run.inbox))
+      )
+      return
+    }
+    this.leave(run, blocked(run, since, reason))
+    if (this.blockedFor.has(reason) || this.blockedFor.size === mostReasons) return
+    this.blockedFor.add(reason)
+    const { workflow: name } = this
+    this.worker.fork(
+      Effect.logWarning(
+        `Run '${run.id}' of workflow '${name}' is blocked: ${reason}. It will not continue until this is fixed. Other runs may be blocked, too`
+      )
+    )
+  }
+
+  /** Returns a run to the journal with a new status. The run may be due again, or another run may be due in its place. */
+  private leave({ key, visit }: LoadedRun, standing: StatusRecord, messages: ReadonlyArray<Message> = []): void {
+    const taken = messages.map(({ n }) => n)
+    const cells = Object.fromEntries(messages.flatMap((message) => Object.entries(cellOfMessage(message))))
+    const left = this.worker.commit({ run: key, seq: visit.seq, standing, taken, cells })
+    this.worker.fork(this.transfer(Effect.map(left, () => this.worker.wake())))
+  }
+}
+
+/** Returns a new run in the form in which the journal loads runs. */
+const asNew = (key: number, run: Omit<NewRun, "wakeAt">): LoadedRun => ({
+  ...run,
+  key,
+  isFirst: false,
+  status: "running",
+  since: run.startedAt,
+  wakeAt: undefined,
+  waitsFor: [],
+  notes: undefined,
+  reason: undefined,
+  visit: { seq: 0, place: run.place, payload: run.payload, at: run.startedAt, version: run.version },
+  cells: run.cells ?? {},
+  parts: [],
+  inbox: [],
+  recoveries: 0
+})

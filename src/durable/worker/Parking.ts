@@ -1,0 +1,104 @@
+/** Waits of a durable run: it parks in its journal, pauses, or holds a long wait in this process. */
+import { DateTime, Effect } from "effect"
+import type { JournalWaits } from "../../core/engine/model.ts"
+import { type Leave, type Park, Parked } from "../../core/engine/run/checkpoint.ts"
+import { type Frame, guardStartOf } from "../../core/engine/run/frame.ts"
+import type { Run } from "../../core/engine/run/Run.ts"
+import { sleepUntil } from "../../core/engine/time.ts"
+import type { Change, LoadedRun, StatusRecord } from "../journal/Journal.ts"
+import type { CurrentVisit } from "./CurrentVisit.ts"
+import type { Host } from "./Host.ts"
+import type { Inbox } from "./Inbox.ts"
+import { statusRecord } from "./nextStatus.ts"
+import type { Stop } from "./Stop.ts"
+import type { VisitParts } from "./VisitParts.ts"
+
+/** The execution that waits. */
+interface Waiter {
+  readonly run: Run
+  readonly loaded: LoadedRun
+  readonly visit: CurrentVisit
+  readonly parts: VisitParts
+  readonly inbox: Inbox
+  readonly stop: Stop
+  write(change: Pick<Change, "standing" | "taken" | "parts">): Effect.Effect<void>
+}
+
+export class Parking implements JournalWaits {
+  private readonly host: Host
+  private readonly owner: Waiter
+  /** Status to write if the process stops during a long wait. Such a wait stays in memory if a guard has to see its end. */
+  held: StatusRecord | undefined
+
+  constructor(host: Host, owner: Waiter) {
+    this.host = host
+    this.owner = owner
+  }
+
+  park(park: Park): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      const { inbox, parts, run, stop } = this.owner
+      const standing = this.parkedFor(park)
+      if (stop.reason === "paused") return this.pause({ notes: standing.notes })
+      // Between two attempts, signals get no replies. A signal that waits for a reply from the last attempt is not kept for the next one.
+      if (park.for === "retry") run.signalsIfAny?.forget(run.node, run.node.policySignals)
+      // These are the refused signals. The other signals that the attempt had taken are put back.
+      return this.owner.write({ standing, ...inbox.withSignals(parts.takeCompleted(), []) })
+    })
+  }
+
+  /** Parks a run again that was taken before its time, or pauses it. */
+  parkAgain(): Effect.Effect<void> {
+    const { inbox, loaded, run, stop } = this.owner
+    const kept = { notes: loaded.notes, waitsFor: [...run.node.policySignals] }
+    return stop.reason === undefined
+      ? this.owner.write({ standing: this.waiting(kept), ...inbox.withSignals(undefined, inbox.commands) })
+      : this.pause(kept)
+  }
+
+  /** Status of the run while it waits for something. */
+  private parkedFor({ for: what, hasBranches, isWoken, run: callee, signals = [], until }: Park): StatusRecord {
+    const { parts, run, visit } = this.owner
+    const { notes } = visit
+    if (until !== undefined && (what === "retry" || what === "answer")) notes.postpone(until)
+    if (isWoken === undefined) {
+      // An attempt that waits continues when the run is woken. A retry waits between two attempts.
+      notes.attempt = what === "retry" ? run.attempt : Math.max(0, run.attempt - 1)
+      notes.begun = run.attempt
+      if (hasBranches === undefined) notes.parts = parts.count
+    }
+    const waitsFor = [...signals, ...(callee === undefined ? [] : [callee])]
+    return this.waiting({ notes: JSON.stringify(notes.data), waitsFor })
+  }
+
+  longWaits(frame: Frame | undefined): Leave {
+    return (park) => (guardStartOf(frame) === undefined ? Effect.fail(new Parked(park)) : this.hold(park))
+  }
+
+  /** Waits in this process until an instant. If the process stops meanwhile, the wait continues in the journal. */
+  private hold(park: Park): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      this.held = this.parkedFor(park)
+      const wait = sleepUntil(DateTime.makeUnsafe(park.until!))
+      return Effect.map(this.host.whileIdle(this.owner.loaded.key, wait), () => {
+        this.held = undefined
+        this.owner.visit.notes.isDue(this.host.now())
+      })
+    })
+  }
+
+  /** Writes that the run is paused. Signals get no replies until it continues. */
+  private pause(kept: Pick<StatusRecord, "notes">): Effect.Effect<void> {
+    const { inbox, run } = this.owner
+    run.signalsIfAny?.forget(run.node, new Set())
+    const standing = statusRecord("paused", this.host.now(), kept)
+    return this.owner.write({ standing, ...inbox.withSignals(undefined, inbox.commands) })
+  }
+
+  /** Status of a run that waits until its own deadline, or the first deadline of its visit. */
+  private waiting(rest: Partial<StatusRecord>): StatusRecord {
+    const { deadline = Number.POSITIVE_INFINITY } = this.owner.loaded
+    const { end, hearsAt } = this.owner.visit.notes
+    return statusRecord("waiting", this.host.now(), { ...rest, wakeAt: Math.min(deadline, end, hearsAt) })
+  }
+}

@@ -1,0 +1,48 @@
+/** Jobs that a worker does beside its runs. Each may take long, so runs continue meanwhile. */
+import { Effect, type Scope } from "effect"
+import { openStatuses } from "../../../core/base/status.ts"
+import type { Host } from "../Host.ts"
+import { warnOfOlder } from "./olderVersions.ts"
+import { type OldVisits, purge } from "./retention.ts"
+import { report, unblock } from "./unblocking.ts"
+import { compare, wakeChanged } from "./waking.ts"
+
+/** A worker, as far as its jobs need it. */
+interface Maintained extends Pick<Host, "journal" | "code" | "options" | "waitFor"> {
+  /** Visits to delete; `undefined` if runs keep all of them. */
+  readonly oldVisits: OldVisits | undefined
+  /** Versions of the workflow whose runs this process takes. Other versions may have workers of their own in this process. */
+  readonly versionsHere: ReadonlyArray<number>
+  /** Starts a search for due runs. */
+  wake(): void
+}
+
+type Job = (worker: Maintained) => Effect.Effect<void>
+
+/** Wakes runs whose stored waits differ from those in the present code. */
+const waking: Job = (worker) => {
+  const { code, journal, options } = worker
+  const woken = Effect.andThen(compare(journal, code.graph, options.migrations), wakeChanged(journal, code.graph))
+  return Effect.map(worker.waitFor(woken), () => worker.wake())
+}
+
+const unblocking: Job = Effect.fnUntraced(function* (worker) {
+  const { code, journal, options } = worker
+  const { name } = code.graph
+  yield* worker.waitFor(unblock(journal, name, code.migrations.versions, options.maxRecoveries))
+  const counts = yield* worker.waitFor(journal.counts(name, openStatuses))
+  worker.wake()
+  yield* report(name, counts)
+})
+
+const warning: Job = (worker) => worker.waitFor(warnOfOlder(worker.journal, worker.code.graph, worker.versionsHere))
+
+const retention: Job = (worker) => worker.waitFor(purge(worker.journal, worker.code.graph, worker.options.keep))
+
+const trimming: Job = (worker) => worker.waitFor(worker.oldVisits?.trim(worker.journal) ?? Effect.void)
+
+/** Starts the jobs, which last until the scope closes. Those that make runs due start before the first search for runs. */
+export const maintain = Effect.fnUntraced(function* (worker: Maintained): Effect.fn.Return<void, never, Scope.Scope> {
+  for (const job of [waking, unblocking]) yield* Effect.forkScoped(job(worker), { startImmediately: true })
+  for (const job of [warning, retention, trimming]) yield* Effect.forkScoped(job(worker))
+})

@@ -1,0 +1,39 @@
+/** Continues the blocked runs that a new process can, and logs the open runs that it has found. */
+import { Clock, Effect } from "effect"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { forEachPage } from "../../journal/forEachPage.ts"
+import type { Counts, Journal } from "../../journal/Journal.ts"
+import { unblocked } from "../../journal/runStatus.ts"
+
+/** Continues blocked runs of the versions for which this process has the code. Poison runs stay blocked until an operator retries them. */
+export const unblock = (
+  journal: Journal,
+  workflow: string,
+  versions: ReadonlyArray<number>,
+  maxRecoveries: number
+): Effect.Effect<void, JournalUnavailable> =>
+  forEachPage(journal, { workflow, statuses: ["blocked"] }, (runs) =>
+    Effect.gen(function* () {
+      const now = yield* Clock.currentTimeMillis
+      const others = runs.filter((run) => run.recoveries <= maxRecoveries && versions.includes(run.version))
+      // The journal combines concurrent changes into one transaction.
+      yield* Effect.forEach(
+        others,
+        (run) => journal.revise({ run: run.key, seq: run.visit.seq, standing: unblocked(run, now) }, ["blocked"]),
+        { concurrency: "unbounded", discard: true }
+      )
+    })
+  )
+
+/** Logs the numbers of open runs, by status. */
+export const report = (
+  workflow: string,
+  { blocked, paused, queued, running, undoing, waiting }: Counts
+): Effect.Effect<void> => {
+  const counts = Object.entries({ running, waiting, queued, "being undone": undoing, paused, blocked })
+    .filter(([, count = 0]) => count > 0)
+    .map(([status, count]) => `${count} ${status}`)
+  return counts.length === 0
+    ? Effect.void
+    : Effect.logInfo(`Workflow '${workflow}' started with runs in its journal: ${counts.join(", ")}`)
+}
