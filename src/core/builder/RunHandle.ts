@@ -5,7 +5,7 @@ import type { Machine, Node } from "../engine/model.ts"
 import { Run, type RunSettings } from "../engine/run/Run.ts"
 import { deliver, isListed } from "../engine/run/signalDelivery.ts"
 import { start as startRun } from "../engine/run/start.ts"
-import { reportUnawaited } from "../engine/run/unhandledFailures.ts"
+import { noteAwaiting, reportUnawaited } from "../engine/run/unhandledFailures.ts"
 import { EventLog } from "../engine/watch/EventLog.ts"
 import { watchOf } from "../engine/watch/Observation.ts"
 import type { RunEvent } from "../types/Event.ts"
@@ -30,8 +30,8 @@ import { isUnchanged, Snapshots } from "./snapshot.ts"
 /**
  * Handle of a forked run.
  *
- * If the run fails, and the program has neither read `fiber` nor waits with `await`, the failure is logged. The log level is
- * `References.UnhandledLogLevel`. An interruption is not a failure, but failed compensations of an interrupted run are always logged.
+ * If the run fails while no fiber waits for it, the failure is logged. The log level is `References.UnhandledLogLevel`. Reading `fiber` or
+ * watching `events` is not waiting. An interruption is not a failure, but failed compensations of an interrupted run are always logged.
  */
 export interface RunHandle<D extends AnyDefinition, out E> {
   /** The id of the run. */
@@ -89,25 +89,19 @@ export const forkRun = (
     const watch = yield* Effect.withFiber((fiber) => Effect.succeed(watchOf(fiber, observe)))
     const run: Run = new Run(machine, start, input, settings, watch)
     const snapshots: Snapshots = new Snapshots(run)
-    let isTaken = false
-    let waiting = 0
+    const awaiting = new Set<unknown>()
     const started = Effect.suspend(() => startRun(run, payload))
     const fiber = yield* Effect.forkScoped(
-      reportUnawaited(run, started, () => isTaken || waiting > 0),
+      reportUnawaited(run, started, () => awaiting.size > 0),
       { startImmediately: true }
     )
+    noteAwaiting(fiber, awaiting)
     // The type of the workflow's `fork` has the services of the handlers. The type of the handle has the outcome and the events.
     const typed = fiber as Fiber.Fiber<never, unknown>
     const handle: RunHandle<AnyDefinition, unknown> = {
       id: run.id,
-      get fiber() {
-        isTaken = true
-        return typed
-      },
-      await: Effect.suspend(() => {
-        waiting++
-        return Effect.onExitPrimitive(Fiber.await(typed), () => void waiting--)
-      }),
+      fiber: typed,
+      await: Fiber.await(typed),
       state: Effect.sync(() => run.state),
       snapshot: Effect.sync(() => snapshots.latest),
       // All events since the last read of the consumer are one change.

@@ -93,6 +93,31 @@ describe("a forked run that fails", () => {
   it.effect("is not logged when somebody waits: at once, since before, or with others", () =>
     Effect.gen(function* () {
       const fail = booking(Effect.fail(boom))
+      const waits: ReadonlyArray<(fiber: Fiber.Fiber<unknown, unknown>) => Effect.Effect<unknown>> = [
+        (fiber) => Effect.exit(Fiber.join(fiber)),
+        (fiber) => Fiber.await(fiber),
+        (fiber) => Fiber.awaitAll([fiber]),
+        (fiber) => Effect.exit(Fiber.joinAll([fiber]))
+      ]
+      for (const input of [0, 10]) {
+        for (const wait of waits) {
+          const lines = yield* logged(
+            Effect.gen(function* () {
+              const { fiber } = yield* fail.fork(input)
+              const waiting = yield* Effect.forkChild(wait(fiber), { startImmediately: true })
+              yield* TestClock.adjust(100)
+              yield* Fiber.join(waiting)
+            })
+          )
+          expect(lines).toEqual([])
+        }
+      }
+    })
+  )
+
+  it.effect("is not logged when a fiber waits through the handle", () =>
+    Effect.gen(function* () {
+      const fail = booking(Effect.fail(boom))
       const waits: ReadonlyArray<(handle: Handle) => Effect.Effect<unknown>> = [
         (handle) => handle.await,
         ({ fiber }) => Effect.exit(Fiber.join(fiber)),
@@ -118,9 +143,35 @@ describe("a forked run that fails", () => {
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {
+          const { fiber } = yield* booking(Effect.fail(boom)).fork(100, { id: "b-1" })
+          yield* Effect.forkChild(Effect.timeoutOption(Fiber.await(fiber), 10))
+          yield* TestClock.adjust(1_000)
+        })
+      )
+      expect(lines.map(said)).toEqual([unawaited])
+    })
+  )
+
+  it.effect("is logged when `await` of the handle was given up before", () =>
+    Effect.gen(function* () {
+      const lines = yield* logged(
+        Effect.gen(function* () {
           const handle = yield* booking(Effect.fail(boom)).fork(100, { id: "b-1" })
           yield* Effect.forkChild(Effect.timeoutOption(handle.await, 10))
           yield* TestClock.adjust(1_000)
+        })
+      )
+      expect(lines.map(said)).toEqual([unawaited])
+    })
+  )
+
+  it.effect("is logged when its fiber was read, and never awaited", () =>
+    Effect.gen(function* () {
+      const lines = yield* logged(
+        Effect.gen(function* () {
+          const { fiber } = yield* booking(Effect.fail(boom)).fork(100, { id: "b-1" })
+          yield* TestClock.adjust(1_000)
+          expect(fiber.pollUnsafe()?._tag).toBe("Failure")
         })
       )
       expect(lines.map(said)).toEqual([unawaited])
