@@ -9,8 +9,7 @@ export const sleepyClock = Effect.gen(function* () {
   const nanos = () => test.currentTimeNanosUnsafe() + BigInt(slept) * 1_000_000n
   let timers = 0
   const clock: Clock.Clock = {
-    monotonicTimeNanosUnsafe: test.monotonicTimeNanosUnsafe,
-    monotonicTimeNanos: test.monotonicTimeNanos,
+    ...test,
     currentTimeMillisUnsafe: now,
     currentTimeMillis: Effect.sync(now),
     currentTimeNanosUnsafe: nanos,

@@ -93,7 +93,13 @@ const minute = 60_000
 
 /** Longest sleep before the clock is read again. The time of a `TestClock` always agrees with its timers, so it need not be read. */
 const longestStage = (clock: Clock.Clock, stage = minute): number =>
-  isTestClock(clock) ? Number.POSITIVE_INFINITY : stage
+  isTestClock(clock) && !hasOwnTime(clock) ? Number.POSITIVE_INFINITY : stage
+
+/**
+ * Whether a copy of a `TestClock` has its own time, to play a suspended computer. Effect declares the original with `function`, whereas an
+ * arrow or a method has no `prototype`. If Effect changes this, its clock is only read more often than necessary.
+ */
+const hasOwnTime = (clock: TestClock.TestClock): boolean => !Object.hasOwn(clock.currentTimeMillisUnsafe, "prototype")
 
 /** Whether a clock is a `TestClock`. A program can adjust such a clock, which ends every sleep whose time has come. */
 export const isTestClock = (clock: Clock.Clock): clock is TestClock.TestClock => {

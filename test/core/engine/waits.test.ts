@@ -896,8 +896,6 @@ describe("on a machine that sleeps", () => {
       let timers = 0
       const counting: Clock.Clock = {
         ...test,
-        // Another way to write the same function, as releases of Effect have.
-        currentTimeMillisUnsafe: () => test.currentTimeMillisUnsafe(),
         sleep: (duration) => {
           timers++
           return test.sleep(duration)
@@ -909,6 +907,24 @@ describe("on a machine that sleeps", () => {
       yield* TestClock.adjust("366 days")
       expect([isRunning(sleepy.handle), isRunning(year)]).toEqual([false, false])
       expect([sleepy.timers(), timers]).toEqual([60, 1])
+    })
+  )
+
+  it.effect.each(["with", "without"])("a test clock with its own time is read once a minute, %s `adjust`", (how) =>
+    Effect.gen(function* () {
+      const test = yield* TestClock.testClockWith(Effect.succeed)
+      const { adjust: _, ...withoutAdjust } = test
+      let slept = 0
+      const clock: Clock.Clock = {
+        ...(how === "with" ? test : withoutAdjust),
+        currentTimeMillisUnsafe: () => test.currentTimeMillisUnsafe() + slept
+      }
+      const handle = yield* waiting(instant(3_600_000)).pause.fork("a").pipe(Effect.provideService(Clock.Clock, clock))
+      slept = 3_600_000
+      yield* TestClock.adjust(59_999)
+      expect(isRunning(handle)).toBe(true)
+      yield* TestClock.adjust(1)
+      expect(isRunning(handle)).toBe(false)
     })
   )
 })
