@@ -1,5 +1,5 @@
 /** Delays of a job after failures: one step of a schedule for each failure in a row. */
-import { Cause, type Clock, Duration, Effect, Exit, Schedule } from "effect"
+import { Cause, Duration, Effect, Exit, Schedule } from "effect"
 
 type Failures = Schedule.Schedule<unknown, Cause.Cause<unknown>>
 
@@ -7,15 +7,15 @@ type ScheduleStep = Effect.Success<ReturnType<typeof Schedule.toStep<unknown, Ca
 
 export class Backoff {
   private readonly schedule: Failures | undefined
-  private readonly clock: Clock.Clock
+  private readonly now: () => number
   private step: ScheduleStep | undefined
   /** Number of steps taken. */
   private steps = 0
   private delay = 0
 
-  constructor(schedule: Failures | undefined, clock: Clock.Clock) {
+  constructor(schedule: Failures | undefined, now: () => number) {
     this.schedule = schedule
-    this.clock = clock
+    this.now = now
   }
 
   /**
@@ -40,7 +40,7 @@ export class Backoff {
     if (schedule === undefined) return Effect.succeed(0)
     const stepping = Effect.gen({ self: this }, function* () {
       this.step ??= yield* Schedule.toStep(schedule)
-      const [, delay] = yield* this.step(this.clock.currentTimeMillisUnsafe(), failure)
+      const [, delay] = yield* this.step(this.now(), failure)
       this.delay = Duration.toMillis(delay)
     })
     return Effect.exit(stepping).pipe(

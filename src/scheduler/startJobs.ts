@@ -5,6 +5,7 @@ import { Clock, type Duration, Effect, Exit, Result, Scope } from "effect"
 import { countProblems, durationProblems } from "../core/base/numbersAndTimes.ts"
 import { durableJobOf } from "./DurableJob.ts"
 import type { JobValue } from "./Job.ts"
+import type { JobSetup, Runnable } from "./JobSetup.ts"
 import { initial, withTimetable } from "./JobState.ts"
 import { Runner } from "./Runner.ts"
 import type { SchedulerOptions } from "./Scheduler.ts"
@@ -43,23 +44,25 @@ export const start = Effect.fnUntraced(function* (
           state = kept
         }
       ) ?? Effect.void
-      return new Runner({
+      const job: JobSetup = {
         scheduler,
         id,
-        entry,
+        // `AnyDefinition` has only types, but a definition can also be run. The types of the scheduler contain the results of its runs.
+        definition: entry.definition as unknown as Runnable,
+        options: entry.options,
         // `define` has already rejected invalid triggers.
         timetable: Result.getOrThrow(timetable(entry.trigger, state.origin)),
-        clock,
+        now: () => clock.currentTimeMillisUnsafe(),
         historyLength: history,
-        durable,
-        state
-      })
+        durable
+      }
+      return new Runner(job, state)
     })
   )
   const ticking = yield* Scope.fork(yield* Effect.scope)
   for (const runner of runners) {
-    yield* Effect.forkScoped(runner.work)
-    yield* Effect.forkIn(runner.ticks, ticking)
+    yield* Effect.forkScoped(runner.executor.work)
+    yield* Effect.forkIn(runner.ticker.ticks, ticking)
   }
   const stop = (within: Duration.Input = untilStopped) =>
     Effect.gen(function* () {
@@ -69,7 +72,7 @@ export const start = Effect.fnUntraced(function* (
     })
   // Finalizers run in reverse order: the scheduler stops before its fibers are interrupted.
   yield* Effect.addFinalizer(() => stop())
-  return { runners: new Map(runners.map((runner) => [runner.id, runner])), stop }
+  return { runners: new Map(runners.map((runner) => [runner.job.id, runner])), stop }
 })
 
 /** Problems of the options of a scheduler. */
