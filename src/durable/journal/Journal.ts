@@ -1,6 +1,8 @@
 /**
- * Store of durable runs: plain data behind one small interface. The worker writes what has happened in a run, and the next owner of the
- * run reads it.
+ * Store of durable runs, as plain data. The worker writes what has happened in a run, and the next owner of the run reads it.
+ *
+ * A backend implements the first five groups of `Journal`: runs, ownership, inbox, reading and metadata. `makeJournal` adds the derived
+ * members. The last group has optional features.
  *
  * A run is in one place at a time, its visits are numbered from 0, and each transition is a row. Messages from outside wait in the
  * inbox of the run. Payloads, values and failures are JSON texts here: a journal has no schemas.
@@ -185,7 +187,7 @@ export interface Past {
 
 /**
  * Result of sending a message. `Sent`: it is in the inbox. `Known`: it was sent before, or the transaction of the program that sends it is
- * still open. `NotFound` and `Ended`: no run can take it. `Full`: the run has `mostSignals` signals of this name in its inbox.
+ * still open. `NotFound` and `Ended`: no run can take it. `Full`: the run has `maxSignals` signals of this name in its inbox.
  */
 export type Delivery =
   | { readonly _tag: "Sent"; readonly message: Message }
@@ -288,7 +290,7 @@ export interface VersionCount {
 
 /** Runs of a workflow that are due and have no owner yet. */
 export interface Backlog {
-  /** Number of these runs, at most `longestBacklog`. */
+  /** Number of these runs, at most `maxBacklog`. */
   readonly length: number
   /** Time since which the first of them has been due. */
   readonly since: number | undefined
@@ -319,6 +321,8 @@ export interface Move {
 }
 
 export interface Journal {
+  // Runs
+
   /** Stores a run and returns its key. If the workflow already has a run with this id, returns the key of that run. */
   readonly create: (run: NewRun) => Effect.Effect<Created, JournalUnavailable>
 
@@ -327,6 +331,31 @@ export interface Journal {
    * transaction.
    */
   readonly commit: (change: Change) => Effect.Effect<Committed, JournalUnavailable>
+
+  /** Changes the standing of a run without an owner, if its status is one of `from`. Returns whether it did. */
+  readonly revise: (
+    change: Change & { readonly standing: StatusRecord },
+    from: ReadonlyArray<RunStatus>
+  ) => Effect.Effect<boolean, JournalUnavailable>
+
+  /** Deletes the given runs if they have ended, and returns how many it has deleted. A callee stays as long as its caller. */
+  readonly remove: (runs: ReadonlyArray<number>) => Effect.Effect<number, JournalUnavailable>
+
+  // Ownership
+
+  /**
+   * Makes this process an owner of runs until the scope closes. If several callers in this process use `own`, it stays an owner until all
+   * their scopes have closed. The process waits for its turn. If it loses its turn, it waits for the next one. The runs of an owner that
+   * has ended or died are due.
+   *
+   * `changed` is called when another process has written something, or when this process is an owner again. If the other process has
+   * blocked a run, `changed` receives its key. `lost` is called when the other processes have declared this process dead. They continue
+   * all runs that it owned.
+   */
+  readonly own: (
+    changed: (blocked?: number) => void,
+    lost?: () => void
+  ) => Effect.Effect<void, JournalUnavailable, Scope.Scope>
 
   /**
    * Takes due runs, ordered by priority, then by the time since which they are due, then by their start. No other process gets these runs
@@ -342,31 +371,16 @@ export interface Journal {
   /** Gives back runs that this process has taken but not started. They are due again at `until`, and keep their `recoveries`. */
   readonly putOff: (runs: ReadonlyArray<number>, until: number) => Effect.Effect<void, JournalUnavailable>
 
-  /** Makes a run due at `at` that `putOff` has given back, unless a process has taken it since. */
-  readonly bringForward: (run: number, at: number) => Effect.Effect<void, JournalUnavailable>
-
-  /**
-   * Makes waiting runs due at `at`, so that they check again what they wait for. Reads the next `limit` waiting runs after the key `after`,
-   * and wakes those that `which` describes. Returns the key of the last run that it has read; `undefined` if there are no more.
-   */
-  readonly wakeWaiting: (
-    which: Waiting,
-    at: number,
-    after: number,
-    limit: number
-  ) => Effect.Effect<number | undefined, JournalUnavailable>
-
-  /**
-   * Moves runs to other queues, unless they have ended. It lets no run begin. In a journal without this method, a run stays in the queue in
-   * which it was started.
-   */
-  readonly requeue?: (moves: ReadonlyArray<Move>) => Effect.Effect<void, JournalUnavailable>
-
   /** Returns the time at which the next run is due that a process could take; `undefined` if there is none. */
   readonly nextDue: (served: Served) => Effect.Effect<number | undefined, JournalUnavailable>
 
-  /** Backlog of a workflow, for all processes. */
-  readonly backlog: (workflow: string, now: number) => Effect.Effect<Backlog, JournalUnavailable>
+  /** Whether any process executes runs. One that has just ended or died may still count. */
+  readonly hasWorkers: Effect.Effect<boolean, JournalUnavailable>
+
+  /** Waits until a run has ended or was deleted. Any process may execute the run. */
+  readonly awaitEnd: (run: number) => Effect.Effect<void, JournalUnavailable>
+
+  // Inbox
 
   /** Puts a message into the inbox of a run. If the run waits for the message, it is due now. */
   readonly send: (
@@ -386,39 +400,23 @@ export interface Journal {
    */
   readonly withdraw: (run: number, n: number) => Effect.Effect<boolean, JournalUnavailable>
 
-  /**
-   * Number of the last message that was sent. Later messages have higher numbers. 0 if the journal does not know this number. A process
-   * that asks only for later messages need not search all that were ever sent.
-   */
-  readonly lastMessage: Effect.Effect<number, JournalUnavailable>
-
   /** Returns the messages with numbers above `n` for the runs that this process owns. Other processes may have sent them. */
   readonly messagesSince: (n: number) => Effect.Effect<ReadonlyArray<Message>, JournalUnavailable>
 
-  /** Whether any process executes runs. One that has just ended or died may still count. */
-  readonly hasWorkers: Effect.Effect<boolean, JournalUnavailable>
+  // Reading
 
   /** Reads a run. */
   readonly find: (workflow: string, id: string) => Effect.Effect<LoadedRun | undefined, JournalUnavailable>
 
-  /** Waits until a run has ended or was deleted. Any process may execute the run. */
-  readonly awaitEnd: (run: number) => Effect.Effect<void, JournalUnavailable>
-
-  /**
-   * Returns the stamps of runs, by key. The stamp of a run changes with each visit, each change of its standing, and each message that it
-   * receives or takes. If a journal does not have this method, each watched run is read separately.
-   */
-  readonly stamps?: (runs: ReadonlyArray<number>) => Effect.Effect<ReadonlyMap<number, string>, JournalUnavailable>
+  /** Returns runs in their present state, the newest first. All of them are older than the run with the key `before`, if it is given. */
+  readonly list: (
+    filter: RunFilter,
+    before: number | undefined,
+    limit: number
+  ) => Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable>
 
   /** Returns the visits of a run from the number `from` on, the oldest first. */
   readonly visits: (run: number, from: number, limit: number) => Effect.Effect<ReadonlyArray<Visit>, JournalUnavailable>
-
-  /** Returns the first visit of a run to one of the given places, from the number `from` on. */
-  readonly firstVisit: (
-    run: number,
-    places: ReadonlyArray<string>,
-    from: number
-  ) => Effect.Effect<Visit | undefined, JournalUnavailable>
 
   /** Returns the parts of a run before `before` that are still to be undone, the last one first. */
   readonly toUndo: (
@@ -427,21 +425,22 @@ export interface Journal {
     limit: number
   ) => Effect.Effect<ReadonlyArray<Step>, JournalUnavailable>
 
-  /**
-   * Returns the signals to a run that have the name of their operator, the oldest first. Signals from before the first stored visit are
-   * missing.
-   */
-  readonly namedSignals: (run: number) => Effect.Effect<ReadonlyArray<NamedSignal>, JournalUnavailable>
+  /** Returns the store of a run as it was when a visit began. */
+  readonly cellsAt: (run: number, seq: number) => Effect.Effect<Readonly<Record<string, string>>, JournalUnavailable>
 
-  /** Parts and signals of a run so far. A journal without this method keeps only what is needed to continue runs. */
-  readonly past?: (run: number) => Effect.Effect<Past, JournalUnavailable>
+  // Metadata
 
-  /** Returns runs in their present state, the newest first. All of them are older than the run with the key `before`, if it is given. */
-  readonly list: (
-    filter: RunFilter,
-    before: number | undefined,
-    limit: number
-  ) => Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable>
+  /** Returns the text that is stored under a name. If a `text` is given, stores it in place of that one. */
+  readonly note: (name: string, text?: string) => Effect.Effect<string | undefined, JournalUnavailable>
+
+  /** Stores a text under a name if the present one is `before`, and returns whether it did. Of several processes at once, one succeeds. */
+  readonly replaceNote: (
+    name: string,
+    before: string | undefined,
+    text: string
+  ) => Effect.Effect<boolean, JournalUnavailable>
+
+  // Derived from the members above, unless a backend has an index
 
   /**
    * Number of runs by status, of a workflow or of one place of it, counted up to `limit`. Without a limit, it may take
@@ -461,14 +460,26 @@ export interface Journal {
     limit: number
   ) => Effect.Effect<ReadonlyArray<VersionCount>, JournalUnavailable>
 
-  /** Returns the store of a run as it was when a visit began. */
-  readonly cellsAt: (run: number, seq: number) => Effect.Effect<Readonly<Record<string, string>>, JournalUnavailable>
+  /** Backlog of a workflow, for all processes. */
+  readonly backlog: (workflow: string, now: number) => Effect.Effect<Backlog, JournalUnavailable>
 
-  /** Changes the standing of a run without an owner, if its status is one of `from`. Returns whether it did. */
-  readonly revise: (
-    change: Change & { readonly standing: StatusRecord },
-    from: ReadonlyArray<RunStatus>
-  ) => Effect.Effect<boolean, JournalUnavailable>
+  /** Returns the first visit of a run to one of the given places, from the number `from` on. */
+  readonly firstVisit: (
+    run: number,
+    places: ReadonlyArray<string>,
+    from: number
+  ) => Effect.Effect<Visit | undefined, JournalUnavailable>
+
+  /**
+   * Makes waiting runs due at `at`, so that they check again what they wait for. Reads the next `limit` waiting runs after the key `after`,
+   * and wakes those that `which` describes. Returns the key of the last run that it has read; `undefined` if there are no more.
+   */
+  readonly wakeWaiting: (
+    which: Waiting,
+    at: number,
+    after: number,
+    limit: number
+  ) => Effect.Effect<number | undefined, JournalUnavailable>
 
   /**
    * Deletes runs of a workflow that ended with a status before a time, at most `limit` runs. Returns how many it has deleted. A callee
@@ -482,38 +493,46 @@ export interface Journal {
   ) => Effect.Effect<number, JournalUnavailable>
 
   /**
+   * Number of the last message that was sent. Later messages have higher numbers. 0 if the journal does not know this number. A process
+   * that asks only for later messages need not search all that were ever sent.
+   */
+  readonly lastMessage: Effect.Effect<number, JournalUnavailable>
+
+  // Optional features
+
+  /**
+   * Moves runs to other queues, unless they have ended. It lets no run begin. In a journal without this method, a run stays in the queue in
+   * which it was started.
+   */
+  readonly requeue?: (moves: ReadonlyArray<Move>) => Effect.Effect<void, JournalUnavailable>
+
+  /**
    * Deletes the visits of an open run before the number `before`, the oldest first, at most `limit` visits. Returns how many it has
    * deleted. Also deletes their parts, and the messages of that time. A visit with a step to undo stays, with the values that the store had
-   * then.
+   * then. A journal without this feature deletes nothing, and returns 0.
    */
   readonly trim: (run: number, before: number, limit: number) => Effect.Effect<number, JournalUnavailable>
 
-  /** Deletes the given runs if they have ended, and returns how many it has deleted. A callee stays as long as its caller. */
-  readonly remove: (runs: ReadonlyArray<number>) => Effect.Effect<number, JournalUnavailable>
-
-  /** Returns the text that is stored under a name. If a `text` is given, stores it in place of that one. */
-  readonly note: (name: string, text?: string) => Effect.Effect<string | undefined, JournalUnavailable>
-
-  /** Stores a text under a name if the present one is `before`, and returns whether it did. Of several processes at once, one succeeds. */
-  readonly replaceNote: (
-    name: string,
-    before: string | undefined,
-    text: string
-  ) => Effect.Effect<boolean, JournalUnavailable>
+  /**
+   * Returns the signals to a run that have the name of their operator, the oldest first. Signals from before the first stored visit are
+   * missing. A journal without this feature returns no signals.
+   */
+  readonly namedSignals: (run: number) => Effect.Effect<ReadonlyArray<NamedSignal>, JournalUnavailable>
 
   /**
-   * Makes this process an owner of runs until the scope closes. If several callers in this process use `own`, it stays an owner until all
-   * their scopes have closed. The process waits for its turn. If it loses its turn, it waits for the next one. The runs of an owner that
-   * has ended or died are due.
-   *
-   * `changed` is called when another process has written something, or when this process is an owner again. If the other process has
-   * blocked a run, `changed` receives its key. `lost` is called when the other processes have declared this process dead. They continue
-   * all runs that it owned.
+   * Makes a run due at `at` that `putOff` has given back, unless a process has taken it since. In a journal without this feature, the run
+   * stays due at the time that `putOff` has set.
    */
-  readonly own: (
-    changed: (blocked?: number) => void,
-    lost?: () => void
-  ) => Effect.Effect<void, JournalUnavailable, Scope.Scope>
+  readonly bringForward: (run: number, at: number) => Effect.Effect<void, JournalUnavailable>
+
+  /**
+   * Returns the stamps of runs, by key. The stamp of a run changes with each visit, each change of its standing, and each message that it
+   * receives or takes. If a journal does not have this method, each watched run is read separately.
+   */
+  readonly stamps?: (runs: ReadonlyArray<number>) => Effect.Effect<ReadonlyMap<number, string>, JournalUnavailable>
+
+  /** Parts and signals of a run so far. A journal without this method keeps only what is needed to continue runs. */
+  readonly past?: (run: number) => Effect.Effect<Past, JournalUnavailable>
 }
 
 /** Journal that stores the runs of a program. `sluice/durable/sqlite`, `sluice/durable/postgres` and `sluice/durable/memory` provide it. */

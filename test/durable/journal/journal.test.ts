@@ -7,10 +7,13 @@ import { testJournal } from "./journal.ts"
 const turn = (text: string) => [...text].reverse().join("")
 const backwards = { encode: turn, decode: turn }
 
-testJournal("MemoryJournal", memoryJournal)
+const notInMemory = ["stamps", "past"] as const
+
+testJournal("MemoryJournal", memoryJournal, notInMemory)
 testJournal("SqliteJournal", sqliteJournal)
-testJournal("a journal in the storage of a browser", storedJournal)
+testJournal("a journal in the storage of a browser", storedJournal, notInMemory)
 testJournal(
   "a journal with a codec",
-  Effect.map(memoryJournal, (open) => Effect.map(open, (journal) => encoded(journal, backwards)))
+  Effect.map(memoryJournal, (open) => Effect.map(open, (journal) => encoded(journal, backwards))),
+  notInMemory
 )

@@ -14,6 +14,7 @@ import {
   type RunFilter,
   type StatusRecord
 } from "../../../src/durable/journal/Journal.ts"
+import type { Feature } from "../../../src/durable/journal/makeJournal.ts"
 import { limitsName } from "../../../src/durable/journal/names.ts"
 import { initialStatus, queued } from "../../../src/durable/journal/runStatus.ts"
 import type { QueueLimits } from "../../../src/durable/journal/tagLimits.ts"
@@ -89,7 +90,19 @@ const orderOf = (journal: Journal, id: string): Effect.Effect<LoadedRun> =>
 
 const ids = (runs: ReadonlyArray<LoadedRun>) => runs.map(({ id }) => id)
 
-export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope.Scope>): void => {
+/** Tests a kind of journal. The tests of an optional feature are left out if the journal `lacks` it. */
+export const testJournal = (
+  kind: string,
+  make: Effect.Effect<Open, never, Scope.Scope>,
+  lacks: ReadonlyArray<Feature> = []
+): void => {
+  const has = (feature: Feature) => !lacks.includes(feature)
+
+  /** Group of tests that need an optional feature. */
+  const describeFeature = (feature: Feature, name: string, tests: () => void) => {
+    if (has(feature)) describe(name, tests)
+  }
+
   /** A journal whose process works on runs. */
   const owned = Effect.gen(function* () {
     const journal = yield* yield* make
@@ -548,7 +561,7 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
           yield* journal.putOff([key], 5000)
           expect(yield* journal.take(served, 4000, 9)).toEqual([])
           yield* journal.bringForward(key, 3000)
-          expect(yield* journal.take(served, 4000, 9)).toMatchObject(again)
+          expect(yield* journal.take(served, has("bringForward") ? 4000 : 5000, 9)).toMatchObject(again)
           yield* journal.bringForward(key, 3000)
           expect(yield* journal.take(served, 4000, 9)).toEqual([])
           expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
@@ -740,7 +753,7 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
         })
       )
 
-      describe("whose limited tags a deploy changes", () => {
+      describeFeature("requeue", "whose limited tags a deploy changes", () => {
         const tags = { customer: '"Ada"', shop: '"s-1"' }
         type Names = ReadonlyArray<keyof typeof tags>
         const deploy = (journal: Journal, names: Names) => {
@@ -973,6 +986,7 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
           expect((yield* send).map(({ _tag }) => _tag)).toEqual(["Known", "Known", "Known"])
           const asked = yield* Effect.forEach(names, (name) => journal.asked(key, name, "m-1"))
           expect(asked.map((message) => message?.n)).toEqual(sent.map((message) => message?.n))
+          if (!has("trim")) return
           // It is forgotten, and the others are still known.
           yield* journal.commit({ run: key, seq: 0, next: to("Next", { at: 9000 }), taken: [sent[0]!.n] })
           expect(yield* journal.trim(key, 1, 9)).toBe(1)
@@ -1007,44 +1021,6 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
           expect(yield* asked()).toEqual(after)
           yield* journal.commit({ run: key, seq: 1, next: to("Done"), standing: standing("done") })
           expect(yield* asked()).toEqual(after)
-        })
-      )
-
-      it.effect("keeps the name of who has sent a signal, once for each that was sent and not taken back", () =>
-        Effect.gen(function* () {
-          const journal = yield* owned
-          const key = yield* parked(journal, "o-1", { waitsFor: ["Approval"] })
-          const other = yield* parked(journal, "o-2")
-          const send = (name: string, by: string | undefined, rest: Partial<NewMessage> = {}, id = "o-1") =>
-            journal.send({ workflow: "Order", id }, signal(name, { by, ...rest }))
-          const sent = yield* send("Approval", '"Ada"', { id: "m-1" })
-          expect(sent).toEqual({ _tag: "Sent", message: (yield* orderOf(journal, "o-1")).inbox[0] })
-          expect(yield* send("Approval", '"Bob"', { id: "m-1" })).toEqual({ _tag: "Known" })
-          yield* send("Approval", '"Ada"')
-          yield* send("Refusal", '"Bob"', { kind: "ask", at: 4000 })
-          yield* send("Refusal", undefined)
-          expect(yield* send("Approval", '"Ada"', {}, "o-3")).toEqual({ _tag: "NotFound" })
-          const back = yield* send("Approval", '"Eve"')
-          expect(yield* journal.withdraw(key, back._tag === "Sent" ? back.message.n : 0)).toBe(true)
-          const named = [
-            { name: "Approval", by: '"Ada"', at: 3000 },
-            { name: "Approval", by: '"Ada"', at: 3000 },
-            { name: "Refusal", by: '"Bob"', at: 4000 }
-          ]
-          expect(yield* journal.namedSignals(key)).toEqual(named)
-          expect(yield* journal.namedSignals(other)).toEqual([])
-          expect((yield* journal.find("Order", "o-1"))?.cells).toEqual({})
-
-          const [run] = yield* journal.take(served, 9000, 1)
-          expect(run?.inbox.map(({ name }) => name)).toEqual(["Approval", "Approval", "Refusal", "Refusal"])
-          const taken = run!.inbox.map(({ n }) => n)
-          yield* journal.commit({ run: key, seq: 0, next: to("Pay", { at: 3500 }), taken })
-          expect(yield* journal.namedSignals(key)).toEqual(named)
-          yield* journal.trim(key, 1, 9)
-          expect(yield* journal.namedSignals(key)).toEqual(named.slice(2))
-          yield* journal.commit({ run: key, seq: 1, standing: standing("done") })
-          expect(yield* send("Approval", '"Ada"')).toEqual({ _tag: "Ended" })
-          expect(yield* journal.namedSignals(key)).toEqual(named.slice(2))
         })
       )
 
@@ -1088,6 +1064,83 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
               expect(ids(yield* journal.take(served, 9000, 1))).toEqual([id])
             }
         })
+      )
+    })
+
+    describeFeature("namedSignals", "namedSignals", () => {
+      it.effect("keeps the name of who has sent a signal, once for each that was sent and not taken back", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const key = yield* parked(journal, "o-1", { waitsFor: ["Approval"] })
+          const other = yield* parked(journal, "o-2")
+          const send = (name: string, by: string | undefined, rest: Partial<NewMessage> = {}, id = "o-1") =>
+            journal.send({ workflow: "Order", id }, signal(name, { by, ...rest }))
+          const sent = yield* send("Approval", '"Ada"', { id: "m-1" })
+          expect(sent).toEqual({ _tag: "Sent", message: (yield* orderOf(journal, "o-1")).inbox[0] })
+          expect(yield* send("Approval", '"Bob"', { id: "m-1" })).toEqual({ _tag: "Known" })
+          yield* send("Approval", '"Ada"')
+          yield* send("Refusal", '"Bob"', { kind: "ask", at: 4000 })
+          yield* send("Refusal", undefined)
+          expect(yield* send("Approval", '"Ada"', {}, "o-3")).toEqual({ _tag: "NotFound" })
+          const back = yield* send("Approval", '"Eve"')
+          expect(yield* journal.withdraw(key, back._tag === "Sent" ? back.message.n : 0)).toBe(true)
+          const named = [
+            { name: "Approval", by: '"Ada"', at: 3000 },
+            { name: "Approval", by: '"Ada"', at: 3000 },
+            { name: "Refusal", by: '"Bob"', at: 4000 }
+          ]
+          expect(yield* journal.namedSignals(key)).toEqual(named)
+          expect(yield* journal.namedSignals(other)).toEqual([])
+          expect((yield* journal.find("Order", "o-1"))?.cells).toEqual({})
+
+          const [run] = yield* journal.take(served, 9000, 1)
+          expect(run?.inbox.map(({ name }) => name)).toEqual(["Approval", "Approval", "Refusal", "Refusal"])
+          const taken = run!.inbox.map(({ n }) => n)
+          yield* journal.commit({ run: key, seq: 0, next: to("Pay", { at: 3500 }), taken })
+          expect(yield* journal.namedSignals(key)).toEqual(named)
+          if (!has("trim")) return
+          yield* journal.trim(key, 1, 9)
+          expect(yield* journal.namedSignals(key)).toEqual(named.slice(2))
+          yield* journal.commit({ run: key, seq: 1, standing: standing("done") })
+          expect(yield* send("Approval", '"Ada"')).toEqual({ _tag: "Ended" })
+          expect(yield* journal.namedSignals(key)).toEqual(named.slice(2))
+        })
+      )
+    })
+
+    describeFeature("past", "past", () => {
+      it.effect("has the completed branches and the taken signals of all visits", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          for (const name of ["Approval", "Refusal"])
+            yield* journal.send({ workflow: "Order", id: "o-1" }, signal(name))
+          const [first] = yield* journal.inbox([key])
+          yield* journal.commit({ run: key, seq: 0, next: to("Charge"), parts: [part(0, 0)], taken: [first!.n] })
+          yield* journal.commit({ run: key, seq: 1, parts: [part(1, 0)] })
+          expect(yield* journal.past!(key)).toEqual({ parts: [part(0, 0), part(1, 0)], signals: [first] })
+        })
+      )
+    })
+
+    describe("wakeWaiting", () => {
+      it.effect(
+        "makes the runs due that wait for a signal or in a state, a page at a time, and changes nothing else",
+        () =>
+          Effect.gen(function* () {
+            const journal = yield* owned
+            const waiting = { waitsFor: ["Approval"], notes: "{}", wakeAt: 9000 }
+            yield* parked(journal, "signal", waiting)
+            const last = yield* parked(journal, "other", { waitsFor: ["Refusal"] })
+            yield* parked(journal, "paused", { status: "paused", waitsFor: ["Approval"] })
+            yield* parked(journal, "state", {}, { place: "Charge" })
+            const which = { workflow: "Order", signals: ["Approval"], states: ["Charge"] }
+            expect(yield* journal.wakeWaiting(which, 3000, 0, 2)).toBe(last)
+            expect(yield* orderOf(journal, "signal")).toMatchObject(standing("waiting", { ...waiting, wakeAt: 3000 }))
+            expect(ids(yield* journal.take(served, 3000, 9))).toEqual(["signal"])
+            expect(yield* journal.wakeWaiting(which, 3000, last, 2)).toBeUndefined()
+            expect(ids(yield* journal.take(served, 3000, 9))).toEqual(["state"])
+          })
       )
     })
 
@@ -1144,7 +1197,7 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
       )
     })
 
-    describe("stamps", () => {
+    describeFeature("stamps", "stamps", () => {
       it.effect("are others after whatever somebody may wait for", () =>
         Effect.gen(function* () {
           const journal = yield* owned
@@ -1158,8 +1211,7 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
             journal.commit({ run: key, seq: 1, standing: standing("waiting", { since: 1100 }) }),
             journal.revise({ run: key, seq: 1, standing: standing("failed") }, ["waiting"])
           ]
-          // A journal without stamps is asked for each run.
-          const stampOf = journal.stamps ?? (() => Effect.succeed(new Map([[key, `${seen.size}`]])))
+          const stampOf = journal.stamps!
           const seen = new Set<string | undefined>()
           for (const change of [Effect.void, ...changes]) {
             yield* change
@@ -1167,7 +1219,7 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
             expect([...stamps.keys()]).toEqual([key])
             expect(seen).not.toContain(stamps.get(key))
             seen.add(stamps.get(key))
-            expect(yield* stampOf([key])).toEqual(journal.stamps === undefined ? expect.anything() : stamps)
+            expect(yield* stampOf([key])).toEqual(stamps)
           }
         })
       )
@@ -1310,6 +1362,17 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
         })
       )
 
+      it.effect("deletes younger runs in place of a callee that has to stay, up to the limit", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const caller = (yield* journal.create(newRun("caller"))).key
+          yield* parked(journal, "called", { status: "done", since: 1000 }, { caller })
+          for (const since of [2000, 3000, 4000]) yield* parked(journal, `at ${since}`, { status: "done", since })
+          expect(yield* journal.purge("Order", "done", 9000, 2)).toBe(2)
+          expect(ids(yield* journal.list({}, undefined, 9))).toEqual(["at 4000", "called", "caller"])
+        })
+      )
+
       it.effect("keeps a run that was called as long as the one that has called it", () =>
         Effect.gen(function* () {
           const journal = yield* owned
@@ -1324,7 +1387,7 @@ export const testJournal = (kind: string, make: Effect.Effect<Open, never, Scope
       )
     })
 
-    describe("trim", () => {
+    describeFeature("trim", "trim", () => {
       /** A run in its sixth visit, each of which has written into its store. The third one has to be undone. */
       const long = (journal: Journal) =>
         Effect.gen(function* () {

@@ -4,7 +4,7 @@
  * A `Memory` has the same role as the file of another journal. Several journals on one memory behave like several processes: one of them
  * owns the runs at a time, and the next owner continues them.
  */
-import { Array, Effect, Latch } from "effect"
+import { Effect, Latch } from "effect"
 import { isEnded } from "../../../core/base/status.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import {
@@ -30,6 +30,7 @@ import {
   type Step,
   type Visit
 } from "../../journal/Journal.ts"
+import { makeJournal } from "../../journal/makeJournal.ts"
 import { limitsName } from "../../journal/names.ts"
 import {
   dueAt,
@@ -277,7 +278,9 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
     return standing !== undefined && stand(run, standing) ? "Due" : "Written"
   }
 
-  return {
+  const journal = makeJournal({
+    ...reading(memory),
+
     create: (run) =>
       Effect.sync(() => {
         const known = find(run.workflow, run.id)
@@ -336,6 +339,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
           run.standing = { ...run.standing, wakeAt: at }
       }),
 
+    // The derived `wakeWaiting` and `purge` would load all runs again for each batch.
     wakeWaiting: ({ signals, states, workflow }, at, after, limit) =>
       Effect.sync(() => {
         const page = [...runs.values()]
@@ -352,20 +356,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
         return page.length < limit ? undefined : page.at(-1)?.key
       }),
 
-    requeue: (moves) => Effect.sync(() => moves.forEach(requeue)),
-
     nextDue: (served) => Effect.sync(() => dueRuns(runs, served)[0]?.standing.wakeAt),
-
-    backlog: (workflow, now) =>
-      Effect.sync(() => {
-        const times = [...runs.values()].flatMap(({ record, standing: { wakeAt } }) =>
-          record.workflow === workflow && wakeAt !== undefined && wakeAt <= now ? wakeAt : []
-        )
-        return {
-          length: Math.min(times.length, maxBacklog),
-          since: times.length === 0 ? undefined : Math.min(...times)
-        }
-      }),
 
     send: ({ workflow, id }, { by, id: messageId, ...message }) =>
       Effect.sync(() => {
@@ -407,7 +398,6 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
         return isThere
       }),
 
-    lastMessage: Effect.succeed(0),
     messagesSince: (last) =>
       Effect.sync(() =>
         [...runs.values()]
@@ -429,62 +419,6 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
         run,
         Effect.sync(() => isEnded(runs.get(run)?.standing.status ?? "done"))
       ),
-
-    visits: (run, from, limit) =>
-      Effect.sync(() => {
-        const visits = runs.get(run)?.visits ?? []
-        const first = visits.findIndex(({ seq }) => seq >= from)
-        return first < 0 ? [] : visits.slice(first, first + limit)
-      }),
-
-    firstVisit: (run, places, from) =>
-      Effect.sync(() => runs.get(run)?.visits.find(({ place, seq }) => seq >= from && places.includes(place))),
-
-    toUndo: (run, before, limit) =>
-      Effect.sync(() => {
-        const parts = runs.get(run)?.parts ?? []
-        return parts
-          .filter((part): part is Step => part.undo && (before === undefined || compareParts(part, before) < 0))
-          .reverse()
-          .slice(0, limit)
-      }),
-
-    namedSignals: (run) =>
-      Effect.sync(() => (runs.get(run)?.named ?? []).map(({ at, by, name }) => ({ name, by, at }))),
-
-    list: (filter, before = Number.POSITIVE_INFINITY, limit) =>
-      Effect.sync(() =>
-        [...runs.values()]
-          .filter((run) => run.key < before && matches(run, filter))
-          .reverse()
-          .slice(0, limit)
-          .map(load)
-      ),
-
-    counts: (workflow, statuses, { limit = Number.POSITIVE_INFINITY, place } = {}) =>
-      Effect.sync(() => {
-        const counts: { -readonly [S in keyof Counts]: Counts[S] } = {}
-        for (const run of runs.values()) {
-          const { status } = run.standing
-          if (matches(run, { workflow, statuses, place })) counts[status] = Math.min(limit, (counts[status] ?? 0) + 1)
-        }
-        return counts
-      }),
-
-    versions: (workflow, status, after, limit) =>
-      Effect.sync(() => {
-        const page = [...runs.values()].filter(
-          (run) => run.key > after && matches(run, { workflow, statuses: [status] })
-        )
-        const byVersion = Array.groupBy(page.slice(0, limit), ({ record }) => String(record.version))
-        return Object.values(byVersion).map((some) => ({
-          version: some[0].record.version,
-          count: some.length,
-          last: some.at(-1)!.key
-        }))
-      }),
-
-    cellsAt: (run, seq) => Effect.sync(() => cellsOf(runs.get(run)?.writes.filter((write) => write.seq < seq) ?? [])),
 
     revise: (change, from) =>
       Effect.sync(() => {
@@ -546,8 +480,68 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
           })
         )
       })
-  }
+  })
+  return { ...journal, requeue: (moves) => Effect.sync(() => moves.forEach(requeue)) }
 }
+
+/**
+ * Returns the members of a journal that list or count runs, or read their history. Metrics call `counts` and `backlog` again and again, and
+ * the derived ones would load each run.
+ */
+const reading = ({
+  runs
+}: Memory): Pick<Journal, "list" | "counts" | "backlog" | "visits" | "toUndo" | "cellsAt" | "namedSignals"> => ({
+  list: (filter, before = Number.POSITIVE_INFINITY, limit) =>
+    Effect.sync(() => {
+      const page: Array<LoadedRun> = []
+      for (const run of [...runs.values()].reverse()) {
+        if (page.length >= limit) break
+        if (run.key < before && matches(run, filter)) page.push(load(run))
+      }
+      return page
+    }),
+
+  counts: (workflow, statuses, { limit = Number.POSITIVE_INFINITY, place } = {}) =>
+    Effect.sync(() => {
+      const counts: { -readonly [S in keyof Counts]: Counts[S] } = {}
+      for (const run of runs.values()) {
+        const { status } = run.standing
+        if (matches(run, { workflow, statuses, place })) counts[status] = Math.min(limit, (counts[status] ?? 0) + 1)
+      }
+      return counts
+    }),
+
+  backlog: (workflow, now) =>
+    Effect.sync(() => {
+      const times = [...runs.values()].flatMap(({ record, standing: { wakeAt } }) =>
+        record.workflow === workflow && wakeAt !== undefined && wakeAt <= now ? wakeAt : []
+      )
+      return {
+        length: Math.min(times.length, maxBacklog),
+        since: times.length === 0 ? undefined : Math.min(...times)
+      }
+    }),
+
+  visits: (run, from, limit) =>
+    Effect.sync(() => {
+      const visits = runs.get(run)?.visits ?? []
+      const first = visits.findIndex(({ seq }) => seq >= from)
+      return first < 0 ? [] : visits.slice(first, first + limit)
+    }),
+
+  toUndo: (run, before, limit) =>
+    Effect.sync(() => {
+      const parts = runs.get(run)?.parts ?? []
+      return parts
+        .filter((part): part is Step => part.undo && (before === undefined || compareParts(part, before) < 0))
+        .reverse()
+        .slice(0, limit)
+    }),
+
+  cellsAt: (run, seq) => Effect.sync(() => cellsOf(runs.get(run)?.writes.filter((write) => write.seq < seq) ?? [])),
+
+  namedSignals: (run) => Effect.sync(() => (runs.get(run)?.named ?? []).map(({ at, by, name }) => ({ name, by, at })))
+})
 
 /** Returns the message with this name and id that a run was sent; `undefined` if there is none. */
 const knownOf = ({ known }: Kept, name: string, id: string): Known | undefined =>

@@ -13,7 +13,6 @@ import { Clock, Duration, Effect, Function, Latch, Layer, Queue, RcRef, Schedule
 import { InvalidOptions } from "../../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../../core/base/numbersAndTimes.ts"
-import type { RunStatus } from "../../../core/base/status.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { type Codecs, codecProblems, encoded } from "../../journal/encodedJournal.ts"
 import {
@@ -24,14 +23,10 @@ import {
   type LoadedRun,
   type Message,
   type Move,
-  type NamedSignal,
   type NewRun,
-  type Part,
-  type Served,
-  type Step,
-  type VersionCount,
-  type Visit
+  type Served
 } from "../../journal/Journal.ts"
+import { makeJournal } from "../../journal/makeJournal.ts"
 import { limitsName } from "../../journal/names.ts"
 import { isWorkedOn, trimmedStatuses } from "../../journal/runStatus.ts"
 import { moveOf, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
@@ -39,23 +34,19 @@ import type { PostgresOptions } from "../journalOptions.ts"
 import { Batches } from "./Batches.ts"
 import { ClockCheck } from "./ClockCheck.ts"
 import { ask, askOnce, askWithin, isTooLong, ownPool, type Pool } from "./connection.ts"
-import { countQuery, listKeys } from "./list.ts"
-import { canBeKept, checkTexts, explainLong, identifier, schemaProblems } from "./names.ts"
+import { canBeKept, checkTexts, explainLong, schemaProblems } from "./names.ts"
 import { PostgresOwner } from "./Owner.ts"
+import { loadRuns, reading } from "./reading.ts"
 import {
   type CreatedRow,
   fromChange,
   fromNewRun,
   isAddition,
-  type PartRow,
-  type RunRow,
   type SentRow,
   sizeOfChange,
   sizeOfRun,
   toCommitted,
   toCreated,
-  toPart,
-  toRun,
   type WrittenRow
 } from "./rows.ts"
 import { keepSession, Session } from "./Session.ts"
@@ -87,7 +78,6 @@ const make = (
     const client = yield* ownPool(program)
     let format = yield* prepare(client, schema, false)
     let sql = statementsOf(schema, format)
-    const tables = identifier(schema)
     const ownTime = new ClockCheck(yield* Clock.Clock)
     const origin = crypto.randomUUID()
 
@@ -201,14 +191,7 @@ const make = (
     let marks = 0
     const newMark = () => `${origin} ${++marks}`
 
-    const load = (
-      keys: ReadonlyArray<number>,
-      withInbox = false
-    ): Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable> =>
-      Effect.map(ask<RunRow>(client, sql.load, keys, withInbox), (rows) => {
-        const runs = new Map(rows.map((row) => [row.key, toRun(row)]))
-        return keys.flatMap((key) => runs.get(key) ?? [])
-      })
+    const load = (keys: ReadonlyArray<number>, withInbox = false) => loadRuns(client, sql, keys, withInbox)
 
     /** Moves runs to other queues. A run stays where it is if its new queue is too long for an index. */
     const requeue = (moves: ReadonlyArray<Move>): Effect.Effect<void, JournalUnavailable> =>
@@ -266,7 +249,9 @@ const make = (
       idleTimeToLive: "10 seconds"
     })
 
-    const journal: Journal = {
+    const journal: Journal = makeJournal({
+      ...reading(client, schema, () => sql),
+
       create: (run) => {
         const tags = Object.entries(run.tags).map(([name, text]) => [`tag '${name}'`, text] as const)
         const texts = [["id", run.id] as const, ...tags]
@@ -339,12 +324,6 @@ const make = (
           })
         }),
 
-      backlog: (workflow, now) =>
-        Effect.map(ask<{ length: number; since: number | null }>(client, sql.backlog, workflow, now), ([row]) => ({
-          length: row!.length,
-          since: row!.since ?? undefined
-        })),
-
       send: ({ id, workflow }, { by, id: messageId = crypto.randomUUID(), ...message }) => {
         const { at, kind, name, payload } = message
         const given = [workflow, id, messageId, kind, name, payload, at, ...(by === undefined ? [] : [by])]
@@ -378,8 +357,7 @@ const make = (
       withdraw: (run, n) => Effect.map(ask(client, sql.withdraw, run, n), ({ length }) => length === 1),
 
       // A transaction gets the number of a message before it ends, so a later message may have a lower number. Messages are found by their
-      // runs.
-      lastMessage: Effect.succeed(0),
+      // runs, and this backend has no `lastMessage`.
       messagesSince: (n) =>
         Effect.suspend(() =>
           member.n === null
@@ -393,53 +371,7 @@ const make = (
           : Effect.succeed(true)
       ),
 
-      find: (workflow, id) =>
-        Effect.gen(function* () {
-          if (!canBeKept(id)) return undefined
-          const found = yield* ask<{ n: number }>(client, sql.key, workflow, id)
-          return (yield* load(found.map(({ n }) => n)))[0]
-        }),
-
       awaitEnd: (run) => Effect.scoped(Effect.andThen(RcRef.get(listening), ends.wait(run, endChecks.add(run)))),
-
-      stamps: (runs) =>
-        Effect.map(
-          ask<{ n: number; stamp: string }>(client, sql.stamps, runs),
-          (rows) => new Map(rows.map(({ n, stamp }) => [n, stamp]))
-        ),
-
-      visits: (run, from, limit) => ask<Visit>(client, sql.visits, run, from, limit),
-      firstVisit: (run, places, from) =>
-        Effect.map(ask<Visit>(client, sql.firstVisit, run, places, from), ([visit]) => visit),
-      namedSignals: (run) => ask<NamedSignal>(client, sql.namedSignals, run),
-      past: (run) =>
-        Effect.all({
-          parts: Effect.map(ask<PartRow<Part>>(client, sql.done, run), (rows) => rows.map(toPart)),
-          signals: ask<Message>(client, sql.taken, run)
-        }),
-      toUndo: (run, before, limit) =>
-        Effect.map(
-          ask<PartRow<Step>>(client, sql.toUndo, run, before?.seq ?? afterAll, before?.n ?? afterAll, limit),
-          (rows) => rows.map(toPart)
-        ),
-
-      list: (filter, before, limit) =>
-        [filter.idPrefix ?? "", ...Object.values(filter.tags ?? {})].every(canBeKept)
-          ? Effect.flatMap(listKeys(client, tables, filter, before, limit), load)
-          : Effect.succeed([]),
-
-      counts: (workflow, statuses, options = {}) =>
-        statuses.length === 0
-          ? Effect.succeed({})
-          : Effect.map(
-              ask<{ status: RunStatus; count: number }>(client, ...countQuery(tables, workflow, statuses, options)),
-              (rows) => Object.fromEntries(rows.map(({ count, status }) => [status, count]))
-            ),
-
-      versions: (workflow, status, after, limit) =>
-        ask<VersionCount>(client, sql.versions, workflow, status, after, limit),
-      cellsAt: (run, seq) =>
-        Effect.map(ask<{ cells: LoadedRun["cells"] }>(client, sql.cells, run, seq), ([row]) => row!.cells),
 
       revise: (change, expected) => {
         const given = numbered([{ ...fromChange(change, newMark()), expected }])
@@ -476,7 +408,7 @@ const make = (
           owners.add(owner)
           yield* Effect.addFinalizer(() => Effect.sync(() => owners.delete(owner)))
         })
-    }
+    })
     return codec === undefined ? journal : encoded(journal, codec)
   })
 
@@ -518,9 +450,6 @@ const isLeftDue = ({ standing }: Change): boolean => standing?.wakeAt !== undefi
 
 /** Returns a list as JSON for the server. Each item has its number. */
 const numbered = (all: ReadonlyArray<object>): string => JSON.stringify(all.map((one, i) => ({ i, ...one })))
-
-/** Number above all numbers of visits. */
-const afterAll = 2 ** 31 - 1
 
 /** Returns the supported workflows and versions as two columns. */
 const pairs = (served: Served): readonly [ReadonlyArray<string>, ReadonlyArray<number>] => {

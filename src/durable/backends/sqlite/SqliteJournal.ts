@@ -18,7 +18,7 @@ import { periodProblems } from "../../../core/base/numbersAndTimes.ts"
 import { isEnded } from "../../../core/base/status.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { areAlike, type Codecs, codecProblems, encoded } from "../../journal/encodedJournal.ts"
-import { type Counts, Journal } from "../../journal/Journal.ts"
+import { Journal } from "../../journal/Journal.ts"
 import { isWorkedOn } from "../../journal/runStatus.ts"
 import type { SqliteOptions } from "../journalOptions.ts"
 import { attempt } from "./connection.ts"
@@ -26,6 +26,7 @@ import { Database } from "./Database.ts"
 import { filenameProblems, realPath } from "./fileProblems.ts"
 import { SqliteOwner } from "./Owner.ts"
 import { Runs } from "./Runs.ts"
+import { reading } from "./reading.ts"
 import { transactionIn } from "./sqlClient.ts"
 
 export type { Codec } from "../../journal/encodedJournal.ts"
@@ -107,6 +108,8 @@ const make = (
       })
 
     const journal: Journal = {
+      ...reading(database, runs),
+
       create: (run) =>
         join(
           (runs) => runs.start({ ...run, wakeAt: run.wakeAt ?? run.startedAt }, false),
@@ -162,7 +165,6 @@ const make = (
       requeue: (moves) => database.write(() => runs.requeue(moves)),
 
       nextDue: (served) => database.read(() => runs.nextDue(served)),
-      backlog: (workflow, now) => database.read(() => runs.backlog(workflow, now)),
       send: ({ id, workflow }, message) =>
         join(
           (runs) => {
@@ -178,11 +180,6 @@ const make = (
       lastMessage: database.read(() => runs.lastMessage()),
       messagesSince: (n) => database.read(() => (turns.held === undefined ? [] : runs.messagesSince(n))),
       hasWorkers: database.read(() => turns.hasOwner),
-      find: (workflow, id) =>
-        database.read(() => {
-          const run = runs.find(workflow, id)
-          return run && runs.load(run)
-        }),
       awaitEnd: (run) =>
         Effect.andThen(
           RcRef.get(listening),
@@ -195,34 +192,6 @@ const make = (
             )
           )
         ).pipe(Effect.scoped),
-      stamps: (keys) => database.read(() => runs.stamps(keys)),
-      visits: (run, from, limit) => database.read(() => runs.visits(run, from, limit)),
-      firstVisit: (run, places, from) => database.read(() => runs.firstVisit(run, places, from)),
-      namedSignals: (run) => database.read(() => runs.namedSignals(run)),
-      past: (run) => database.read(() => runs.past(run)),
-      toUndo: (run, before, limit) => database.read(() => runs.toUndo(run, before, limit)),
-      list: (filter, before, limit) =>
-        database.read(() => runs.list(filter, before ?? Number.POSITIVE_INFINITY, limit)),
-      counts: (workflow, statuses, { limit = Number.POSITIVE_INFINITY, place } = {}) =>
-        Effect.gen(function* () {
-          const counts: { -readonly [S in keyof Counts]: Counts[S] } = {}
-          for (let rest = statuses.map((status) => ({ status, before: Number.POSITIVE_INFINITY })); rest.length > 0; ) {
-            const pages = yield* database.read(() =>
-              rest.map(({ before, status }) => {
-                const most = Math.min(countedAtOnce, limit - (counts[status] ?? 0))
-                return { status, most, ...runs.count(workflow, status, place, before, most) }
-              })
-            )
-            for (const { count, status } of pages) if (count > 0) counts[status] = (counts[status] ?? 0) + count
-            rest = pages.flatMap(({ count, last, most, status }) =>
-              count === most && counts[status]! < limit ? [{ status, before: last }] : []
-            )
-            if (rest.length > 0) yield* Effect.yieldNow
-          }
-          return counts
-        }),
-      versions: (workflow, status, after, limit) => database.read(() => runs.versions(workflow, status, after, limit)),
-      cellsAt: (run, seq) => database.read(() => runs.cells(run, seq)),
       revise: (change, from) =>
         join(
           (runs) => runs.revise(change, from),
@@ -248,9 +217,6 @@ const make = (
     }
     return codec === undefined ? journal : encoded(journal, codec)
   })
-
-/** Number of runs that are counted at once, as counting blocks the event loop. */
-const countedAtOnce = 10_000
 
 /** Time between two checks for changes without a notification, in milliseconds. */
 const lookEvery = 30_000

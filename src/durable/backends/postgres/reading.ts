@@ -1,0 +1,117 @@
+/** Members of a journal in a server that read runs and their history. They do not depend on the runs that this process owns. */
+import { Effect } from "effect"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import type { RunStatus } from "../../../core/base/status.ts"
+import type {
+  Journal,
+  LoadedRun,
+  Message,
+  NamedSignal,
+  Part,
+  Step,
+  VersionCount,
+  Visit
+} from "../../journal/Journal.ts"
+import { ask, type Pool } from "./connection.ts"
+import { countQuery, listKeys } from "./list.ts"
+import { canBeKept, identifier } from "./names.ts"
+import { type PartRow, type RunRow, toPart, toRun } from "./rows.ts"
+import type { Statements } from "./statements.ts"
+
+type Reading = Pick<
+  Journal,
+  | "find"
+  | "list"
+  | "visits"
+  | "toUndo"
+  | "cellsAt"
+  | "counts"
+  | "versions"
+  | "backlog"
+  | "firstVisit"
+  | "namedSignals"
+  | "stamps"
+  | "past"
+>
+
+/** Number above all numbers of visits. */
+const afterAll = 2 ** 31 - 1
+
+/** Returns the runs with these keys, in the order of the keys. */
+export const loadRuns = (
+  client: Pool,
+  sql: Statements,
+  keys: ReadonlyArray<number>,
+  withInbox = false
+): Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable> =>
+  Effect.map(ask<RunRow>(client, sql.load, keys, withInbox), (rows) => {
+    const runs = new Map(rows.map((row) => [row.key, toRun(row)]))
+    return keys.flatMap((key) => runs.get(key) ?? [])
+  })
+
+/** Returns the members that read. `sql` returns the statements for the present format, which an upgrade changes. */
+export const reading = (client: Pool, schema: string, sql: () => Statements): Reading => {
+  const tables = identifier(schema)
+  return {
+    find: (workflow, id) =>
+      Effect.gen(function* () {
+        if (!canBeKept(id)) return undefined
+        const found = yield* ask<{ n: number }>(client, sql().key, workflow, id)
+        return (yield* loadRuns(
+          client,
+          sql(),
+          found.map(({ n }) => n)
+        ))[0]
+      }),
+
+    list: (filter, before, limit) =>
+      [filter.idPrefix ?? "", ...Object.values(filter.tags ?? {})].every(canBeKept)
+        ? Effect.flatMap(listKeys(client, tables, filter, before, limit), (keys) => loadRuns(client, sql(), keys))
+        : Effect.succeed([]),
+
+    visits: (run, from, limit) => ask<Visit>(client, sql().visits, run, from, limit),
+
+    toUndo: (run, before, limit) =>
+      Effect.map(
+        ask<PartRow<Step>>(client, sql().toUndo, run, before?.seq ?? afterAll, before?.n ?? afterAll, limit),
+        (rows) => rows.map(toPart)
+      ),
+
+    cellsAt: (run, seq) =>
+      Effect.map(ask<{ cells: LoadedRun["cells"] }>(client, sql().cells, run, seq), ([row]) => row!.cells),
+
+    counts: (workflow, statuses, options = {}) =>
+      statuses.length === 0
+        ? Effect.succeed({})
+        : Effect.map(
+            ask<{ status: RunStatus; count: number }>(client, ...countQuery(tables, workflow, statuses, options)),
+            (rows) => Object.fromEntries(rows.map(({ count, status }) => [status, count]))
+          ),
+
+    versions: (workflow, status, after, limit) =>
+      ask<VersionCount>(client, sql().versions, workflow, status, after, limit),
+
+    backlog: (workflow, now) =>
+      Effect.map(ask<{ length: number; since: number | null }>(client, sql().backlog, workflow, now), ([row]) => ({
+        length: row!.length,
+        since: row!.since ?? undefined
+      })),
+
+    firstVisit: (run, places, from) =>
+      Effect.map(ask<Visit>(client, sql().firstVisit, run, places, from), ([visit]) => visit),
+
+    namedSignals: (run) => ask<NamedSignal>(client, sql().namedSignals, run),
+
+    stamps: (runs) =>
+      Effect.map(
+        ask<{ n: number; stamp: string }>(client, sql().stamps, runs),
+        (rows) => new Map(rows.map(({ n, stamp }) => [n, stamp]))
+      ),
+
+    past: (run) =>
+      Effect.all({
+        parts: Effect.map(ask<PartRow<Part>>(client, sql().done, run), (rows) => rows.map(toPart)),
+        signals: ask<Message>(client, sql().taken, run)
+      })
+  }
+}
