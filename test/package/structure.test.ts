@@ -1,0 +1,154 @@
+/** Structure of the sources: the order of their folders, the size of their classes, and the rules that have one file each. */
+import { globSync, readdirSync, readFileSync } from "node:fs"
+import { dirname, join } from "node:path"
+import ts from "typescript59"
+import { describe, expect, it } from "vitest"
+
+const root = join(import.meta.dirname, "../../src")
+
+const files = globSync("**/*.ts", { cwd: root }).map((path) =>
+  ts.createSourceFile(path, readFileSync(join(root, path), "utf8"), ts.ScriptTarget.ES2023, true)
+)
+
+const nodesOf = (top: ts.Node): ReadonlyArray<ts.Node> => {
+  const all: Array<ts.Node> = []
+  const visit = (node: ts.Node): void => {
+    all.push(node)
+    ts.forEachChild(node, visit)
+  }
+  visit(top)
+  return all
+}
+
+const nodes = files.flatMap(nodesOf)
+const pathOf = (node: ts.Node) => node.getSourceFile().fileName
+const filesWith = (isFound: (node: ts.Node) => boolean) => [...new Set(nodes.filter(isFound).map(pathOf))].sort()
+
+describe("folders", () => {
+  /** Each row imports only itself and earlier rows. A file belongs to the longest path that it begins with. */
+  const rows = [
+    ["core/base/"],
+    ["core/types/"],
+    ["core/graph/"],
+    ["core/engine/"],
+    ["core/builder/"],
+    ["core/"],
+    ["observe/history/"],
+    ["observe/", "guard/"],
+    ["durable/journal/"],
+    ["durable/backends/"],
+    ["durable/encoding/"],
+    ["durable/versions/"],
+    ["durable/worker/"],
+    ["durable/client/"],
+    ["durable/"],
+    ["scheduler/"],
+    ["testing/"],
+    ["operate/http/", "operate/deploy/"],
+    ["operate/page/"],
+    ["operate/cli/"],
+    ["index.ts", "types.ts", "deprecated.ts"]
+  ]
+  const longestFirst = rows
+    .flatMap((paths, row) => paths.map((path) => ({ path, row })))
+    .sort((one, other) => other.path.length - one.path.length)
+  const rowOf = (file: string) => longestFirst.find(({ path }) => file.startsWith(path))?.row ?? Number.NaN
+  const imports = files.flatMap(({ fileName: from, text }) =>
+    ts
+      .preProcessFile(text)
+      .importedFiles.filter(({ fileName }) => fileName.startsWith("."))
+      .map(({ fileName }) => ({ from, to: join(dirname(from), fileName) }))
+  )
+
+  it("are few", () => {
+    expect(readdirSync(root).length).toBeLessThanOrEqual(11)
+  })
+
+  it("import only earlier ones, also for types", () => {
+    expect(imports.length).toBeGreaterThan(1500)
+    expect(imports.filter(({ from, to }) => !(rowOf(to) <= rowOf(from)))).toEqual([])
+  })
+
+  it("leave the choice of a journal to the program", () => {
+    const isBackend = (path: string) => path.startsWith("durable/backends/")
+    const inDurable = imports.filter(({ from }) => from.startsWith("durable/") && !isBackend(from))
+    expect(inDurable.filter(({ to }) => isBackend(to))).toEqual([])
+  })
+})
+
+describe("classes, and functions with inner functions", () => {
+  const ofClass = (node: ts.ClassLikeDeclaration) => ({
+    name: `${pathOf(node)} ${node.name?.text}`,
+    members: node.members.filter((member) => !ts.isConstructorDeclaration(member)).length,
+    mutable: node.members.filter(
+      (member) => ts.isPropertyDeclaration(member) && !(ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Readonly)
+    ).length
+  })
+  const ofBody = (body: ts.Block) => {
+    const declared = body.statements.filter(ts.isVariableStatement).flatMap((one) => one.declarationList.declarations)
+    const mutable = declared.filter(({ parent }) => parent.flags & ts.NodeFlags.Let).length
+    const inner = declared.filter(({ initializer }) => initializer && ts.isFunctionLike(initializer))
+    const { line } = body.getSourceFile().getLineAndCharacterOfPosition(body.pos)
+    const members = mutable + inner.length + body.statements.filter(ts.isFunctionDeclaration).length
+    return { name: `${pathOf(body)}:${line + 1}`, members, mutable }
+  }
+
+  it("have at most 40 members, and 10 that change", () => {
+    const all = nodes.flatMap((node) =>
+      ts.isClassLike(node) ? ofClass(node) : ts.isBlock(node) && ts.isFunctionLike(node.parent) ? ofBody(node) : []
+    )
+    const large = all.filter(({ members, mutable }) => members > 40 || mutable > 10)
+    const exceptions = ["core/engine/split/branches.ts FanOut", "durable/backends/sqlite/Runs.ts Runs"]
+    expect(large.map(({ name }) => name).sort(), JSON.stringify(large)).toEqual(exceptions)
+  })
+})
+
+describe("names", () => {
+  it("are not those that the glossary has replaced", () => {
+    const replaced = new Set(
+      [
+        "Driver Drivers DueRuns OwnedRun handOver Standing standingOf Life Lives Notes visitNotes endings",
+        "Ear hearing ears fleeting Fan lasting throwAway isKept mostSignals longestBacklog usualPriority"
+      ].flatMap((line) => line.split(" "))
+    )
+    expect(filesWith((node) => ts.isIdentifier(node) && replaced.has(node.text))).toEqual([])
+  })
+
+  it("that are public or stored stay only there", () => {
+    const declaring = (name: string) =>
+      filesWith((node) => ts.isDeclarationStatement(node) && node.name?.text === name).concat(
+        filesWith((node) => (ts.isClassElement(node) || ts.isTypeElement(node)) && node.name?.getText() === name)
+      )
+    expect(declaring("Refusal")).toEqual(["core/types/Places.ts"])
+    expect(declaring("Cells")).toEqual(["core/types/Table.ts"])
+    expect(declaring("hears")).toEqual(["durable/worker/maintenance/waking.ts"])
+    expect(declaring("putOff").filter((path) => !/^durable\/(journal|backends)\//.test(path))).toEqual([])
+    expect(declaring("Step")).toEqual([
+      "core/builder/Implementation.ts",
+      "durable/journal/Journal.ts",
+      "testing/deprecated.ts"
+    ])
+    expect(declaring("Part")).toEqual(["durable/journal/Journal.ts"])
+    expect([...declaring("Owner"), ...declaring("Given")]).toEqual([])
+  })
+})
+
+describe("one file", () => {
+  const isRead = (node: ts.Node, name: RegExp) => ts.isPropertyAccessExpression(node) && name.test(node.getText())
+
+  it("knows the formats of runs", () => {
+    const isFormat = (node: ts.Expression) => /^(\w+\.)*format$/.test(node.getText())
+    const comparing = filesWith(
+      (node) => ts.isBinaryExpression(node) && isFormat(node.left) && ts.isNumericLiteral(node.right)
+    )
+    // Journals compare the formats of their tables.
+    expect(comparing.filter((path) => !/^(durable\/(backends|journal)|operate\/cli)\//.test(path))).toEqual([])
+  })
+
+  it("reads the inner parts of Effect", () => {
+    const isInner = (node: ts.Node) =>
+      isRead(node, /\.(cache|currentDispatcher)$|scope!?\.state$/) ||
+      (ts.isStringLiteral(node) && node.text.startsWith("~effect/"))
+    expect(filesWith(isInner)).toEqual(["core/engine/effectInternals.ts"])
+  })
+})
