@@ -1,6 +1,6 @@
 /** Contexts: the single argument of each function of a handler. */
 import type { Cause, DateTime, Duration, Effect } from "effect"
-import type { EventKey } from "./Keys.ts"
+import type { AnyEventKey } from "./AnyKey.ts"
 import type { Unchecked } from "./Problem.ts"
 import type { Store } from "./Store.ts"
 import type {
@@ -54,7 +54,7 @@ export interface BranchContext<D extends AnyDefinition, N extends AnyState<D>> e
 }
 
 /** `emit` of a handler: a function for each event that its definition declares. */
-export type Emit<D extends AnyDefinition, Names extends EventKey<D>> = {
+export type Emit<D extends AnyDefinition, Names extends AnyEventKey<D>> = {
   readonly [N in Names]: (payload: OwnEventPayload<D, N & string>) => Effect.Effect<void>
 }
 

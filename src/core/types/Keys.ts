@@ -2,15 +2,15 @@
  * Names as keys of the records that declare them. A mapped type over such keys keeps their declarations, so that an editor can find and
  * rename the names. A name that was declared as a text has no such key, and is accepted, too.
  */
-import type { AnyDefinition, DefinitionTypes, ExitName, SignalName, StateName } from "./Table.ts"
+import type { AnyDefinition, DefinitionTypes, ExitName, OwnEventName, SignalName, StateName } from "./Table.ts"
 
 type Written<D extends AnyDefinition> = D[typeof DefinitionTypes]["written"]
 
 /** Name of a state or an exit. */
-export type PlaceKey<D extends AnyDefinition> = keyof Written<D>["places"]
+export type PlaceKey<D extends AnyDefinition> = keyof Written<D>["places"] | StateName<D> | ExitName<D>
 
 /** Name of an event. */
-export type EventKey<D extends AnyDefinition> = keyof Written<D>["events"]
+export type EventKey<D extends AnyDefinition> = keyof Written<D>["events"] | OwnEventName<D>
 
 /** Keys of a record with an entry for each state. The type accepts every record. */
 export type StateKeys<D extends AnyDefinition> = KeysOf<D, "places", StateName<D>>

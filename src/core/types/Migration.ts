@@ -4,8 +4,9 @@
  */
 import type { Effect } from "effect"
 import type { GreaterThan } from "type-fest"
+import type { AnyPlaceKey } from "./AnyKey.ts"
 import type { CompensationContext } from "./Context.ts"
-import type { PlaceKey, StateKeys } from "./Keys.ts"
+import type { StateKeys } from "./Keys.ts"
 import type { NameOf } from "./Name.ts"
 import type { CheckedOptions, Misnamed, MisnamedProblem, Problem } from "./Problem.ts"
 import type { ValueIn } from "./Store.ts"
@@ -128,7 +129,7 @@ export interface ArrivalContext<New extends AnyDefinition, Payload> {
 }
 
 /** Functions that make a transition to any place. The transition takes effect at once. */
-type Arrivals<New extends AnyDefinition, Names extends PlaceKey<New>> = {
+type Arrivals<New extends AnyDefinition, Names extends AnyPlaceKey<New>> = {
   readonly [N in Names]: (...payload: Parameters<To<New, N & string>>) => Transition<New, N & string>
 }
 

@@ -1,7 +1,7 @@
 /** Options for the start of a run, and their effects on its type. */
 import type { Duration } from "effect"
 import type { RunIdInUse, RunTimeout } from "../base/Errors.ts"
-import type { PlaceKey } from "./Keys.ts"
+import type { AnyPlaceKey } from "./AnyKey.ts"
 import type { AnyDefinition, EntryName, Payload, StateName } from "./Table.ts"
 
 /**
@@ -63,7 +63,7 @@ export type OneState<D extends AnyDefinition, Names extends StateName<D>> = {
 }[Names]
 
 /** Payloads by state. */
-export type Payloads<D extends AnyDefinition, Names extends PlaceKey<D>> = {
+export type Payloads<D extends AnyDefinition, Names extends AnyPlaceKey<D>> = {
   readonly [N in Names]: Payload<D, N & string>
 }
 

@@ -1,6 +1,6 @@
 import type { DateTime, Duration } from "effect"
 import type { IsAny, IsEqual } from "type-fest"
-import type { PlaceKey } from "./Keys.ts"
+import type { AnyPlaceKey } from "./AnyKey.ts"
 import type { AnyDefinition, DefinitionTypes, Payload, TargetName, WorkflowName } from "./Table.ts"
 
 /**
@@ -50,7 +50,7 @@ export interface ToVoid<out Made> extends OfNothing<Made> {
  *
  * The names are a parameter of this alias. An error about any other target then prints the names and nothing else.
  */
-export type Targets<D extends AnyDefinition, Names extends PlaceKey<D>> = {
+export type Targets<D extends AnyDefinition, Names extends AnyPlaceKey<D>> = {
   readonly [Target in Names]: To<D, Target & string>
 }
 
@@ -60,7 +60,7 @@ export type SignalTargets<D extends AnyDefinition, Names extends string, Reply> 
   : AnsweringTargets<D, Names, Reply>
 
 /** As `Targets`, for a signal with a reply. */
-export type AnsweringTargets<D extends AnyDefinition, Names extends PlaceKey<D>, Reply> = {
+export type AnsweringTargets<D extends AnyDefinition, Names extends AnyPlaceKey<D>, Reply> = {
   readonly [Target in Names]: Make<Payload<D, Target & string>, Unanswered<D, Target & string, Reply>>
 }
 
