@@ -89,10 +89,14 @@ export const call: {
     callee: D,
     input: (context: Context) => Input<D>
   ): (context: Context) => Effect.Effect<Outcome<D>, Failure<D>, ServiceOf<D>>
-  <D extends AnyDefinition, Context extends CallerContext, Cases extends ExitFunctions<D, Context>>(
+  <
+    D extends AnyDefinition,
+    Context = CallerContext,
+    Cases extends ExitFunctions<D, Context> = ExitFunctions<D, Context>
+  >(
     callee: D,
     input: (context: Context) => Input<D>,
-    exits: Cases & CheckedExitFunctions<D, Cases>
+    exits: UnlessInBranch<Context, Cases & CheckedExitFunctions<D, Cases>>
   ): (
     context: Context
   ) => Effect.Effect<
@@ -106,6 +110,17 @@ export const call: {
   // The engine never calls this function. Its types describe the result of the callee.
   return Object.assign(() => Effect.die(new Error(misplaced)), { [Calls]: work }) as never
 }
+
+/**
+ * `Exits`, or a message if the context is that of a branch. A constraint of `Context` would cause further errors in the other arguments.
+ * The first condition lets the compiler infer from `Exits`. The index lets it use the constraint of a generic context.
+ */
+type UnlessInBranch<Context, Exits> = [Context] extends [CallerContext]
+  ? Exits
+  : {
+      readonly branch: Problem<"in a branch, 'call' takes two arguments: pass options to 'split' or 'forEach', and read exits in 'join'">
+      readonly other: Exits
+    }[Context extends { readonly attempt: number; readonly to?: undefined } ? "branch" : "other"]
 
 const misplaced = "`Workflow.call` was called as a function: pass it to `implement`, `task`, `split` or `forEach`"
 

@@ -2,6 +2,12 @@
 import type { Duration } from "effect"
 import type { Codec } from "../journal/encodedJournal.ts"
 
+// The absent functions tell a list from a codec. Without them, the compiler does not name the function that a codec lacks.
+type CodecList = readonly [Codec, ...ReadonlyArray<Codec>] & {
+  readonly encode?: undefined
+  readonly decode?: undefined
+}
+
 /** Options for the storage of runs in PostgreSQL, and for their recovery. */
 export interface PostgresOptions {
   /**
@@ -20,7 +26,7 @@ export interface PostgresOptions {
    * can read the server can read this data. Names, ids and tags are never encoded, as runs are found by them. With a list of codecs, the
    * journal can read what each of them has written.
    */
-  readonly codec?: Codec | readonly [Codec, ...ReadonlyArray<Codec>] | undefined
+  readonly codec?: Codec | CodecList | undefined
 }
 
 /** Options for the storage of runs in a file, and for their recovery. */
@@ -38,5 +44,5 @@ export interface SqliteOptions {
    * can read the file can read this data. Names, ids and tags are never encoded, as runs are found by them. With a list of codecs, the
    * journal can read what each of them has written.
    */
-  readonly codec?: Codec | readonly [Codec, ...ReadonlyArray<Codec>] | undefined
+  readonly codec?: Codec | CodecList | undefined
 }

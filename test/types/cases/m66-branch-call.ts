@@ -51,3 +51,13 @@ export const wrongPayload = both.join(
 declare const others: Layer.Layer<Exclude<Layer.Services<typeof purchaseLayer>, Payment>>
 const alone = Workflow.call(Payment, (sum: number) => ({ sum }))(1)
 export const noLayer = Effect.runPromise(Effect.provide(alone, others)) // expect: 'Payment'
+
+// Options belong to the split or the forEach, and only a state has functions for exits.
+export const misplacedOptions = Purchase.forEach(
+  "Pay",
+  twice,
+  Workflow.call(Payment, ({ item }) => ({ sum: item }), { concurrency: 2 }) // expect: 'two arguments', "'forEach'"
+)
+export const optionsOfABranch = Purchase.split("Pay", {
+  one: Workflow.call(Payment, ({ payload }) => ({ sum: payload }), { concurrency: 2 }) // expect: 'two arguments', "'split'"
+})
