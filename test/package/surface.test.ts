@@ -1,0 +1,83 @@
+/** Every public name is a promise. `public-names.txt` lists them, and is edited by hand: it is not a snapshot. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, it } from "@effect/vitest"
+import ts from "typescript59"
+import manifest from "../../package.json" with { type: "json" }
+import { errorsOf, membersOf, type PublicName, publicNames } from "./surface.ts"
+
+describe("the list of public names", () => {
+  const { Class, Enum, Function, Type, Variable } = ts.SymbolFlags
+  const journal = publicNames.find(({ entry, name }) => entry === "sluice/durable" && name === "Journal")!
+  const present = new Set([
+    ...Object.keys(manifest.bin).map((name) => `bin ${name} command`),
+    ...publicNames.flatMap(({ entry, name, symbol, isTypeOnly }) => [
+      ...(symbol.flags & Type ? [`${entry} ${name} type`] : []),
+      // A program can write `typeof` before a value that `export type` exports, but cannot use the value.
+      ...(symbol.flags & (Class | Enum | Function | Variable)
+        ? [`${entry} ${name} ${isTypeOnly ? "typeof" : "value"}`]
+        : [])
+    ]),
+    ...membersOf(journal).map((member) => `sluice/durable Journal.${member} member`)
+  ])
+  const listed = readFileSync(join(import.meta.dirname, "public-names.txt"), "utf8")
+    .trimEnd()
+    .split("\n")
+
+  it("has lost no name", () => {
+    expect(
+      listed.filter((line) => !present.has(line)),
+      "A promise is broken: programs may use these names. Export them again, as @deprecated aliases if they were replaced"
+    ).toEqual([])
+  })
+
+  it("has every name that the package exports", () => {
+    const known = new Set(listed)
+    expect(
+      [...present].filter((line) => !known.has(line)).sort(),
+      "These names would be public for good. Stop exporting them, or add these lines to test/package/public-names.txt"
+    ).toEqual([])
+  })
+
+  it("is sorted, and has each line once", () => {
+    expect(listed).toEqual([...new Set(listed)].sort())
+  })
+})
+
+describe("each public type that takes a definition", () => {
+  const definitions = {
+    ".state": `.signal("Approval", Schema.String).event("Progress", Schema.Int)
+      .state("Charge", Schema.Int, ["Declined"]).exit("Declined", Schema.String)`,
+    ".places": `.signals({ Approval: { payload: Schema.String } }).events({ Progress: { payload: Schema.Int } })
+      .places({ Charge: { payload: Schema.Int, to: { Declined: true } }, Declined: { payload: Schema.String } })`
+  }
+
+  const parametersOf = ({ symbol }: PublicName): ReadonlyArray<ts.TypeParameterDeclaration> =>
+    symbol.declarations?.find((node) => ts.isTypeAliasDeclaration(node) || ts.isInterfaceDeclaration(node))
+      ?.typeParameters ?? []
+
+  /** Returns what a user would write for a parameter. `never` is for parameters that are neither a definition nor a name. */
+  const argumentFor = ({ constraint }: ts.TypeParameterDeclaration): string => {
+    const text = constraint?.getText() ?? ""
+    if (text.endsWith("AnyDefinition")) return "typeof Shop"
+    if (/Exit\w*</.test(text)) return '"Declined"'
+    if (/Signal\w*</.test(text)) return '"Approval"'
+    if (/Event\w*</.test(text)) return '"Progress"'
+    return /^string$|<(D|Old|New|Callee)>/.test(text) ? '"Charge"' : "never"
+  }
+
+  const types = publicNames
+    .map((type) => `import("${type.entry}").${type.name}<${parametersOf(type).map(argumentFor).join(", ")}>`)
+    .filter((type) => type.includes("typeof Shop"))
+
+  it.each(Object.entries(definitions))("accepts one made with %s, and its names", (_, declarations) => {
+    expect(types).toContain('import("sluice").Workflow.Targets<typeof Shop, "Charge">')
+    const program = [
+      'import { Schema } from "effect"',
+      'import { Workflow } from "sluice"',
+      `class Shop extends Workflow.define("Shop")${declarations}.start("Charge") {}`,
+      ...types.map((type, index) => `type T${index} = ${type}`)
+    ]
+    expect(errorsOf(program.join("\n"))).toEqual([])
+  })
+})
