@@ -1,11 +1,12 @@
 /** Handle of a forked run: it watches the run, waits for it and ends it. */
 import { Effect, type Exit, Fiber, type Scope, Stream } from "effect"
 import { type NotWaiting, RunNotFound } from "../base/Errors.ts"
+import { noteAwaiting } from "../engine/effectInternals.ts"
 import type { Machine, Node } from "../engine/model.ts"
 import { Run, type RunSettings } from "../engine/run/Run.ts"
 import { deliver, isListed } from "../engine/run/signalDelivery.ts"
 import { start as startRun } from "../engine/run/start.ts"
-import { noteAwaiting, reportUnawaited } from "../engine/run/unhandledFailures.ts"
+import { reportUnawaited } from "../engine/run/unhandledFailures.ts"
 import { EventLog } from "../engine/watch/EventLog.ts"
 import { watchOf } from "../engine/watch/Observation.ts"
 import type { RunEvent } from "../types/Event.ts"

@@ -1,5 +1,5 @@
 /**
- * Inner parts of Effect that the engine reads for speed. They are in Effect's types, but not in its guides. So a new version of Effect
+ * Inner parts of Effect on which the engine relies. They are in Effect's types, but not in its guides. So a new version of Effect
  * has to be checked against this file alone.
  */
 import { Exit, type Fiber, type Scheduler, type Scope } from "effect"
@@ -25,3 +25,20 @@ export const isTraced = ({ cache }: AnyFiber): boolean => cache.tracer !== undef
 export const schedulerOf = (fiber: AnyFiber): Scheduler.Scheduler => fiber.cache.scheduler
 
 export const dispatcherOf = (fiber: AnyFiber): Scheduler.SchedulerDispatcher => fiber.currentDispatcher
+
+/**
+ * Keeps the later observers of a fiber in `awaiting`, for as long as they wait. `Fiber.await` and `Fiber.join` wait through the public
+ * `addObserver`, but Effect has no public way to count the observers.
+ */
+export const noteAwaiting = (fiber: AnyFiber, awaiting: Set<unknown>): void => {
+  const addObserver = fiber.addObserver.bind(fiber)
+  const noted: typeof fiber.addObserver = (observe) => {
+    awaiting.add(observe)
+    const remove = addObserver(observe)
+    return () => {
+      awaiting.delete(observe)
+      remove()
+    }
+  }
+  Object.assign(fiber, { addObserver: noted })
+}

@@ -2,7 +2,7 @@
  * Unhandled failures of runs. They are logged, at the level that Effect has for unhandled errors,
  * `References.UnhandledLogLevel`.
  */
-import { Cause, Effect, Exit, type Fiber, References } from "effect"
+import { Cause, Effect, Exit, References } from "effect"
 import { CompensationFailed } from "../../base/Errors.ts"
 import { isInstance } from "../../base/errorLine.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
@@ -57,23 +57,6 @@ export const reportUnawaited = (run: Logged, effect: AnyEffect, isAwaited: () =>
       )
     )
   })
-
-/**
- * Keeps the later observers of a fiber in `awaiting`, for as long as they wait. `Fiber.await` and `Fiber.join` wait through the public
- * `addObserver`, but Effect has no public way to count the observers.
- */
-export const noteAwaiting = (fiber: Fiber.Fiber<unknown, unknown>, awaiting: Set<unknown>): void => {
-  const addObserver = fiber.addObserver.bind(fiber)
-  const noted: typeof fiber.addObserver = (observe) => {
-    awaiting.add(observe)
-    const remove = addObserver(observe)
-    return () => {
-      awaiting.delete(observe)
-      remove()
-    }
-  }
-  Object.assign(fiber, { addObserver: noted })
-}
 
 /** Workflows for which `warnOfLeftSteps` has logged its warning. */
 const warned = new WeakSet<Machine>()
