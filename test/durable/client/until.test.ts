@@ -56,7 +56,8 @@ it.live("a state is told to another process than that of the run", () =>
   Effect.gen(function* () {
     const filename = yield* newFile
     const child = fork(join(import.meta.dirname, "packing.ts"), [filename], {
-      execArgv: ["--import", join(import.meta.dirname, "../../support/register.mjs")]
+      execArgv: ["--import", join(import.meta.dirname, "../../support/register.mjs")],
+      stdio: ["ignore", "ignore", "inherit", "ipc"]
     })
     const exited = once(child, "exit")
     yield* Effect.addFinalizer(() => {

@@ -24,7 +24,8 @@ const work = async (storage: Pick<Share, "file" | "url">, folder: string, signal
   const lines = () => readFileSync(log, "utf8").split("\n").slice(0, -1)
   const begin = (name: string) =>
     fork(join(import.meta.dirname, "limits/program.ts"), [JSON.stringify({ name, starts, log, ...storage })], {
-      execArgv: []
+      execArgv: [],
+      stdio: ["ignore", "ignore", "inherit", "ipc"]
     })
   const processes = new Map<string, ChildProcess>()
   const until = async (holds: (lines: ReadonlyArray<string>) => boolean) => {
