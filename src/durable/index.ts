@@ -525,10 +525,8 @@ export const toUndo = <D extends AnyDefinition>(
   id: string
 ): Effect.Effect<ReadonlyArray<CompletedStep>, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
   using(definition, (client) =>
-    Effect.flatMap(client.find(id), ({ key }) =>
-      Effect.map(client.journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER), (parts) =>
-        parts.map(({ kind, name, seq, state }) => ({ kind, name, seq, state }))
-      )
+    Effect.map(operations.stepsLeft(client, id), (steps) =>
+      steps.map(({ kind, name, seq, state }) => ({ kind, name, seq, state }))
     )
   )
 

@@ -194,6 +194,7 @@ const done = { _tag: "done", payload: undefined }
 const nothing: Callee = {
   name: "nothing",
   exits: [done._tag],
+  finalExits: [],
   run: () => Effect.succeed(done),
   within: Function.identity,
   undo: () => Effect.void,

@@ -40,7 +40,7 @@ import type { SoundnessProblem, Undeclared } from "../types/Soundness.ts"
 import type { Cell, CellRecord, CellSchema, ValueIn } from "../types/Store.ts"
 import { type Definition, makeDefinition, type NameOfExtra } from "./Definition.ts"
 import type { HandlerConstructors } from "./makeHandlers.ts"
-import { extrasOf, namesOf, placesOf } from "./records.ts"
+import { extrasOf, marksOf, namesOf, placesOf } from "./records.ts"
 
 // Declaration files of users may name the types of a definition by the old path of this module.
 export type * from "./Definition.ts"
@@ -62,7 +62,8 @@ export interface Builder<
 > extends Unstarted<Name> {
   /**
    * Declares states and exits as one record. An editor can find and rename their names everywhere. A state has `to`, with the places that
-   * its handler may go to. An exit has no `to`. `payload` is the schema of the payload. Default: no payload.
+   * its handler may go to. An exit has no `to`. `payload` is the schema of the payload. Default: no payload. `final` and
+   * `rollback` are the options of `state` and `exit`.
    *
    * ```ts
    * import { Schema } from "effect"
@@ -104,26 +105,29 @@ export interface Builder<
   /**
    * Declares a state: its name, the schema of its payload (`Schema.Void` for none), and its targets. These are the states and exits that
    * its handler may go to. Their order does not matter, and they may be declared later.
+   *
+   * With `{ final: true }`, the steps that a run has completed when it enters the state are never undone.
    */
   state<const N extends string, const P extends PayloadSchema, const Target extends string>(
     name: NewPlace<N, States | Exits>,
     payload: P,
-    targets: ReadonlyArray<Target>
+    targets: ReadonlyArray<Target>,
+    options?: { readonly final?: boolean | undefined }
   ): Builder<Name, States | N, Exits, Places | State<N, P, Target>, Cells, Failures, Extras>
 
   /**
    * Declares an exit, which ends the run with its payload as the result. An exit without a payload needs no schema: `.exit("Expired")`.
    *
    * With `rollback`, the completed steps are undone first. A handler can therefore catch an expected failure, turn it into an outcome, and
-   * still undo the run.
+   * still undo the run. With `final`, the completed steps are never undone, even if the run has a caller that fails later.
    */
   exit<const N extends string>(
     name: NewPlace<N, States | Exits>
   ): Builder<Name, States, Exits | N, Places | Exit<N, Schema.Void>, Cells, Failures, Extras>
-  exit<const N extends string, const P extends PayloadSchema>(
+  exit<const N extends string, const P extends PayloadSchema, Final extends boolean = boolean>(
     name: NewPlace<N, States | Exits>,
     payload: P,
-    options?: ExitOptions
+    options?: ExitOptions<Final>
   ): Builder<Name, States, Exits | N, Places | Exit<N, P>, Cells, Failures, Extras>
 
   /**
@@ -296,9 +300,15 @@ export interface RateOptions<Limit extends number = number> {
 }
 
 /** Options of an exit. */
-export interface ExitOptions {
+export interface ExitOptions<Final extends boolean = boolean> {
   /** Whether the completed steps are undone before the run ends here. Default: `false`. */
-  readonly rollback?: boolean | undefined
+  readonly rollback?:
+    | ([Final] extends [true]
+        ? false | Problem<"an exit cannot have both 'final' and 'rollback': remove one">
+        : boolean)
+    | undefined
+  /** Whether the completed steps are never undone once the run has arrived here, even by its caller. Default: `false`. */
+  readonly final?: Final | undefined
 }
 
 /** Options of an event that durable runs keep. */
@@ -325,10 +335,10 @@ const makeBuilder = (draft: Draft): object => ({
   places: (record: AnyPlaces) => makeBuilder({ ...draft, places: [...draft.places, ...placesOf(record)] }),
   signals: (record: AnyExtras) => makeBuilder({ ...draft, signals: [...draft.signals, ...extrasOf(record)] }),
   events: (record: AnyExtras) => makeBuilder({ ...draft, events: [...draft.events, ...extrasOf(record)] }),
-  state: (name: string, payload: PayloadSchema, targets: ReadonlyArray<string>) =>
-    makeBuilder(withPlace(draft, { kind: "state", name, payload, targets })),
-  exit: (name: string, payload: PayloadSchema = Schema.Void, { rollback = false }: ExitOptions = {}) =>
-    makeBuilder(withPlace(draft, { kind: "exit", name, payload, targets: [], rollback })),
+  state: (name: string, payload: PayloadSchema, targets: ReadonlyArray<string>, options: ExitOptions = {}) =>
+    makeBuilder(withPlace(draft, { kind: "state", name, payload, targets, ...marksOf(options) })),
+  exit: (name: string, payload: PayloadSchema = Schema.Void, options: ExitOptions = {}) =>
+    makeBuilder(withPlace(draft, { kind: "exit", name, payload, targets: [], rollback: false, ...marksOf(options) })),
   signal: (name: string, payload?: PayloadSchema, options?: SignalOptions<PayloadSchema>) =>
     makeBuilder({ ...draft, signals: [...draft.signals, ...extrasOf({ [name]: { payload, ...options } })] }),
   event: (name: string, payload?: PayloadSchema, options?: KeptEventOptions) =>

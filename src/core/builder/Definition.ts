@@ -356,6 +356,7 @@ export const makeDefinition = (graph: Graph): object => {
   const callee: Callee = {
     name: graph.name,
     exits: graph.places.filter((place) => place.kind === "exit").map((place) => place.name),
+    finalExits: graph.places.filter((place) => place.kind === "exit" && place.final).map((place) => place.name),
     run: (input, options) => service.use((workflow) => workflow[CalleeKey].run(input, options)),
     within: (effect) => service.use((workflow) => workflow[CalleeKey].within(effect)),
     undo: (...given) => service.use((workflow) => workflow[CalleeKey].undo(...given)),

@@ -5,11 +5,20 @@ import type { AnyExtras, AnyPlaces } from "../types/Places.ts"
 
 /** Returns the states and exits of a record, in its order. */
 export const placesOf = (record: AnyPlaces): ReadonlyArray<GraphPlace> =>
-  Object.entries(record).map(([name, { payload = Schema.Void, rollback = false, to }]) =>
+  Object.entries(record).map(([name, { payload = Schema.Void, to, ...options }]) =>
     to === undefined
-      ? { kind: "exit", name, payload, targets: [], rollback }
-      : { kind: "state", name, payload, targets: Object.keys(to), ...(rollback && { rollback }) }
+      ? { kind: "exit", name, payload, targets: [], rollback: false, ...marksOf(options) }
+      : { kind: "state", name, payload, targets: Object.keys(to), ...marksOf(options) }
   )
+
+/** Returns those options of a place that are set. Validation refuses the ones that do not fit the place. */
+export const marksOf = ({
+  final,
+  rollback
+}: {
+  readonly final?: boolean | undefined
+  readonly rollback?: boolean | undefined
+}): Pick<GraphPlace, "final" | "rollback"> => ({ ...(rollback && { rollback }), ...(final && { final: true }) })
 
 /** Returns the signals or events of a record, in its order. */
 export const extrasOf = (record: AnyExtras): ReadonlyArray<GraphSignal & GraphEvent> =>

@@ -91,6 +91,8 @@ export interface Node {
   readonly needsSignals: boolean
   /** Whether a run that ends here is rolled back. */
   readonly rollsBack: boolean
+  /** Whether a run that enters the place forgets its completed steps. */
+  readonly isFinal: boolean
   /** Layers of timeouts and retries, by name. The notes of a visit use these names, because a deploy may add other policies. */
   readonly layers: Layers
 }
@@ -308,6 +310,10 @@ export interface RunJournal {
    */
   unwind(cause: Cause.Cause<unknown>): Effect.Effect<boolean>
   readonly waits: JournalWaits
+  readonly finality: {
+    /** Forgets the steps before the present visit, if its state is final and the journal may still have some; otherwise `undefined`. */
+    readonly beforeWork: Effect.Effect<void> | undefined
+  }
   readonly stop: {
     /** Whether the run was interrupted so that another process can continue it. */
     readonly isSuspended: boolean

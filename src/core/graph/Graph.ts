@@ -41,6 +41,8 @@ export interface GraphPlace {
   readonly targets: ReadonlyArray<string>
   /** Whether an exit rolls back. */
   readonly rollback?: boolean
+  /** Present if the steps that a run has completed when it enters the place are never undone. */
+  readonly final?: true
   /** Work of the state; only in the graph of an implemented workflow. */
   readonly work?: GraphWork
 }

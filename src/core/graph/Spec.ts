@@ -123,6 +123,8 @@ export interface CallWork extends BranchCall {
 export interface Callee {
   readonly name: string
   readonly exits: ReadonlyArray<string>
+  /** Exits after which the caller has nothing of the run to undo. */
+  readonly finalExits: ReadonlyArray<string>
   /** Runs the callee with the services of its Layer. */
   readonly run: (input: unknown, options: CallOptions) => AnyEffect
   /** Provides an Effect with the services of the callee's Layer. The completed steps of the callee are undone with them. */

@@ -65,6 +65,9 @@ const placeProblems = (
     .map((target) => `state '${place.name}' has the target '${target}', which is not declared`),
   ...(place.kind === "state" && place.rollback === true
     ? [`state '${place.name}' has 'rollback', which only an exit can have`]
+    : []),
+  ...(place.kind === "exit" && place.rollback === true && place.final
+    ? [`exit '${place.name}' cannot have both 'final' and 'rollback': remove one`]
     : [])
 ]
 

@@ -8,7 +8,10 @@ import type { Problem, Unchecked } from "./Problem.ts"
 
 /** Any record of places. */
 export type AnyPlaces = Readonly<
-  Record<string, { readonly payload?: PayloadSchema; readonly to?: object; readonly rollback?: boolean }>
+  Record<
+    string,
+    { readonly payload?: PayloadSchema; readonly to?: object; readonly rollback?: boolean; readonly final?: boolean }
+  >
 >
 
 /** Any record of signals or events. */
@@ -38,6 +41,7 @@ export type CheckedPlaces<T, Known> = WithNames<T> & {
         readonly payload?: PayloadSchema | undefined
         readonly to?: { readonly [Target in keyof (T & Known)]?: true | Inherited<Target> }
         readonly rollback?: boolean | undefined
+        readonly final?: boolean | undefined
       }
 }
 
@@ -65,11 +69,13 @@ type WithNames<T> = string extends keyof T
 
 type Refusal<N, Twice> = N extends number ? `the name '${N}' must be in quotes` : Twice
 
-/** Message for a state with `rollback`, which only an exit has, or `never`. */
+/** Message for a place that cannot have its `rollback`, because it is a state or final; otherwise `never`. */
 export type RolledBackState<T> = {
   readonly [N in keyof T & string]: T[N] extends { readonly to: object; readonly rollback: true }
     ? `state '${N}' has 'rollback', which only an exit can have`
-    : never
+    : T[N] extends { readonly final: true; readonly rollback: true }
+      ? `exit '${N}' cannot have both 'final' and 'rollback': remove one`
+      : never
 }[keyof T & string]
 
 /**

@@ -486,12 +486,13 @@ export class Client {
     return Effect.catchIf(Effect.andThen(adoptRun(id), calling), isInUse, Effect.die)
   }
 
-  /** Undoes a run for its caller. A run that has not ended is cancelled. A failed run was undone already. */
+  /** Undoes a run for its caller. A run that has not ended is cancelled. A failed run was undone already, and one at a final exit stays done. */
   undo(id: string, cause: Cause.Cause<unknown>, mayBeMissing = false): Effect.Effect<void, unknown> {
     return Effect.gen({ self: this }, function* () {
       const run = yield* this.waitFor(this.find(id))
       const at = yield* Clock.currentTimeMillis
       if (run.status === "done") {
+        if (this.graph.places.some(({ final, name }) => final && name === run.visit.place)) return
         const reason = this.codecs.cause.encode(cause)
         const standing = { status: "undoing", since: at, wakeAt: at, waitsFor: [], notes: undefined, reason } as const
         yield* this.waitFor(this.journal.revise({ run: run.key, seq: run.visit.seq, standing }, ["done"]))

@@ -3,11 +3,12 @@ import { Cause, Clock, Effect, Record } from "effect"
 import { CompensationFailed, RunIdInUse, type RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus, runStatuses } from "../../core/base/status.ts"
+import { Checkpoint } from "../../core/engine/run/checkpoint.ts"
 import { originOf } from "../../core/engine/run/idempotencyKeys.ts"
 import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
 import { storeChange } from "../encoding/runStore.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
-import type { Change, LoadedRun, Message, Over, StatusRecord } from "../journal/Journal.ts"
+import type { Change, LoadedRun, Message, Over, StatusRecord, Step } from "../journal/Journal.ts"
 import { unblocked } from "../journal/runStatus.ts"
 import type { Client } from "./Client.ts"
 
@@ -116,6 +117,21 @@ const goBack = (
       standing: going(at)
     }))
   })
+
+/** Reads the steps that a rollback would undo. The journal may still have the steps before a place that has become final in a deploy. */
+export const stepsLeft = (client: Client, id: string): Effect.Effect<ReadonlyArray<Step>, Failure> =>
+  Effect.gen(function* () {
+    const run = yield* client.find(id)
+    const steps = yield* client.journal.toUndo(run.key, undefined, Number.MAX_SAFE_INTEGER)
+    const { place, seq } = client.views.present(run).visit
+    const isFinal = client.graph.places.some(({ final, name }) => final && name === place)
+    if (!isFinal || !beforeRollback.includes(run.status)) return steps
+    const isOnItsWay = run.notes !== undefined && new Checkpoint(JSON.parse(run.notes), new Map()).isPostponed
+    return isOnItsWay ? steps : steps.filter((step) => step.seq === seq)
+  })
+
+/** Statuses of runs whose rollback has not begun. */
+const beforeRollback: ReadonlyArray<RunStatus> = ["running", "waiting", "queued", "paused", "done"]
 
 /** Retries the rollback of a run that has failed because of a compensation. */
 export const undoAgain = (client: Client, id: string): Effect.Effect<void, Failure | RunNotReady> =>

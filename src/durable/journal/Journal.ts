@@ -247,6 +247,8 @@ export interface Change {
   readonly parts?: ReadonlyArray<Part> | undefined
   /** Keys of the parts that were undone, or that the journal can forget. */
   readonly settled?: ReadonlyArray<PartKey> | undefined
+  /** Whether the run enters a final place with this change. */
+  readonly isFinal?: boolean | undefined
   /** Numbers of the messages that the run has taken. */
   readonly taken?: ReadonlyArray<number> | undefined
   /**
@@ -258,9 +260,9 @@ export interface Change {
 }
 
 /**
- * Result of a change. `Lost`: the run has another owner, and the writer has to stop. `Told`: the run was about to end at an exit, but had
- * been cancelled before. Nothing is written then, as the cancellation was confirmed. `Due`: the change is written, and the parked run may
- * continue at once, because its inbox already has a message for it.
+ * Result of a change. `Lost`: the run has another owner, and the writer has to stop. `Told`: the run was about to end at an exit or to enter
+ * a final place, but had been cancelled before. Nothing is written then, as the cancellation was confirmed. `Due`: the change is written,
+ * and the parked run may continue at once, because its inbox already has a message for it.
  */
 export type Committed = "Written" | "Due" | "Lost" | "Told"
 
@@ -418,11 +420,12 @@ export interface Journal {
   /** Returns the visits of a run from the number `from` on, the oldest first. */
   readonly visits: (run: number, from: number, limit: number) => Effect.Effect<ReadonlyArray<Visit>, JournalUnavailable>
 
-  /** Returns the parts of a run before `before` that are still to be undone, the last one first. */
+  /** Returns the parts of a run before `before` that are still to be undone, the last one first. Earlier visits than `from` have none. */
   readonly toUndo: (
     run: number,
     before: PartKey | undefined,
-    limit: number
+    limit: number,
+    from?: number
   ) => Effect.Effect<ReadonlyArray<Step>, JournalUnavailable>
 
   /** Returns the store of a run as it was when a visit began. */

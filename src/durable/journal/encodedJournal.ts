@@ -158,7 +158,7 @@ export const encoded = (journal: Journal, codecs: Codecs): Journal => {
           signals: signals.map(readMessage)
         }))
     }),
-    toUndo: (run, before, limit) => Effect.map(journal.toUndo(run, before, limit), each(readPart<Step>)),
+    toUndo: (...given) => Effect.map(journal.toUndo(...given), each(readPart<Step>)),
     cellsAt: (run, seq) => Effect.map(journal.cellsAt(run, seq), Record.map(read))
   }
 }

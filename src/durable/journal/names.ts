@@ -12,6 +12,12 @@ export const firstDeadlinesCell = ""
  */
 export const separateCell = "migrated store"
 
+/**
+ * Entry with the key of a run, and the number of its last visit to a final place. No earlier visit has a step to undo, so the next search
+ * for such steps ends there.
+ */
+export const finalCell = "final visit"
+
 /** Entry with the last payload of a kept event. */
 export const eventCell = (name: string): string => `event ${name}`
 

@@ -52,8 +52,11 @@ export const hasBegun = (run: LoadedRun): boolean =>
   isWorkedOn(run) ||
   (run.status === "waiting" && (run.wakeAt === undefined || run.notes !== beginningAt(run.wakeAt)))
 
-/** Whether a change ends its run at an exit. A run that was cancelled before does not, as the cancellation was confirmed. */
-export const endsAtExit = ({ standing }: Change): boolean => standing?.status === "done"
+/**
+ * Whether a change ends its run at an exit, or enters a final place. A run that was cancelled before does neither, as the cancellation was
+ * confirmed.
+ */
+export const isIrrevocable = ({ isFinal, standing }: Change): boolean => isFinal === true || standing?.status === "done"
 
 /** Whether old visits of a run with this status may be deleted. A retry goes back to the first visit with an undone step. */
 export const mayBeTrimmed = ({ status }: Pick<StatusRecord, "status">): boolean => trimmedStatuses.includes(status)

@@ -25,6 +25,8 @@ export interface Fingerprint {
     readonly targets: ReadonlyArray<string>
     readonly redacted: boolean
     readonly kept?: Schemas
+    /** Present if the place is final. Stored runs fit the place with and without it. */
+    readonly final?: true
   }>
   /** A signal has the properties `reply` and `early` only if the definition has them. */
   readonly signals: Schemas<{ readonly reply?: { readonly redacted: boolean }; readonly early?: "keep" | "drop" }>
@@ -65,12 +67,13 @@ export const fingerprint = ({
   version,
   start,
   places: Object.fromEntries(
-    places.map(({ name, payload, targets, work }) => [
+    places.map(({ final, name, payload, targets, work }) => [
       name,
       {
         schema: jsonSchema(payload),
         targets: [...targets].sort(),
         redacted: hasRedacted(payload),
+        ...(final && { final }),
         ...(work?.kept && { kept: Record.map(work.kept, (schema) => ({ schema: jsonSchema(schema) })) })
       }
     ])

@@ -20,6 +20,7 @@ import type { Change, LoadedRun, StatusRecord } from "../journal/Journal.ts"
 import { isWorkedOn } from "../journal/runStatus.ts"
 import type { ReadableRun } from "../versions/Reader.ts"
 import { CurrentVisit } from "./CurrentVisit.ts"
+import { entersAtOnce, Finality, type Forgotten, forgetting } from "./Finality.ts"
 import type { Host } from "./Host.ts"
 import { Inbox } from "./Inbox.ts"
 import { joined } from "./joined.ts"
@@ -31,7 +32,9 @@ import { stepsToUndo, terminateCallees } from "./stepsToUndo.ts"
 import { VisitParts } from "./VisitParts.ts"
 
 /** The part of a change that callers of `write` provide. The run adds the rest. */
-type Happened = Pick<Change, "next" | "standing" | "taken" | "parts" | "settled" | "cells">
+type Happened = Pick<Change, "next" | "standing" | "taken" | "parts" | "settled" | "cells"> & {
+  readonly forgotten?: Forgotten | undefined
+}
 
 export class Execution implements RunJournal {
   private readonly host: Host
@@ -47,6 +50,7 @@ export class Execution implements RunJournal {
   readonly encoder: RunEncoder
   readonly waits: Parking
   readonly events: KeptEvents
+  readonly finality: Finality
   readonly stop: Stop = new Stop()
   private status: RunStatus
   /** Reason for the rollback, as it is stored. */
@@ -82,6 +86,7 @@ export class Execution implements RunJournal {
     this.encoder = new RunEncoder(this.run, codecs, host.options.payloadLimit)
     this.waits = new Parking(host, this)
     this.events = new KeptEvents(host, this)
+    this.finality = new Finality(host, this, loaded)
     this.inbox = new Inbox(host, this, loaded.inbox, hasMoreSignals)
     this.parts = new VisitParts(host, this, loaded, this.visit.notesIfAny?.parts ?? 0)
     this.parts.recover(loaded)
@@ -152,7 +157,10 @@ export class Execution implements RunJournal {
       return this.write({ standing: this.standing(status, { wakeAt: this.host.now(), notes, reason }) })
     }
     if (Exit.isSuccess(exit)) {
-      const ended = this.write({ standing: this.standing(this.run.node.rollsBack ? "undone" : "done") })
+      const standing = this.standing(this.run.node.rollsBack ? "undone" : "done")
+      const ended = Effect.flatMap(this.finality.overdue ?? Effect.undefined, (forgotten) =>
+        this.write({ standing, forgotten })
+      )
       // A run that was cancelled before this write does not end here. The process that takes it next undoes it.
       const due = Effect.suspend(() => this.write({ standing: this.standing("running", { wakeAt: this.host.now() }) }))
       return Effect.catchCause(ended, () => (this.stop.isToEnd ? due : Effect.void))
@@ -187,14 +195,15 @@ export class Execution implements RunJournal {
     const node = this.host.code.machine.nodes.get(transition._tag)!
     return Effect.uninterruptibleMask((restore) => {
       const first = this.parts.undoAbandoned() ?? (this.inbox.mayMiss(node) ? this.inbox.readSignals : undefined)
-      return first === undefined
-        ? this.moveOn(node, transition)
-        : restore(Effect.flatMap(first, () => this.writeTransition(transition)))
+      if (first !== undefined) return restore(Effect.flatMap(first, () => this.writeTransition(transition)))
+      return node.isFinal
+        ? Effect.flatMap(restore(this.finality.atTransition), (steps) => this.moveOn(node, transition, steps))
+        : this.moveOn(node, transition)
     })
   }
 
   /** Writes the next state or exit of the run, and the end of its visit. The caller is uninterruptible. */
-  private moveOn(node: Node, transition: Transition): Effect.Effect<Transition | Parked> {
+  private moveOn(node: Node, transition: Transition, toForget?: Forgotten): Effect.Effect<Transition | Parked> {
     const { host, parts, run } = this
     const { codecs, graph } = host.code
     const { _tag: place } = transition
@@ -207,7 +216,8 @@ export class Execution implements RunJournal {
       isStopping: host.isStopping
     })
     const next = { place, payload: this.encoder.payload(transition), at, version: graph.version }
-    const callee = run.rollback?.adopted
+    const forgotten = toForget && entersAtOnce(node, standing) ? toForget : undefined
+    const callee = forgotten === undefined ? run.rollback?.adopted : undefined
     if (callee !== undefined) throw new StepsNotKept({ workflow: run.workflow, callee })
     // A cancellation or termination is taken only when the run has ended. Until then, it applies to every process.
     const commands = this.stop.isToEnd ? [] : this.inbox.commands.splice(0)
@@ -216,7 +226,7 @@ export class Execution implements RunJournal {
     run.signalsIfAny?.forget(node, heard)
     // A cancellation between the write and this code would undo the previous visit. The journal would reject that.
     const { parts: completed, taken } = this.inbox.withSignals(parts.takeCompleted(), commands)
-    return this.writeThen({ next, standing, taken, parts: completed }, () => {
+    return this.writeThen({ next, standing, taken, parts: completed, forgotten }, () => {
       this.visit = new CurrentVisit(this.seq + 1, at, node.layers)
       parts.clear()
       run.commit()
@@ -263,6 +273,7 @@ export class Execution implements RunJournal {
         yield* terminateCallees(host, key)
         return false
       }
+      if (status !== "undoing") yield* this.finality.beforeRollback ?? Effect.void
       const mayUndo = host.code.compensates || status === "undoing" || (run.rollback?.size ?? 0) > 0
       if (!mayUndo && (yield* stepsToUndo(host, key, run)).length === 0) return true
       const unwritten: Array<CompletedStep> = []
@@ -296,7 +307,7 @@ export class Execution implements RunJournal {
   private writeThen<A>(change: Happened, then: () => A): Effect.Effect<A> {
     const { cells, host, key, parts, run, seq, stop } = this
     if (stop.reason === "lost") return Effect.interrupt
-    const { next, standing } = change
+    const { forgotten, next, standing } = change
     // Runs of an older version stay as they are until their next transition.
     const changed = next === undefined ? undefined : this.visit.migrated
     const mayBeginAgain = next === undefined && standing === undefined && this.status !== "undoing"
@@ -318,7 +329,7 @@ export class Execution implements RunJournal {
       input: changed?.input,
       cells: changed === undefined ? this.besideOldStore(stored) : { ...changed.cells, ...stored }
     }
-    return host.commitThen(written, run.hooks, (committed) => {
+    return host.commitThen(forgotten ? forgetting(written, forgotten) : written, run.hooks, (committed) => {
       if (committed === "Lost") {
         stop.reason = "lost"
         return Effect.interrupt
@@ -327,6 +338,7 @@ export class Execution implements RunJournal {
         parts.putBack(finished)
         return Effect.andThen(this.inbox.readInbox, Effect.interrupt)
       }
+      if (forgotten !== undefined) this.finality.written(forgotten)
       this.status = standing?.status ?? this.status
       if (committed === "Due" && this.inbox.hasMoreSignals && seq === this.loaded.visit.seq) host.takeWhole(key)
       if (standing !== undefined && !isWorkedOn(standing))

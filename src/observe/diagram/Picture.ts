@@ -119,16 +119,17 @@ export const allEdges = ({ callees, edges }: Picture): ReadonlyArray<PictureEdge
   ...callees.flatMap(({ picture }) => allEdges(picture))
 ]
 
-const drawPlace = ({ kind, name, rollback, work }: GraphPlace, id: string): PictureNode => {
+const drawPlace = ({ final, kind, name, rollback, work }: GraphPlace, id: string): PictureNode => {
   const place = name
-  if (kind === "exit") return { id, kind, place, lines: rollback ? [name, `${undoMark} rolls back`] : [name] }
-  if (work === undefined) return { id, kind, place, lines: [name] }
+  const marks = final ? ["final"] : []
+  if (kind === "exit") return { id, kind, place, lines: rollback ? [name, `${undoMark} rolls back`] : [name, ...marks] }
+  if (work === undefined) return { id, kind, place, lines: [name, ...marks] }
   const compensated = work.policies.some((policy) => policy.kind === "compensate")
   return {
     id,
     kind: work.kind === "route" || work.kind === "call" ? work.kind : "state",
     place,
-    lines: [compensated ? `${name} ${undoMark}` : name, ...describeHandler(work)]
+    lines: [compensated ? `${name} ${undoMark}` : name, ...marks, ...describeHandler(work)]
   }
 }
 

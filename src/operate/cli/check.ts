@@ -9,6 +9,7 @@ import { count } from "../../core/base/words.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { heardAtWork } from "../../core/graph/heardSignals.ts"
 import { checkAgainst } from "./checkAgainst.ts"
+import { growingLoops } from "./growingLoops.ts"
 import { placeIfGiven } from "./journal.ts"
 import { source } from "./loadModule.ts"
 import { describeFound, type Found, findIn, workflowsOf } from "./moduleExports.ts"
@@ -80,9 +81,14 @@ const remarksOn = (one: Found, found: ReadonlyArray<Found>): ReadonlyArray<strin
   if (workflows.length > 0) return [`implemented by ${workflows.map(({ name }) => visible(name)).join(", ")}`]
   const inMemory = one.graph.places.filter(({ payload }) => !Schema.isSchema(payload))
   const unused = one.kind === "workflow" ? unusedSignals(one.graph) : []
+  const graphs = found.map(({ graph }) => graph)
   return [
     ...(one.kind === "definition" ? ["the module exports this definition, but no workflow for it"] : []),
     ...unused.map((name) => `no handler uses the signal '${visible(name)}'`),
+    ...growingLoops(one.graph, graphs).map(
+      (loop) =>
+        `the loop through ${loop.map((name) => `'${visible(name)}'`).join(", ")} collects compensations, and a failure undoes all its rounds: if a round is settled, mark a place with \`{ final: true }\``
+    ),
     ...inMemory.map(
       ({ kind, name }) =>
         `the payload of ${kind} '${visible(name)}' has no schema: runs of this workflow cannot be durable`

@@ -55,12 +55,13 @@ const graphOf = ({ cells, events = {}, name, places, signals, start, tags, versi
   version,
   start,
   entries: [start],
-  places: Object.entries(places).map(([name, { redacted, schema, targets }]) => ({
+  places: Object.entries(places).map(([name, { final, redacted, schema, targets }]) => ({
     kind: targets.length === 0 ? "exit" : "state",
     name,
     // The stored schema does not say which parts are secret, so a payload with secrets is hidden as a whole.
     payload: redacted ? shownJson(redacted) : readSchema(schema),
-    targets
+    targets,
+    ...(final && { final })
   })),
   fallback: [],
   signals: Object.entries(signals).map(([name, { early, reply, schema }]) => ({

@@ -17,7 +17,7 @@ export interface UndoneStep {
 
 /**
  * Returns the steps that a run has undone, the last one first, and those that it could not undo. A completed step counts as undone if it
- * is not in `toUndo`. Only the workflow shows which steps have a compensation; its definition does not.
+ * is not in `toUndo`, and no final place has followed it. Only the workflow shows which steps have a compensation; its definition does not.
  */
 export const undoneSteps = (
   { picture: { graph } }: Shown,
@@ -27,7 +27,10 @@ export const undoneSteps = (
 ): ReadonlyArray<UndoneStep> => {
   if (status !== "undoing" && status !== "undone" && status !== "failed" && status !== "cancelled") return []
   const policies = new Map(graph.places.map(({ name, work }) => [name, work?.policies ?? []]))
+  const finals = new Set(graph.places.flatMap(({ final, name }) => (final ? name : [])))
+  const lastFinal = visits.findLastIndex((visit) => finals.has(placeOf(visit)))
   const steps = visits.slice(0, -1).flatMap((visit, index) => {
+    if (index < lastFinal) return []
     const [state, target] = [placeOf(visit), placeOf(visits[index + 1]!)]
     const isLeft = toUndo.some(({ seq }) => seq === visit.seq)
     const isCompensated = policies.get(state)?.some((one) => one.kind === "compensate" && one.targets.includes(target))

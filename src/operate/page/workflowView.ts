@@ -70,7 +70,7 @@ const drawStates = (
       const known = states.find(({ state }) => state === place.name)
       const address = addressOf(site, [], new URLSearchParams({ workflow, state: place.name }))
       return [
-        html`<a href="${address}">${place.name}</a>`,
+        html`<a href="${address}">${place.name}</a>${place.final && html` <span class="soft">final</span>`}`,
         countOf(runs, mostCounted),
         known && formatMillis(Duration.toMillis(known.p50)),
         known && formatMillis(Duration.toMillis(known.p95)),

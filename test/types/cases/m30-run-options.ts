@@ -45,6 +45,6 @@ export class NoBoolean extends Workflow.define("NoBoolean")
   .exit("End", Schema.Void, { rollback: "always" }) // expect: 'string', 'boolean'
   .start("Begin") {}
 export class AState extends Workflow.define("AState")
-  .state("Begin", Schema.Void, ["End"], { rollback: true }) // expect: 'Expected 3 arguments, but got 4'
+  .state("Begin", Schema.Void, ["End"], { rollback: true }) // expect: "'rollback'"
   .exit("End", Schema.Void)
   .start("Begin") {}

@@ -161,6 +161,7 @@ export class Run implements AnyRun {
   enter(node: Node, payload: unknown): Visit {
     // A run with a journal has dropped these signals together with the transition.
     if (this.ownSignals !== undefined && this.journal === undefined) this.ownSignals.enter(node)
+    if (node.isFinal && this.journal === undefined) this.rollback?.forget()
     this.node = node
     this.attempt = 0
     this.ownKeys?.enter()

@@ -61,6 +61,7 @@ const settleSteps = (run: Run, outcome: unknown): AnyEffect => {
   const { journal, node, rollback, settings } = run
   const result = Effect.succeed(outcome)
   if (rollback === undefined || node.rollsBack) return result
+  if (node.isFinal) rollback.forget()
   if (settings?.adopt !== undefined) {
     settings.adopt(rollback)
     return result

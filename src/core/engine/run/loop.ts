@@ -9,7 +9,7 @@ import { Cause, Context, Duration, Effect, Exit, Scope } from "effect"
 import { InvalidTransition } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { isClosed, isExit, isUnused } from "../effectInternals.ts"
-import type { Edge, Node, Transition, Visit } from "../model.ts"
+import type { Edge, Node, RunJournal, Transition, Visit } from "../model.ts"
 import { ignoreRejection, tagOf, toEffect, toEffectThen } from "../result.ts"
 import { endOf, sleepUntil } from "../time.ts"
 import { Parked } from "./checkpoint.ts"
@@ -72,7 +72,7 @@ const advanceOnce = (run: Run, visit: Visit): AnyEffect => {
   // The visit may have started before, and parked in the journal.
   if (journal !== undefined) run.attempt = journal.visit.attempt
   hooks?.entered(visit.payload)
-  const rest = journal?.parts.undoRest
+  const rest = journal && beforeWork(journal)
   if (hooks === undefined && rest === undefined) {
     // A result that is available at once is written at once.
     const effect = toEffectThen(visit.node.watched(visit), (result) => leave(run, result))
@@ -86,6 +86,13 @@ const advanceOnce = (run: Run, visit: Visit): AnyEffect => {
     run,
     Effect.flatMap(hooks === undefined ? visited : hooks.visit(visited), (result) => write(run, result))
   )
+}
+
+/** Returns what a journal has left to do before the work of a visit starts; `undefined` if there is nothing. */
+const beforeWork = ({ finality, parts }: RunJournal): Effect.Effect<void> | undefined => {
+  const forgetting = finality.beforeWork
+  const rest = parts.undoRest
+  return forgetting && rest ? Effect.andThen(forgetting, rest) : (forgetting ?? rest)
 }
 
 /** Ends a visit with its result, and continues from there. */

@@ -6,8 +6,8 @@ import { CompensationFailed } from "../../base/Errors.ts"
 import type { AnyEffect, BranchCall, CallOptions, CallWork, CompletedSteps } from "../../graph/Spec.ts"
 import { allOrNothing, type CalledRun, type Choosing, undoOfRun } from "../compensations.ts"
 import { giving } from "../contexts.ts"
-import type { Perform, Steps, Transition, Undo, Visit } from "../model.ts"
-import { invalidResult, isUsable, toEffect } from "../result.ts"
+import type { BegunStep, Perform, Steps, Transition, Undo, Visit } from "../model.ts"
+import { invalidResult, isUsable, tagOf, toEffect } from "../result.ts"
 import { Parked } from "../run/checkpoint.ts"
 import { guardStartOf } from "../run/frame.ts"
 
@@ -47,6 +47,7 @@ const running = (
   if (!isUsable(given)) throw invalidResult(run.workflow, state, `the input of '${callee.name}'`, given)
   const generation = run.keys.generationOf(named, frame)
   let called: CalledRun | undefined
+  let step: BegunStep | undefined
   const calling = callee.run(given, {
     isLeft,
     id: `${run.id}/${name}`,
@@ -63,12 +64,7 @@ const running = (
     adoptRun: (id) =>
       Effect.suspend(() => {
         called = { id, mayBeMissing: true }
-        const step = run.steps.begin(
-          undo,
-          { named: { name: id }, value: called, payload, label: {} },
-          frame,
-          generation
-        )
+        step = run.steps.begin(undo, { named: { name: id }, value: called, payload, label: {} }, frame, generation)
         return run.journal?.parts.register(step) ?? Effect.void
       }),
     address: run.journal?.address
@@ -76,6 +72,10 @@ const running = (
   return Effect.onExitPrimitive(calling, (exit) => {
     if (Exit.isSuccess(exit)) {
       if (called !== undefined) called.mayBeMissing = false
+      if (step !== undefined && callee.finalExits.includes(tagOf(exit.value))) {
+        run.steps.finish(step)
+        run.journal?.parts.ended(step, true)
+      }
       return undefined
     }
     keepFailures(run.steps, exit.cause)

@@ -35,9 +35,9 @@ import { limitsName } from "../../journal/names.ts"
 import {
   dueAt,
   dueWhenLeft,
-  endsAtExit,
   initialStatus,
   isInQueue,
+  isIrrevocable,
   isSignal,
   isWorkedOn,
   letsOthersGoOn,
@@ -260,7 +260,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
   /** Writes a change of a run, which must still be in the visit of the change. */
   const write = (run: Kept, change: Change): Committed => {
     const { cells = {}, deadline, input, next, parts = [], seq, settled = [], standing, taken = [] } = change
-    if (endsAtExit(change) && run.inbox.some(({ kind }) => kind === "cancel" || kind === "terminate")) return "Told"
+    if (isIrrevocable(change) && run.inbox.some(({ kind }) => kind === "cancel" || kind === "terminate")) return "Told"
     for (const [name, value] of Object.entries(cells)) run.writes.push({ seq, name, value })
     run.parts = [...run.parts, ...parts]
       .filter((part) => !settled.some((key) => compareParts(key, part) === 0))

@@ -71,9 +71,9 @@ export const reading = (client: Pool, schema: string, sql: () => Statements): Re
 
     visits: (run, from, limit) => ask<Visit>(client, sql().visits, run, from, limit),
 
-    toUndo: (run, before, limit) =>
+    toUndo: (run, before, limit, from = 0) =>
       Effect.map(
-        ask<PartRow<Step>>(client, sql().toUndo, run, before?.seq ?? afterAll, before?.n ?? afterAll, limit),
+        ask<PartRow<Step>>(client, sql().toUndo, run, before?.seq ?? afterAll, before?.n ?? afterAll, limit, from),
         (rows) => rows.map(toPart)
       ),
 

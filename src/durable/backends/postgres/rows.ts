@@ -4,7 +4,7 @@
 
 import type { RunStatus } from "../../../core/base/status.ts"
 import type { Change, Committed, Created, Delivery, LoadedRun, NewRun, Part } from "../../journal/Journal.ts"
-import { dueAt, endsAtExit, initialStatus, isWorkedOn } from "../../journal/runStatus.ts"
+import { dueAt, initialStatus, isIrrevocable, isWorkedOn } from "../../journal/runStatus.ts"
 
 /** Row of a run from `load`. */
 export interface RunRow extends Pick<LoadedRun, "key" | "workflow" | "version" | "id" | "input" | "tags" | "priority"> {
@@ -123,7 +123,7 @@ export const fromChange = (whole: Change, mark: string | undefined) => {
     // `next` may be a whole visit with its own `seq`, which `change` has to replace.
     ...next,
     ...change,
-    obeys: endsAtExit(whole) || undefined,
+    obeys: isIrrevocable(whole) || undefined,
     ...(standing && {
       status: standing.status,
       since: standing.since,

@@ -198,8 +198,8 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
   done: `select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part
     where run = $1 and kind in ('branch', 'item') order by seq, n`,
   taken: `select ${message} from ${schema}.sluice_message where run = $1 and taken and kind in ('signal', 'ask') order by n`,
-  toUndo: `select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part where run = $1 and (seq, n) < ($2, $3) and undo
-    order by seq desc, n desc limit $4`,
+  toUndo: `select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part
+    where run = $1 and seq between $5 and $2 and (seq, n) < ($2, $3) and undo order by seq desc, n desc limit $4`,
   versions: `select version, count(*)::float8 as count, max(n)::float8 as last from (
       select n, version from ${schema}.sluice_run where workflow = $1 and status = $2 and n > $3 order by n limit $4
     ) as page group by version`,

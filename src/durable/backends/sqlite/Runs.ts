@@ -31,8 +31,8 @@ import { limitsName } from "../../journal/names.ts"
 import {
   dueAt,
   dueWhenLeft,
-  endsAtExit,
   initialStatus,
+  isIrrevocable,
   isSignal,
   isWorkedOn,
   letsOthersGoOn,
@@ -236,7 +236,7 @@ export class Runs {
   /** Writes a change, unless the run has left the visit of the change. `isHeld` says whether a process owns the run. */
   write(change: Change, isHeld: boolean): Committed {
     const { cells, deadline, input, next, parts, run, seq, settled, standing, taken } = change
-    if (endsAtExit(change) && this.sql.isToEnd.get(run) !== undefined) return "Told"
+    if (isIrrevocable(change) && this.sql.isToEnd.get(run) !== undefined) return "Told"
     const visit = next === undefined ? this.visit(run) : { ...next, seq: seq + 1 }
     const isPresent =
       next === undefined
@@ -395,9 +395,9 @@ export class Runs {
     return all<NamedSignal>(this.sql.namedSignals, key)
   }
 
-  toUndo(key: number, before: PartKey | undefined, limit: number): ReadonlyArray<Step> {
+  toUndo(key: number, before: PartKey | undefined, limit: number, from: number): ReadonlyArray<Step> {
     const { n, seq } = before ?? { seq: Number.POSITIVE_INFINITY, n: 0 }
-    return all<PartRow<Step>>(this.sql.toUndo, key, seq, n, limit).map(toPart)
+    return all<PartRow<Step>>(this.sql.toUndo, key, from, seq, n, limit).map(toPart)
   }
 
   /** Returns the values of the store at the start of the visit `before`. */

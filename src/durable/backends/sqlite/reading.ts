@@ -31,7 +31,7 @@ export const reading = (database: Database, runs: Runs): Reading => ({
     }),
   list: (filter, before, limit) => database.read(() => runs.list(filter, before ?? Number.POSITIVE_INFINITY, limit)),
   visits: (run, from, limit) => database.read(() => runs.visits(run, from, limit)),
-  toUndo: (run, before, limit) => database.read(() => runs.toUndo(run, before, limit)),
+  toUndo: (run, before, limit, from = 0) => database.read(() => runs.toUndo(run, before, limit, from)),
   cellsAt: (run, seq) => database.read(() => runs.cells(run, seq)),
   counts: (workflow, statuses, { limit = Number.POSITIVE_INFINITY, place } = {}) =>
     Effect.gen(function* () {

@@ -166,8 +166,8 @@ export const statements = {
   createPart: insertPart(", life", ", ?"),
   parts: "select * from sluice_part where run = ? and seq = ? order by n",
   done: "select * from sluice_part where run = ? and kind in ('branch', 'item') order by seq, n",
-  toUndo:
-    "select * from sluice_part where run = ? and (seq, n) < (?, ?) and undo = 1 order by seq desc, n desc limit ?",
+  toUndo: `select * from sluice_part where run = ? and (seq, n) >= (?, 0) and (seq, n) < (?, ?) and undo = 1
+    order by seq desc, n desc limit ?`,
   settle: "delete from sluice_part where run = ? and seq = ? and n = ?",
 
   writeCell: `insert into sluice_cell (run, name, seq, value) values (?, ?, ?, ?)

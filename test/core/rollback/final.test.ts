@@ -1,0 +1,101 @@
+/** Steps before a final place are never undone. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Fiber, Latch, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Diagram from "sluice/diagram"
+import { Billing, basket, basketCases, billing, Payment, payment, refundsOf } from "../../support/billing.ts"
+
+type Sent = "Settle" | "SettleLater" | "Renew" | "Break" | "Refuse"
+
+/** Sends the signals to a new run, lets some time pass, and interrupts the run. Returns what was undone. */
+const undoneAfter = (signals: ReadonlyArray<Sent>, hours = 1) =>
+  Effect.gen(function* () {
+    const undone: Array<string> = []
+    const workflow = billing((what) => undone.push(what))
+    const fiber = yield* Effect.forkChild(workflow.run(1, { id: "b" }), { startImmediately: true })
+    for (const signal of signals) {
+      yield* workflow.signal("b", signal)
+      yield* TestClock.adjust(1)
+    }
+    yield* TestClock.adjust(hours * 3_600_000)
+    yield* Fiber.interrupt(fiber)
+    return undone
+  })
+
+describe("a final state", () => {
+  it.effect.each<ReadonlyArray<Sent>[]>([[[]], [["Break"]], [["Refuse"]]])("keeps settled months after %j", ([end]) =>
+    Effect.map(undoneAfter(["Settle", "Renew", "Settle", "Renew", ...end!]), (undone) =>
+      assert.deepStrictEqual(undone, refundsOf(3))
+    )
+  )
+
+  it.effect("keeps the step that leads to it", () =>
+    Effect.map(undoneAfter(["Settle"]), (undone) => assert.deepStrictEqual(undone, []))
+  )
+
+  it.effect("is entered when a delayed transition takes effect", () =>
+    Effect.gen(function* () {
+      assert.deepStrictEqual(yield* undoneAfter(["SettleLater"], 23), ["unsettle 1", ...refundsOf(1)])
+      assert.deepStrictEqual(yield* undoneAfter(["SettleLater"], 25), [])
+    })
+  )
+})
+
+it.effect.each(["Kept", "Done"] as const)("a run that is interrupted in the step before '%s' is undone", (target) =>
+  Effect.gen(function* () {
+    const Sale = Workflow.define("Sale")
+      .places({
+        Pay: { to: { Kept: true, Done: true } },
+        Kept: { final: true, to: { Done: true } },
+        Done: { final: true }
+      })
+      .start("Pay")
+    const paid = Latch.makeUnsafe()
+    let refunds = 0
+    const refund = () => void refunds++
+    const sale = Sale.implement({
+      Pay: Sale.task("Pay", ({ to }) => Effect.as(paid.await, target === "Kept" ? to.Kept() : to.Done())).compensate(
+        { Kept: refund, Done: refund },
+        { uninterruptible: true }
+      ),
+      Kept: ({ to }) => to.Done()
+    })
+    const fiber = yield* Effect.forkChild(sale.run(), { startImmediately: true })
+    fiber.interruptUnsafe()
+    yield* paid.open
+    yield* Fiber.await(fiber)
+    assert.strictEqual(refunds, 1)
+  })
+)
+
+it.effect.each(basketCases)("a caller undoes only what is not final in its callees: %s", ([way, expected]) =>
+  Effect.gen(function* () {
+    const undone: Array<string> = []
+    const note = (what: string) => void undone.push(what)
+    const fiber = yield* Effect.forkChild(Effect.provide(basket(note).run(way), Workflow.layer(payment(note))))
+    yield* TestClock.adjust("1 hour")
+    yield* Fiber.await(fiber)
+    assert.deepStrictEqual(undone, [...expected])
+  })
+)
+
+it("refuses `final` with `rollback`", () => {
+  // As a program without types would write it.
+  const both = { final: true, rollback: true } as {}
+  const begun = Workflow.define("Both").state("A", Schema.Void, ["B"])
+  const message = /exit 'B' cannot have both 'final' and 'rollback': remove one/
+  assert.throws(() => begun.exit("B", Schema.Void, both).start("A"), message)
+  assert.throws(() => begun.places({ B: both }).start("A"), message)
+  assert.throws(
+    () => Workflow.define("Both").state("A", Schema.Void, ["A"], both).start("A"),
+    /state 'A' has 'rollback'/
+  )
+})
+
+it("is shown in pictures, of states and of exits", () => {
+  const marks = (text: string) => text.split("final").length - 1
+  assert.strictEqual(marks(Diagram.mermaid(Billing)), 1)
+  assert.strictEqual(marks(Diagram.dot(Payment)), 2)
+  assert.strictEqual(marks(Diagram.mermaid(payment(() => {}))), 2)
+})
