@@ -394,7 +394,12 @@ export class Client {
       const operator = yield* Operator
       const by = operator === undefined ? undefined : JSON.stringify(operator)
       const message = { ...signal, kind: isFleeting(declared) ? "ask" : "signal", id: messageId, by } as const
-      if (declared.reply !== undefined) return yield* this.ask(id, { ...message, id: messageId ?? crypto.randomUUID() })
+      if (declared.reply !== undefined)
+        return yield* this.ask(id, {
+          ...message,
+          id: messageId ?? crypto.randomUUID(),
+          isAskedOnce: messageId === undefined
+        })
       const isTaken = message.kind === "signal" || isHeard(yield* this.find(id), message)
       return isTaken ? yield* this.send(id, message) : undefined
     })

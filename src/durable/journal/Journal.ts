@@ -167,6 +167,8 @@ export interface Message {
 /** Message to be sent. A message with the same `name` and `id` as an earlier one to the run is the same message, and is not sent again. */
 export interface NewMessage extends Omit<Message, "n" | "run"> {
   readonly id?: string | undefined
+  /** Whether the id was made for this one request. A journal may forget the message as soon as `asked` has returned it as taken. */
+  readonly isAskedOnce?: boolean | undefined
   /** Name of the operator who sends a signal, as JSON. */
   readonly by?: string | undefined
 }
@@ -216,7 +218,7 @@ export interface LoadedRun extends RunRecord, StatusRecord {
   readonly visit: Visit
   /** Values in the store of the run, by name. */
   readonly cells: Readonly<Record<string, string>>
-  /** Completed parts of the present visit. */
+  /** Completed parts of the present visit. Replies are among them only if an earlier release has written them. */
   readonly parts: ReadonlyArray<Part>
   /**
    * Messages that the run has not taken, the oldest first, with at most `firstSignals` signals. Only `take` reads them: `find` and `list`

@@ -9,6 +9,8 @@
 import { Clock, Context, Duration, Effect, Exit, type Fiber, Layer, Logger, Scheduler, Scope } from "effect"
 import { isEnded } from "../../core/base/status.ts"
 import { Memory, make } from "../../durable/backends/memory/MemoryJournal.ts"
+import { StoredParts } from "../../durable/backends/memory/StoredParts.ts"
+import { StoredWrites } from "../../durable/backends/memory/StoredWrites.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
 import { type Option, Stage } from "./Stage.ts"
 
@@ -340,18 +342,19 @@ const copyOf = (memory: Memory): Memory => {
 }
 
 /** Copies a run. Its lists and maps may grow later, but their elements never change. */
-const copyRun = (run: Kept): Kept =>
-  Object.fromEntries(
-    Object.entries(run).map(([name, value]) => [
-      name,
-      Array.isArray(value) ? [...value] : value instanceof Map ? new Map(value) : value
-    ])
-  ) as unknown as Kept
+const copyRun = (run: Kept): Kept => ({
+  ...run,
+  visits: [...run.visits],
+  known: new Map(run.known),
+  parts: new StoredParts(run.parts.toJSON()),
+  writes: new StoredWrites(run.writes.toJSON()),
+  ...(run.named && { named: [...run.named] })
+})
 
 const endedRun = ({ record, standing, visits, writes }: Kept): EndedRun => {
   const { payload, place } = visits.at(-1)!
   const { id, workflow } = record
-  const store = Object.fromEntries(writes.map(({ name, value }) => [name, value]))
+  const store = Object.fromEntries(writes.toJSON().map(({ name, value }) => [name, value]))
   return { workflow, id, status: standing.status, place, payload: JSON.parse(payload), reason: standing.reason, store }
 }
 

@@ -994,6 +994,25 @@ export const testJournal = (
         })
       )
 
+      it.effect("finds each of many replies, and loads none of them with the run", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          const ids = Array.from({ length: 20 }, (_, n) => `m-${n}`)
+          for (const id of ids) {
+            yield* journal.send({ workflow: "Order", id: "o-1" }, signal("Ask", { kind: "ask", id }))
+            const { n } = (yield* journal.asked(key, "Ask", id))!
+            // A run that is loaded again gives the same number to its next part.
+            const reply = part(0, 0, { kind: "reply", name: String(n), value: `"${id}"` })
+            yield* journal.commit({ run: key, seq: 0, taken: [n], parts: [reply] })
+          }
+          yield* journal.commit({ run: key, seq: 0, parts: [part(0, 0, { undo: true })] })
+          expect((yield* orderOf(journal, "o-1")).parts).toMatchObject([{ kind: "branch" }])
+          expect(yield* journal.toUndo(key, undefined, 100)).toMatchObject([{ kind: "branch" }])
+          for (const id of ids) expect((yield* journal.asked(key, "Ask", id))?.reply).toBe(`"${id}"`)
+        })
+      )
+
       it.effect("knows what has become of a message with an id, and the reply to it", () =>
         Effect.gen(function* () {
           const journal = yield* owned

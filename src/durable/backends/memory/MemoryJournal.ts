@@ -8,6 +8,7 @@ import { Effect, Latch } from "effect"
 import { isEnded } from "../../../core/base/status.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import {
+  type Asked,
   type Change,
   type Committed,
   type Counts,
@@ -20,18 +21,18 @@ import {
   maxBacklog,
   maxSignals,
   type NamedSignal,
+  type NewMessage,
   type NewRun,
   type Part,
-  type PartKey,
   type RunFilter,
   type RunRecord,
   type Served,
   type StatusRecord,
-  type Step,
   type Visit
 } from "../../journal/Journal.ts"
 import { makeJournal } from "../../journal/makeJournal.ts"
 import { limitsName } from "../../journal/names.ts"
+import { afterVisits } from "../../journal/replies.ts"
 import {
   dueAt,
   dueWhenLeft,
@@ -44,6 +45,9 @@ import {
   mayBeTrimmed
 } from "../../journal/runStatus.ts"
 import { admit, moveOf, type Queue, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
+import { firstWhere } from "./firstWhere.ts"
+import { StoredParts } from "./StoredParts.ts"
+import { StoredWrites, type Write } from "./StoredWrites.ts"
 
 /** Run in the memory. */
 interface Kept {
@@ -59,18 +63,17 @@ interface Kept {
   holder: Turn | undefined
   recoveries: number
   visits: Array<Visit>
-  /** Values that each visit wrote into the store; `null` if it emptied a key. */
-  writes: Array<{ readonly seq: number; readonly name: string; readonly value: string | null }>
-  parts: ReadonlyArray<Part>
+  readonly writes: StoredWrites
+  readonly parts: StoredParts
   inbox: ReadonlyArray<Message>
   /** All messages that have an id, by id. If another signal has the same id, the second one is under `<signal>/<id>`. */
   readonly known: Map<string, Known>
   /** Signals whose operator has a name; absent if there are none. */
-  named?: ReadonlyArray<NamedSignal & Pick<Message, "n">>
+  named?: Array<NamedSignal & Pick<Message, "n">>
 }
 
 /** Message with an id. Browser storages of earlier releases have no names. */
-type Known = Pick<Message, "n" | "at"> & Partial<Pick<Message, "name">>
+type Known = Pick<Message, "n" | "at"> & Partial<Pick<Message, "name">> & Pick<NewMessage, "isAskedOnce">
 
 /** Turn of a process to execute runs, with its owners. The turn lasts until the last owner has left. */
 type Turn = Set<{ readonly changed: () => void }>
@@ -115,9 +118,10 @@ export class Memory {
     this.runs.clear()
     this.keys.clear()
     for (const [name, note] of written.notes) this.notes.set(name, note)
-    for (const { isHeld, known, ...run } of written.runs) {
+    for (const { isHeld, known, parts, writes, ...run } of written.runs) {
       const holder = isHeld ? (this.turn ?? new Set()) : undefined
-      this.runs.set(run.key, { ...run, holder, known: new Map(known) })
+      const stored = { known: new Map(known), parts: new StoredParts(parts), writes: new StoredWrites(writes) }
+      this.runs.set(run.key, { ...run, ...stored, holder })
       this.keys.set(nameOf(run.record.workflow, run.record.id), run.key)
     }
   }
@@ -132,7 +136,9 @@ interface Written {
   readonly count: number
   readonly notes: ReadonlyArray<readonly [name: string, text: string]>
   readonly runs: ReadonlyArray<
-    Omit<Kept, "holder" | "known"> & {
+    Omit<Kept, "holder" | "known" | "parts" | "writes"> & {
+      readonly parts: ReadonlyArray<Part>
+      readonly writes: ReadonlyArray<Write>
       readonly isHeld: boolean
       readonly known: ReadonlyArray<readonly [id: string, message: Known]>
     }
@@ -261,10 +267,9 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
   const write = (run: Kept, change: Change): Committed => {
     const { cells = {}, deadline, input, next, parts = [], seq, settled = [], standing, taken = [] } = change
     if (isIrrevocable(change) && run.inbox.some(({ kind }) => kind === "cancel" || kind === "terminate")) return "Told"
-    for (const [name, value] of Object.entries(cells)) run.writes.push({ seq, name, value })
-    run.parts = [...run.parts, ...parts]
-      .filter((part) => !settled.some((key) => compareParts(key, part) === 0))
-      .sort(compareParts)
+    for (const [name, value] of Object.entries(cells)) run.writes.add({ seq, name, value })
+    for (const part of parts) run.parts.add(part)
+    for (const key of settled) run.parts.remove(key)
     run.inbox = run.inbox.filter(({ n }) => !taken.includes(n))
     if (input !== undefined) run.record = { ...run.record, input }
     if (parts.length + settled.length > 0) run.recoveries = 0
@@ -358,7 +363,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
 
     nextDue: (served) => Effect.sync(() => dueRuns(runs, served)[0]?.standing.wakeAt),
 
-    send: ({ workflow, id }, { by, id: messageId, ...message }) =>
+    send: ({ workflow, id }, { by, id: messageId, isAskedOnce, ...message }) =>
       Effect.sync(() => {
         const run = find(workflow, id)
         if (run === undefined) return { _tag: "NotFound" }
@@ -370,9 +375,12 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
         const sent = deliver(run, message)
         if (messageId !== undefined) {
           const key = run.known.has(messageId) ? `${name}/${messageId}` : messageId
-          run.known.set(key, { n: sent.n, at: sent.at, name })
+          run.known.set(key, { n: sent.n, at: sent.at, name, isAskedOnce })
         }
-        if (by !== undefined) run.named = [...(run.named ?? []), { n: sent.n, name, by, at: sent.at }]
+        if (by !== undefined) {
+          run.named ??= []
+          run.named.push({ n: sent.n, name, by, at: sent.at })
+        }
         ring()
         return { _tag: "Sent", message: sent }
       }),
@@ -382,10 +390,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
     asked: (key, signal, id) =>
       Effect.sync(() => {
         const run = runs.get(key)
-        const message = run && knownOf(run, signal, id)?.n
-        if (run === undefined || message === undefined) return undefined
-        const reply = run.parts.find(({ kind, name }) => kind === "reply" && name === String(message))
-        return { n: message, isTaken: !run.inbox.some(({ n }) => n === message), reply: reply?.value }
+        return run && asked(run, signal, id)
       }),
 
     withdraw: (key, n) =>
@@ -525,20 +530,14 @@ const reading = ({
   visits: (run, from, limit) =>
     Effect.sync(() => {
       const visits = runs.get(run)?.visits ?? []
-      const first = visits.findIndex(({ seq }) => seq >= from)
-      return first < 0 ? [] : visits.slice(first, first + limit)
+      const first = firstWhere(visits, ({ seq }) => seq >= from)
+      return visits.slice(first, first + limit)
     }),
 
-  toUndo: (run, before, limit) =>
-    Effect.sync(() => {
-      const parts = runs.get(run)?.parts ?? []
-      return parts
-        .filter((part): part is Step => part.undo && (before === undefined || compareParts(part, before) < 0))
-        .reverse()
-        .slice(0, limit)
-    }),
+  toUndo: (run, before = afterVisits, limit, from = 0) =>
+    Effect.sync(() => runs.get(run)?.parts.toUndo(before, limit, from) ?? []),
 
-  cellsAt: (run, seq) => Effect.sync(() => cellsOf(runs.get(run)?.writes.filter((write) => write.seq < seq) ?? [])),
+  cellsAt: (run, seq) => Effect.sync(() => runs.get(run)?.writes.before(seq) ?? {}),
 
   namedSignals: (run) => Effect.sync(() => (runs.get(run)?.named ?? []).map(({ at, by, name }) => ({ name, by, at })))
 })
@@ -546,6 +545,22 @@ const reading = ({
 /** Returns the message with this name and id that a run was sent; `undefined` if there is none. */
 const knownOf = ({ known }: Kept, name: string, id: string): Known | undefined =>
   [known.get(id), known.get(`${name}/${id}`)].find((message) => message && (message.name ?? name) === name)
+
+/**
+ * Returns the progress of a signal. A signal that is asked for only once is forgotten with its last answer. A storage would otherwise write
+ * all earlier replies with each change.
+ */
+const asked = (run: Kept, signal: string, id: string): Asked | undefined => {
+  const known = knownOf(run, signal, id)
+  if (known === undefined) return undefined
+  const { isAskedOnce, n } = known
+  const progress = { n, isTaken: !run.inbox.some((message) => message.n === n), reply: run.parts.replies.get(n)?.value }
+  if (isAskedOnce && progress.isTaken) {
+    run.known.delete(id)
+    run.parts.replies.delete(n)
+  }
+  return progress
+}
 
 /** Returns an inbox with only its first signals. */
 const firstOf = (inbox: ReadonlyArray<Message>): ReadonlyArray<Message> => {
@@ -572,8 +587,8 @@ const keep = (key: number, run: NewRun, holder: Turn | undefined): Kept => {
     holder: wakeAt === undefined ? holder : undefined,
     recoveries: 0,
     visits: [{ seq: 0, place, payload, at: run.startedAt, version: run.version }],
-    writes: Object.entries(cells).map(([name, value]) => ({ seq: -1, name, value })),
-    parts: [],
+    writes: new StoredWrites(Object.entries(cells).map(([name, value]) => ({ seq: -1, name, value }))),
+    parts: new StoredParts(),
     inbox: [],
     known: new Map()
   }
@@ -590,7 +605,7 @@ const isReplaceable = (run: Kept, now: number): boolean => {
     !isFirst &&
     (isInQueue(standing) || standing.status === "waiting") &&
     seqOf(run) === 0 &&
-    writes.length === 0 &&
+    writes.isEmpty &&
     inbox.every(isSignal) &&
     (holder === undefined ? deadline > now : record.deadline === undefined)
   )
@@ -604,23 +619,16 @@ const leave = (run: Kept): void => {
 
 /** Deletes old visits of a run, with their parts, values and messages. */
 const trim = (run: Kept, before: number, limit: number): number => {
-  const undone = new Set(run.parts.flatMap(({ seq, undo }) => (undo ? seq : [])))
+  const undone = run.parts.visitsToUndo
   const old = run.visits.filter(({ seq }) => seq < before && !undone.has(seq)).slice(0, limit)
   const last = old.at(-1)
   if (last === undefined) return 0
   const isOld = new Set(old.map(({ seq }) => seq))
   const first = run.visits.find(({ seq }) => seq > last.seq)!
   run.visits = run.visits.filter(({ seq }) => !isOld.has(seq))
-  run.parts = run.parts.filter(({ seq }) => !isOld.has(seq))
-  // A value is deleted if another one was written before the next remaining visit.
-  run.writes = run.writes.filter(({ name, seq }, index) => {
-    const next = run.writes.slice(index + 1).find((write) => write.name === name && write.seq > seq)
-    return next === undefined || run.visits.some((visit) => visit.seq > seq && visit.seq <= next.seq)
-  })
-  const kept = new Set([
-    ...run.inbox.map(({ n }) => n),
-    ...run.parts.flatMap(({ kind, name }) => (kind === "reply" ? Number(name) : []))
-  ])
+  run.parts.trim(isOld)
+  run.writes.trim(run.visits)
+  const kept = new Set([...run.inbox.map(({ n }) => n), ...run.parts.replies.keys()])
   for (const [id, { at, n }] of run.known) if (at < first.at && !kept.has(n)) run.known.delete(id)
   if (run.named !== undefined) run.named = run.named.filter(({ at }) => at >= first.at)
   return old.length
@@ -653,9 +661,6 @@ const matches = ({ record, standing, visits }: Kept, filter: RunFilter): boolean
   )
 }
 
-/** Compares two parts by the order of their completion. */
-const compareParts = (one: PartKey, other: PartKey): number => one.seq - other.seq || one.n - other.n
-
 const seqOf = ({ visits }: Kept): number => visits.at(-1)!.seq
 
 const load = (run: Kept): LoadedRun => {
@@ -666,19 +671,9 @@ const load = (run: Kept): LoadedRun => {
     key: run.key,
     isFirst: run.isFirst,
     visit,
-    cells: cellsOf(run.writes),
-    parts: run.parts.filter(({ seq }) => seq === visit.seq),
+    cells: run.writes.before(Number.POSITIVE_INFINITY),
+    parts: run.parts.ofVisit(visit.seq),
     inbox: [],
     recoveries: run.recoveries
   }
-}
-
-/** Returns the values of the store after the given writes. */
-const cellsOf = (writes: Kept["writes"]): Readonly<Record<string, string>> => {
-  const cells = new Map<string, string>()
-  for (const { name, value } of writes) {
-    if (value === null) cells.delete(name)
-    else cells.set(name, value)
-  }
-  return Object.fromEntries(cells)
 }

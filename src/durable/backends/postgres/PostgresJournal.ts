@@ -324,7 +324,7 @@ const make = (
           })
         }),
 
-      send: ({ id, workflow }, { by, id: messageId = crypto.randomUUID(), ...message }) => {
+      send: ({ id, workflow }, { by, id: messageId = crypto.randomUUID(), isAskedOnce: _, ...message }) => {
         const { at, kind, name, payload } = message
         const given = [workflow, id, messageId, kind, name, payload, at, ...(by === undefined ? [] : [by])]
         const send = by === undefined ? sql.send : sql.sendNamed

@@ -12,6 +12,7 @@ import type {
   VersionCount,
   Visit
 } from "../../journal/Journal.ts"
+import { afterVisits } from "../../journal/replies.ts"
 import { ask, type Pool } from "./connection.ts"
 import { countQuery, listKeys } from "./list.ts"
 import { canBeKept, identifier } from "./names.ts"
@@ -33,9 +34,6 @@ type Reading = Pick<
   | "stamps"
   | "past"
 >
-
-/** Number above all numbers of visits. */
-const afterAll = 2 ** 31 - 1
 
 /** Returns the runs with these keys, in the order of the keys. */
 export const loadRuns = (
@@ -71,11 +69,8 @@ export const reading = (client: Pool, schema: string, sql: () => Statements): Re
 
     visits: (run, from, limit) => ask<Visit>(client, sql().visits, run, from, limit),
 
-    toUndo: (run, before, limit, from = 0) =>
-      Effect.map(
-        ask<PartRow<Step>>(client, sql().toUndo, run, before?.seq ?? afterAll, before?.n ?? afterAll, limit, from),
-        (rows) => rows.map(toPart)
-      ),
+    toUndo: (run, { n, seq } = afterVisits, limit, from = 0) =>
+      Effect.map(ask<PartRow<Step>>(client, sql().toUndo, run, seq, n, limit, from), (rows) => rows.map(toPart)),
 
     cellsAt: (run, seq) =>
       Effect.map(ask<{ cells: LoadedRun["cells"] }>(client, sql().cells, run, seq), ([row]) => row!.cells),

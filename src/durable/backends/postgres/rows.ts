@@ -4,6 +4,7 @@
 
 import type { RunStatus } from "../../../core/base/status.ts"
 import type { Change, Committed, Created, Delivery, LoadedRun, NewRun, Part } from "../../journal/Journal.ts"
+import { stored } from "../../journal/replies.ts"
 import { dueAt, initialStatus, isIrrevocable, isWorkedOn } from "../../journal/runStatus.ts"
 
 /** Row of a run from `load`. */
@@ -123,6 +124,7 @@ export const fromChange = (whole: Change, mark: string | undefined) => {
     // `next` may be a whole visit with its own `seq`, which `change` has to replace.
     ...next,
     ...change,
+    parts: change.parts?.map(stored),
     obeys: isIrrevocable(whole) || undefined,
     ...(standing && {
       status: standing.status,

@@ -5,6 +5,7 @@
 
 import { priorities } from "../../../core/base/status.ts"
 import { elsewhere, firstSignals, maxBacklog, maxSignals } from "../../journal/Journal.ts"
+import { firstReplySeq, repliesPerSeq } from "../../journal/replies.ts"
 import { constant, identifier } from "./names.ts"
 import { mayWrite } from "./tables.ts"
 
@@ -38,6 +39,9 @@ const serverTime = "extract(epoch from clock_timestamp())::float8 * 1000"
 const later = (format: number) =>
   format === 1 ? { life: "null::text as life", origin: "null::text as origin" } : { life: "life", origin: "origin" }
 
+/** Number of the visit that a part belongs to. */
+const visitOfPart = `case when seq < ${firstReplySeq} then seq else life::integer end`
+
 const visit = "seq, place, payload, at, version"
 
 /** Returns the statement that deletes ended runs and returns a row for each. A callee stays as long as its caller. */
@@ -59,6 +63,15 @@ const deleting = (schema: string, which: string, first = "") => `with old as (
 
 /** Id under which a signal is stored if another signal has the same id. */
 const namedId = "concat($6::text, '/', $4::text)"
+
+/** Returns the messages of a run with some ids, as the table `message`. For `id in (...)`, a server may read all messages of the run. */
+const withIds = (
+  schema: string,
+  run: string,
+  ids: string
+) => `unnest(array[${ids}]) as given (wanted) cross join lateral (
+      select n, run, id, name, taken from ${schema}.sluice_message where run = ${run} and id = wanted limit 1
+    ) as message`
 
 /** Returns the statements for the tables in a schema. Processes are notified of changes on a channel with the name of the schema. */
 const statementsIn = (schema: string, channel: string, { life, origin }: ReturnType<typeof later>) => ({
@@ -85,9 +98,8 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
       end as sent
       from (
         select case when exists (
-          select from ${schema}.sluice_message as known
-          where run = (select n from ${schema}.sluice_run where workflow = $2 and id = $3)
-            and id in ($4::text, ${namedId}) and (id = $4::text) = (name <> $6::text)
+          select from ${withIds(schema, `(select n from ${schema}.sluice_run where workflow = $2 and id = $3)`, `$4::text, ${namedId}`)}
+          where (id = $4::text) = (name <> $6::text)
         ) then ${namedId} else $4::text end as id offset 0
       ) as stored
       offset 0
@@ -177,10 +189,15 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
       select concat(count(*), ' ', max(n)) from ${schema}.sluice_message where run = run.n and not taken
     )) as stamp
     from ${schema}.sluice_run as run where n = any ($1::bigint[])`,
-  asked: `select n::float8 as n, taken as "isTaken", (
-      select value from ${schema}.sluice_part where run = message.run and kind = 'reply' and name = message.n::text
-    ) as reply
-    from ${schema}.sluice_message as message where run = $1 and name = $2 and id in ($3, concat($2::text, '/', $3::text))`,
+  // Earlier releases have stored replies with their visits.
+  asked: `select n::float8 as n, taken as "isTaken", case when taken then coalesce((
+      select value from ${schema}.sluice_part
+      where run = message.run and seq = ${firstReplySeq} + message.n / ${repliesPerSeq} and n = message.n % ${repliesPerSeq}
+    ), (
+      select value from ${schema}.sluice_part
+      where run = message.run and seq < ${firstReplySeq} and kind = 'reply' and name = message.n::text
+    )) end as reply
+    from ${withIds(schema, "$1", "$3::text, concat($2::text, '/', $3::text)")} where name = $2`,
   // A process that takes the run at the same time has locked it, or waits for this lock.
   withdraw: `with run as (
       select n from ${schema}.sluice_run where n = $1 and (owner is null or status = 'undoing') for no key update
@@ -196,7 +213,7 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
     join ${schema}.sluice_message as message on message.n = sender.name::bigint
     where sender.run = $1 and sender.kind = 'by' and message.kind <> 'withdrawn' order by message.n`,
   done: `select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part
-    where run = $1 and kind in ('branch', 'item') order by seq, n`,
+    where run = $1 and seq < ${firstReplySeq} and kind in ('branch', 'item') order by seq, n`,
   taken: `select ${message} from ${schema}.sluice_message where run = $1 and taken and kind in ('signal', 'ask') order by n`,
   toUndo: `select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part
     where run = $1 and seq between $5 and $2 and (seq, n) < ($2, $3) and undo order by seq desc, n desc limit $4`,
@@ -216,6 +233,7 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
     ),
     steps as (delete from ${schema}.sluice_step where run = $1 and seq in (select seq from old)),
     parts as (delete from ${schema}.sluice_part where run = $1 and seq in (select seq from old)),
+    replies as (delete from ${schema}.sluice_part where run = $1 and seq >= ${firstReplySeq} and ${visitOfPart} in (select seq from old)),
     cells as (
       delete from ${schema}.sluice_cell as cell where run = $1 and seq <= (select max(seq) from old)
         and (select min(seq) from ${schema}.sluice_cell as next where run = $1 and name = cell.name and seq > cell.seq) < (
@@ -229,7 +247,7 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
           select at from ${schema}.sluice_step where run = $1 and seq > (select max(seq) from old) order by seq limit 1
         )
         and n::text not in (
-          select name from ${schema}.sluice_part where run = $1 and kind = 'reply' and seq not in (select seq from old)
+          select name from ${schema}.sluice_part where run = $1 and kind = 'reply' and ${visitOfPart} not in (select seq from old)
         )
     )
     select count(*)::float8 as count from old where ${mayWrite(schema)}`,

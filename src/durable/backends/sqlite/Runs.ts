@@ -28,6 +28,7 @@ import type {
   Waiting
 } from "../../journal/Journal.ts"
 import { limitsName } from "../../journal/names.ts"
+import { afterVisits, stored } from "../../journal/replies.ts"
 import {
   dueAt,
   dueWhenLeft,
@@ -248,7 +249,7 @@ export class Runs {
     if (cells !== undefined)
       for (const [name, value] of Object.entries(cells)) this.sql.writeCell.run(run, name, seq, value)
     if (parts !== undefined)
-      for (const part of parts)
+      for (const part of parts.map(stored))
         this.sql.createPart.run(
           run,
           part.seq,
@@ -396,7 +397,7 @@ export class Runs {
   }
 
   toUndo(key: number, before: PartKey | undefined, limit: number, from: number): ReadonlyArray<Step> {
-    const { n, seq } = before ?? { seq: Number.POSITIVE_INFINITY, n: 0 }
+    const { n, seq } = before ?? afterVisits
     return all<PartRow<Step>>(this.sql.toUndo, key, from, seq, n, limit).map(toPart)
   }
 
@@ -441,6 +442,7 @@ export class Runs {
     if (last === null) return 0
     this.sql.trimVisits.run(key, last)
     this.sql.trimParts.run(key, last)
+    this.sql.trimReplies.run(key, last)
     this.sql.trimCells.run(key, last)
     this.sql.trimMessages.run(key, last)
     return count

@@ -2,6 +2,7 @@
 import type { DatabaseSync, StatementSync } from "node:sqlite"
 import { priorities } from "../../../core/base/status.ts"
 import { firstSignals, maxBacklog, maxSignals } from "../../journal/Journal.ts"
+import { firstReplySeq, repliesPerSeq } from "../../journal/replies.ts"
 import { presentPlace } from "../list.ts"
 
 /** Returns the statement that writes the row of a run. Format 1 does not have `column`. */
@@ -19,7 +20,7 @@ const insertPart = (
   column = "",
   value = ""
 ): string => `insert into sluice_part (run, seq, n, state, kind, name, value, undo${column})
-    values (?, ?, ?, ?, ?, ?, ?, ?${value})`
+    values (?, ?, ?, ?, ?, ?, ?, ?${value}) on conflict do nothing`
 
 /** Returns the statement that gives a run to its owner. Formats before 4 do not have the column `began`. */
 const takeRun = (
@@ -165,7 +166,7 @@ export const statements = {
 
   createPart: insertPart(", life", ", ?"),
   parts: "select * from sluice_part where run = ? and seq = ? order by n",
-  done: "select * from sluice_part where run = ? and kind in ('branch', 'item') order by seq, n",
+  done: `select * from sluice_part where run = ? and seq < ${firstReplySeq} and kind in ('branch', 'item') order by seq, n`,
   toUndo: `select * from sluice_part where run = ? and (seq, n) >= (?, 0) and (seq, n) < (?, ?) and undo = 1
     order by seq desc, n desc limit ?`,
   settle: "delete from sluice_part where run = ? and seq = ? and n = ?",
@@ -191,9 +192,14 @@ export const statements = {
     cross join sluice_message as message on message.n = cast(sender.name as integer)
     where sender.run = ? and sender.taken = 1 and sender.kind = 'by' and message.kind <> 'withdrawn' order by sender.n`,
   isIdTaken: "select 1 from sluice_message where run = ? and id = ?",
-  asked: `select n, taken, (
-      select value from sluice_part where run = message.run and kind = 'reply' and name = cast(message.n as text)
-    ) as reply
+  // Earlier releases have stored replies with their visits.
+  asked: `select n, taken, case when taken = 1 then coalesce((
+      select value from sluice_part
+      where run = message.run and seq = ${firstReplySeq} + message.n / ${repliesPerSeq} and n = message.n % ${repliesPerSeq}
+    ), (
+      select value from sluice_part
+      where run = message.run and seq < ${firstReplySeq} and kind = 'reply' and name = cast(message.n as text)
+    )) end as reply
     from sluice_message as message where run = ?1 and name = ?2 and id in (?3, ?2 || '/' || ?3)`,
   taken: `select n, run, kind, name, payload, at from sluice_message
     where run = ? and taken = 1 and kind in ('signal', 'ask') order by n`,
@@ -232,6 +238,8 @@ export const statements = {
     and not exists (select 1 from sluice_part where run = ?1 and seq = sluice_step.seq and undo = 1)`,
   trimParts: `delete from sluice_part where run = ?1 and seq <= ?2
     and not exists (select 1 from sluice_step where run = ?1 and seq = sluice_part.seq)`,
+  trimReplies: `delete from sluice_part where run = ?1 and seq >= ${firstReplySeq} and cast(life as integer) <= ?2
+    and not exists (select 1 from sluice_step where run = ?1 and seq = cast(sluice_part.life as integer))`,
   trimCells: `delete from sluice_cell as old where run = ?1 and seq <= ?2
     and (select min(seq) from sluice_cell as next where run = ?1 and name = old.name and seq > old.seq)
       < (select min(seq) from sluice_step as visit where run = ?1 and seq > old.seq)`,
@@ -254,7 +262,12 @@ export const statements = {
 export type Statements = Readonly<Record<keyof typeof statements, StatementSync>>
 
 /** Statements that are different for tables of format 1. This release does not execute runs in such tables. */
-const inFormat1 = { prepareEpoch: "select 1", createRun: insertRun(), createPart: insertPart() }
+const inFormat1 = {
+  prepareEpoch: "select 1",
+  createRun: insertRun(),
+  createPart: insertPart(),
+  trimReplies: "select ?, ?"
+}
 
 /** Replacements for statements that need format 4. Before this format, no start replaces another one, and no queue has a rate. */
 const notBefore4 = {

@@ -1,0 +1,127 @@
+/** Replies: earlier ones cost a request nothing, and other releases find them. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { DatabaseSync } from "node:sqlite"
+import { assert, describe, it } from "@effect/vitest"
+import { Context, Effect, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { identifier } from "../../../src/durable/backends/postgres/names.ts"
+import { statements } from "../../../src/durable/backends/sqlite/statements.ts"
+import { firstReplySeq, stored } from "../../../src/durable/journal/replies.ts"
+import { connect, newSchema, openWith, serverOfTests, until } from "../postgres.ts"
+import { newRun } from "./journal.ts"
+
+const server = serverOfTests()
+
+const inFile = Effect.gen(function* () {
+  const folder = yield* Effect.acquireRelease(
+    Effect.sync(() => mkdtempSync(join(tmpdir(), "sluice-replies-"))),
+    (folder) => Effect.sync(() => rmSync(folder, { recursive: true }))
+  )
+  const filename = join(folder, "runs.db")
+  const journal = Context.get(yield* Layer.build(SqliteJournal.layer({ filename })), Durable.Journal)
+  const db = yield* Effect.acquireRelease(
+    Effect.sync(() => new DatabaseSync(filename)),
+    (db) => Effect.sync(() => db.close())
+  )
+  return {
+    journal,
+    db,
+    query: (sql: (parts: string) => string) => Effect.sync(() => db.prepare(sql("sluice_part")).all())
+  }
+})
+
+const inServer = Effect.gen(function* () {
+  const [client, schema] = [yield* connect(server().url), newSchema()]
+  const journal = yield* openWith(client, { schema })
+  return { journal, query: (sql: (parts: string) => string) => client.unsafe(sql(`${identifier(schema)}.sluice_part`)) }
+})
+
+describe.each(["SQLite", "PostgreSQL"])("in %s", (kind) => {
+  it.live("earlier releases find the replies of this one, and this one finds theirs", () =>
+    Effect.gen(function* () {
+      const { journal, query } = kind === "SQLite" ? yield* inFile : yield* inServer
+      yield* journal.own(() => {})
+      const { key } = yield* journal.create(newRun("o-1"))
+      yield* journal.send({ workflow: "Order", id: "o-1" }, { kind: "ask", name: "Ask", payload: "1", at: 1, id: "m" })
+      const { n } = (yield* journal.asked(key, "Ask", "m"))!
+      const reply = { seq: 0, n: 0, state: "Open", kind: "reply", name: String(n), value: "7", undo: false } as const
+      yield* journal.commit({ run: key, seq: 0, taken: [n], parts: [reply] })
+      const found = yield* query(
+        (parts) => `select value from ${parts} where run = ${key} and kind = 'reply' and name = '${n}'`
+      )
+      assert.deepStrictEqual(
+        found.map((row) => ({ ...row })),
+        [{ value: "7" }]
+      )
+      yield* query((parts) => `update ${parts} set seq = 0, n = 0, life = null`)
+      assert.strictEqual((yield* journal.asked(key, "Ask", "m"))?.reply, "7")
+    })
+  )
+})
+
+it.live("SQLite finds a message and its reply by whole keys", () =>
+  Effect.map(inFile, ({ db }) => {
+    const plan = db
+      .prepare(`explain query plan ${statements.asked}`)
+      .all()
+      .map(({ detail }) => detail)
+      .join("\n")
+    assert.include(plan, "(run=? AND id=?)")
+    assert.include(plan, "(run=? AND seq=? AND n=?)")
+  })
+)
+
+it("the key of a reply fits the columns, whatever the number of its message", () => {
+  const name = String(Number.MAX_SAFE_INTEGER)
+  const { n, seq } = stored({ seq: 0, n: 0, state: "Open", kind: "reply", name, value: "7", undo: false })
+  assert.isTrue(seq >= firstReplySeq && seq < 2 ** 31 && n < 2 ** 31)
+})
+
+class Account extends Workflow.define("Account")
+  .store({ count: Schema.Int }, { count: 0 })
+  .signal("Count", Schema.Void, { reply: Schema.Int })
+  .signal("Close")
+  .state("Open", Schema.Void, ["Closed"])
+  .exit("Closed")
+  .start("Open") {}
+
+const account = Account.implement({
+  Open: Account.wait("Open", {
+    Count: function* ({ stay, store }) {
+      yield* store.update("count", (count) => count + 1)
+      return stay(yield* store.get("count"))
+    },
+    Close: ({ to }) => to.Closed()
+  })
+})
+
+it.live("the text in the storage of a browser keeps only the replies to requests with an id", () => {
+  let text: string | null = null
+  const storage = {
+    getItem: () => text,
+    setItem: (_: string, written: string) => {
+      text = written
+    }
+  }
+  const waits = until(Durable.get(Account, "a"), ({ status }) => status === "waiting")
+  const sizeAfter = (requests: number) =>
+    Effect.gen(function* () {
+      for (let n = 0; n < requests; n++) yield* Account.signal("a", "Count")
+      yield* waits
+      return text!.length
+    })
+  return Effect.gen(function* () {
+    yield* Durable.start(Account, undefined, { id: "a" })
+    const again = Account.signal("a", "Count", undefined, { id: "first" })
+    assert.strictEqual(yield* again, 1)
+    const early = yield* sizeAfter(10)
+    // The last request may still be there. Each earlier one would add more than 200 characters.
+    assert.isBelow(yield* sizeAfter(100), early + 400)
+    assert.strictEqual(yield* again, 1)
+  }).pipe(Effect.provide(Layer.provide(Durable.layer(account), MemoryJournal.inStorage(storage, "runs"))))
+})
