@@ -25,7 +25,8 @@ import { joinItems, joinNamed } from "./split/branches.ts"
 import { checkLimit, instantOf } from "./time.ts"
 import { callWorkflow } from "./work/calling.ts"
 import { type Heard, type HeardTime, listening } from "./work/listening.ts"
-import { pollForAnswer, waitForSignal } from "./work/waiting.ts"
+import { pollForAnswer } from "./work/polling.ts"
+import { waitForSignal } from "./work/waiting.ts"
 
 /** Compiles a validated graph with a handler for every state. */
 export const compile = (graph: Graph, specs: ReadonlyMap<string, Spec>, shared: SharedPolicy): Machine => {
@@ -71,7 +72,7 @@ const compensates = ({ policies, work }: Spec): boolean =>
   calleesOf(work).length > 0
 
 /** Compiled handler. */
-interface Compiled extends Pick<Node, "perform" | "watched" | "layers" | "policySignals" | "hearsTimes"> {
+interface Compiled extends Pick<Node, "perform" | "watched" | "layers" | "policySignals"> {
   /** Compensations by target, if the state loop registers them; otherwise `undefined`. */
   readonly undos: Undos | undefined
 }
@@ -82,13 +83,12 @@ const noWork: Compiled = {
   watched: () => undefined,
   layers: new Map(),
   undos: undefined,
-  policySignals: new Set(),
-  hearsTimes: false
+  policySignals: new Set()
 }
 
 const makeNode = (
   place: GraphPlace,
-  { policySignals, hearsTimes, layers, perform, watched }: Compiled,
+  { policySignals, layers, perform, watched }: Compiled,
   edges: ReadonlyMap<string, Edge>,
   to: Targets,
   work: Work | undefined
@@ -105,7 +105,6 @@ const makeNode = (
     waitsFor,
     acceptedSignals: new Set([...waitsFor, ...policySignals]),
     policySignals,
-    hearsTimes,
     needsSignals: early !== undefined || policySignals.size > 0 || (waitsFor.size > 0 && work?._tag !== "wait"),
     rollsBack: place.rollback === true,
     isFinal: place.final === true,
@@ -159,15 +158,14 @@ const compileHandler = (graph: Graph, state: string, spec: Spec, shared: SharedP
   const layers = layersOf([...own, ...others])
   const heard = heardBy(state, spec, isShared ? shared.policies : [], [...own, ...others])
   const policySignals = new Set(heard?.signals.keys())
-  const hearsTimes = heard !== undefined && heard.times.length > 0
   if (heard !== undefined) {
     const around = isBare ? repeatable(once) : withShared(withPolicies(repeatable(once), own), others, work)
     const perform = listening(around, heard)
-    return { perform, watched: perform, layers, undos: undefined, policySignals, hearsTimes }
+    return { perform, watched: perform, layers, undos: undefined, policySignals }
   }
   if (!isBare) {
     const watched = withShared(withPolicies(repeatable(once), own), others, work)
-    return { perform: watched, watched, layers, undos: undefined, policySignals, hearsTimes }
+    return { perform: watched, watched, layers, undos: undefined, policySignals }
   }
   // The state loop registers the compensations of a task or a route without policies.
   const isDirect = (work._tag === "task" || work._tag === "route") && finish !== finishing
@@ -177,15 +175,14 @@ const compileHandler = (graph: Graph, state: string, spec: Spec, shared: SharedP
         watched: once,
         layers,
         undos,
-        policySignals,
-        hearsTimes
+        policySignals
       }
-    : { perform, watched: once, layers, undos: undefined, policySignals, hearsTimes }
+    : { perform, watched: once, layers, undos: undefined, policySignals }
 }
 
 /**
  * Signals and times that a state hears during its work, from its own policies and the shared ones. A catch after `.on` or `.after` in the
- * chain handles the failures of its function. A compensation after it undoes the target that the function chooses. `undefined` if the state
+ * chain handles the failures of its function. A compensation after it undoes the target that the function chooses, or its unfinished work. `undefined` if the state
  * hears nothing.
  */
 const heardBy = (
@@ -205,8 +202,10 @@ const heardBy = (
     if (policy._tag !== "on" && policy._tag !== "after") continue
     const undos = undosOf(state, policies.slice(index + 1))
     const finish = finisherOf(undos)
-    const catches = placed.filter(({ layer = 0, policy: { _tag } }) => layer > index + 1 && /^catch/.test(_tag))
-    const around = (then: AnyFunction): Around => withPolicies(repeatable(finish(registering(undos)(then))), catches)
+    const later = placed.filter(
+      ({ layer = 0, policy: { _tag } }) => layer > index + 1 && /^(catch|unfinished)/.test(_tag)
+    )
+    const around = (then: AnyFunction): Around => withPolicies(repeatable(finish(registering(undos)(then))), later)
     if (policy._tag === "after") {
       const { since, then, until } = policy
       const [name, shown] = [nameOfTime(until, times), names[deadline + times.length]!]
@@ -216,7 +215,7 @@ const heardBy = (
     for (const [name, then] of Object.entries(policy.cases))
       if (!signals.has(name) && !taken.has(name)) signals.set(name, around(then))
   }
-  return signals.size + times.length === 0 ? undefined : { signals, times }
+  return signals.size + times.length === 0 ? undefined : { signals, times, isWait: work._tag === "wait" }
 }
 
 /** Name of a time in the notes of a visit. It stays the same if a deploy adds other times. */

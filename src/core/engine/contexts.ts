@@ -7,7 +7,7 @@ import { Effect, Record } from "effect"
 import type { LimitInput } from "../base/numbersAndTimes.ts"
 import type { Pending, RunInfo, Stay, StayFor } from "../types/Context.ts"
 import type { AnyStore } from "../types/Store.ts"
-import type { Emit, Node, Own, Run, Targets, Transition, Visit } from "./model.ts"
+import type { Emit, Node, Run, Targets, Transition, Visit } from "./model.ts"
 import type { Frame } from "./run/frame.ts"
 import type { Named } from "./run/idempotencyKeys.ts"
 
@@ -27,15 +27,8 @@ export class StateVisit implements Visit {
     this.frame = frame
   }
 
-  /**
-   * `named` and `own` are getters, not fields. A visit is created for each transition, and few visits belong to a branch or to a function
-   * beside the work.
-   */
+  /** `named` is a getter, not a field. A visit is created for each transition, and few visits belong to a branch. */
   get named(): Named | undefined {
-    return undefined
-  }
-
-  get own(): Own | undefined {
     return undefined
   }
 
@@ -45,8 +38,8 @@ export class StateVisit implements Visit {
   }
 
   get run(): RunInfo {
-    const { frame, named, own, runtime } = this
-    const key = own?.key ?? runtime.keys.keyOf(named, frame)
+    const { frame, named, runtime } = this
+    const key = runtime.keys.keyOf(named, frame)
     return { id: runtime.id, idempotencyKey: key, key }
   }
 
@@ -63,7 +56,7 @@ export class StateVisit implements Visit {
   }
 
   get store(): AnyStore {
-    return this.own?.store ?? this.runtime.store
+    return this.frame?.call?.store ?? this.runtime.store
   }
 
   get emit(): Emit {
@@ -98,30 +91,23 @@ export class StateVisit implements Visit {
  */
 export class GivenVisit extends StateVisit {
   private readonly part: Named | undefined
-  private readonly given: object | undefined
-  private readonly beside: Own | undefined
+  protected readonly given: object | undefined
 
   constructor(
-    { node, own, payload, runtime }: Visit,
+    { node, payload, runtime }: Visit,
     attempt: number,
     frame: Frame | undefined,
     part?: Named,
-    given?: object,
-    beside = own
+    given?: object
   ) {
     super(runtime, node, payload, attempt, frame)
     this.part = part
     this.given = given
-    this.beside = beside
     if (given !== undefined) Object.assign(this, given)
   }
 
   override get named(): Named | undefined {
     return this.part
-  }
-
-  override get own(): Own | undefined {
-    return this.beside
   }
 
   override get context(): object {
@@ -137,9 +123,9 @@ export class GivenVisit extends StateVisit {
 export const giving = (visit: Visit, given: object, named = visit.named): GivenVisit =>
   new GivenVisit(visit, visit.attempt, visit.frame, named, given)
 
-/** Returns the visit for a function that is called while the work continues. */
-export const beside = (visit: Visit, own: Own): GivenVisit =>
-  new GivenVisit(visit, Math.max(1, visit.runtime.attempt), visit.frame, visit.named, undefined, own)
+/** Returns the visit for the function of a signal or a time, within the frame of its call. */
+export const inCall = (visit: Visit, frame: Frame): GivenVisit =>
+  new GivenVisit(visit, Math.max(1, visit.runtime.attempt), frame)
 
 /** Returns the visit for a catch. Its attempt is the last one, or 1 if the failure came before the first attempt. */
 export const failed = (visit: Visit, error: unknown): GivenVisit =>
@@ -187,6 +173,10 @@ export const signalled = (visit: Visit, signal: unknown, isAnswered: boolean): G
 class AnsweringVisit extends GivenVisit {
   override get to(): Targets {
     return Record.map(super.to, answering)
+  }
+
+  override within(frame: Frame): Visit {
+    return new AnsweringVisit(this, this.attempt, frame, this.named, this.given)
   }
 }
 

@@ -8,6 +8,7 @@ import type { CompensationFailed } from "../base/Errors.ts"
 import type { Limit } from "../base/numbersAndTimes.ts"
 import type { Graph } from "../graph/Graph.ts"
 import type { Address, AnyEffect, Callee, CompletedSteps } from "../graph/Spec.ts"
+import type { ChangeLog, Draft, Values } from "../graph/storeChanges.ts"
 import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts"
 import type { RuleName } from "../types/JoinRule.ts"
 import type { AnyStore } from "../types/Store.ts"
@@ -16,6 +17,7 @@ import type { Frame, Undo } from "./run/frame.ts"
 import type { Generation, Generations, Named } from "./run/idempotencyKeys.ts"
 import type { Mailbox, Received } from "./run/mailbox.ts"
 import type { RunFormat } from "./run/RunFormat.ts"
+import type { Happening, Taker, Turn } from "./run/Taker.ts"
 
 export type { Undo }
 
@@ -85,8 +87,6 @@ export interface Node {
   readonly acceptedSignals: ReadonlySet<string>
   /** Signals of its policies. The state hears them during its whole work. */
   readonly policySignals: ReadonlySet<string>
-  /** Whether the state has functions that are called at certain times during its work. */
-  readonly hearsTimes: boolean
   /** Whether all signals of the run must be loaded before the state starts. */
   readonly needsSignals: boolean
   /** Whether a run that ends here is rolled back. */
@@ -126,20 +126,12 @@ export interface Visit {
   readonly frame: Frame | undefined
   /** The context of the handler's functions, as plain data. */
   readonly context: object
-  /** Key and store of a function that is called while the work continues; `undefined` for the work itself. */
-  readonly own: Own | undefined
   /** Returns the visit for the next attempt. The first attempt uses this visit. */
   nextAttempt(): Visit
   /** Returns the same visit within a frame. */
   within(frame: Frame): Visit
   /** Returns the same visit for a branch. */
   of(named: Named): Visit
-}
-
-/** Idempotency key and store of a function that is called while the work of its state continues. */
-export interface Own {
-  readonly key: string
-  readonly store: AnyStore
 }
 
 /** Completed step as data: its compensation, and the payload or value that it has produced. */
@@ -210,6 +202,8 @@ export interface Keys {
   keyAt(seq: number, generation: Generation | undefined): string
   /** Returns the id of the run that a generation calls. */
   calleeIdOf(generation: Generation | undefined): string
+  /** Ends a generation, because its work is about to be undone. Returns false if it was over before. */
+  end(generation: Generation): boolean
   /** Ends a generation, because its callee is about to be undone. The journal has that end before the undo starts. */
   endGeneration(generation: Generation | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined
   /** Ends a generation, because its callee has failed. A retry calls another run. */
@@ -221,20 +215,22 @@ export interface Keys {
 /** Signals and times of a run. */
 export interface Signals {
   readonly mailbox: Mailbox
+  readonly taker: Taker
   /** Start of the work of the present state, in milliseconds since the epoch. `undefined` unless the work starts later than the visit. */
   beginsAt: number | undefined
-  /** Deadlines that count from the first visit of a state, in milliseconds since the epoch, by name. */
-  readonly firstDeadlines: Map<string, number>
+  /**
+   * Numbers that last from visit to visit, by name. These are the deadlines that count from the first visit of a state, in milliseconds
+   * since the epoch, and the next generation of each signal's call that was undone.
+   */
+  readonly carried: Map<string, number>
   /** Notes of the wait of the present visit. */
   readonly waitNotes: WaitNotes
   /** Whether the run takes a signal that comes now, in the present state or in a later one. */
   keeps(signal: string): boolean
-  /** Takes the oldest signal of one of these names, within a frame. */
-  take(names: ReadonlySet<string>, frame: Frame | undefined): Received | undefined
-  /** Stores the reply to a signal that was taken. The sender receives the reply when the run leaves the state. */
-  answer(signal: Received, reply: unknown): void
-  /** Refuses a signal that was taken, with the reply if the signal has one. A refused signal is not put back. */
-  refuse(signal: Received, reply: Option.Option<unknown>): void
+  /** Signals that branches of the present visit have taken, by name of the branch. Each stays the value of its branch in every attempt. */
+  readonly ofBranches: Map<string, Received>
+  /** Sends the reply of a turn whose result is final. */
+  reply(turn: Turn): void
   /**
    * Notes that a wait calls the function for a signal, or for its deadline if `signal` is `undefined`. Returns whether that function has
    * the idempotency key of the visit. The first function has it, and the others have keys of their own.
@@ -242,10 +238,6 @@ export interface Signals {
   claimKey(signal: number | undefined, frame: Frame | undefined): boolean
   /** Drops a signal that no function has received. */
   drop(signal: Received): void
-  /**
-   * Removes a signal from those that the present visit has taken, because its result is final. A journal has written that result before.
-   */
-  settle(signal: Received): void
 }
 
 /** A run in progress. */
@@ -267,6 +259,10 @@ export interface Run {
   readonly hasInput: boolean
   readonly givenInput: unknown
   readonly store: AnyStore
+  /** Values of the store. */
+  readonly values: Values
+  /** Returns a store of this run that has other values. */
+  storeOver(values: Values): AnyStore
   readonly steps: Steps
   readonly compensationTimeout: Duration.Duration | undefined
   /** Starts a frame of the present visit. */
@@ -290,13 +286,7 @@ export interface RunJournal {
   readonly seq: number
   readonly visit: StoredVisit
   readonly cells: StoredCells
-  /**
-   * Writes the result of a function that was called while the work continues. This includes the signal that it has taken, the reply, and
-   * its changes of the store. `cells` has all values of the store, including these changes.
-   */
-  heard(cells: ReadonlyMap<string, unknown>, answered: Reply | undefined): Effect.Effect<void>
-  /** Writes that a wait is about to call the function for its deadline. After a crash, that function comes before any signal. */
-  readonly expiring: Effect.Effect<void>
+  readonly inbox: JournalInbox
   readonly parts: PartJournal
   /** Whether the run is left to another process. This process then undoes nothing more. */
   readonly isLeft: boolean
@@ -333,14 +323,42 @@ export interface StoredVisit {
   readonly notes: Checkpoint
   /** Start of the work, past or future, in milliseconds since the epoch. */
   readonly begins: number
+  /** Whether the work had begun when the visit was loaded. */
+  readonly hasBegun: boolean
+  /** Whether the work begins later than the journal shows, so that its start has to be written. */
+  readonly isLate: boolean
+}
+
+/** Part of the journal of a durable run for its signals and times. */
+export interface JournalInbox {
+  /** Returns the Effect that loads the signals which may come before a signal or a time; `undefined` if the run has them all. */
+  loadBefore(happening: Happening): Effect.Effect<void> | undefined
+  /**
+   * Writes that the function for a time is about to be called, so that no signal overtakes it after a crash. `time` is `undefined` for the
+   * function of a signal. Returns `undefined` if there is nothing to write.
+   */
+  calling(time: string | undefined): Effect.Effect<void> | undefined
+  /**
+   * Makes a signal or a time final while the run stays in its state. The next write has all of it: that the signal was taken, its reply,
+   * and the changes of the store. `call` is absent for a signal that no function has received.
+   */
+  settle(
+    signal: Received | undefined,
+    reply: Option.Option<unknown>,
+    call: { readonly draft: Draft | undefined; readonly generation: Generation | undefined } | undefined
+  ): void
+  /** Writes what is settled, and the notes from which another process would restart the visit. */
+  readonly write: Effect.Effect<void>
 }
 
 /** Values of the store of a durable run, by key. Empty keys are absent. */
 export interface StoredCells extends Map<string, unknown> {
   /** Values as the journal has them. */
   readonly kept: Map<string, unknown>
-  /** Deadlines that count from the first visit of a state. */
-  readonly firstDeadlines: Map<string, number>
+  /** Record of how the work has changed the store; `undefined` unless functions are called beside the work. */
+  log: ChangeLog | undefined
+  /** Numbers that last from visit to visit. */
+  readonly carried: Map<string, number>
 }
 
 /** Waits of a durable run. */
@@ -352,6 +370,8 @@ export interface JournalWaits {
    * the end of the wait.
    */
   longWaits(frame: Frame | undefined): Leave
+  /** Waits in this process until the end of a wait. If the process stops meanwhile, the wait continues in the journal. */
+  hold(park: Park): Effect.Effect<void>
 }
 
 /** Part of the journal of a durable run for the work within its present visit. */
@@ -362,6 +382,8 @@ export interface PartJournal {
    * Returns the value that a generation of a branch had produced before the visit restarted. The value comes with its key, if the journal has it.
    */
   valueOf(generation: Generation | undefined): Option.Option<{ readonly value: unknown; readonly key: StepKey }>
+  /** Returns the value that a branch had in an earlier attempt of the visit, before the visit restarted. */
+  earlierValueOf(branch: Named): Option.Option<unknown>
   /** Writes the value of a branch, and the signal that the branch has taken for it. Returns the key of the step. */
   keep(
     state: string,
@@ -397,12 +419,6 @@ export interface PartJournal {
   readonly undoRest: Effect.Effect<void> | undefined
   /** Writes that a step has been undone. */
   undone(step: CompletedStep): Effect.Effect<void>
-}
-
-/** A signal that was taken, with its reply if it has one. */
-export interface Reply {
-  readonly signal: Received
-  readonly reply: Option.Option<unknown>
 }
 
 /** Decision of a join rule. */

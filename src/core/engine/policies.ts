@@ -6,7 +6,7 @@ import type { LimitInput } from "../base/numbersAndTimes.ts"
 import type { AnyEffect, Policy, RetryOptions, SharedPolicy, Spec, Work } from "../graph/Spec.ts"
 import type { AnyFunction } from "../types/Result.ts"
 import { allOrNothing, calleesOf, finisherOf, registering, undoneUnless, undoOfWork, undosOf } from "./compensations.ts"
-import { failed } from "./contexts.ts"
+import { failed, StayResult } from "./contexts.ts"
 import type { Hooks, Perform, Undo, Undos, Visit } from "./model.ts"
 import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { begunAround, type Frame, guardStartOf } from "./run/frame.ts"
@@ -167,21 +167,22 @@ const limited = (inner: Around, visit: Visit, duration: Duration.Duration, { lay
   })
 
 /**
- * Executes work that is undone at once if it ends without a target. After an interruption, the code that has interrupted the work undoes
- * it.
+ * Executes work that is undone at once if it ends without a target, and without `stay`. After an interruption, the code that has
+ * interrupted the work undoes it. A function beside the work is undone with that work, when both have ended.
  */
-const finished = (inner: Around, visit: Visit, undo: Undo): AnyEffect =>
-  allOrNothing(visit, (visit) => {
-    const { node, payload } = visit
-    const begun = { named: undefined, value: undefined, payload, label: {} }
-    return undoneUnless(
-      (result) => node.edges!.has(tagOf(result)),
-      undo,
-      begun,
-      visit,
-      (_, step) => inner(visit.within({ ...visit.runtime.frame(visit.frame), begun: step }))
+export const finished = (inner: Around, visit: Visit, undo: Undo): AnyEffect => {
+  const { node, payload, runtime: run } = visit
+  const begun = { named: undefined, value: undefined, payload, label: {} }
+  const isFinished = (result: unknown) => result instanceof StayResult || node.edges!.has(tagOf(result))
+  const call = visit.frame?.call
+  if (call?.beside !== undefined)
+    return undoneUnless(isFinished, undo, begun, visit.within({ ...run.frame(call.beside), call }), () => inner(visit))
+  return allOrNothing(visit, (visit) =>
+    undoneUnless(isFinished, undo, begun, visit, (_, step) =>
+      inner(visit.within({ ...run.frame(visit.frame), begun: step }))
     )
-  })
+  )
+}
 
 /** Result of work that a guard has started, with its frame. The frame shows which of several results the guard returns. */
 class Started {

@@ -1,7 +1,9 @@
 /** Store of a run in memory. */
+
 import { Effect, Option } from "effect"
 import { StoreKeyMissing } from "../base/Errors.ts"
 import type { AnyStore, Cell, CellRecord, CellSchema } from "../types/Store.ts"
+import { putValue, type Values, valueIn } from "./storeChanges.ts"
 
 // Declaration files of earlier releases name these types by this file.
 export type * from "../types/Store.ts"
@@ -20,42 +22,46 @@ export const valuesOf = (store: AnyStore): Effect.Effect<ReadonlyMap<string, unk
     return values
   })
 
-/**
- * Returns a store that also makes every change in `other`. The functions of `update` and `modify` are called for both stores. The result
- * comes from the first store.
- */
-export const mirrored = (store: AnyStore, other: AnyStore): AnyStore => ({
-  ...store,
-  set: (key, value) => Effect.andThen(other.set(key, value), store.set(key, value)),
-  update: (key, f) => Effect.andThen(Effect.ignore(other.update(key, f)), store.update(key, f)),
-  modify: (key, f) => Effect.andThen(Effect.ignore(other.modify(key, f)), store.modify(key, f)),
-  append: (key, ...items) => Effect.andThen(other.append(key, ...items), store.append(key, ...items)),
-  remove: (key) => Effect.andThen(other.remove(key), store.remove(key)),
-  clear: Effect.andThen(other.clear, store.clear)
-})
+/** Returns the values with which the store of a run begins. */
+export const initialValues = (cells: CellRecord): Map<string, unknown> => {
+  const values = new Map<string, unknown>()
+  for (const [key, cell] of Object.entries(cells)) if (isCell(cell)) values.set(key, cell.initial)
+  return values
+}
 
-/** Makes the store of a run from the keys of its definition. `kept` has the values from before a restart. */
-export const makeStore = (cells: CellRecord, kept?: Map<string, unknown>): AnyStore => {
-  const initialValues = () =>
-    Object.entries(cells).flatMap(
-      ([key, cell]): Array<[string, unknown]> => (isCell(cell) ? [[key, cell.initial]] : [])
-    )
-  const initial: ReadonlyMap<string, unknown> = new Map(initialValues())
-  const values = kept ?? new Map(initial)
+/** Makes a store with the keys of a definition, over some values. */
+export const makeStore = (cells: CellRecord, values: Values = initialValues(cells)): AnyStore => {
+  const read = (key: string): Option.Option<unknown> => {
+    values.log?.read(key)
+    return valueIn(values, key)
+  }
+  const replace = (key: string, value: Option.Option<unknown>): void => {
+    values.log?.replaced(key)
+    putValue(values, key, value)
+  }
+  const reset = (key: string): void => {
+    const cell = cells[key]
+    replace(key, cell !== undefined && isCell(cell) ? Option.some(cell.initial) : Option.none())
+  }
   const modify = <B>(key: string, f: (value: unknown) => readonly [B, unknown]): Effect.Effect<B, StoreKeyMissing> =>
     Effect.suspend(() => {
       if (!values.has(key)) return Effect.fail(new StoreKeyMissing({ key }))
       const [result, value] = f(values.get(key))
+      values.log?.updated(
+        key,
+        Option.map((other) => f(other)[1])
+      )
       values.set(key, value)
       return Effect.succeed(result)
     })
   return {
     get: (key) =>
-      Effect.suspend(() =>
-        values.has(key) ? Effect.succeed(values.get(key)) : Effect.fail(new StoreKeyMissing({ key }))
-      ),
-    getOption: (key) => Effect.sync(() => (values.has(key) ? Option.some(values.get(key)) : Option.none())),
-    set: (key, value) => Effect.sync(() => void values.set(key, value)),
+      Effect.suspend(() => {
+        values.log?.read(key)
+        return values.has(key) ? Effect.succeed(values.get(key)) : Effect.fail(new StoreKeyMissing({ key }))
+      }),
+    getOption: (key) => Effect.sync(() => read(key)),
+    set: (key, value) => Effect.sync(() => replace(key, Option.some(value))),
     update: (key, f) =>
       modify(key, (value) => {
         const next = f(value)
@@ -64,19 +70,13 @@ export const makeStore = (cells: CellRecord, kept?: Map<string, unknown>): AnySt
     modify,
     append: (key, ...items) =>
       Effect.sync(() => {
-        const list = values.get(key)
-        values.set(key, Array.isArray(list) ? [...list, ...items] : items)
+        const longer = (list: unknown) => (Array.isArray(list) ? [...list, ...items] : items)
+        values.log?.updated(key, (list) => Option.some(longer(Option.getOrUndefined(list))))
+        values.set(key, longer(values.get(key)))
       }),
-    remove: (key) =>
-      Effect.sync(() => {
-        if (initial.has(key)) values.set(key, initial.get(key))
-        else values.delete(key)
-      }),
-    has: (key) => Effect.sync(() => values.has(key)),
+    remove: (key) => Effect.sync(() => reset(key)),
+    has: (key) => Effect.sync(() => Option.isSome(read(key))),
     keys: Effect.sync(() => Object.keys(cells).filter((key) => values.has(key))),
-    clear: Effect.sync(() => {
-      values.clear()
-      for (const [key, value] of initial) values.set(key, value)
-    })
+    clear: Effect.sync(() => Object.keys(cells).forEach(reset))
   }
 }

@@ -367,7 +367,7 @@ export class Client {
     const { name: workflow } = this.graph
     const sending = this.journal.send({ workflow, id }, message)
     return Effect.flatMap(sending, (delivery): Effect.Effect<void, InboxFull | RunNotFound> => {
-      if (delivery._tag === "Sent" && this.worker?.deliver(delivery.message) === false) this.worker.wake()
+      if (delivery._tag === "Sent") return this.worker?.deliverOwn(delivery.message) ?? Effect.void
       const gone = { workflow, runId: id }
       if (delivery._tag === "NotFound") return Effect.fail(new RunNotFound(gone))
       if (delivery._tag === "Full") {

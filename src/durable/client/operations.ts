@@ -1,9 +1,10 @@
 /** Operations on a run from outside: stop, continue, retry, rewind and fork. */
+
 import { Cause, Clock, Effect, Record } from "effect"
 import { CompensationFailed, RunIdInUse, type RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus, runStatuses } from "../../core/base/status.ts"
-import { Checkpoint } from "../../core/engine/run/checkpoint.ts"
+import { afterPause, Checkpoint } from "../../core/engine/run/checkpoint.ts"
 import { originOf } from "../../core/engine/run/idempotencyKeys.ts"
 import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
 import { storeChange } from "../encoding/runStore.ts"
@@ -11,6 +12,7 @@ import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
 import type { Change, LoadedRun, Message, Over, StatusRecord, Step } from "../journal/Journal.ts"
 import { unblocked } from "../journal/runStatus.ts"
 import type { Client } from "./Client.ts"
+import { forAnotherRun, forSameRun, valuesOfSignals } from "./earlierStore.ts"
 
 type Failure = JournalUnavailable | RunNotFound
 
@@ -26,7 +28,7 @@ export const command = (client: Client, id: string, kind: Command): Effect.Effec
 /** Continues a paused run. */
 export const resume = (client: Client, id: string): Effect.Effect<void, Failure | RunNotReady> =>
   revise(client, id, "resume", "a run that is paused", ["paused"], (run, now) => ({
-    standing: going(now, { notes: run.notes })
+    standing: going(now, { notes: run.notes && JSON.stringify(afterPause(JSON.parse(run.notes), run.since, now)) })
   }))
 
 /**
@@ -81,7 +83,8 @@ const retryHere = (
   entry: { readonly state: string; readonly payload: unknown } | undefined
 ): Effect.Effect<void, Failure | RunNotReady> =>
   revise(client, id, "retry", retryNeeds, ["failed", "blocked", "cancelled"], (run, now) => {
-    if (entry === undefined) return { standing: run.status === "blocked" ? unblocked(run, now) : going(now) }
+    if (entry === undefined)
+      return { standing: run.status === "blocked" ? unblocked(run, now) : going(now, { notes: run.notes }) }
     const { payload, state: place } = entry
     const { codecs, graph, migrations } = client
     if (!migrations.versions.includes(run.version)) return undefined
@@ -111,9 +114,11 @@ const goBack = (
   Effect.gen(function* () {
     const { cells, visit } = yield* past(client, run, to)
     const emptied = Record.map(withoutActions(run.cells), () => null)
+    const kept =
+      action === "retry" ? yield* valuesOfSignals(client.journal, run, Object.keys(client.graph.cells), to) : {}
     yield* revise(client, run.id, action, needs, from, (_, at) => ({
       next: { ...visit, at },
-      cells: { ...emptied, ...cells },
+      cells: { ...emptied, ...forSameRun(cells, run), ...kept },
       standing: going(at)
     }))
   })
@@ -135,8 +140,12 @@ const beforeRollback: ReadonlyArray<RunStatus> = ["running", "waiting", "queued"
 
 /** Retries the rollback of a run that has failed because of a compensation. */
 export const undoAgain = (client: Client, id: string): Effect.Effect<void, Failure | RunNotReady> =>
-  revise(client, id, "undoAgain", "a run that is failed", ["failed"], ({ reason }, now) => ({
-    standing: going(now, { status: "undoing", reason: reason === undefined ? reason : firstReason(client, reason) })
+  revise(client, id, "undoAgain", "a run that is failed", ["failed"], ({ notes, reason }, now) => ({
+    standing: going(now, {
+      status: "undoing",
+      notes,
+      reason: reason === undefined ? reason : firstReason(client, reason)
+    })
   }))
 
 /** Returns the original reason of a rollback, also if the run has failed because of a compensation. A rollback at an exit has no reason. */
@@ -175,7 +184,7 @@ export const fork = (
     const now = yield* Clock.currentTimeMillis
     const { payload, place, version } = visit
     const { compensationTimeout, input, priority, queue, tags, workflow } = run
-    const all = { ...cells, ...cellOf("fork", yield* Operator, now) }
+    const all = { ...forAnotherRun(cells), ...cellOf("fork", yield* Operator, now) }
     const copied = { workflow, version, input, compensationTimeout, tags, queue, priority, place, payload, cells: all }
     const origin = originOf(newId)
     const own = { id: newId, origin, startedAt: now, deadline: undefined, caller: undefined, trace: undefined }

@@ -3,8 +3,10 @@
  */
 
 import { Option, Record } from "effect"
+import type { ChangeLog } from "../../core/graph/storeChanges.ts"
 import type { CellRecord } from "../../core/types/Store.ts"
-import { firstDeadlinesCell, separateCell } from "../journal/names.ts"
+import { carriedCell, separateCell } from "../journal/names.ts"
+import { noteFunction, noteWork } from "./changedBySignals.ts"
 import type { TextCodec } from "./codecs.ts"
 
 /** Values of some store `keys` as texts, with their version and the number of their visit. A key without a value was removed. */
@@ -47,8 +49,10 @@ export const writeEvents = (events: ReadonlyMap<string, WriteEvent>): Readonly<R
 export class StoreBuffer extends Map<string, unknown> {
   /** Keys that have changed since the last write, with the value that the journal has of each, if any. */
   private readonly written = new Map<string, Option.Option<unknown>>()
-  private storedDeadlines: string
-  private ownDeadlines: Map<string, number> | undefined
+  /** Record of how the work has changed the store; `undefined` unless functions are called beside the work. */
+  log: ChangeLog | undefined
+  private storedCarried: string
+  private ownCarried: Map<string, number> | undefined
   /** Actions of operators on the run, as the store keeps them, until they are written. */
   private actions: Readonly<Record<string, string>> | undefined
   /** The last event of each key, until it is written. */
@@ -56,13 +60,13 @@ export class StoreBuffer extends Map<string, unknown> {
 
   constructor(kept: Readonly<Record<string, string>>) {
     super()
-    this.storedDeadlines = kept[firstDeadlinesCell] ?? "{}"
+    this.storedCarried = kept[carriedCell] ?? "{}"
   }
 
-  /** The `firstDeadlines` of the run. Beside the store, they are the only data that a run takes from visit to visit. */
-  get firstDeadlines(): Map<string, number> {
-    this.ownDeadlines ??= new Map(Object.entries(JSON.parse(this.storedDeadlines)))
-    return this.ownDeadlines
+  /** Numbers that the run carries from visit to visit, beside its store. */
+  get carried(): Map<string, number> {
+    this.ownCarried ??= new Map(Object.entries(JSON.parse(this.storedCarried)))
+    return this.ownCarried
   }
 
   override set(name: string, value: unknown): this {
@@ -73,11 +77,6 @@ export class StoreBuffer extends Map<string, unknown> {
   override delete(name: string): boolean {
     this.note(name)
     return super.delete(name)
-  }
-
-  override clear(): void {
-    for (const name of this.keys()) this.note(name)
-    super.clear()
   }
 
   private note(name: string): void {
@@ -94,27 +93,28 @@ export class StoreBuffer extends Map<string, unknown> {
     return kept
   }
 
-  /** Records that the journal has these values. Returns the texts of those that have changed; `null` for a removed value. */
-  keep(
-    now: ReadonlyMap<string, unknown>,
-    encode: (name: string, value: unknown) => string
-  ): Readonly<Record<string, string | null>> {
-    const before = this.kept
-    const changed = [...new Set([...before.keys(), ...now.keys()])].filter(
-      (name) => before.has(name) !== now.has(name) || before.get(name) !== now.get(name)
-    )
-    const texts = changed.map((name) => [name, now.has(name) ? encode(name, now.get(name)) : null] as const)
-    for (const name of changed) {
-      const isEqual = this.has(name) === now.has(name) && this.get(name) === now.get(name)
+  /** Records that the journal has these values of a function in a visit. The work may have changed them further. */
+  keep(values: ReadonlyMap<string, Option.Option<unknown>>, seq: number): void {
+    for (const [name, value] of values) {
+      noteFunction(this.carried, name, seq)
+      const isEqual = this.has(name) === Option.isSome(value) && this.get(name) === Option.getOrUndefined(value)
       if (isEqual) this.written.delete(name)
-      else this.written.set(name, now.has(name) ? Option.some(now.get(name)) : Option.none())
+      else this.written.set(name, value)
     }
-    return Object.fromEntries(texts)
+  }
+
+  /** Returns the entry with the carried numbers, if they have changed since the last call. */
+  takeCarried(): Readonly<Record<string, string>> {
+    const text = this.carried.size === 0 ? "{}" : JSON.stringify(Object.fromEntries(this.carried))
+    if (text === this.storedCarried) return {}
+    this.storedCarried = text
+    return { [carriedCell]: text }
   }
 
   /** Forgets all changes: the journal has the values, or must not get them. */
   settle(): void {
     this.written.clear()
+    this.log?.changes.clear()
   }
 
   /** Records an action of an operator on the run. */
@@ -144,14 +144,16 @@ export class StoreBuffer extends Map<string, unknown> {
    */
   takeWritten(
     encode: (name: string, value: unknown) => string,
-    isGoingOn: boolean
+    isGoingOn: boolean,
+    seq: number
   ): Readonly<Record<string, string | null>> | undefined {
     const { actions, events } = this
-    if (this.written.size === 0 && this.ownDeadlines === undefined && actions === undefined && events === undefined)
+    if (this.written.size === 0 && this.ownCarried === undefined && actions === undefined && events === undefined)
       return undefined
     const texts: Array<[string, string | null]> = Object.entries({ ...actions, ...(events && writeEvents(events)) })
     this.actions = undefined
     for (const name of this.written.keys()) {
+      noteWork(this.carried, name, seq)
       try {
         texts.push([name, this.has(name) ? encode(name, this.get(name)) : null])
       } catch (error) {
@@ -159,12 +161,9 @@ export class StoreBuffer extends Map<string, unknown> {
         if (isGoingOn) throw error
       }
     }
-    const firstDeadlines =
-      this.firstDeadlines.size === 0 ? "{}" : JSON.stringify(Object.fromEntries(this.firstDeadlines))
-    if (firstDeadlines !== this.storedDeadlines) texts.push([firstDeadlinesCell, firstDeadlines])
-    this.written.clear()
+    texts.push(...Object.entries(this.takeCarried()))
+    this.settle()
     this.events = undefined
-    this.storedDeadlines = firstDeadlines
     return texts.length === 0 ? undefined : Object.fromEntries(texts)
   }
 }

@@ -3,8 +3,8 @@
  * of a store has one of these names, and releases that do not know an entry leave it as it is.
  */
 
-/** Entry with the deadlines that count from the first visit of a state. */
-export const firstDeadlinesCell = ""
+/** Entry with the numbers that a run carries from visit to visit, such as the deadlines that count from the first visit of a state. */
+export const carriedCell = ""
 
 /**
  * Entry with the values that a migrated run has stored before its next transition. Until then, the run has its old version, whose processes

@@ -19,6 +19,8 @@ export interface ReadableRun extends DecodedRun {
   /** The run in the present version. */
   readonly run: LoadedRun
   readonly cells: StoreBuffer
+  /** Whether this process has just started the run. */
+  readonly isNew: boolean
   /** Whether the journal may have more signals of the run than were read with it. */
   readonly hasMoreSignals: boolean
 }
@@ -60,6 +62,7 @@ export class Reader {
         }
         return {
           run,
+          isNew: given !== undefined,
           hasMoreSignals: loaded.inbox.filter(({ kind }) => kind === "signal").length === firstSignals,
           cells: readCells(graph.cells, run.cells, codecs.cell),
           payload: given === undefined ? codecs.payload(visit.place).decode(visit.payload) : given.payload,

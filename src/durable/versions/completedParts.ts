@@ -7,7 +7,7 @@ import { type CalledRun, calleesOf, findUndo, undoOfRun } from "../../core/engin
 import { StateVisit } from "../../core/engine/contexts.ts"
 import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
 import { restored } from "../../core/engine/run/frame.ts"
-import { type Generation, generationOfCallee } from "../../core/engine/run/idempotencyKeys.ts"
+import { first, type Generation, generationOfCallee } from "../../core/engine/run/idempotencyKeys.ts"
 import { itemAgain, labelItem } from "../../core/engine/split/items.ts"
 import type { GraphWork } from "../../core/graph/Graph.ts"
 import type { Callee, Compensation, Spec } from "../../core/graph/Spec.ts"
@@ -41,13 +41,17 @@ export class Parts {
 
   /** Writes a step that may have to be undone. */
   write({ generation, produced, undo: { callee, kind, state, target } }: CompletedStep, key: PartKey, run: Run): Step {
-    const part = { ...key, state, kind, life: writeGeneration(generation), undo: true }
-    if (target !== undefined) {
-      const value = this.codecs.payload(target).encode(produced)
-      // The visit may be of an older version than the payload that its step has produced.
-      const [version, ...older] = this.migrations.versions
-      return { ...part, name: target, value, life: writeGeneration(generation, older.length > 0 ? version : undefined) }
+    const [version, ...older] = this.migrations.versions
+    // The visit may be of an older version than the payload that its step has produced.
+    const hasVersion = generation?.call !== undefined || (target !== undefined && older.length > 0)
+    const part = {
+      ...key,
+      state,
+      kind,
+      life: writeGeneration(generation, hasVersion ? version : undefined),
+      undo: true
     }
+    if (target !== undefined) return { ...part, name: target, value: this.codecs.payload(target).encode(produced) }
     // Without a target, the step is a branch, a callee, or unfinished work. All of these have the form of a branch.
     const branch = produced as CompletedBranch
     const name = branch.named?.name ?? ""
@@ -193,19 +197,20 @@ const isItem = ({ label }: CompletedBranch, { keys }: Run): boolean =>
 /** Whether a part is the whole work of its state, without a name. */
 const isWhole = ({ kind, value }: Pick<Part, "kind" | "value">): boolean => kind === "unfinished" && value === "null"
 
-/** Writes the generation that a step belongs to; `undefined` for the first generation. The generation may have the version of the step behind it. */
-const writeGeneration = (
-  { branch, number, state }: Generation = { state: 1, number: 1 },
-  version?: number
-): string | undefined => {
+/**
+ * Writes the generation that a step belongs to; `undefined` for the first generation. The version of the step may follow it, and then the
+ * name of its call.
+ */
+const writeGeneration = ({ branch, call, number, state }: Generation = first, version?: number): string | undefined => {
+  if (call !== undefined) return `${state}.${number}.${version}.${call}`
   if (version !== undefined) return `${state}.${number}.${version}`
   if (state === 1 && number === 1) return undefined
   return branch === undefined ? String(number) : `${state}.${number}`
 }
 
-/** Version in which a step was completed, if the step has one. Otherwise, it is that of its visit. */
-const versionOf = ({ life }: Step): number | undefined => {
-  const version = life?.split(".")[2]
+/** Version in which a target was chosen, if the step has one. Otherwise, it is that of its visit. */
+const versionOf = ({ kind, life }: Step): number | undefined => {
+  const version = kind === "target" ? life?.split(".")[2] : undefined
   return version === undefined ? undefined : Number(version)
 }
 
@@ -213,7 +218,9 @@ const versionOf = ({ life }: Step): number | undefined => {
 export const readGeneration = (part: Part): Generation => {
   const { kind, life = "1.1", name } = part
   if (kind === "run") return generationOfCallee(name)
-  const [state = 1, number = state] = life.split(".").map(Number)
+  const [state = 1, number = state] = life.split(".", 2).map(Number)
+  const call = life.split(".").slice(3).join(".")
+  if (call !== "") return { state, call, number }
   return kind === "target" || isWhole(part) ? { state, number } : { state, branch: { name }, number }
 }
 

@@ -1,32 +1,48 @@
-/** The visit that a durable run is in. Each transition makes a new one. */
 import type { StoredVisit } from "../../core/engine/model.ts"
-import { Checkpoint, type Layers, type NotesData, noNotes } from "../../core/engine/run/checkpoint.ts"
+import { Checkpoint, callingNotes, type Layers, type NotesData, noNotes } from "../../core/engine/run/checkpoint.ts"
 import type { Migrated } from "../encoding/migratedRun.ts"
+import type { LoadedRun } from "../journal/Journal.ts"
+
+/** A run that was loaded in a visit. */
+interface Loaded {
+  readonly run: LoadedRun
+  /** Whether this process has just started the run. */
+  readonly isNew: boolean
+  readonly now: number
+  readonly migrated: Migrated | undefined
+}
 
 export class CurrentVisit implements StoredVisit {
   readonly seq: number
-  /** False if the visit was loaded while it waits for its start time. */
   readonly hasBegun: boolean
-  /** Start of the work, in milliseconds since the epoch. If the notes have a start, that one counts. */
-  private readonly began: number
+  readonly isLate: boolean
+  readonly begins: number
   /** Layers of the policies of the state. */
   private readonly layers: Layers
   /** Notes of the visit; `undefined` until there is something to remember. */
   notesIfAny: Checkpoint | undefined
-  /** Notes as the journal has them. */
-  writtenNotes: string | undefined
+  /** Notes as the visit was loaded with them. */
+  private readonly loaded: NotesData
+  /** Name of the time whose function is being called, as a restart of the visit has to know it. */
+  calling: string | undefined
   /** Changes of a migration, until they are written. */
   migrated: Migrated | undefined
 
-  constructor(seq: number, at: number, layers: Layers, written?: string, migrated?: Migrated) {
-    const notes = written === undefined ? undefined : new Checkpoint(JSON.parse(written), layers)
+  /** `at` is the time of the transition to the visit. `loaded` is absent if this process has made that transition. */
+  constructor(seq: number, at: number, layers: Layers, loaded?: Loaded) {
+    const text = loaded?.run.notes
+    this.loaded = text === undefined ? noNotes : JSON.parse(text)
+    const notes = text === undefined ? undefined : new Checkpoint(this.loaded, layers)
     this.seq = seq
-    this.hasBegun = notes === undefined || notes.begun > 0 || !notes.isPostponed
-    this.began = (this.hasBegun ? undefined : notes?.begins) ?? at
     this.layers = layers
     this.notesIfAny = notes
-    this.writtenNotes = written
-    this.migrated = migrated
+    this.calling = notes?.calling
+    this.migrated = loaded?.migrated
+    this.hasBegun = notes === undefined || notes.begun > 0 || !notes.isPostponed
+    this.isLate = loaded !== undefined && (!this.hasBegun || (notes === undefined && hasWaited(loaded)))
+    // A run that was resumed and then recovered has begun no earlier than its status.
+    const began = notes === undefined ? Math.max(at, loaded?.run.since ?? at) : (notes.heard?.since ?? at)
+    this.begins = this.isLate ? Math.max(loaded!.now, notes?.begins ?? at) : began
   }
 
   get notes(): Checkpoint {
@@ -38,14 +54,21 @@ export class CurrentVisit implements StoredVisit {
     return this.notesIfAny?.attempt ?? 0
   }
 
-  get begins(): number {
-    return this.notes.heard?.since ?? this.began
+  /** Notes from which another process restarts the visit. */
+  get notesOfRestart(): string {
+    return JSON.stringify({ ...this.notes.forRestart(this.loaded), ...callingNotes(this.calling) })
   }
 
-  /** Returns the notes for a visit that another process has to restart: those in the journal, and the times that it has heard since. */
-  notesOfRestart(added?: Partial<NotesData>): string {
-    const { notes, writtenNotes } = this
-    const before: NotesData = writtenNotes === undefined ? noNotes : JSON.parse(writtenNotes)
-    return JSON.stringify({ ...before, heard: notes.heard, ...added } satisfies NotesData)
+  /** Notes that outlast the end of the run, so that its calls keep their keys if an operator retries it. */
+  get notesOfEnd(): string | undefined {
+    const calls = this.notesIfAny?.ofCalls ?? {}
+    return Object.keys(calls).length === 0 ? undefined : JSON.stringify({ ...noNotes, ...calls })
   }
 }
+
+/**
+ * Whether a visit without notes has waited for this process: in a queue, in a pause, or for a process with room. A run of a queue writes the
+ * start of its first visit, so it has not begun without notes, even if its process has died.
+ */
+const hasWaited = ({ isNew, run: { queue, recoveries, visit } }: Loaded): boolean =>
+  !isNew && (recoveries === 0 || (queue !== undefined && visit.seq === 0))

@@ -4,8 +4,8 @@
 
 import { Cause, Duration, Effect, Exit, Function } from "effect"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
-import type { CompletedStep, Node, Reply, RunJournal, Transition } from "../../core/engine/model.ts"
-import { type NotesData, Parked } from "../../core/engine/run/checkpoint.ts"
+import type { CompletedStep, Node, RunJournal, Transition } from "../../core/engine/model.ts"
+import { Parked } from "../../core/engine/run/checkpoint.ts"
 import { Run } from "../../core/engine/run/Run.ts"
 import { formatOf } from "../../core/engine/run/RunFormat.ts"
 import { start, startUnwinding } from "../../core/engine/run/start.ts"
@@ -65,7 +65,7 @@ export class Execution implements RunJournal {
 
   constructor(
     host: Host,
-    { cells, hasMoreSignals, input, payload, run: loaded }: ReadableRun,
+    { cells, hasMoreSignals, input, isNew, payload, run: loaded }: ReadableRun,
     migrated: Migrated | undefined
   ) {
     const { compensationTimeout, deadline, id, origin, startedAt, visit } = loaded
@@ -76,7 +76,7 @@ export class Execution implements RunJournal {
     this.loaded = loaded
     this.status = loaded.status
     this.reason = loaded.reason
-    this.visit = new CurrentVisit(visit.seq, visit.at, node.layers, loaded.notes, migrated)
+    this.visit = new CurrentVisit(visit.seq, visit.at, node.layers, { run: loaded, isNew, now: host.now(), migrated })
     this.resumed = whyResumed(loaded, this.visit)
     this.cells = cells
     this.payload = payload
@@ -129,6 +129,7 @@ export class Execution implements RunJournal {
     // A run that is undone at an exit has no reason.
     if (status === "undoing")
       return reason === undefined ? start(run, payload) : startUnwinding(run, host.code.codecs.cause.decode(reason))
+    if (stopped !== undefined && this.loaded.recoveries > 0) run.signalsIfAny?.presumeFirstCall()
     if (stopped !== undefined && stopped !== "paused") return startUnwinding(run, Cause.interrupt())
     const isOver = timeLeft !== undefined && !Duration.isPositive(timeLeft)
     if (stopped === undefined && this.inbox.mayMiss(run.node))
@@ -153,7 +154,7 @@ export class Execution implements RunJournal {
       const status = this.status === "undoing" ? "undoing" : "running"
       // The next process repeats the work, and with it the changes of the store. It does not repeat the branches that the journal has.
       if (status === "running" && !this.parts.hasKept) this.cells.settle()
-      const notes = this.visit.notesOfRestart()
+      const notes = this.visit.notesOfRestart
       return this.write({ standing: this.standing(status, { wakeAt: this.host.now(), notes, reason }) })
     }
     if (Exit.isSuccess(exit)) {
@@ -169,7 +170,10 @@ export class Execution implements RunJournal {
     const isAtExit = this.run.node.edges === undefined && !this.visit.notes.isPostponed
     const status = statusOfFailure(exit.cause, isAtExit, this.stop.isToEnd)
     const reason = this.host.code.codecs.cause.encode(exit.cause)
-    return this.write({ standing: this.standing(status, { reason }), taken: this.inbox.commands })
+    return this.write({
+      standing: this.standing(status, { reason, notes: this.visit.notesOfEnd }),
+      taken: this.inbox.commands
+    })
   }
 
   /** Time at which the parked run is due again. If messages have arrived here meanwhile, it may be due at once. */
@@ -225,9 +229,10 @@ export class Execution implements RunJournal {
     const heard = isNext ? node.acceptedSignals : node.policySignals
     run.signalsIfAny?.forget(node, heard)
     // A cancellation between the write and this code would undo the previous visit. The journal would reject that.
-    const { parts: completed, taken } = this.inbox.withSignals(parts.takeCompleted(), commands)
+    const { parts: completed, taken } = this.inbox.withTurns(parts.takeCompleted(), commands)
     return this.writeThen({ next, standing, taken, parts: completed, forgotten }, () => {
       this.visit = new CurrentVisit(this.seq + 1, at, node.layers)
+      this.cells.log = undefined
       parts.clear()
       run.commit()
       // Refuses signals that have arrived meanwhile, and that the next state does not hear. Otherwise, their senders would wait for its
@@ -242,26 +247,13 @@ export class Execution implements RunJournal {
     })
   }
 
-  heard(cells: ReadonlyMap<string, unknown>, answered: Reply | undefined): Effect.Effect<void> {
-    return Effect.suspend(() => {
-      const stored = this.cells.keep(cells, (name, value) => this.encoder.value(name, value))
-      if (answered !== undefined) {
-        const parts = this.inbox.writeReply(answered)
-        return this.write({ taken: [answered.signal.number], parts, cells: stored })
-      }
-      return this.writeNotes({}, stored)
-    })
+  get writeNotes(): Effect.Effect<void> {
+    return Effect.suspend(() => this.write({ standing: this.continuing, cells: {} }))
   }
 
-  get expiring(): Effect.Effect<void> {
-    return Effect.suspend(() => this.writeNotes({ isExpiring: true, ...this.visit.notes.keys }, {}))
-  }
-
-  /** Adds to the notes in the journal while the run continues. */
-  private writeNotes(added: Partial<NotesData>, cells: Change["cells"]): Effect.Effect<void> {
-    const notes = this.visit.notesOfRestart(added)
-    this.visit.writtenNotes = notes
-    return this.write({ standing: { ...this.standing("running", { notes }), since: this.loaded.since }, cells })
+  /** Status of the run while it continues, with the notes from which another process would restart its visit. */
+  private get continuing(): StatusRecord {
+    return { ...this.standing("running", { notes: this.visit.notesOfRestart }), since: this.loaded.since }
   }
 
   unwind(cause: Cause.Cause<unknown>): Effect.Effect<boolean> {
@@ -281,13 +273,16 @@ export class Execution implements RunJournal {
       if (status !== "undoing") {
         // A rollback at an exit has no reason.
         if (cause.reasons.length > 0) this.reason = host.code.codecs.cause.encode(cause)
-        // The notes are kept only if the present visit has never started.
-        const postponed = notes.isPostponed ? JSON.stringify(notes.data) : undefined
+        // The notes show whether the present visit has ever started.
+        const stored = notes.isPostponed ? JSON.stringify(notes.data) : this.visit.notesOfEnd
         yield* this.write({
-          standing: this.standing("undoing", { reason: this.reason, notes: postponed }),
+          standing: this.standing("undoing", { reason: this.reason, notes: stored }),
           parts: completed
         })
       }
+      // A compensation sees what its step has stored. The journal does not get it, because the signal of the step is not taken.
+      for (const { draft } of run.turns) draft?.commit()
+      if (run.turns.length > 0) this.cells.settle()
       const left = [...(yield* parts.toUndo), ...unwritten]
       if (left.length > 0) run.steps.restore(left)
       return true
@@ -307,14 +302,18 @@ export class Execution implements RunJournal {
   private writeThen<A>(change: Happened, then: () => A): Effect.Effect<A> {
     const { cells, host, key, parts, run, seq, stop } = this
     if (stop.reason === "lost") return Effect.interrupt
-    const { forgotten, next, standing } = change
+    const { forgotten, next } = change
+    const calls = this.inbox.takeSettled()
+    const hasNotes = next !== undefined || !calls?.hasCall || this.status === "undoing"
+    const standing = change.standing ?? (hasNotes ? undefined : this.continuing)
     // Runs of an older version stay as they are until their next transition.
     const changed = next === undefined ? undefined : this.visit.migrated
-    const mayBeginAgain = next === undefined && standing === undefined && this.status !== "undoing"
-    const stored =
+    const mayBeginAgain = next === undefined && change.standing === undefined && this.status !== "undoing"
+    const ofWork =
       mayBeginAgain || change.cells !== undefined
         ? change.cells
-        : cells.takeWritten((name, value) => this.encoder.value(name, value), next !== undefined)
+        : cells.takeWritten((name, value) => this.encoder.value(name, value), next !== undefined, seq)
+    const stored = calls === undefined ? ofWork : { ...calls.cells, ...ofWork }
     const finished = parts.takeFinished()
     const isOver = next === undefined && standing !== undefined && standing.status !== "running"
     const failed = isOver ? parts.takeFailedGenerations() : undefined
@@ -323,8 +322,8 @@ export class Execution implements RunJournal {
       seq,
       next,
       standing,
-      taken: joined(change.taken, changed?.taken),
-      parts: joined(change.parts, failed?.parts),
+      taken: joined(joined(change.taken, changed?.taken), calls?.taken),
+      parts: joined(joined(change.parts, failed?.parts), calls?.parts),
       settled: joined(joined(change.settled, failed?.settled), finished),
       input: changed?.input,
       cells: changed === undefined ? this.besideOldStore(stored) : { ...changed.cells, ...stored }
@@ -336,11 +335,12 @@ export class Execution implements RunJournal {
       }
       if (committed === "Told") {
         parts.putBack(finished)
+        this.inbox.putBack(calls)
         return Effect.andThen(this.inbox.readInbox, Effect.interrupt)
       }
       if (forgotten !== undefined) this.finality.written(forgotten)
       this.status = standing?.status ?? this.status
-      if (committed === "Due" && this.inbox.hasMoreSignals && seq === this.loaded.visit.seq) host.takeWhole(key)
+      if (committed === "Due" && this.inbox.hasMoreSignals && seq === this.loaded.visit.seq) host.intake.whole.add(key)
       if (standing !== undefined && !isWorkedOn(standing))
         this.releasedUntil = committed === "Due" ? host.now() : (standing.wakeAt ?? Number.POSITIVE_INFINITY)
       return Effect.succeed(then())

@@ -35,8 +35,8 @@ export interface Host {
   inboxOf(run: number): Effect.Effect<ReadonlyArray<Message>>
   /** Writes that a run does not take a signal. */
   refuse(run: { readonly key: number; readonly seq: number }, message: number): void
-  /** Makes sure that a run is loaded with all its signals next time. The signal for which it waits is not among the first ones. */
-  takeWhole(run: number): void
+  /** Keys of the runs that are loaded with all their signals next time. The signal for which they wait is not among the first ones. */
+  readonly intake: { readonly whole: Set<number> }
   /** Lets another run execute while one only waits. */
   whileIdle<A, E>(run: number, waiting: Effect.Effect<A, E>): Effect.Effect<A, E>
 }

@@ -1,10 +1,16 @@
 /** Messages of a durable run while this process executes it: those that have arrived, and those that the run has taken. */
+
 import { Effect, Option, Result } from "effect"
-import type { Node, Reply } from "../../core/engine/model.ts"
+import type { JournalInbox, Node } from "../../core/engine/model.ts"
+import { isSameGeneration } from "../../core/engine/run/idempotencyKeys.ts"
+import type { Received } from "../../core/engine/run/mailbox.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
+import type { Happening } from "../../core/engine/run/Taker.ts"
 import { cellOfMessage } from "../encoding/actions.ts"
+import type { RunEncoder } from "../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
 import type { Change, Message, Part } from "../journal/Journal.ts"
+import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Host } from "./Host.ts"
 import { joined } from "./joined.ts"
 import type { Stop } from "./Stop.ts"
@@ -17,10 +23,24 @@ interface Recipient {
   readonly cells: StoreBuffer
   readonly parts: VisitParts
   readonly stop: Stop
+  readonly visit: CurrentVisit
+  readonly encoder: RunEncoder
+  /** Writes the notes from which another process would restart the visit, and what is settled. */
+  readonly writeNotes: Effect.Effect<void>
   readonly isLeft: boolean
 }
 
-export class Inbox {
+/** Signals and times that are final while the run stays in its state, until they are written. */
+export interface Settled {
+  readonly taken: Array<number>
+  /** Replies. */
+  readonly parts: Array<Part>
+  readonly cells: Record<string, string | null>
+  /** Whether a function was called, so that the notes of the visit may have changed. */
+  hasCall: boolean
+}
+
+export class Inbox implements JournalInbox {
   private readonly host: Host
   private readonly owner: Recipient
   /** Numbers of the messages that have arrived and are not signals. */
@@ -31,11 +51,20 @@ export class Inbox {
   hasMoreSignals = false
   /** Number of the messages that were loaded with the run. */
   private readonly loaded: number
+  /** Number of the last kept signal that was loaded with the run. */
+  private readonly lastLoaded: number
+  /** Time at which the inbox was last read, in milliseconds since the epoch. */
+  private readAt: number
+  private settled: Settled | undefined
+  /** Keys of the store whose changes by a function and by the work cannot be merged. */
+  private readonly conflicts: Array<string> = []
 
   constructor(host: Host, owner: Recipient, messages: ReadonlyArray<Message>, hasMoreSignals: boolean) {
     this.host = host
     this.owner = owner
     this.loaded = messages.length
+    this.lastLoaded = messages.findLast(({ kind }) => kind === "signal")?.n ?? 0
+    this.readAt = host.now()
     for (const message of messages) this.receive(message)
     this.hasMoreSignals = hasMoreSignals
   }
@@ -60,24 +89,35 @@ export class Inbox {
     return true
   }
 
-  private receiveSignal({ kind, n, name, payload }: Message): boolean {
+  private receiveSignal({ at, kind, n, name, payload }: Message): boolean {
     const { hooks, signals } = this.owner.run
     const read = Result.try(() => this.host.code.codecs.signal(name).decode(payload))
     // Other code has sent a signal that this code cannot read. The run is blocked for that reason when it is taken next. A sender that
     // waits for a reply gets none.
     if (kind === "signal" && Result.isFailure(read)) return true
-    const signal = { name, payload: Result.getOrUndefined(read), number: n }
+    const signal = { name, payload: Result.getOrUndefined(read), number: n, at }
     const isWanted = Result.isSuccess(read) && (kind === "signal" || signals.keeps(name))
     if (isWanted) {
       signals.mailbox.putBack(signal)
       hooks?.signalled(name, signal.payload)
-    } else signals.drop(signal)
+    } else this.settle(signal, Option.none(), undefined)
     return isWanted
   }
 
   /** Whether the journal may have signals that a state needs, and that the run has not received here. */
   mayMiss({ needsSignals }: Node): boolean {
     return this.hasMoreSignals && needsSignals
+  }
+
+  loadBefore(happening: Happening): Effect.Effect<void> | undefined {
+    if ("signal" in happening)
+      return this.hasMoreSignals && happening.signal.number > this.lastLoaded ? this.readSignals : undefined
+    // A signal that another process has sent in time may not have been delivered yet.
+    const { at } = happening.time
+    if (this.owner.run.node.acceptedSignals.size === 0 || (!this.hasMoreSignals && at <= this.readAt)) return undefined
+    return Effect.map(this.readSignals, () => {
+      this.readAt = Math.max(this.readAt, at)
+    })
   }
 
   /** Loads all signals of the run. */
@@ -90,23 +130,83 @@ export class Inbox {
   }
 
   get readInbox(): Effect.Effect<void> {
-    return Effect.map(this.host.inboxOf(this.owner.key), (inbox) => {
-      for (const message of inbox) this.receive(message)
+    return Effect.suspend(() => {
+      const now = this.host.now()
+      return Effect.map(this.host.inboxOf(this.owner.key), (inbox) => {
+        this.readAt = now
+        for (const message of inbox) this.receive(message)
+      })
     })
   }
 
-  /** Returns the changes for the taken signals, with their replies. Replies are written with the next change of the run, or never. */
-  withSignals(
-    parts: ReadonlyArray<Part> | undefined,
-    commands: ReadonlyArray<number>
-  ): Pick<Change, "taken" | "parts"> {
-    const takenSignals = this.owner.run.signalsIfAny?.allTaken ?? []
-    if (takenSignals.length === 0) return { taken: commands, parts }
-    const replies = takenSignals.flatMap((taken) => this.writeReply(taken))
-    return { taken: [...takenSignals.map(({ signal }) => signal.number), ...commands], parts: joined(parts, replies) }
+  calling(time: string | undefined): Effect.Effect<void> | undefined {
+    const { run, visit } = this.owner
+    if (visit.calling === time || run.node.acceptedSignals.size === 0) return undefined
+    visit.calling = time
+    return this.write
   }
 
-  writeReply({ reply, signal }: Reply): ReadonlyArray<Part> {
+  settle(...[signal, reply, call]: Parameters<JournalInbox["settle"]>): void {
+    const { cells, encoder, parts, visit } = this.owner
+    const changed = call?.draft?.changed ?? new Map<string, Option.Option<unknown>>()
+    // Nothing is settled if a value cannot be encoded.
+    const texts = [...changed].map(([name, value]) => [
+      name,
+      Option.isSome(value) ? encoder.value(name, value.value) : null
+    ])
+    const replies = signal === undefined ? [] : this.writeReply(signal, reply)
+    this.conflicts.push(...(call?.draft?.commit() ?? []))
+    cells.keep(changed, visit.seq)
+    this.settled ??= { taken: [], parts: [], cells: {}, hasCall: false }
+    if (signal !== undefined) this.settled.taken.push(signal.number)
+    this.settled.parts.push(...replies)
+    Object.assign(this.settled.cells, Object.fromEntries(texts))
+    if (call === undefined) return
+    this.settled.hasCall = true
+    Object.assign(this.settled.cells, cells.takeCarried())
+    visit.calling = undefined
+    parts.release((step) => call.generation !== undefined && isSameGeneration(step.generation, call.generation))
+  }
+
+  /** Returns what is settled, for the next write. */
+  takeSettled(): Settled | undefined {
+    const { settled } = this
+    this.settled = undefined
+    return settled
+  }
+
+  /** Takes back what is settled, because the journal has not written it. */
+  putBack(settled: Settled | undefined): void {
+    const later = this.settled
+    this.settled = settled ?? later
+    if (settled !== undefined && later !== undefined) settled.taken.push(...later.taken)
+  }
+
+  get write(): Effect.Effect<void> {
+    return Effect.flatMap(this.owner.writeNotes, () => (this.conflicts.length === 0 ? Effect.void : this.restart))
+  }
+
+  /** Restarts the work, because it has derived a value of the store from one that a function has replaced since. */
+  private get restart(): Effect.Effect<void> {
+    const { run, stop } = this.owner
+    const keys = this.conflicts.splice(0).map((key) => `'${key}'`)
+    const warning = `State '${run.state}' of run '${run.id}' (workflow '${run.workflow}') starts its work again: the work and a function beside it have both read and set store key ${keys.join(", ")}. Use \`store.update\` in one of them`
+    return Effect.map(Effect.logWarning(warning), () => stop.leave("suspended"))
+  }
+
+  /** Returns the changes for the turns that become final with a transition: their signals and their replies. */
+  withTurns(parts: ReadonlyArray<Part> | undefined, commands: ReadonlyArray<number>): Pick<Change, "taken" | "parts"> {
+    const { turns } = this.owner.run
+    if (turns.length === 0) return { taken: commands, parts }
+    const replies = turns.flatMap(({ reply, signal }) => (signal === undefined ? [] : this.writeReply(signal, reply)))
+    for (const { draft } of turns) draft?.commit()
+    return {
+      taken: [...turns.flatMap(({ signal }) => signal?.number ?? []), ...commands],
+      parts: joined(parts, replies)
+    }
+  }
+
+  private writeReply(signal: Received, reply: Option.Option<unknown>): ReadonlyArray<Part> {
     if (Option.isNone(reply)) return []
     const value = this.host.code.codecs.reply(signal.name).encode(reply.value)
     const name = String(signal.number)

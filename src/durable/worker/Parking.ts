@@ -37,22 +37,22 @@ export class Parking implements JournalWaits {
 
   park(park: Park): Effect.Effect<void> {
     return Effect.suspend(() => {
-      const { inbox, parts, run, stop } = this.owner
+      const { parts, run, stop } = this.owner
       const standing = this.parkedFor(park)
       if (stop.reason === "paused") return this.pause({ notes: standing.notes })
       // Between two attempts, signals get no replies. A signal that waits for a reply from the last attempt is not kept for the next one.
       if (park.for === "retry") run.signalsIfAny?.forget(run.node, run.node.policySignals)
-      // These are the refused signals. The other signals that the attempt had taken are put back.
-      return this.owner.write({ standing, ...inbox.withSignals(parts.takeCompleted(), []) })
+      return this.owner.write({ standing, parts: parts.takeCompleted() })
     })
   }
 
   /** Parks a run again that was taken before its time, or pauses it. */
   parkAgain(): Effect.Effect<void> {
-    const { inbox, loaded, run, stop } = this.owner
-    const kept = { notes: loaded.notes, waitsFor: [...run.node.policySignals] }
+    const { inbox, loaded, run, stop, visit } = this.owner
+    const notes = loaded.recoveries > 0 ? visit.notesOfRestart : loaded.notes
+    const kept = { notes, waitsFor: [...run.node.policySignals] }
     return stop.reason === undefined
-      ? this.owner.write({ standing: this.waiting(kept), ...inbox.withSignals(undefined, inbox.commands) })
+      ? this.owner.write({ standing: this.waiting(kept), taken: inbox.commands })
       : this.pause(kept)
   }
 
@@ -75,8 +75,7 @@ export class Parking implements JournalWaits {
     return (park) => (guardStartOf(frame) === undefined ? Effect.fail(new Parked(park)) : this.hold(park))
   }
 
-  /** Waits in this process until an instant. If the process stops meanwhile, the wait continues in the journal. */
-  private hold(park: Park): Effect.Effect<void> {
+  hold(park: Park): Effect.Effect<void> {
     return Effect.suspend(() => {
       this.held = this.parkedFor(park)
       const wait = sleepUntil(DateTime.makeUnsafe(park.until!))
@@ -92,7 +91,7 @@ export class Parking implements JournalWaits {
     const { inbox, run } = this.owner
     run.signalsIfAny?.forget(run.node, new Set())
     const standing = statusRecord("paused", this.host.now(), kept)
-    return this.owner.write({ standing, ...inbox.withSignals(undefined, inbox.commands) })
+    return this.owner.write({ standing, taken: inbox.commands })
   }
 
   /** Status of a run that waits until its own deadline, or the first deadline of its visit. */

@@ -75,7 +75,8 @@ export class RecoveredParts {
 
 const nameOf = ({ produced }: CompletedStep): string | undefined => (produced as CompletedBranch).named?.name
 
-const nameOfGeneration = ({ branch, number }: Generation = first): string => JSON.stringify([branch?.name, number])
+const nameOfGeneration = ({ branch, call, number }: Generation = first): string =>
+  JSON.stringify([branch?.name, call, number])
 
 /** Returns a name that distinguishes steps: the id of a called run, or the generation of other work. */
 const workOf = (step: CompletedStep): string =>

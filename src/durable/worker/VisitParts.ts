@@ -5,7 +5,7 @@
 
 import { Cause, Effect, Option } from "effect"
 import type { BegunStep, CompletedBranch, CompletedStep, PartJournal, StoredVisit } from "../../core/engine/model.ts"
-import { type Generation, Generations } from "../../core/engine/run/idempotencyKeys.ts"
+import { type Generation, Generations, isSameGeneration, type Named } from "../../core/engine/run/idempotencyKeys.ts"
 import type { Received } from "../../core/engine/run/mailbox.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
 import { isDone } from "../encoding/keptItems.ts"
@@ -35,6 +35,8 @@ export class VisitParts implements PartJournal {
   hasKept = false
   /** Parts that earlier processes have left, if any. */
   private recovered: RecoveredParts | undefined
+  /** Branches that earlier processes have completed in any attempt, by name. */
+  private readonly earlier = new Map<string, Part>()
   /** The part `over` of the visit, as it is written: what was undone, or is about to be. `undefined` while there is none. */
   private over: (Over & { readonly key: PartKey }) | undefined
   /** Generations whose callees have failed, until the failures are written. */
@@ -43,7 +45,9 @@ export class VisitParts implements PartJournal {
   private calls = 0
   /** Steps in the last change for the journal, in case the journal does not write it. */
   private given: ReadonlyArray<CompletedStep> = none
-  /** Work that has finished since the last write. */
+  /** Work that has finished, and whose completed step is not written yet. Until then, it stays unfinished in the journal. */
+  private finishing: ReadonlyArray<BegunStep> = none
+  /** Finished work that the next write removes from the journal. */
   private finished: ReadonlyArray<PartKey> = none
   /** Steps of any visit that this process has undone, or has tried to undo. */
   private tried: Set<string> | undefined
@@ -83,7 +87,10 @@ export class VisitParts implements PartJournal {
     }
     // The branch is registered again when its value is needed. Parts of ended attempts are left out: the next attempt executes the branch
     // again.
-    else if (isDone(part) && n >= notes.parts) this.recovered.addDone(part, readGeneration(part))
+    else if (isDone(part)) {
+      this.earlier.set(part.name, part)
+      if (n >= notes.parts) this.recovered.addDone(part, readGeneration(part))
+    }
   }
 
   /** Removes the parts of the ended visit, because the next one has started. */
@@ -91,6 +98,7 @@ export class VisitParts implements PartJournal {
     this.count = 0
     this.hasKept = false
     this.recovered = undefined
+    if (this.earlier.size > 0) this.earlier.clear()
     this.over = undefined
     this.failedGenerations = none
     this.calls = 0
@@ -116,6 +124,11 @@ export class VisitParts implements PartJournal {
     return done === undefined ? Option.none() : Option.some({ value: this.host.code.parts.valueOf(done), key: done })
   }
 
+  earlierValueOf(branch: Named): Option.Option<unknown> {
+    const part = this.earlier.size === 0 ? undefined : this.earlier.get(branch.name)
+    return part === undefined ? Option.none() : Option.some(this.host.code.parts.valueOf(part))
+  }
+
   keep(
     state: string,
     branch: CompletedBranch,
@@ -124,8 +137,12 @@ export class VisitParts implements PartJournal {
   ): Effect.Effect<PartKey> {
     return Effect.suspend(() => {
       const { host, owner } = this
-      const key = this.newKey()
-      const parts = [host.code.parts.writeBranch(state, branch, generation, key, owner.run)]
+      const write = () => host.code.parts.writeBranch(state, branch, generation, this.newKey(), owner.run)
+      const first = write()
+      // An undo removes its part. The signal stays the value of its branch, so it gets a part of its own.
+      const parts = signal !== undefined && first.undo ? [{ ...first, undo: false }, write()] : [first]
+      const { n, seq } = parts.at(-1)!
+      const key = { seq, n }
       this.hasKept = true
       return Effect.as(owner.write({ parts, taken: signal && [signal.number] }), key)
     })
@@ -146,11 +163,18 @@ export class VisitParts implements PartJournal {
     })
   }
 
-  ended({ storedAs }: BegunStep, hasFinished: boolean): void {
+  ended(step: BegunStep, hasFinished: boolean): void {
     // `register` has set the key before the step started.
-    const { n, seq } = storedAs!
-    if (hasFinished) this.finished = [...this.finished, { seq, n }]
-    else this.owner.visit.notes.giveUp(n)
+    if (!hasFinished) this.owner.visit.notes.giveUp(step.storedAs!.n)
+    // A branch has written its value already.
+    else if (step.generation?.branch !== undefined) this.finished = [...this.finished, keyOf(step)]
+    else this.finishing = [...this.finishing, step]
+  }
+
+  /** Lets the next write remove finished work from the journal. That write has the result of the work. */
+  release(isWritten: (step: BegunStep) => boolean): void {
+    this.finished = [...this.finished, ...this.finishing.filter(isWritten).map(keyOf)]
+    this.finishing = this.finishing.filter((step) => !isWritten(step))
   }
 
   /** Returns the work that has finished since the last call. */
@@ -167,6 +191,7 @@ export class VisitParts implements PartJournal {
    */
   takeCompleted(unwritten?: Array<CompletedStep>): ReadonlyArray<Part> | undefined {
     const { host, owner } = this
+    if (this.finishing.length > 0) this.release(() => true)
     const completed = owner.run.rollback?.takeCompleted().filter(({ storedAs }) => storedAs === undefined)
     this.given = completed ?? none
     return completed?.flatMap((step) => {
@@ -234,6 +259,7 @@ export class VisitParts implements PartJournal {
     const { host, over, owner } = this
     const { seq } = owner
     const written = steps.flatMap((step) => this.writeStep(step))
+    this.release((step) => generations.some((ended) => isSameGeneration(ended, step.generation)))
     const keys = steps.flatMap(({ storedAs }) => storedAs ?? [])
     this.tried ??= new Set()
     for (const key of keys) this.tried.add(nameOf(key))
@@ -311,3 +337,5 @@ const readOver = (parts: ReadonlyArray<Part>): (Over & { readonly key: PartKey }
 }
 
 const nameOf = ({ n, seq }: PartKey): string => `${seq}/${n}`
+
+const keyOf = ({ storedAs }: BegunStep): PartKey => ({ seq: storedAs!.seq, n: storedAs!.n })

@@ -1,6 +1,7 @@
 /**
  * Executes the durable runs of one workflow: it takes due runs, starts new ones, and delivers messages to them.
  */
+
 import { type Clock, Context, Effect, type Exit, Option, Scope } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { type EndedStatus, isEnded } from "../../core/base/status.ts"
@@ -13,6 +14,7 @@ import type { Migrated } from "../encoding/migratedRun.ts"
 import type { Change, Committed, Journal, Message } from "../journal/Journal.ts"
 import { Listeners } from "../journal/Listeners.ts"
 import { limitName } from "../journal/names.ts"
+import { isSignal } from "../journal/runStatus.ts"
 import { backoff, untilAvailable, whenAvailable } from "../journal/whenAvailable.ts"
 import type { EndingOf } from "../versions/completedParts.ts"
 import type { ReadableRun } from "../versions/Reader.ts"
@@ -140,10 +142,6 @@ export class Worker implements Host {
     )
   }
 
-  takeWhole(run: number): void {
-    this.intake.whole.add(run)
-  }
-
   /**
    * Executes due runs with these services, in turn with other processes. When the scope closes, runs in progress may end their present
    * steps. The next process then continues them.
@@ -187,6 +185,13 @@ export class Worker implements Host {
   get versionsHere(): ReadonlyArray<number> {
     const { name } = this.code.graph
     return [...this.workers.all].flatMap(({ code }) => (code.graph.name === name ? code.migrations.versions : []))
+  }
+
+  /** Delivers a message that this process has sent, after those that its run was sent before. */
+  deliverOwn(sent: Message): Effect.Effect<void> {
+    const deliver = Effect.sync(() => this.deliver(sent) || this.wake())
+    const before = this.active.all.has(sent.run) && isSignal(sent) ? this.workers.deliverBefore(sent) : undefined
+    return Effect.uninterruptible(Effect.asVoid(before === undefined ? deliver : Effect.andThen(before, deliver)))
   }
 
   /** Delivers a message that is in the journal to its run. Returns `false` if the run does not execute here: it may be due then. */

@@ -19,8 +19,8 @@ export class WorkerGroup<Worker extends Member> {
   readonly all = new Set<Worker>()
   readonly suspects = new PoisonRuns()
   /**
-   * Number of the last message that was read from the journal. Messages that this process sends do not count. Before them, there may be
-   * unread ones from other processes.
+   * Number up to which all messages are known. A message that this process sends counts only if it is the next one. Before others, there
+   * may be unread ones from other processes.
    */
   private lastMessage = 0
   private readonly journal: Journal
@@ -56,6 +56,16 @@ export class WorkerGroup<Worker extends Member> {
 
   get isBusy(): boolean {
     return [...this.all].some(({ isBusy }) => isBusy)
+  }
+
+  /**
+   * Delivers the messages that other processes may have sent before one of this process. Returns `undefined` if there can be none. If the
+   * journal fails, a later notification delivers them.
+   */
+  deliverBefore({ n }: Message): Effect.Effect<void> | undefined {
+    if (n > this.lastMessage + 1) return Effect.ignore(this.readMessages())
+    this.lastMessage = Math.max(this.lastMessage, n)
+    return undefined
   }
 
   /** Delivers messages to the runs of this process, from the `n`th message on. Default: all that were not read yet. */

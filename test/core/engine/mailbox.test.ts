@@ -1,8 +1,10 @@
 /** The signals that a run keeps: in which order they are taken, and how much work that is. */
+
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import * as fc from "fast-check"
 import { Mailbox, type Received } from "../../../src/core/engine/run/mailbox.ts"
+import { Taker } from "../../../src/core/engine/run/Taker.ts"
 
 const payloads = (mailbox: Mailbox, ...names: ReadonlyArray<string>): ReadonlyArray<unknown> => {
   const taken = mailbox.take(new Set(names))
@@ -10,8 +12,8 @@ const payloads = (mailbox: Mailbox, ...names: ReadonlyArray<string>): ReadonlyAr
 }
 
 const filled = (...signals: ReadonlyArray<readonly [name: string, payload: unknown]>): Mailbox => {
-  const mailbox = new Mailbox()
-  for (const [name, payload] of signals) mailbox.put({ name, payload })
+  const mailbox = new Mailbox(() => {})
+  for (const [name, payload] of signals) mailbox.put({ name, payload, at: 0 })
   return mailbox
 }
 
@@ -51,7 +53,7 @@ describe("a mailbox", () => {
     const mailbox = filled(["a", 1], ["b", 2], ["a", 3], ["a", 4])
     const take = (...names: ReadonlyArray<string>) => mailbox.take(new Set(names))!
     const [one, three, two] = [take("a"), take("a"), take("b")]
-    mailbox.put({ name: "a", payload: 5 })
+    mailbox.put({ name: "a", payload: 5, at: 0 })
     for (const signal of [three, one, two]) mailbox.putBack(signal)
     expect(payloads(mailbox, "a", "b")).toEqual([1, 2, 3, 4, 5])
   })
@@ -65,13 +67,13 @@ describe("a mailbox", () => {
     )
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-        const mailbox = new Mailbox()
+        const mailbox = new Mailbox(() => {})
         let list: ReadonlyArray<readonly [place: number, name: string]> = []
         const taken: Array<Received> = []
         let count = 0
         for (const step of steps) {
           if ("put" in step) {
-            mailbox.put({ name: step.put, payload: count })
+            mailbox.put({ name: step.put, payload: count, at: 0 })
             list = [...list, [count++, step.put]]
           } else if ("take" in step) {
             const names = new Set<string>(step.take)
@@ -94,15 +96,20 @@ describe("a mailbox", () => {
 
   it.effect("wakes who waits when a signal comes, and when one is put back", () =>
     Effect.gen(function* () {
-      const mailbox = filled(["a", 1])
+      const taker = new Taker(() => undefined)
+      const { mailbox } = taker
+      mailbox.put({ name: "a", payload: 1, at: 0 })
       const signal = mailbox.take(new Set(["a"]))!
       const put: ReadonlyArray<() => void> = [
         () => mailbox.putBack(signal),
-        () => mailbox.put({ name: "a", payload: 2 })
+        () => mailbox.put({ name: "a", payload: 2, at: 0 })
       ]
       for (const wake of put) {
-        const waiting = yield* Effect.forkChild(mailbox.await(new Set(["a", "b"])), { startImmediately: true })
-        mailbox.put({ name: "other", payload: 0 })
+        const waiting = yield* Effect.forkChild(
+          taker.when(() => mailbox.has(new Set(["a", "b"]))),
+          { startImmediately: true }
+        )
+        mailbox.put({ name: "other", payload: 0, at: 0 })
         expect(waiting.pollUnsafe()).toBeUndefined()
         wake()
         yield* Fiber.join(waiting)
@@ -114,11 +121,15 @@ describe("a mailbox", () => {
   it.effect("does no more work for a signal however many are kept", () =>
     Effect.gen(function* () {
       const count = 100_000
-      const mailbox = new Mailbox()
+      const taker = new Taker(() => undefined)
+      const { mailbox } = taker
       const names = new Names(["awaited", "also"])
-      const waiting = yield* Effect.forkChild(mailbox.await(names), { startImmediately: true })
-      for (let i = 0; i < count; i++) mailbox.put({ name: "other", payload: i })
-      mailbox.put({ name: "awaited", payload: "it" })
+      const waiting = yield* Effect.forkChild(
+        taker.when(() => mailbox.has(names)),
+        { startImmediately: true }
+      )
+      for (let i = 0; i < count; i++) mailbox.put({ name: "other", payload: i, at: 0 })
+      mailbox.put({ name: "awaited", payload: "it", at: 0 })
       yield* Fiber.join(waiting)
       expect(mailbox.take(names)?.payload).toBe("it")
       expect(names.looks).toBeLessThanOrEqual(2 * (count + 3))

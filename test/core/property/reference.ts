@@ -343,23 +343,23 @@ class Interpreter {
       placed.policy._tag === "after" ? [this.ringing(visit, placed as Placed<Alarm>, start, begins)] : []
     )
     let now = start
-    for (let next = this.next(visit, alarms, now); next !== undefined && next.at <= now; ) {
-      this.checkAnswers(visit, next, now)
+    for (let next = this.next(visit, alarms); next !== undefined && next.at <= now; ) {
       const { at, result } = this.call(visit, next, now, limit)
+      this.checkTurns(visit, now, at)
       if (result !== refused) return { at, result }
       now = at
-      next = this.next(visit, alarms, now)
+      next = this.next(visit, alarms)
     }
     const number = this.path.length
     const cutOff = this.ends.get(number) ?? Number.POSITIVE_INFINITY
     const kept = rollback.size
     const worked = this.begin(visit, work, now, begins, Math.min(limit, cutOff))
-    for (let next = this.next(visit, alarms, now); next !== undefined; next = this.next(visit, alarms, now)) {
+    for (let next = this.next(visit, alarms); next !== undefined; next = this.next(visit, alarms)) {
       const isOver = Math.max(now, next.at) >= worked.at && !Number.isFinite(cutOff)
       if (isOver || next.at > limit) break
-      this.checkAnswers(visit, next, Math.max(now, next.at))
       const before = rollback.size
       const chosen = this.call(visit, next, Math.max(now, next.at), limit)
+      this.checkTurns(visit, Math.max(now, next.at), chosen.at)
       now = chosen.at
       if (chosen.result === refused) continue
       const own = rollback.takeSince(before)
@@ -390,11 +390,14 @@ class Interpreter {
     return { at: Math.max(now, worked.at), result: isCutOff(worked.result) ? interrupted : worked.result }
   }
 
-  /** No time comes while a wait answers a signal: when it comes then, nothing is predicted of. */
-  private checkAnswers({ answered, state: { work } }: Visit, next: Happening, at: number): void {
-    if (!("alarm" in next) || work._tag !== "wait") return
+  /**
+   * The wait and the functions beside it take turns. Here, the wait is worked out by itself. So nothing is predicted if one of them has to
+   * wait for the other: `test/laws` checks that order.
+   */
+  private checkTurns({ answered, state: { work } }: Visit, from: number, to: number): void {
+    if (work._tag !== "wait") return
     const signal = this.inbox.oldest((name) => isAwaited(work, name))
-    if ((signal?.at ?? Number.POSITIVE_INFINITY) <= at || answered.some(([from, to]) => from <= at && at <= to))
+    if ((signal?.at ?? Number.POSITIVE_INFINITY) <= to || answered.some(([begin, end]) => begin <= to && from <= end))
       this.timeline.ambiguous = true
   }
 
@@ -418,15 +421,15 @@ class Interpreter {
     return { placed, at: this.timeline.due(now, at) }
   }
 
-  /** What a state hears next: of what is there already, signals come before times. */
-  private next({ state }: Visit, alarms: ReadonlyArray<Ringing>, now: number): Happening | undefined {
+  /** What a state hears next: a signal that was sent until a time comes before that time. */
+  private next({ state }: Visit, alarms: ReadonlyArray<Ringing>): Happening | undefined {
     const ears = this.earsOf(state)
     const signal = this.inbox.oldest((name) => ears.has(name))
     const alarm = alarms.reduce<Ringing | undefined>(
       (first, one) => (first && first.at <= one.at ? first : one),
       undefined
     )
-    if (signal !== undefined && (signal.at <= now || signal.at < (alarm?.at ?? Number.POSITIVE_INFINITY))) {
+    if (signal !== undefined && signal.at <= (alarm?.at ?? Number.POSITIVE_INFINITY)) {
       const placed = this.heardBy(state).find(
         (placed): placed is Placed<Ears> =>
           placed.policy._tag === "on" && placed.policy.cases.some((one) => one.signal === signal.name)
@@ -480,12 +483,16 @@ class Interpreter {
         timeline.call(call, start, limit)
       )
     const isCatch = ({ _tag }: Policy, at: number, from: number) => _tag === "catch" && at > from
-    const own = isShared
-      ? once
-      : state.policies.reduce(
-          (run, policy, at) => (isCatch(policy, at, index) ? this.ownPolicy(beside, policy, at, counted(run)) : run),
-          once
-        )
+    const { unfinished } = state
+    const catches = state.policies.map(
+      (policy, at) => (run: Run) =>
+        isCatch(policy, at, index) ? this.ownPolicy(beside, policy, at, counted(run)) : run
+    )
+    const layers =
+      unfinished === undefined || unfinished.position <= index
+        ? catches
+        : catches.toSpliced(unfinished.position, 0, (run) => this.unlessUnfinished(run))
+    const own = isShared ? once : layers.reduce((run, layer) => layer(run), once)
     const all = this.isShared(state)
       ? scenario.shared.policies.reduce(
           (run, policy, at) =>
@@ -504,6 +511,15 @@ class Interpreter {
     } else if (result === refused) this.inbox.reply(happening.signal, at, -happening.signal.at)
     else visit.heard = { signal: happening.signal, isReplied }
     return { at, result }
+  }
+
+  /** A function that is unfinished is undone with the work beside it. `test/laws` checks that, and nothing is predicted here. */
+  private unlessUnfinished(run: Run): Run {
+    return (start, limit) => {
+      const ended = run(start, limit)
+      if (ended.result !== refused && ended.result._tag !== "done") this.timeline.ambiguous = true
+      return ended
+    }
   }
 
   /** The work of a visit within its policies: the last one stands around all those before it. */
@@ -735,7 +751,8 @@ class Interpreter {
     const { cases, limit: end } = wait
     const signal = this.inbox.oldest((name) => isAwaited(wait, name))
     const isThere = signal !== undefined && signal.at <= start
-    const expires = isThere ? Number.POSITIVE_INFINITY : Math.max(start, this.timeline.due(start, until))
+    const isInTime = isThere && signal.at <= until
+    const expires = isInTime ? Number.POSITIVE_INFINITY : Math.max(start, this.timeline.due(start, until))
     if (!isThere && until > start) {
       const signals = cases.map(({ signal }) => signal)
       this.tell(start, "Waiting", visit, {
@@ -743,7 +760,8 @@ class Interpreter {
         ...(Number.isFinite(until) ? { until } : {})
       })
     }
-    const arrives = Math.max(start, signal?.at ?? Number.POSITIVE_INFINITY)
+    const arrives =
+      isThere && !isInTime ? Number.POSITIVE_INFINITY : Math.max(start, signal?.at ?? Number.POSITIVE_INFINITY)
     const at = Math.min(expires, arrives, limit)
     if (at < expires) this.timeline.cancel(expires)
     if (signal !== undefined && at === arrives) {
@@ -753,7 +771,7 @@ class Interpreter {
       const isStaying = isRefused(wait, signal.at)
       const choose: Go = (step) => (isStaying ? refused : go(step))
       const ended = this.step(visit, step, `on ${signal.name}`, signal.at, choose)(at, limit)
-      visit.answered.push([at, ended.at])
+      this.answered(visit, Math.min(at, signal.at), ended)
       if (ended.result !== refused) visit.taken.push(signal)
       else this.inbox.reply(signal, ended.at, -signal.at)
       return ended
@@ -766,8 +784,16 @@ class Interpreter {
     const succeed = () => (letsContinue(end, nth) ? refused : go(end.step))
     const call = { who: `${who}#${nth}`, work: workAt(end.step.script, nth), given: payload, acquired, succeed }
     const ended = this.timeline.call(call, at, limit)
+    this.answered(visit, at, ended)
     if (ended.result === refused) prolong(end.again === undefined ? Number.POSITIVE_INFINITY : ended.at + end.again)
     return ended
+  }
+
+  /** Notes a call of a wait. A later call has a key of its own, and `test/laws` checks how it is undone if it is unfinished. */
+  private answered({ answered, state }: Visit, from: number, { at, result }: Ended): void {
+    if (answered.length > 0 && state.unfinished !== undefined && result !== refused && result._tag !== "done")
+      this.timeline.ambiguous = true
+    answered.push([from, at])
   }
 
   private poll(visit: Visit, poll: Poll, start: number, limit: number): Ended {

@@ -3,7 +3,8 @@
 import { type Cause, Duration, Effect, type Scope } from "effect"
 import { InputNotGiven } from "../../base/Errors.ts"
 import type { CallOptions } from "../../graph/Spec.ts"
-import { makeStore } from "../../graph/Store.ts"
+import { initialValues, makeStore } from "../../graph/Store.ts"
+import type { Values } from "../../graph/storeChanges.ts"
 import type { AnyStore } from "../../types/Store.ts"
 import { StateVisit } from "../contexts.ts"
 import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, Steps, Visit } from "../model.ts"
@@ -17,6 +18,7 @@ import { RunKeys } from "./RunKeys.ts"
 import { RunSignals } from "./RunSignals.ts"
 import { Rollback } from "./rollback.ts"
 import { discard, endIfFailed } from "./rollbackTriggers.ts"
+import type { Turn } from "./Taker.ts"
 
 /** Marks a single step without an input. */
 export const noInput = Symbol("no input")
@@ -28,6 +30,8 @@ export interface RunSettings extends Partial<CallOptions> {
   /** Storage format of the run. Default: the present format. */
   readonly format?: RunFormat
 }
+
+const noTurns: ReadonlyArray<Turn> = []
 
 /** Property of a store with the run that it belongs to. Another copy of this package can read it, too. */
 const RunKey: unique symbol = Symbol.for("sluice/Run")
@@ -54,7 +58,7 @@ export class Run implements AnyRun {
   private readonly input: unknown
   private ownKeys: RunKeys | undefined = undefined
   private ownSignals: RunSignals | undefined = undefined
-  private ownStore: AnyStore | undefined = undefined
+  private ownStore: { readonly store: AnyStore; readonly values: Values } | undefined = undefined
   // The last states of the run, in a ring buffer.
   private readonly passed: Array<Node>
   private passedCount = 0
@@ -135,11 +139,23 @@ export class Run implements AnyRun {
   }
 
   get store(): AnyStore {
+    return this.stored.store
+  }
+
+  get values(): Values {
+    return this.stored.values
+  }
+
+  private get stored(): NonNullable<Run["ownStore"]> {
     if (this.ownStore === undefined) {
-      this.ownStore = makeStore(this.machine.graph.cells, this.journal?.cells)
-      Object.defineProperty(this.ownStore, RunKey, { value: this })
+      const values = this.journal?.cells ?? initialValues(this.machine.graph.cells)
+      this.ownStore = { store: this.storeOver(values), values }
     }
     return this.ownStore
+  }
+
+  storeOver(values: Values): AnyStore {
+    return Object.defineProperty(makeStore(this.machine.graph.cells, values), RunKey, { value: this })
   }
 
   get steps(): Steps {
@@ -150,6 +166,11 @@ export class Run implements AnyRun {
   get compensationTimeout(): Duration.Duration | undefined {
     const limit = this.settings?.compensationTimeout
     return limit === undefined ? undefined : Duration.fromInputUnsafe(limit)
+  }
+
+  /** Turns of the present visit whose results become final with its transition. */
+  get turns(): ReadonlyArray<Turn> {
+    return this.ownSignals?.taker.open ?? noTurns
   }
 
   /** Makes the results of the present visit final, and sends the replies. The visit has chosen its transition. */
@@ -170,13 +191,13 @@ export class Run implements AnyRun {
   }
 
   frame(outer: Frame | undefined): Frame {
-    if (outer !== undefined) return { outer, from: outer.from }
+    if (outer !== undefined) return { outer, from: outer.from, call: outer.call }
     // In memory, a run with a journal has the steps of its present visit only.
     return { outer, from: this.journal === undefined ? (this.rollback?.size ?? 0) : 0 }
   }
 
   discard(frame: Frame, cause: Cause.Cause<unknown>, kept?: Frame): Effect.Effect<void> | undefined {
-    this.ownSignals?.putBack(frame, kept)
+    this.ownSignals?.taker.putBack(frame, kept)
     return this.rollback === undefined ? undefined : discard(this, this.rollback, frame, this.annotate(cause), kept)
   }
 

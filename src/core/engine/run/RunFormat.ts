@@ -30,7 +30,13 @@ const firstFormat: RunFormat = {
   limitsStore: false,
   // A branch has the key of its state until it is undone.
   workKey: (origin, seq, generation) =>
-    keyOf(origin, seq, generation?.number === 1 ? { state: generation.state, number: generation.state } : generation),
+    keyOf(
+      origin,
+      seq,
+      generation?.number === 1 && generation.call === undefined
+        ? { state: generation.state, number: generation.state }
+        : generation
+    ),
   // The callees of a state are numbered by its attempts. The attempts before the last one have failed.
   calleeId: (origin, seq, generation, { attempt, count, sameWork }) =>
     sameWork() ?? calleeIdOf(origin, seq, { ...generation, state: Math.max(generation.state + count, attempt) })

@@ -1,8 +1,16 @@
 /** Identity of a run and of each piece of its work. A run creates this object when it first needs its id or a key. */
 import type { Cause, Effect } from "effect"
-import type { CompletedStep, Keys, RunJournal } from "../model.ts"
+import type { CompletedStep, Keys, RunJournal, Signals } from "../model.ts"
 import { type Frame, guardStartOf } from "./frame.ts"
-import { calleeIdOf, first, type Generation, Generations, type Named, originOf } from "./idempotencyKeys.ts"
+import {
+  calleeIdOf,
+  first,
+  type Generation,
+  Generations,
+  isCallOfSignal,
+  type Named,
+  originOf
+} from "./idempotencyKeys.ts"
 import { presentFormat, type RunFormat } from "./RunFormat.ts"
 import { makeRunId } from "./runId.ts"
 
@@ -10,6 +18,7 @@ import { makeRunId } from "./runId.ts"
 interface Keyed {
   readonly seq: number
   readonly journal: RunJournal | undefined
+  readonly signals: Pick<Signals, "carried">
   undoing(
     steps: ReadonlyArray<CompletedStep>,
     generations: ReadonlyArray<Generation>,
@@ -68,6 +77,11 @@ export class RunKeys implements Keys {
   }
 
   generationOf(named: Named | undefined, frame: Frame | undefined): Generation | undefined {
+    const call = frame?.call?.name
+    if (call !== undefined) {
+      const number = Math.max(this.generations.numberOfCall(call), this.run.signals.carried.get(call) ?? 1)
+      return { state: 1, call, number }
+    }
     // Most visits have undone nothing, and need no `Generations`.
     if (this.ownGenerations === undefined && this.run.journal?.parts.generations === undefined)
       return named && { state: 1, branch: named, number: 1 }
@@ -77,7 +91,7 @@ export class RunKeys implements Keys {
   keyOf(named: Named | undefined, frame: Frame | undefined): string {
     const { journal, seq } = this.run
     // Most work belongs to a state in memory, and nothing was undone there.
-    if (named === undefined && this.ownGenerations === undefined && journal === undefined)
+    if (named === undefined && frame?.call === undefined && this.ownGenerations === undefined && journal === undefined)
       return `${this.origin}/${seq}`
     return this.keyAt(seq, this.generationOf(named, frame))
   }
@@ -89,6 +103,12 @@ export class RunKeys implements Keys {
   calleeIdOf(generation: Generation = first): string {
     const { journal, seq } = this.run
     return journal?.parts.calleeIdOf(generation) ?? calleeIdOf(this.origin, seq, generation)
+  }
+
+  end(generation: Generation): boolean {
+    const { call, number } = generation
+    if (call !== undefined && isCallOfSignal(call)) this.run.signals.carried.set(call, number + 1)
+    return this.generations.end(generation)
   }
 
   endGeneration(generation: Generation = first, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {

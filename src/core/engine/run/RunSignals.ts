@@ -1,12 +1,15 @@
-/** Signals and times of a run: which signals it keeps, and which of them its present visit has taken. */
+/** Signals and times of a run: which signals it keeps, and what its present visit remembers of them. */
+
 import { Option } from "effect"
-import type { Keys, Machine, Node, Reply, RunJournal, Signals } from "../model.ts"
+import type { Keys, Machine, Node, RunJournal, Signals } from "../model.ts"
 import type { WaitNotes } from "./checkpoint.ts"
-import { type Frame, isDiscarded } from "./frame.ts"
-import { Mailbox, type Received } from "./mailbox.ts"
+import type { Frame } from "./frame.ts"
+import { callOfSignal } from "./idempotencyKeys.ts"
+import type { Mailbox, Received } from "./mailbox.ts"
+import { Taker, type Turn } from "./Taker.ts"
 
 /** A run, as far as its signals need it. */
-interface Receiver {
+interface Recipient {
   readonly machine: Machine
   readonly node: Node
   readonly seq: number
@@ -14,46 +17,33 @@ interface Receiver {
   readonly journal: RunJournal | undefined
 }
 
-/** A signal that a visit has taken. */
-export interface Taken extends Reply {
-  readonly frame: Frame | undefined
-}
-
 export class RunSignals implements Signals {
-  private readonly run: Receiver
-  readonly mailbox: Mailbox = new Mailbox()
+  private readonly run: Recipient
+  readonly taker: Taker = new Taker((happening) => this.run.journal?.inbox.loadBefore(happening))
+  readonly mailbox: Mailbox = this.taker.mailbox
   beginsAt: number | undefined = undefined
   /** Target of a delayed transition, until the run enters it. */
   private next: Node | undefined = undefined
   /** Whether the run has ended, and takes no signals. */
   private isDeaf = false
-  /** Signals that the present visit has taken, and may have to put back. */
-  private taken: ReadonlyArray<Taken> | undefined = undefined
-  private ownDeadlines: Map<string, number> | undefined = undefined
+  private ownCarried: Map<string, number> | undefined = undefined
   /** Notes of the last wait of a run in memory, with the number of its visit. */
   private wait: (WaitNotes & { readonly seq: number }) | undefined = undefined
+  /** Signals that the branches of the last visit have taken, with the number of that visit. */
+  private claimed: { readonly seq: number; readonly signals: Map<string, Received> } | undefined = undefined
 
-  constructor(run: Receiver) {
+  constructor(run: Recipient) {
     this.run = run
   }
 
-  get firstDeadlines(): Map<string, number> {
-    this.ownDeadlines ??= this.run.journal?.cells.firstDeadlines ?? new Map()
-    return this.ownDeadlines
+  get carried(): Map<string, number> {
+    this.ownCarried ??= this.run.journal?.cells.carried ?? new Map()
+    return this.ownCarried
   }
 
   /** Drops the signals that a state does not hear, as the run enters it. */
   enter(node: Node): void {
     this.forget(node, this.beginsAt === undefined ? node.acceptedSignals : node.policySignals)
-  }
-
-  /** Puts back the signals that were taken within a frame, except those of the inner frame `kept`. */
-  putBack(frame: Frame, kept: Frame | undefined): void {
-    this.taken = this.taken?.filter((taken) => {
-      const isPutBack = isDiscarded(taken.frame, frame, kept)
-      if (isPutBack) this.mailbox.putBack(taken.signal)
-      return !isPutBack
-    })
   }
 
   keeps(signal: string): boolean {
@@ -96,29 +86,15 @@ export class RunSignals implements Signals {
     return dropped
   }
 
-  take(names: ReadonlySet<string>, frame: Frame | undefined): Received | undefined {
-    const signal = this.mailbox.take(names)
-    const isNoted = frame !== undefined || this.run.journal !== undefined || signal?.answer !== undefined
-    if (signal !== undefined && isNoted) this.taken = [...(this.taken ?? []), { signal, frame, reply: Option.none() }]
-    return signal
-  }
-
-  answer(signal: Received, reply: unknown): void {
-    this.taken = this.taken?.map((taken) => (taken.signal === signal ? { ...taken, reply: Option.some(reply) } : taken))
-  }
-
-  refuse(signal: Received, reply: Option.Option<unknown>): void {
-    this.waitNotes.keyHolder ??= "signal"
-    this.settle(signal)
-    // The journal has to write the refusal. Without a frame, the signal is never put back.
-    if (this.run.journal !== undefined) this.taken = [...(this.taken ?? []), { signal, frame: undefined, reply }]
-    signal.answer?.(reply)
-  }
-
   drop(signal: Received): void {
-    if (this.run.journal !== undefined)
-      this.taken = [...(this.taken ?? []), { signal, frame: undefined, reply: Option.none() }]
+    this.run.journal?.inbox.settle(signal, Option.none(), undefined)
     signal.answer?.(Option.none())
+  }
+
+  get ofBranches(): Map<string, Received> {
+    const { seq } = this.run
+    if (this.claimed?.seq !== seq) this.claimed = { seq, signals: new Map() }
+    return this.claimed.signals
   }
 
   get waitNotes(): WaitNotes {
@@ -138,25 +114,35 @@ export class RunSignals implements Signals {
     return true
   }
 
-  settle(signal: Received): void {
-    this.taken = this.taken?.filter((taken) => taken.signal !== signal)
+  /**
+   * Notes that the oldest signal of a wait has the key of the visit. A process that has died may have called its function, and the signal
+   * may be dropped before that call is repeated.
+   */
+  presumeFirstCall(): void {
+    const oldest = this.mailbox.peek(this.run.node.waitsFor)
+    if (oldest !== undefined) this.claimKey(oldest.number, undefined)
   }
 
-  /** Signals that the present visit has taken so far. */
-  get allTaken(): ReadonlyArray<Taken> {
-    return this.taken ?? []
+  reply({ reply, signal }: Turn): void {
+    if (signal === undefined) return
+    this.ownCarried?.delete(callOfSignal(signal.number))
+    signal.answer?.(reply)
   }
 
   /** Makes the results of the present visit final, and sends the replies. The visit has chosen its transition. */
   commit(): void {
-    if (this.taken !== undefined) for (const { reply, signal } of this.taken) signal.answer?.(reply)
-    this.taken = undefined
+    const { open } = this.taker
+    this.claimed = undefined
+    if (open.length === 0) return
+    this.taker.open = []
+    for (const { draft } of open) draft?.commit()
+    for (const turn of open) this.reply(turn)
   }
 
   /** Informs the senders of signals that the run has ended without a reply. */
   end(): void {
     this.isDeaf = true
-    if (this.taken !== undefined) for (const { signal } of this.taken) signal.answer?.(Option.none())
+    for (const { signal } of this.taker.open) signal?.answer?.(Option.none())
     for (const { answer } of this.mailbox.drop(this.run.machine.answered)) answer?.(Option.none())
   }
 }

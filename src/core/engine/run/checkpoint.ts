@@ -4,7 +4,9 @@
  *
  * A run in memory has no notes: it waits in its fiber.
  */
-import { Duration, Effect, Function, Schedule } from "effect"
+
+import { Duration, Effect, Function, Record, Schedule } from "effect"
+import type { Limit } from "../../base/numbersAndTimes.ts"
 import type { AnyEffect, RetryOptions } from "../../graph/Spec.ts"
 import type { Waiting } from "../../types/Event.ts"
 import type { Frame } from "./frame.ts"
@@ -83,7 +85,11 @@ export interface NotesData {
   readonly keyHolder?: KeyHolder
   readonly firstCall?: FirstCall | undefined
   /** Present if a wait may have called the function for its deadline, and the journal has no result of that call. */
-  readonly isExpiring?: true
+  readonly isExpiring?: true | undefined
+  /** The same for a time that the visit hears during its work: the name of that time. */
+  readonly calling?: string | undefined
+  /** Names of the times that are durations, and so do not count while the run is paused. */
+  readonly durations?: ReadonlyArray<string>
   /** Present if the run was being undone when it was blocked, with the reason of the rollback. */
   readonly undoing?: { readonly reason?: string | undefined }
 }
@@ -112,6 +118,9 @@ export interface WaitNotes {
   firstCall?: FirstCall | undefined
 }
 
+/** Name of the deadline of a wait, among the times of its visit. */
+export const deadlineOfWait = "wait"
+
 /** The layer of the work itself. */
 export const work = 0
 
@@ -125,6 +134,24 @@ export const noNotes: NotesData = { attempt: 0, begun: 0, parts: 0, limits: {}, 
 export const beginningAt = (instant: number): string =>
   JSON.stringify({ ...noNotes, limits: { [beginning]: instant } } satisfies NotesData)
 
+/** Returns the notes which say that the function for a time is being called; `undefined` for none. */
+export const callingNotes = (time: string | undefined): Pick<NotesData, "isExpiring" | "calling"> =>
+  time === deadlineOfWait ? { isExpiring: true, calling: undefined } : { isExpiring: undefined, calling: time }
+
+/** Returns notes whose times do not count a pause. A point in time stays, and so does a time that had come before the pause. */
+export const afterPause = (notes: NotesData, since: number, now: number): NotesData => {
+  const { alarm, durations = [], heard, limits } = notes
+  const later = <At extends number | null>(name: string, at: At): At | number =>
+    at !== null && at > since && durations.includes(name) ? at + now - since : at
+  const moved = (time: Alarm, name: string): Alarm => ({ ...time, at: later(name, time.at) })
+  return {
+    ...notes,
+    limits: Record.map(limits, (end, layer) => (Number(layer) === work ? later(deadlineOfWait, end) : end)),
+    ...(alarm && { alarm: moved(alarm, deadlineOfWait) }),
+    ...(heard && { heard: { ...heard, times: Record.map(heard.times, moved) } })
+  }
+}
+
 /** The notes of one visit. */
 export class Checkpoint implements WaitNotes {
   attempt: number
@@ -137,9 +164,11 @@ export class Checkpoint implements WaitNotes {
   alarm: Alarm | undefined
   keyHolder: KeyHolder | undefined
   firstCall: FirstCall | undefined
-  isExpiring: boolean
-  /** Last function that a wait has called since the notes were read. The journal has no result of that call yet. */
-  lastCall: "signal" | "time" | undefined
+  /** Name of the time whose function an earlier process has called, until this process calls it again. */
+  calling: string | undefined
+  readonly durations: Set<string>
+  /** Last deadline of the work, in milliseconds since the epoch. It stays when the work is interrupted, for a restart of the visit. */
+  private deadline: number | undefined
   /** Whether timeouts start again, because they cannot be matched to the timeouts that had started. */
   readonly restartsTimeouts: boolean
   private readonly layers: Layers
@@ -151,6 +180,8 @@ export class Checkpoint implements WaitNotes {
       alarm,
       attempt,
       begun,
+      calling,
+      durations,
       firstCall,
       hasRefused,
       heard,
@@ -172,7 +203,8 @@ export class Checkpoint implements WaitNotes {
     const isForEarlier = keyHolder === "time" && firstCall !== undefined && alarm === undefined
     this.keyHolder = isForEarlier ? undefined : (keyHolder ?? (hasRefused ? "both" : undefined))
     this.firstCall = firstCall
-    this.isExpiring = isExpiring === true
+    this.calling = isExpiring ? deadlineOfWait : calling
+    this.durations = new Set(durations)
     this.attempt = attempt
     this.begun = begun
     this.parts = parts
@@ -192,19 +224,50 @@ export class Checkpoint implements WaitNotes {
       over: Object.fromEntries(over),
       limits: Object.fromEntries(ends),
       tries: Object.fromEntries(tries),
-      ...(this.heard && { heard: this.heard }),
-      ...(this.alarm && { alarm: this.alarm }),
-      ...this.keys,
-      ...(this.isExpiring && { isExpiring: true }),
+      ...this.ofCalls,
+      ...(this.calling !== undefined && callingNotes(this.calling)),
       ...(this.layers.size === 0 ? {} : { layers: Object.fromEntries(this.layers) })
     }
   }
 
-  /** Data about the functions that have the idempotency key. Earlier releases do not read `firstCall`, and get a key holder in its place. */
-  get keys(): Pick<NotesData, "firstCall" | "hasRefused" | "keyHolder"> {
-    const { firstCall } = this
+  /**
+   * Notes of the calls for signals and times, which hold for all attempts. Earlier releases do not read `firstCall`, and get a key holder in
+   * its place.
+   */
+  get ofCalls(): Partial<NotesData> {
+    const { alarm, durations, firstCall, heard } = this
     const keyHolder = this.keyHolder ?? (firstCall !== undefined && firstCall.signal === undefined ? "time" : undefined)
-    return { ...(keyHolder && { hasRefused: true, keyHolder }), ...(firstCall && { firstCall }) }
+    return {
+      ...(heard && { heard }),
+      ...(alarm && { alarm }),
+      ...(durations.size > 0 && { durations: [...durations] }),
+      ...(keyHolder && { hasRefused: true, keyHolder }),
+      ...(firstCall && { firstCall })
+    }
+  }
+
+  /** Returns the notes from which another process restarts the visit: those that the journal has, with the calls and times since. */
+  forRestart(written: NotesData): NotesData {
+    const { [beginning]: _, [work]: before, ...others } = written.limits
+    const own = { [beginning]: this.begins, [work]: this.deadline ?? before }
+    const limits = Record.filter(own as Record<string, number | undefined>, (end): end is number =>
+      Number.isFinite(end)
+    )
+    return { ...written, ...this.ofCalls, limits: { ...others, ...limits } }
+  }
+
+  /** Notes the deadline of a wait or of a join. Returns whether a restart of the visit would have had none before. */
+  setDeadline(until: number): boolean {
+    const isFirst = this.deadline === undefined && !this.limits.has(work)
+    this.deadline = until
+    this.limits.set(work, until)
+    return isFirst
+  }
+
+  /** Notes whether a time is a duration. */
+  noteLimit(name: string, limit: Limit | undefined): void {
+    if (Duration.isDuration(limit)) this.durations.add(name)
+    else this.durations.delete(name)
   }
 
   /** Postpones the visit until an instant. */
@@ -336,7 +399,7 @@ export class Checkpoint implements WaitNotes {
 
   /** Deletes the notes of a layer and of all layers within it, so that they start again. */
   private forget(layer: number): void {
-    this.isExpiring = false
+    if (this.calling === deadlineOfWait) this.calling = undefined
     for (const notes of [this.limits, this.tries]) {
       for (const inner of notes.keys()) if (inner <= layer) notes.delete(inner)
     }

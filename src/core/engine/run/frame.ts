@@ -1,5 +1,7 @@
 /** Frames: parts of a visit whose result may be discarded. */
+
 import type { Compensation } from "../../graph/Spec.ts"
+import type { AnyStore } from "../../types/Store.ts"
 import type { Generation, GuardStart } from "./idempotencyKeys.ts"
 
 /** Compensation, with the step that it undoes: a transition to a target, a branch, a callee, or unfinished work. */
@@ -33,6 +35,18 @@ export interface Frame {
   readonly start?: GuardStart
   /** Work of this frame, if it is undone unless it finishes. */
   readonly begun?: Begun
+  /** Call of the function for a signal or a time, if this frame is one, or lies within one. */
+  readonly call?: Call | undefined
+}
+
+/** Call of the function for a signal or a time. */
+export interface Call {
+  /** Name of the call in its idempotency key; `undefined` if it has the key of its visit. */
+  readonly name: string | undefined
+  /** Store with the changes of the call. */
+  readonly store: AnyStore
+  /** Frame of the work that continues beside the call; `undefined` if the call is part of the work. */
+  readonly beside: Frame | undefined
 }
 
 /** Returns the start by the innermost guard around a frame; `undefined` if there is no guard. */

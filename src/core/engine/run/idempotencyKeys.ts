@@ -1,7 +1,7 @@
 /**
  * Identity of each piece of work: its idempotency key, the id of the run that it calls, and its generations.
  *
- * A piece of work is the work of a state, or one of its branches. Retries, crashes and deploys repeat it with the same key. As soon as the
+ * A piece of work is the work of a state, one of its branches, or a call for a signal or a time. Retries, crashes and deploys repeat it with the same key. As soon as the
  * work is undone, its generation ends. The next execution then has another key, because another system may answer the old key with the undone
  * result.
  */
@@ -18,12 +18,18 @@ export interface Generation {
   readonly state: number
   /** The branch; absent for the work of the state itself. */
   readonly branch?: Named | undefined
-  /** Number of the generation of the branch, from 1. Without a branch, it is equal to `state`. */
+  /** Name of the call, if the work is the function for a signal or a time, and has a key of its own. */
+  readonly call?: string | undefined
+  /** Number of the generation of the branch or the call, from 1. For the work of the state itself, it is equal to `state`. */
   readonly number: number
 }
 
 /** First generation of the work of a state. */
 export const first: Generation = { state: 1, number: 1 }
+
+/** Whether two generations are the same one of the same piece of work. */
+export const isSameGeneration = (one: Generation = first, other: Generation = first): boolean =>
+  one.number === other.number && one.call === other.call && one.branch?.name === other.branch?.name
 
 /**
  * Makes the text with which all keys of a run begin: its id, and 8 random letters and digits. An id may be used again by another workflow,
@@ -40,7 +46,8 @@ export const originOf = (id: string): string => {
 export const keyOf = (origin: string, seq: number, generation: Generation = first): string => {
   // Most work belongs to a state itself, and was never undone.
   if (generation === first) return `${origin}/${seq}`
-  const { branch, number, state } = generation
+  const { branch, call, number, state } = generation
+  if (call !== undefined) return `${origin}/${call}${number === 1 ? "" : `/${number}`}`
   const again = number === 1 ? "" : `.${number}`
   return branch === undefined
     ? `${origin}/${seq}${again}`
@@ -82,12 +89,15 @@ export interface FirstCall {
 /** Idempotency key of a compensation. `n` is the number of the step within its visit. */
 export const keyOfUndo = (origin: string, seq: number, n: number): string => `${origin}/${seq}/undo/${n}`
 
-/** Idempotency key of the function for a signal, from the number of the signal. */
-export const keyOfSignal = (origin: string, n: number): string => `${origin}/signal/${n}`
+/** Name of the call for a signal, from the number of the signal. */
+export const callOfSignal = (n: number): string => `signal/${n}`
 
-/** Idempotency key of the function for a time in a visit. It contains the name of the time and the number of earlier calls. */
-export const keyOfTime = (origin: string, seq: number, name: string, calls: number): string =>
-  `${origin}/${seq}/after/${name}${calls === 0 ? "" : `.${calls + 1}`}`
+/** Whether a name is that of the call for a signal. The signal may be put back, and have the same call in a later visit. */
+export const isCallOfSignal = (call: string): boolean => /^signal\/\d+$/.test(call)
+
+/** Name of the call for a time in a visit. It contains the name of the time and the number of earlier calls. */
+export const callOfTime = (seq: number, name: string, calls: number): string =>
+  `${seq}/after/${name}${calls === 0 ? "" : `.${calls + 1}`}`
 
 /** Encodes a name for a key, in which a slash and a point are separators. Half a surrogate pair cannot be encoded, and is replaced. */
 const encodeName = (name: string): string =>
@@ -128,9 +138,14 @@ export class Generations {
       : { state, branch, number: this.numberOf(nameOf(branch), start) }
   }
 
+  /** Returns the number of the present generation of a call. */
+  numberOfCall(call: string): number {
+    return this.numberOf(`/${call}`, undefined)
+  }
+
   /** Ends a generation. Returns false if it was over before. */
-  end({ branch, number }: Generation): boolean {
-    const name = nameOf(branch)
+  end({ branch, call, number }: Generation): boolean {
+    const name = call === undefined ? nameOf(branch) : `/${call}`
     if (this.isOver(name, number)) return false
     const [last = 0, ...others] = this.ended.get(name) ?? []
     const over = [...others, number].sort((one, other) => one - other)

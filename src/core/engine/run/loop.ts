@@ -62,7 +62,12 @@ export const step = (run: Run, payload: unknown): AnyEffect => {
   const work = Effect.suspend(() => toEffect(run.node.perform(run.enter(run.node, payload))))
   return withRunScope(
     run,
-    Effect.tap(work, (result) => Effect.sync(() => follow(run, result)))
+    Effect.tap(work, (result) =>
+      Effect.sync(() => {
+        follow(run, result)
+        run.commit()
+      })
+    )
   )
 }
 

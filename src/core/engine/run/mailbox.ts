@@ -1,11 +1,13 @@
 /** Signals that a run was sent from outside, stored until a state takes them. */
-import { Effect, Exit, Latch, type Option } from "effect"
+import type { Effect, Option } from "effect"
 import type { NotWaiting } from "../../base/Errors.ts"
 
 /** A signal that is sent. */
 export interface Sent {
   readonly name: string
   readonly payload: unknown
+  /** Time at which the signal was sent, in milliseconds since the epoch. */
+  readonly at: number
   /** Sends the reply to the sender; `None` if there will be no reply. */
   readonly answer?: (reply: Option.Option<unknown>) => void
 }
@@ -22,10 +24,12 @@ export class Mailbox {
   readonly deliveries = new Map<string, Effect.Effect<unknown, NotWaiting>>()
   private readonly queues = new Map<string, Queue>()
   private count = 0
-  /** Functions to call when a signal comes, one for each wait in progress. A guard may have started several waits. */
-  private readonly waiting = new Set<() => void>()
-  /** Latch that is closed while a function handles a signal that the work waits for. During that time, no deadline ends the state. */
-  private answered: Latch.Latch | undefined
+  private readonly arrived: () => void
+
+  /** `arrived` is called whenever a signal comes. */
+  constructor(arrived: () => void) {
+    this.arrived = arrived
+  }
 
   put(signal: Sent): void {
     this.add({ ...signal, number: this.count++ })
@@ -39,6 +43,11 @@ export class Mailbox {
   /** Puts a taken signal back at its former position. */
   putBack(signal: Received): void {
     this.add(signal)
+  }
+
+  /** Returns the oldest signal of one of these names, and leaves it there. */
+  peek(names: ReadonlySet<string>): Received | undefined {
+    return this.oldest(names)?.first
   }
 
   /** Takes the oldest signal of one of these names. */
@@ -60,62 +69,11 @@ export class Mailbox {
     return this.oldest(names) !== undefined
   }
 
-  /** Waits until there is a signal of one of these names, and leaves it there. */
-  await(names: ReadonlySet<string>): Effect.Effect<void> {
-    return Effect.callback((resume) => {
-      const stop = this.listen(() => {
-        if (!this.has(names)) return
-        stop()
-        resume(Effect.void)
-      })
-      if (this.has(names)) {
-        stop()
-        resume(Effect.void)
-      }
-      return Effect.sync(stop)
-    })
-  }
-
-  /** Calls a function whenever a signal comes. Returns a function that stops this. */
-  listen(arrived: () => void): () => void {
-    this.waiting.add(arrived)
-    return () => void this.waiting.delete(arrived)
-  }
-
-  get isAnswering(): boolean {
-    return this.answered !== undefined
-  }
-
-  /** Waits until no function handles a signal that the work waits for. */
-  get whenAnswered(): Effect.Effect<void> {
-    return this.answered?.await ?? Effect.void
-  }
-
-  /**
-   * Calls a function for a signal that the work waits for. Afterwards, deadlines can end the state again, unless the function has returned
-   * a transition. In that case, they wait for the next state.
-   */
-  answering<A, E, R>(call: Effect.Effect<A, E, R>, isEnd: (result: A) => boolean): Effect.Effect<A, E, R> {
-    return Effect.suspend(() => {
-      this.answered ??= Latch.makeUnsafe()
-      return Effect.onExitPrimitive(call, (exit) => {
-        if (Exit.isFailure(exit) || !isEnd(exit.value)) this.endAnswering()
-        return undefined
-      })
-    })
-  }
-
-  /** Lets deadlines end a state again. */
-  endAnswering(): void {
-    this.answered?.openUnsafe()
-    this.answered = undefined
-  }
-
   private add(signal: Received): void {
     const queue = this.queues.get(signal.name)
     if (queue === undefined) this.queues.set(signal.name, new Queue(signal))
     else queue.add(signal)
-    for (const check of this.waiting) check()
+    this.arrived()
   }
 
   /** Returns the queue with the oldest signal of these names. */

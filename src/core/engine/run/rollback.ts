@@ -307,7 +307,7 @@ export class Rollback implements Steps {
   ): Effect.Effect<void> | undefined {
     const { origin } = this
     const ended = steps.flatMap(({ generation = first, seq }) =>
-      seq === origin.seq && origin.keys.generations.end(generation) ? generation : []
+      seq === origin.seq && origin.keys.end(generation) ? generation : []
     )
     return origin.undoing(
       steps.filter((step) => step instanceof Completed),
@@ -381,7 +381,7 @@ export class Rollback implements Steps {
       run: { id: origin.id, idempotencyKey: key, key, workKey },
       payload: branch === undefined ? produced : branch.payload,
       cause,
-      store: origin.store,
+      store: completed.frame?.call?.store ?? origin.store,
       ...(branch && { value: branch.value, ...branch.label }),
       ...(undo.kind === "unfinished" && { workKey })
     })

@@ -1,8 +1,10 @@
 /** Delivery of signals to runs in progress, by the ids of the runs. */
+
 import { Deferred, Effect, Exit, Option } from "effect"
 import { NotWaiting, RunIdInUse, RunNotFound, WorkflowDefinitionError } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Machine, Run } from "../model.ts"
+import type { Sent } from "./mailbox.ts"
 import type { RunSettings } from "./Run.ts"
 
 /** A run with the options that it was started with. */
@@ -54,7 +56,7 @@ export const sendSignal = (
 
 /** Delivers a signal to a run, once for each name and idempotency key `id`. Returns the reply, if the signal has one. */
 export const deliver = (run: Run, name: string, payload: unknown, id?: string): Effect.Effect<unknown, NotWaiting> =>
-  Effect.suspend(() => {
+  Effect.clockWith((clock) => {
     const { name: workflow, signals } = run.machine.graph
     const signal = signals.find((signal) => signal.name === name)
     // Typed code cannot pass an undeclared name.
@@ -63,16 +65,18 @@ export const deliver = (run: Run, name: string, payload: unknown, id?: string): 
     const key = id === undefined ? undefined : JSON.stringify([name, id])
     const known = key === undefined ? undefined : deliveries.get(key)
     if (known !== undefined) return known
-    if (signal.reply !== undefined) return ask(run, name, payload, key)
+    const sent = { name, payload, at: clock.currentTimeMillisUnsafe() }
+    if (signal.reply !== undefined) return ask(run, sent, key)
     if (key !== undefined) deliveries.set(key, Exit.void)
     if (!run.signals.keeps(name)) return Exit.void
     run.hooks?.signalled(name, payload)
-    run.signals.mailbox.put({ name, payload })
+    run.signals.mailbox.put(sent)
     return Exit.void
   })
 
 /** Delivers a signal with a reply to a run that takes it now or later. */
-const ask = (run: Run, signal: string, payload: unknown, key?: string): Effect.Effect<unknown, NotWaiting> => {
+const ask = (run: Run, sent: Sent, key?: string): Effect.Effect<unknown, NotWaiting> => {
+  const { name: signal, payload } = sent
   const { deliveries } = run.signals.mailbox
   const notWaiting = () => Exit.fail(new NotWaiting({ workflow: run.workflow, runId: run.id, signal }))
   if (!run.signals.keeps(signal)) return notWaiting()
@@ -85,6 +89,6 @@ const ask = (run: Run, signal: string, payload: unknown, key?: string): Effect.E
     if (key !== undefined && Option.isNone(reply)) deliveries.delete(key)
     Deferred.doneUnsafe(replied, Option.match(reply, { onNone: notWaiting, onSome: Exit.succeed }))
   }
-  run.signals.mailbox.put({ name: signal, payload, answer })
+  run.signals.mailbox.put({ ...sent, answer })
   return reply
 }

@@ -1,53 +1,118 @@
-/** Branches that wait for signals. Each signal goes to the first branch that accepts it. */
-import { Effect } from "effect"
+/** Branches that wait for signals. Each signal goes to the first branch that accepts it, and stays its value for the whole visit. */
+import { type Clock, Effect, Latch, Option } from "effect"
 import type { BranchSignal } from "../../graph/Spec.ts"
-import type { Run, Visit } from "../model.ts"
+import type { Visit } from "../model.ts"
 import { performing } from "../result.ts"
+import type { Named } from "../run/idempotencyKeys.ts"
 import type { Received } from "../run/mailbox.ts"
+import type { Receiver, Taker, Turn } from "../run/Taker.ts"
+
+/** Value of a branch, and the signal whose payload it is, unless the journal has that signal as taken. */
+export interface Produced {
+  readonly value: unknown
+  readonly signal: Received | undefined
+}
 
 /** Branch that waits for a signal. */
 interface Claim {
-  readonly name: string
+  readonly named: Named
   readonly accepts: (signal: Received) => boolean
-  readonly take: (given: Effect.Effect<Received>) => void
+  readonly take: (given: Effect.Effect<Produced>) => void
 }
 
-/** The branches of one visit that wait for signals. */
-export class Claims {
-  private readonly run: Run
-  private readonly open = new Set<Claim>()
-  private readonly stop: () => void
+/** The branches of one attempt that wait for signals. */
+export class Claims implements Receiver {
+  private readonly visit: Visit
+  private readonly taker: Taker
+  readonly clock: Clock.Clock
+  readonly times: ReadonlyArray<never> = []
+  /** Waiting branches by signal, in the order of their start. */
+  private readonly open = new Map<string, Set<Claim>>()
+  size = 0
+  /** Signals that no started branch accepts. A later branch may. */
+  private readonly left = new Set<Received>()
+  /** Turn of the last signal, until its branch has been counted. If the join rule decides then, the turn lasts through the join. */
+  private taking: { readonly named: Named; readonly turn: Turn; isCounted: boolean } | undefined
+  /** Open once the branches that can start at once have started. Until then, their signals keep their place in the order. */
+  readonly started: Latch.Latch = Latch.makeUnsafe()
   /** Whether branches are starting. Signals wait until all of them have started. */
-  private isHeld = false
+  private isHeld = true
+  private isOffering = false
   /** Whether every branch has started. A signal that no branch accepts is dropped then. */
   private isComplete = false
+  private readonly stop: () => void
 
-  constructor(run: Run) {
-    this.run = run
-    this.stop = run.signals.mailbox.listen(() => this.offer())
-  }
-
-  get size(): number {
-    return this.open.size
+  /** `idle` is called when signals were offered, and the remaining branches wait. */
+  constructor(visit: Visit, clock: Clock.Clock, idle: () => void) {
+    this.visit = visit
+    this.clock = clock
+    this.taker = visit.runtime.signals.taker
+    this.taker.enter(this)
+    this.stop = this.taker.watch(() => {
+      if (this.offer()) idle()
+    })
   }
 
   get names(): ReadonlySet<string> {
-    return new Set([...this.open].map(({ name }) => name))
+    return this.started.isOpen() ? new Set(this.open.keys()) : this.visit.node.waitsFor
+  }
+
+  /** Whether no signal is being offered, or waits for its turn. */
+  get isIdle(): boolean {
+    return !this.isOffering && !this.taker.hasCome(this)
+  }
+
+  /** Whether there are signals for branches that have not started. */
+  get hasLeft(): boolean {
+    return this.left.size > 0
   }
 
   /** Waits for a signal for a branch. `contextOf` returns the visit for the function that accepts a payload. */
-  claim({ accepts, signal: name }: BranchSignal, contextOf: (signal: unknown) => Visit): Effect.Effect<Received> {
+  claim(
+    { accepts, signal: name }: BranchSignal,
+    named: Named,
+    contextOf: (signal: unknown) => Visit
+  ): Effect.Effect<Produced> {
     const isAccepted = accepts === undefined ? undefined : performing(accepts)
     return Effect.callback((resume) => {
+      const known = this.earlier(named)
+      if (known !== undefined) return resume(Effect.succeed(known))
       const claim: Claim = {
-        name,
+        named,
         accepts: ({ payload }) => isAccepted === undefined || isAccepted(contextOf(payload)) === true,
         take: resume
       }
-      this.open.add(claim)
-      this.offer()
-      return Effect.sync(() => void this.open.delete(claim))
+      this.open.set(name, (this.open.get(name) ?? new Set<Claim>()).add(claim))
+      this.size++
+      for (const signal of this.left) {
+        if (signal.name !== name || decisionOf(claim, signal) === false) continue
+        this.left.delete(signal)
+        this.taker.mailbox.putBack(signal)
+        break
+      }
+      this.taker.notify()
+      return Effect.sync(() => this.remove(name, claim))
     })
+  }
+
+  /** Returns the signal that a branch has taken in an earlier attempt. */
+  private earlier(named: Named): Produced | undefined {
+    const { journal, signals } = this.visit.runtime
+    const signal = signals.ofBranches.size === 0 ? undefined : signals.ofBranches.get(named.name)
+    if (signal !== undefined) return { value: signal.payload, signal }
+    const stored = journal?.parts.earlierValueOf(named) ?? Option.none()
+    return Option.isSome(stored) ? { value: stored.value, signal: undefined } : undefined
+  }
+
+  private remove(name: string, claim: Claim): void {
+    const claims = this.open.get(name)
+    if (claims?.delete(claim)) this.size--
+    if (claims?.size === 0) this.open.delete(name)
+  }
+
+  /** Notes that a branch has ended. */
+  counted(named: Named): void {
+    if (this.taking?.named === named) this.taking.isCounted = true
   }
 
   /** Holds signals back while branches start. */
@@ -55,55 +120,91 @@ export class Claims {
     this.isHeld = true
   }
 
-  /** Delivers signals to the started branches. `isComplete` says whether these are all branches. */
-  release(isComplete: boolean): void {
-    this.isHeld = false
+  /** Offers signals to the started branches. `isComplete` says whether these are all branches, `isReading` whether the next is on its way. */
+  release(isComplete: boolean, isReading: boolean): void {
     this.isComplete = isComplete
-    this.offer()
+    if (!isReading) this.started.openUnsafe()
+    if (isComplete) this.putBack(this.left)
+    this.isHeld = false
+    if (this.isOffering) this.finish()
+    else this.offer()
+    this.taker.notify()
   }
 
+  private finish(): void {
+    const { taking } = this
+    if (!taking?.isCounted) return
+    this.taking = undefined
+    this.taker.finish(taking.turn)
+  }
+
+  /** Takes no more signals. Those that no branch has taken stay for a later state. */
   close(): void {
     this.stop()
-  }
-
-  private offer(): void {
-    if (this.isHeld) return
-    let left: Array<Received> = []
-    const { mailbox } = this.run.signals
-    for (let signal = mailbox.take(this.names); signal !== undefined; signal = mailbox.take(this.names)) {
-      const claim = this.claimFor(signal)
-      if (claim !== undefined) {
-        // The branch may end at once, and the next one starts. It may accept the signals that are left.
-        this.putBack(left)
-        left = []
-        claim.take(Effect.succeed(signal))
-      } else if (this.isComplete) this.run.signals.drop(signal)
-      else left.push(signal)
-    }
-    this.putBack(left)
-  }
-
-  private putBack(signals: ReadonlyArray<Received>): void {
     this.isHeld = true
-    for (const signal of signals) this.run.signals.mailbox.putBack(signal)
-    this.isHeld = false
+    this.putBack(this.left)
+    if (this.taking !== undefined) this.taking.turn.isCalling = false
+    this.taker.leave(this)
   }
 
-  /** Returns the first branch that accepts a signal. It does not wait for signals any more. */
-  private claimFor(signal: Received): Claim | undefined {
-    for (const claim of this.open) {
-      if (claim.name !== signal.name) continue
-      try {
-        if (!claim.accepts(signal)) continue
-      } catch (defect) {
-        // The branch fails with this defect. It does not concern the sender of the signal.
-        this.open.delete(claim)
-        claim.take(Effect.die(defect))
-        return undefined
-      }
-      this.open.delete(claim)
-      return claim
+  private putBack(signals: Set<Received>): void {
+    if (signals.size === 0) return
+    const all = [...signals].reverse()
+    signals.clear()
+    for (const signal of all) this.taker.mailbox.putBack(signal)
+  }
+
+  /** Offers the signals whose turn it is. Returns whether there were any. */
+  private offer(): boolean {
+    if (this.isHeld || this.isOffering) return false
+    this.isOffering = true
+    this.finish()
+    let count = 0
+    while (!this.isHeld && this.offerNext()) count++
+    this.isOffering = false
+    return count > 0
+  }
+
+  private offerNext(): boolean {
+    const { taker, visit } = this
+    const { signals } = visit.runtime
+    const happening = taker.peek(this)
+    if (happening === undefined || !("signal" in happening)) return false
+    const { signal } = happening
+    const [claim, decision] = this.claimFor(signal)
+    if (claim === undefined && !this.started.isOpen()) return false
+    const turn = taker.begin(this, happening, visit.frame)
+    turn.signal = undefined
+    if (claim === undefined) {
+      if (this.isComplete) signals.drop(signal)
+      else this.left.add(signal)
+      taker.finish(turn)
+      return true
     }
-    return undefined
+    this.remove(signal.name, claim)
+    this.taking = { named: claim.named, turn, isCounted: false }
+    if (decision === true) signals.ofBranches.set(claim.named.name, signal)
+    // The branch fails with the defect of its function. That does not concern the sender of the signal.
+    claim.take(decision === true ? Effect.succeed({ value: signal.payload, signal }) : Effect.die(decision.defect))
+    return true
+  }
+
+  /** Returns the first branch that accepts a signal, or whose function throws. */
+  private claimFor(
+    signal: Received
+  ): readonly [Claim, true | { readonly defect: unknown }] | readonly [undefined, false] {
+    for (const claim of this.open.get(signal.name) ?? []) {
+      const decision = decisionOf(claim, signal)
+      if (decision !== false) return [claim, decision]
+    }
+    return [undefined, false]
+  }
+}
+
+const decisionOf = (claim: Claim, signal: Received): boolean | { readonly defect: unknown } => {
+  try {
+    return claim.accepts(signal)
+  } catch (defect) {
+    return { defect }
   }
 }

@@ -5,7 +5,7 @@
  * This file forks, observes and interrupts fibers as Effect's own `raceAll` and `forEach` do. Neither of them leaves the decision to its
  * caller. A decision by a failure of the branch would need a handler around each branch.
  */
-import { Cause, Context, Effect, Exit, type Fiber, Function, Option, Scope } from "effect"
+import { Cause, Clock, Context, Effect, Exit, type Fiber, Function, Option, Scope } from "effect"
 import { ruleName } from "../../graph/fromHandlers.ts"
 import type {
   AnyEffect,
@@ -26,11 +26,10 @@ import { isSurrounding } from "../policies.ts"
 import { invalidResult, isUsable, performing, tapEffect, toEffect, valueFor } from "../result.ts"
 import { Parked } from "../run/checkpoint.ts"
 import type { Frame } from "../run/frame.ts"
-import type { Received } from "../run/mailbox.ts"
 import { dieOf } from "../time.ts"
 import { callForBranch } from "../work/calling.ts"
 import { withinPolicies } from "./branchPolicies.ts"
-import { Claims } from "./branchSignals.ts"
+import { Claims, type Produced } from "./branchSignals.ts"
 import {
   type Branch,
   type Branches,
@@ -42,11 +41,20 @@ import {
   nameInEvents,
   Streamed
 } from "./items.ts"
+import { JoinDeadline } from "./joinDeadline.ts"
 import { type RuleFor, rulesOf } from "./joinRules.ts"
 import { type Decision, type Rule, Tally } from "./joinTally.ts"
 
 /** Number of branches that settle without a wait after which a run yields to other fibers. */
 const branchesBeforeYield = 2048
+
+/** Longest time for which the signals of items that are not read yet keep their place in the order, in milliseconds. */
+const longestRead = 100
+
+/** Number of branches above which a run waits before it parks: a millisecond for each, up to `longestLinger`. */
+const manyBranches = 50
+
+const longestLinger = 2000
 
 /** The work of a split. */
 export const joinNamed = (
@@ -69,7 +77,7 @@ export const joinNamed = (
       policies: Object.hasOwn(policies, name) ? policies[name]!.filter(isSurrounding) : [],
       begin: (visit) => work(visit.of(own)),
       isStored: Object.hasOwn(journal, name),
-      claim: signal && ((claims, visit) => claims.claim(signal, (signal) => giving(visit, { signal }, own))),
+      claim: signal && ((claims, visit) => claims.claim(signal, own, (signal) => giving(visit, { signal }, own))),
       calls: isCall(branch)
     }
   })
@@ -111,7 +119,8 @@ export const joinItems = (
       begin: (visit) => body(giving(visit, { item, index }, named)),
       isStored: journal !== undefined,
       claim:
-        signal && ((claims, visit) => claims.claim(signal, (signal) => giving(visit, { item, index, signal }, named))),
+        signal &&
+        ((claims, visit) => claims.claim(signal, named, (signal) => giving(visit, { item, index, signal }, named))),
       calls: isCall(each)
     }
   }
@@ -161,17 +170,11 @@ const fanOut =
   (visit) => {
     const fan = (visit: Visit): AnyEffect =>
       Effect.withFiber((parent) => new FanOut(plan, visit, parent, branchesOf(visit)).run())
-    return plan.compensated ? allOrNothing(visit, fan) : fan(visit)
+    return plan.compensated || plan.listens ? allOrNothing(visit, fan) : fan(visit)
   }
 
 type AnyFiber = Fiber.Fiber<unknown, unknown>
 type AnyExit = Exit.Exit<unknown, unknown>
-
-/** Value of a branch, and the signal whose payload it is, if there is one. */
-interface Produced {
-  readonly value: unknown
-  readonly signal: Received | undefined
-}
 
 /** Frame of a branch that is undone unless it finishes, and the cause for which it has not finished. */
 interface Unfinished {
@@ -189,7 +192,11 @@ class FanOut {
   private readonly running = new Set<AnyFiber>()
   private readonly parent: AnyFiber
   private readonly limit: number
-  private timer: Fiber.Fiber<void> | undefined
+  private timer: AnyFiber | undefined
+  private reading: AnyFiber | undefined
+  private lingering: AnyFiber | undefined
+  /** Deadline of the join rule, if it is stored, or has a place among signals. */
+  private readonly deadline: JoinDeadline | undefined
   // Start of the first branch; only for a run with observers.
   private began: number | undefined
   private begun = 0
@@ -213,7 +220,7 @@ class FanOut {
   private fatal: Cause.Cause<unknown> = Cause.empty
   private died = 0
   private whenEnded: (() => void) | undefined
-  private readonly claims: Claims | undefined
+  private claims: Claims | undefined
   /** Signals that the run waits for in its journal, in place of its branches. */
   private leftTo: ReadonlySet<string> | undefined
 
@@ -223,21 +230,27 @@ class FanOut {
     this.parent = parent
     this.branches = branches
     this.limit = limitOf(plan.concurrency, visit)
-    this.claims = plan.listens ? new Claims(visit.runtime) : undefined
     this.rule = plan.rule(visit, parent)
     this.tally = new Tally(this.rule, branches.size)
     this.decision = this.tally.decide()
+    if (!plan.listens && visit.runtime.journal === undefined) return
+    const [clock, { limit }] = [parent.getRef(Clock.Clock), this.rule]
+    this.deadline = limit && new JoinDeadline(visit, limit, clock)
   }
 
   run(): AnyEffect {
     if (this.decision !== "wait") return this.conclude()
-    return Effect.flatMap(this.branchesEnd(), () => this.conclude())
+    const written = this.deadline?.write
+    const ended = written === undefined ? this.branchesEnd() : Effect.andThen(written, this.branchesEnd())
+    return Effect.flatMap(ended, () => this.conclude())
   }
 
   /** Starts the branches, and waits for the last one. An interruption stops them all. */
   private branchesEnd(): Effect.Effect<void> {
     return Effect.callback((resume) => {
       this.whenEnded = () => resume(Effect.void)
+      if (this.plan.listens)
+        this.claims = new Claims(this.visit, this.parent.getRef(Clock.Clock), () => this.startMore())
       this.limitTime()
       this.startMore()
       return this.stop()
@@ -258,30 +271,58 @@ class FanOut {
   private startMore(): void {
     this.claims?.hold()
     while (this.decision === "wait" && !this.held && this.open < this.limit) this.startNext()
-    this.claims?.release(this.tally.total === this.begun)
-    if (this.decision === "wait" && this.claims !== undefined && this.open === this.claims.size) this.park(this.claims)
+    if (this.decision === "wait" && this.claims !== undefined) this.offer(this.claims)
     if (this.decision === "wait") return
     this.close()
     if (this.open > 0 || this.running.size > 0) return
     this.timer?.interruptUnsafe(this.parent.id)
+    this.reading?.interruptUnsafe(this.parent.id)
+    this.lingering?.interruptUnsafe(this.parent.id)
     this.whenEnded?.()
+  }
+
+  /** Offers signals to the started branches. */
+  private offer(claims: Claims): void {
+    const isComplete = this.tally.total === this.begun
+    // The next branch is on its way, for example the next item of a stream.
+    const isReading = this.held && !isComplete
+    if (isReading && this.begun > 0) this.reading ??= this.after(longestRead, () => claims.started.openUnsafe())
+    claims.release(isComplete, isReading)
+    if (this.decision === "wait" && !isReading && this.open === claims.size && claims.isIdle) this.park(claims)
   }
 
   /**
    * Handles the case in which all remaining branches wait for signals. If the journal has the values of the other branches, the run parks.
    */
-  private park({ names }: Claims): void {
-    const { plan, rule, visit } = this
+  private park({ hasLeft, names }: Claims): void {
+    const { deadline, plan, visit } = this
     const { attempt, runtime: run } = visit
-    // The next branch is on its way, for example the next item of a stream.
-    if (this.held && this.tally.total !== this.begun) return
-    run.hooks?.parked({ for: "signal", signals: [...names] }, attempt)
+    run.hooks?.parked({ for: "signal", signals: [...names], ...this.until }, attempt)
     const isUnfinished = this.unfinished !== undefined && this.unfinished.size > 0
-    if (run.journal === undefined || !plan.canPark || rule.limit !== undefined || isUnfinished) return
-    // These signals are for branches that have not started. The journal would wake the run for them at once, again and again.
-    if (run.signals.mailbox.has(names)) return
+    // The journal would wake the run at once for signals that are left, again and again.
+    if (run.journal === undefined || !plan.canPark || isUnfinished || hasLeft || deadline?.hasPassed) return
+    // A restart costs time for each branch. So a large split stays in its process for a while, and takes further signals there.
+    if (this.begun > manyBranches) {
+      this.lingering ??= this.after(Math.min(this.begun, longestLinger), Function.constVoid)
+      if (this.lingering.pollUnsafe() === undefined) return
+    }
     this.leftTo = names
     this.decide("fail")
+  }
+
+  private get until(): { readonly until?: number } {
+    return this.deadline === undefined ? {} : { until: this.deadline.times[0].at }
+  }
+
+  /** Calls a function after some milliseconds, and then continues the branches, unless the join rule has decided by then. */
+  private after(millis: number, then: () => void): AnyFiber {
+    const fiber = fork(this.parent.context, Effect.sleep(millis))
+    fiber.addObserver(() => {
+      if (this.decision !== "wait") return
+      then()
+      this.startMore()
+    })
+    return fiber
   }
 
   private startNext(): void {
@@ -436,12 +477,11 @@ class FanOut {
 
   /** Executes the work of a branch. Returns its value, with the signal that contained the value, if there is one. */
   private work({ begin, claim }: Branch, visit: Visit): Effect.Effect<Produced, unknown, unknown> {
-    return claim === undefined
-      ? Effect.map(
-          Effect.suspend(() => toEffect(begin(visit))),
-          (value) => ({ value, signal: undefined })
-        )
-      : Effect.map(claim(this.claims!, visit), (signal) => ({ value: signal.payload, signal }))
+    if (claim !== undefined) return claim(this.claims!, visit)
+    return Effect.map(
+      Effect.suspend(() => toEffect(begin(visit))),
+      (value) => ({ value, signal: undefined })
+    )
   }
 
   /**
@@ -488,7 +528,7 @@ class FanOut {
 
   /** Starts the work of a branch. */
   private beginning({ begin, claim }: Branch, visit: Visit): unknown {
-    return claim === undefined ? begin(visit) : Effect.map(claim(this.claims!, visit), ({ payload }) => payload)
+    return claim === undefined ? begin(visit) : Effect.map(claim(this.claims!, visit), ({ value }) => value)
   }
 
   /** Runs an Effect in its own fiber and scope. Calls `ended` when the fiber has ended and the scope is closed. */
@@ -527,6 +567,7 @@ class FanOut {
 
   private settle(branch: Branch, began: number, exit: AnyExit): void {
     this.open--
+    this.claims?.counted(branch.named)
     if (this.unfinished !== undefined) this.noteEnd(this.unfinished, branch, exit)
     if (this.decision !== "wait") this.settleLate(branch, began, exit)
     else if (Exit.isSuccess(exit) && !isUsable(exit.value)) this.die(branch, began, this.invalid(branch, exit.value))
@@ -584,7 +625,7 @@ class FanOut {
   private limitTime(): void {
     const { limit } = this.rule
     if (limit === undefined) return
-    this.timer = fork(this.parent.context, Effect.sleep(limit))
+    this.timer = fork(this.parent.context, this.deadline?.wait(this.claims) ?? Effect.sleep(limit))
     this.timer.addObserver((exit) => {
       if (Exit.isFailure(exit) || this.decision !== "wait") return
       this.tally.timeIsUp = true
@@ -595,7 +636,8 @@ class FanOut {
   private conclude(): AnyEffect {
     const { leftTo, plan, rule, tally } = this
     if (leftTo !== undefined)
-      return Effect.succeed(new Parked({ for: "signal", signals: [...leftTo], hasBranches: true }))
+      return Effect.succeed(new Parked({ for: "signal", signals: [...leftTo], hasBranches: true, ...this.until }))
+    this.deadline?.end()
     const ends = this.fatal.reasons.length > 0
     const proceeds = this.decision === "proceed" && !ends
     const { attempt, runtime: run } = this.visit

@@ -9,8 +9,7 @@ import type { BranchOfEvent, CompletedBranch, Label, Perform, Undo, Visit } from
 import type { Surrounding } from "../policies.ts"
 import { invalidResult } from "../result.ts"
 import type { Named } from "../run/idempotencyKeys.ts"
-import type { Received } from "../run/mailbox.ts"
-import type { Claims } from "./branchSignals.ts"
+import type { Claims, Produced } from "./branchSignals.ts"
 
 /** Branch that may start. */
 export interface Branch extends Pick<CompletedBranch, "label"> {
@@ -24,7 +23,7 @@ export interface Branch extends Pick<CompletedBranch, "label"> {
   /** Whether the journal of a durable run stores the value of the branch. */
   readonly isStored: boolean
   /** Waits for the signal whose payload is the value of the branch; `undefined` for any other branch. */
-  readonly claim: ((claims: Claims, visit: Visit) => Effect.Effect<Received>) | undefined
+  readonly claim: ((claims: Claims, visit: Visit) => Effect.Effect<Produced>) | undefined
   /** Whether the branch calls another workflow, which is undone unless the branch finishes. */
   readonly calls: boolean
   /** Policies of this branch alone. */

@@ -1,258 +1,176 @@
-/**
- * States that wait: for signals, for a time, or for an answer.
- */
-import { Cause, Clock, DateTime, Duration, Effect, Option, Predicate, Schedule } from "effect"
-import { PollExhausted } from "../../base/Errors.ts"
-import type { Limit, LimitInput } from "../../base/numbersAndTimes.ts"
+/** States that wait for signals, or for a time. */
+import { type Clock, Duration, Effect, Exit } from "effect"
+import { type LimitInput, toLimit } from "../../base/numbersAndTimes.ts"
 import { toGraphPolicy } from "../../graph/fromHandlers.ts"
 import { namesOfTimes } from "../../graph/heardSignals.ts"
-import type { AnyEffect, PollWork, WaitWork } from "../../graph/Spec.ts"
+import type { AnyEffect, WaitLimit, WaitWork } from "../../graph/Spec.ts"
 import { allOrNothing, type Choosing } from "../compensations.ts"
-import { beside, giving, pending, StayResult, signalled, timed } from "../contexts.ts"
+import { StayResult } from "../contexts.ts"
 import type { Perform, Visit } from "../model.ts"
-import { toEffect, valueFor } from "../result.ts"
-import { Parked, work } from "../run/checkpoint.ts"
-import { keyOfSignal, keyOfTime } from "../run/idempotencyKeys.ts"
-import type { Received } from "../run/mailbox.ts"
-import { checkLimit, endOf, firstDeadlineIn, instantOf, noteFirstDeadline, sleepUntil } from "../time.ts"
+import { type Around, finished, repeatable } from "../policies.ts"
+import { valueFor } from "../result.ts"
+import { deadlineOfWait, type Park, Parked, work } from "../run/checkpoint.ts"
+import { begunAround, guardStartOf } from "../run/frame.ts"
+import { callOfSignal, callOfTime } from "../run/idempotencyKeys.ts"
+import type { Happening, Receiver, Turn } from "../run/Taker.ts"
+import { checkLimit, firstDeadlineIn, instantOf, noteFirstDeadline } from "../time.ts"
+import { type Alarm, callInTurn, hasStayed, setAgain, storedAlarm } from "./turns.ts"
 
-/** The reason for which a wait is over. */
-type Arrival = "signal" | "time"
-
-/** Deadline of a wait: the limit from the program, and the instant in milliseconds since the epoch. */
-interface Ending {
-  readonly limit: Limit
-  readonly until: number
-  /** Number of times that the function for the deadline was called, and has let the wait continue. */
-  readonly calls: number
+/** Parts of a wait that are the same for every visit. */
+interface Plan {
+  readonly names: ReadonlySet<string>
+  /** Functions by signal. */
+  readonly functions: ReadonlyMap<string, Around>
+  readonly deadline: (WaitLimit & { readonly perform: Around; readonly shown: string }) | undefined
+  /** Whether the state hears no other time. Only `TransitionTaken` then reports that the deadline has ended the wait. */
+  readonly isOnlyTime: boolean
 }
 
-/**
- * Makes the work of a wait. Policies around the wait may retry it. In that case, a signal that an attempt has taken is put back when the
- * attempt fails. If the state hears no other time, only `TransitionTaken` reports that the deadline has passed.
- */
+/** Makes the work of a wait. If an attempt fails, the signal that it has taken is put back. */
 export const waitForSignal = (
   { cases, limit }: WaitWork,
   choosing: Choosing,
   isBare: boolean,
   isOnlyTime: boolean
 ): Perform => {
-  // Only later ones of several equal names have a number.
-  const [time] = limit === undefined ? [] : namesOfTimes([toGraphPolicy({ _tag: "after", ...limit })])
-  const names = new Set(Object.keys(cases))
-  const handlers = new Map(Object.entries(cases).map(([name, then]) => [name, choosing(then)]))
-  const expire = limit === undefined ? undefined : choosing(limit.then)
-  const limitOf = (visit: Visit): Limit | undefined => {
-    if (limit === undefined) return undefined
-    const alarm = visit.runtime.signals.waitNotes.alarm
-    if (alarm !== undefined) return alarm.at === null ? undefined : DateTime.makeUnsafe(alarm.at)
-    const first =
-      limit.since === "first" ? firstDeadlineIn(visit.runtime.signals.firstDeadlines, visit.node.name) : undefined
-    if (first === Number.POSITIVE_INFINITY) return undefined
-    const known = visit.runtime.journal?.visit.notes.limits.get(work) ?? first
-    if (known !== undefined) return DateTime.makeUnsafe(known)
-    return checkLimit("the deadline", valueFor(visit, limit.until), visit.runtime)
+  const plan: Plan = {
+    names: new Set(Object.keys(cases)),
+    functions: new Map(Object.entries(cases).map(([name, then]) => [name, repeatable(choosing(then))])),
+    deadline: limit && {
+      ...limit,
+      perform: repeatable(choosing(limit.then)),
+      // Only later ones of several equal names have a number.
+      shown: namesOfTimes([toGraphPolicy({ _tag: "after", ...limit })])[0]!
+    },
+    isOnlyTime
   }
-  /** Waits for a signal or the deadline, and returns which of them has come. */
-  const arrival = (visit: Visit, ending: Ending | undefined, isToWrite: boolean): Effect.Effect<Arrival | Parked> => {
-    const signal = Effect.as(visit.runtime.signals.mailbox.await(names), "signal" as const)
-    const parked = park(visit, names, ending?.until, isToWrite)
-    if (ending === undefined) return parked ?? signal
-    const time = Effect.as(sleepUntil(ending.limit), "time" as const)
-    return parked ?? (names.size === 0 ? time : Effect.raceFirst(signal, time))
-  }
-  const next = (visit: Visit, ending: Ending | undefined, isToWrite = false): AnyEffect =>
-    Effect.flatMap(arrival(visit, ending, isToWrite), (arrived) => {
-      if (arrived instanceof Parked) return Effect.succeed(arrived)
-      visit.runtime.hooks?.woken(visit.attempt)
-      // A signal that has come when the deadline passes still counts.
-      const signal = visit.runtime.signals.take(names, visit.frame)
-      if (signal === undefined) {
-        // A guard may have started this wait twice, and the other wait has taken the signal.
-        if (arrived === "signal" || expire === undefined) return next(visit, ending && restOf(ending))
-        return end(visit, expire, ending?.calls ?? 0, false)
-      }
-      const { runtime: run } = visit
-      const isAnswered = run.machine.answered.has(signal.name)
-      if (run.journal !== undefined) run.journal.visit.notes.lastCall = "signal"
-      const own = run.signals.claimKey(signal.number, visit.frame)
-        ? visit
-        : beside(visit, { key: keyOfSignal(run.keys.origin, signal.number), store: run.store })
-      const called = toEffect(handlers.get(signal.name)!(signalled(own, signal.payload, isAnswered)))
-      const isEnd = (chosen: unknown) => !(chosen instanceof StayResult)
-      const answered = visit.node.hearsTimes ? run.signals.mailbox.answering(called, isEnd) : called
-      return Effect.flatMap(answered, (chosen) => {
-        if (chosen instanceof StayResult) {
-          visit.runtime.signals.refuse(signal, isAnswered ? Option.some(chosen.reply) : Option.none())
-          return next(visit, ending && restOf(ending))
-        }
-        return Effect.succeed(isAnswered ? answer(visit, signal, chosen) : chosen)
-      })
-    })
-  /**
-   * Ends the wait at its deadline, unless its function lets the wait continue. The wait then has no deadline, or a new one. `isWritten` says
-   * whether the journal has the start of this call already.
-   */
-  const end = (visit: Visit, expire: Perform, before: number, isWritten: boolean): AnyEffect => {
-    const { journal, keys, seq, signals, store } = visit.runtime
-    const { waitNotes } = signals
-    const hasKey = before === 0 && visit.runtime.signals.claimKey(undefined, visit.frame)
-    const own = hasKey ? visit : beside(visit, { key: keyOfTime(keys.origin, seq, "wait", before), store })
-    if (journal !== undefined) journal.visit.notes.lastCall = "time"
-    const call = () => toEffect(expire(timed(own)))
-    // Without this write, a signal that comes during a crash would overtake a function that has begun.
-    const called =
-      journal === undefined || names.size === 0 || isWritten ? call() : Effect.flatMap(journal.expiring, call)
-    return Effect.flatMap(called, (chosen) => {
-      const stays = chosen instanceof StayResult
-      if (time !== undefined && (stays || !isOnlyTime)) visit.runtime.hooks?.heard({ after: time }, stays)
-      if (!stays) return Effect.succeed(chosen)
-      return Clock.clockWith((clock) => {
-        const until = nextCall(chosen, visit, clock)
-        const calls = before + 1
-        if (limit?.since === "first") noteFirstDeadline(visit.runtime.signals.firstDeadlines, visit.node.name, until)
-        if (hasKey) waitNotes.keyHolder ??= "time"
-        waitNotes.alarm = { at: Number.isFinite(until) ? until : null, calls }
-        const ending = Number.isFinite(until) ? { limit: DateTime.makeUnsafe(until), until, calls } : undefined
-        // A signal may have come meanwhile. Its function would have another key after a crash if this call was not written.
-        return next(visit, ending, journal !== undefined)
-      })
-    })
-  }
-  const wait = (visit: Visit): AnyEffect => {
-    const { node, runtime: run } = visit
-    const notes = run.journal?.visit.notes
-    if (notes?.isExpiring) {
-      notes.isExpiring = false
-      notes.limits.delete(work)
-      if (expire !== undefined) return end(visit, expire, notes.alarm?.calls ?? 0, true)
-    }
-    const given = limitOf(visit)
-    // The journal may still have the start of a call that has failed. After a crash, that call would come before the next signal.
-    const isToWrite = notes?.lastCall === "time" && names.size > 0
-    if (given === undefined) return next(visit, undefined, isToWrite)
-    return Effect.flatMap(endOf(given), (until) => {
-      if (limit?.since === "first" && Number.isFinite(until)) run.signals.firstDeadlines.set(node.name, until)
-      return next(visit, { limit: given, until, calls: run.signals.waitNotes.alarm?.calls ?? 0 }, isToWrite)
-    })
-  }
+  const wait = (visit: Visit): AnyEffect => Effect.clockWith((clock) => new Wait(plan, visit, clock).run())
   return isBare ? wait : (visit) => allOrNothing(visit, wait)
 }
 
-/** Stores the reply to a signal, and returns the transition. A result without a reply is not a transition, and is refused later. */
-export const answer = ({ runtime: run }: Visit, signal: Received, chosen: unknown): unknown => {
-  if (!Predicate.hasProperty(chosen, "_tag") || !Predicate.hasProperty(chosen, "reply")) return chosen
-  const { reply, ...transition } = chosen
-  run.signals.answer(signal, reply)
-  return transition
-}
+/** One attempt of a wait. */
+class Wait implements Receiver<Alarm> {
+  private readonly plan: Plan
+  private readonly visit: Visit
+  readonly clock: Clock.Clock
+  readonly names: ReadonlySet<string>
+  readonly times: ReadonlyArray<Alarm>
 
-/** Rest of a wait whose signal was refused, or taken by another wait. Its deadline stays the same. */
-const restOf = ({ calls, limit, until }: Ending): Ending => ({
-  limit: Number.isFinite(until) ? DateTime.makeUnsafe(until) : limit,
-  until,
-  calls
-})
-
-/** Next call of the function for a time that has let its state continue, in milliseconds since the epoch. Infinite if there is none. */
-export const nextCall = ({ reply }: StayResult, { runtime: run }: Visit, clock: Clock.Clock): number =>
-  reply === undefined
-    ? Number.POSITIVE_INFINITY
-    : // The types allow nothing else here.
-      instantOf(checkLimit("`stay.after`", reply as LimitInput, run), clock.currentTimeMillisUnsafe())
-
-/**
- * Reports that a run waits, unless a signal has come already, and leaves the wait to the journal. Returns `undefined` if the run itself has
- * to wait. With `isToWrite`, the journal is written even if a signal has come, and wakes the run for it.
- */
-const park = (
-  { attempt, runtime: run }: Visit,
-  names: ReadonlySet<string>,
-  until: number | undefined,
-  isToWrite: boolean
-): Effect.Effect<Arrival | Parked> | undefined => {
-  const { hooks, journal } = run
-  if (hooks === undefined && journal === undefined) return undefined
-  const isOver = !isToWrite && run.signals.mailbox.has(names)
-  const what = names.size === 0 ? { for: "time" as const } : { for: "signal" as const, signals: [...names] }
-  const park = until === undefined ? what : { ...what, until }
-  if (!isOver) hooks?.parked(park, attempt)
-  return journal === undefined
-    ? undefined
-    : Effect.map(Clock.currentTimeMillis, (now) => {
-        // The results of earlier functions are written before the function for the deadline, which goes first after a crash.
-        const mayExpire = !isToWrite && (journal.visit.notes.lastCall === undefined || names.size === 0)
-        if (isOver || (mayExpire && until !== undefined && until <= now)) {
-          journal.visit.notes.limits.delete(work)
-          return isOver ? "signal" : "time"
-        }
-        if (until !== undefined) journal.visit.notes.limits.set(work, until)
-        return new Parked(park)
-      })
-}
-
-/** Failure that ends a poll with its answer, so that its schedule does not continue. */
-class Answered {
-  readonly answer: unknown
-
-  constructor(answer: unknown) {
-    this.answer = answer
+  constructor(plan: Plan, visit: Visit, clock: Clock.Clock) {
+    this.plan = plan
+    this.visit = visit
+    this.clock = clock
+    this.names = plan.names
+    this.times = plan.deadline === undefined ? [] : [this.alarmOf(plan.deadline)]
+    this.noteDeadline()
   }
-}
 
-/** The work of a poll. */
-export const pollForAnswer = (state: string, { ask, failures, schedule }: PollWork, choosing: Choosing): Perform => {
-  const askOnce = choosing(ask)
-  return (visit) =>
-    Effect.suspend(() => {
-      const { attempt, runtime: run } = visit
-      const before = run.journal?.visit.notes.tries.get(work)
-      let asked = before?.count ?? 0
-      let failed = before?.failed ?? 0
-      let tolerated: { readonly cause?: Cause.Cause<unknown> } = {}
-      let last: { readonly failure?: unknown } = {}
-      const once = Effect.suspend(() => {
-        asked++
-        run.hooks?.woken(attempt)
-        return Effect.scoped(toEffect(askOnce(giving(visit, { pending }))))
-      })
-      const tolerant = Effect.matchEffect(once, {
-        onSuccess: (given) => {
-          failed = 0
-          tolerated = {}
-          return given === pending ? Effect.void : Effect.fail(new Answered(given))
-        },
-        onFailure: (error) => {
-          if (failed++ >= failures) return Effect.fail(error)
-          tolerated = { cause: Cause.fail(error) }
-          last = { failure: error }
-          return Effect.void
-        }
-      })
-      const reported =
-        run.hooks === undefined
-          ? schedule
-          : Schedule.tap(schedule, ({ duration, now }) =>
-              Effect.sync(() =>
-                run.hooks?.parked({ for: "answer", until: now + Duration.toMillis(duration), ...tolerated }, attempt)
-              )
-            )
-      const repeated =
-        run.journal === undefined
-          ? Effect.repeat(tolerant, reported)
-          : run.journal.visit.notes.repeated(
-              reported,
-              (until) => ({ for: "answer", until, failed, ...tolerated }),
-              tolerant,
-              run.journal.waits.longWaits(visit.frame)
-            )
-      const answered = Effect.flatMap(repeated, (given) =>
-        given instanceof Parked ? Effect.succeed(given) : Effect.fail(new PollExhausted({ state, asked, ...last }))
-      )
-      return Effect.catchIf(
-        answered,
-        (error) => error instanceof Answered,
-        ({ answer }) => Effect.succeed(answer)
-      )
+  private alarmOf({ since, until }: WaitLimit): Alarm {
+    const { node, runtime: run } = this.visit
+    const { carried, waitNotes } = run.signals
+    const notes = run.journal?.visit.notes
+    const { alarm } = waitNotes
+    const begun = { name: deadlineOfWait, calls: alarm?.calls ?? 0, hasBegun: notes?.calling === deadlineOfWait }
+    if (notes !== undefined && begun.hasBegun) notes.calling = undefined
+    if (alarm !== undefined) return { ...begun, at: alarm.at ?? Number.POSITIVE_INFINITY }
+    const known = notes?.limits.get(work)
+    if (known !== undefined) return { ...begun, at: known }
+    const first = since === "first" ? firstDeadlineIn(carried, node.name) : undefined
+    if (first !== undefined) {
+      notes?.noteLimit(deadlineOfWait, typeof until === "function" ? undefined : toLimit(until))
+      return { ...begun, at: first }
+    }
+    const limit = checkLimit("the deadline", valueFor<LimitInput>(this.visit, until), run)
+    notes?.noteLimit(deadlineOfWait, limit)
+    const at = instantOf(limit, this.clock.currentTimeMillisUnsafe())
+    return { ...begun, at, limit: Duration.isDuration(limit) ? limit : undefined }
+  }
+
+  private noteDeadline(): void {
+    const [alarm] = this.times
+    if (alarm === undefined) return
+    const { node, runtime: run } = this.visit
+    run.journal?.visit.notes.setDeadline(alarm.at)
+    if (this.plan.deadline?.since === "first" && (alarm.calls > 0 || Number.isFinite(alarm.at)))
+      noteFirstDeadline(run.signals.carried, node.name, alarm.at)
+  }
+
+  run(): AnyEffect {
+    const { journal, signals } = this.visit.runtime
+    const waiting = Effect.suspend(() => {
+      signals.taker.enter(this)
+      return this.next()
     })
+    return Effect.onExitPrimitive(waiting, (exit) => {
+      // The next attempt has a new deadline.
+      if (Exit.isFailure(exit) || !(exit.value instanceof Parked)) journal?.visit.notes.limits.delete(work)
+      return void signals.taker.leave(this)
+    })
+  }
+
+  private get park(): Park {
+    const { names, times } = this
+    const what: Park = names.size === 0 ? { for: "time" } : { for: "signal", signals: [...names] }
+    return times[0] === undefined ? what : { ...what, until: times[0].at }
+  }
+
+  /** Reports that the run waits, unless a signal has come already. Then takes the next signal or time. */
+  private next(parks = false): AnyEffect {
+    const { attempt, runtime: run } = this.visit
+    if (!run.signals.mailbox.has(this.names)) run.hooks?.parked(this.park, attempt)
+    return parks ? Effect.succeed(new Parked(this.park)) : this.take()
+  }
+
+  private take(): AnyEffect {
+    const { frame, runtime: run } = this.visit
+    const { taker } = run.signals
+    return taker.take(
+      this,
+      frame,
+      (turn, happening) => this.call(turn, happening),
+      () =>
+        run.journal === undefined || taker.hasCome(this)
+          ? Effect.flatMap(taker.whenDue(this), () => this.take())
+          : Effect.succeed(new Parked(this.park))
+    )
+  }
+
+  private call(turn: Turn, happening: Happening<Alarm>): AnyEffect {
+    const { plan, visit } = this
+    const { attempt, frame, runtime: run } = visit
+    const { hooks, signals } = run
+    hooks?.woken(attempt)
+    const { signal } = turn
+    const alarm = "time" in happening ? happening.time : undefined
+    const hasKey = (alarm?.calls ?? 0) === 0 && signals.claimKey(signal?.number, frame)
+    const name = signal ? callOfSignal(signal.number) : callOfTime(run.seq, deadlineOfWait, alarm!.calls)
+    const perform = signal ? plan.functions.get(signal.name)! : plan.deadline!.perform
+    // The compensation of unfinished work knows only one key, so a call with another key needs its own.
+    const undo = hasKey ? undefined : begunAround(frame)?.undo
+    let parks = false
+    const called = callInTurn(visit, turn, {
+      name: hasKey ? undefined : name,
+      alarm,
+      beside: undefined,
+      perform: undo === undefined ? perform : (own) => finished(perform, own, undo),
+      stays: (result) => {
+        if (signal !== undefined || hasKey) signals.waitNotes.keyHolder ??= signal ? "signal" : "time"
+        if (alarm !== undefined) {
+          setAgain(alarm, result, run, this.clock)
+          signals.waitNotes.alarm = storedAlarm(alarm)
+          this.noteDeadline()
+        }
+        const isAlone = !signals.taker.isListening && guardStartOf(frame) === undefined
+        parks = run.journal !== undefined && isAlone && !signals.taker.hasCome(this)
+        return parks
+      },
+      ended: (exit) => {
+        if (alarm !== undefined && Exit.isSuccess(exit) && (hasStayed(exit) || !plan.isOnlyTime))
+          hooks?.heard({ after: plan.deadline!.shown }, hasStayed(exit))
+      }
+    })
+    return Effect.flatMap(called, (result) =>
+      result instanceof StayResult ? this.next(parks) : Effect.succeed(result)
+    )
+  }
 }

@@ -1,0 +1,114 @@
+/**
+ * Calls of the functions for signals and times. Each call has its turn, its idempotency key and its own changes of the store. If it lets the
+ * state continue, all of it becomes final at once. If it chooses a transition, all of it becomes final with that transition.
+ */
+
+import { type Clock, Effect, Exit, Option, Predicate } from "effect"
+import type { Limit, LimitInput } from "../../base/numbersAndTimes.ts"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import { Draft } from "../../graph/storeChanges.ts"
+import { inCall, StayResult, signalled, timed } from "../contexts.ts"
+import type { Run, Visit } from "../model.ts"
+import type { Around } from "../policies.ts"
+import type { Frame } from "../run/frame.ts"
+import type { Time, Turn } from "../run/Taker.ts"
+import { checkLimit, instantOf } from "../time.ts"
+
+/** A time with a function. */
+export interface Alarm extends Time {
+  /** Name of the time in the notes of a visit. */
+  readonly name: string
+  /** Number of calls of its function that have let the state continue. */
+  calls: number
+}
+
+export interface Call {
+  /** Name of the call in its idempotency key; `undefined` if it has the key of its visit. */
+  readonly name: string | undefined
+  /** Time of the call; `undefined` for a signal. */
+  readonly alarm: Alarm | undefined
+  /** Frame of the work that continues beside the function; `undefined` if the function is part of the work. */
+  readonly beside: Frame | undefined
+  readonly perform: Around
+  /** Called when the function has let the state continue. Returns whether the run parks now, and so writes the result anyway. */
+  stays(result: StayResult): boolean
+  /** Called when the call has ended, before the next turn. */
+  ended(exit: Exit.Exit<unknown, unknown>): void
+}
+
+/** Calls a function in its turn. Returns its transition, or a `StayResult`. */
+export const callInTurn = (visit: Visit, turn: Turn, call: Call): AnyEffect => {
+  const { runtime: run } = visit
+  const { journal, keys, signals } = run
+  const { signal } = turn
+  const draft = draftOf(run, call.beside !== undefined)
+  const store = draft === undefined ? run.store : run.storeOver(draft)
+  const frame = { ...run.frame(visit.frame), call: { name: call.name, store, beside: call.beside } }
+  const isAnswered = signal !== undefined && run.machine.answered.has(signal.name)
+  const own = inCall(visit, frame)
+  const perform = Effect.suspend(() =>
+    call.perform(signal === undefined ? timed(own) : signalled(own, signal.payload, isAnswered))
+  )
+  let isFinal = false
+  const announced = journal?.inbox.calling(call.alarm?.name)
+  const called = Effect.flatMap(announced === undefined ? perform : Effect.andThen(announced, perform), (result) => {
+    if (!(result instanceof StayResult)) {
+      turn.draft = draft
+      turn.hasChosen = true
+      return Effect.succeed(isAnswered ? withoutReply(turn, result) : result)
+    }
+    turn.reply = isAnswered ? Option.some(result.reply) : Option.none()
+    if (journal === undefined) draft?.commit()
+    else
+      journal.inbox.settle(signal, turn.reply, {
+        draft,
+        generation: call.name === undefined ? undefined : keys.generationOf(undefined, frame)
+      })
+    isFinal = true
+    const parks = call.stays(result)
+    return journal === undefined || parks ? Effect.succeed(result) : Effect.as(journal.inbox.write, result)
+  })
+  return Effect.onExitPrimitive(called, (exit) => {
+    call.ended(exit)
+    turn.isCalling = false
+    if (!isFinal) return void signals.taker.notify()
+    signals.reply(turn)
+    return void signals.taker.finish(turn)
+  })
+}
+
+/**
+ * Returns the own values of a call. Beside the work of a durable run, these are the written ones: after a crash, the work makes its changes
+ * again. Beside the work of a run in memory, a call needs none, because it is never repeated.
+ */
+const draftOf = ({ journal, values }: Run, isBeside: boolean): Draft | undefined => {
+  if (!isBeside) return new Draft(values, values)
+  return journal && new Draft(journal.cells.kept, values)
+}
+
+/** Moves the reply of a result to its turn. A result without a reply is not a transition, and is refused later. */
+const withoutReply = (turn: Turn, result: unknown): unknown => {
+  if (!Predicate.hasProperty(result, "_tag") || !Predicate.hasProperty(result, "reply")) return result
+  const { reply, ...transition } = result
+  turn.reply = Option.some(reply)
+  return transition
+}
+
+/** Sets a time again whose function has let its state continue. */
+export const setAgain = (alarm: Alarm, { reply }: StayResult, run: Run, clock: Clock.Clock): void => {
+  // The types allow nothing else here.
+  const limit: Limit | undefined = reply === undefined ? reply : checkLimit("`stay.after`", reply as LimitInput, run)
+  const at = limit === undefined ? Number.POSITIVE_INFINITY : instantOf(limit, clock.currentTimeMillisUnsafe())
+  Object.assign(alarm, { at, calls: alarm.calls + 1, hasCome: false, hasBegun: false, limit: undefined })
+  run.journal?.visit.notes.noteLimit(alarm.name, limit)
+}
+
+/** Returns a time as the notes of a visit have it. */
+export const storedAlarm = ({ at, calls }: Alarm): { readonly at: number | null; readonly calls: number } => ({
+  at: Number.isFinite(at) ? at : null,
+  calls
+})
+
+/** Whether a call has let its state continue. */
+export const hasStayed = (exit: Exit.Exit<unknown, unknown>): boolean =>
+  Exit.isSuccess(exit) && exit.value instanceof StayResult

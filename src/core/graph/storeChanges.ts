@@ -1,0 +1,114 @@
+/**
+ * Changes of a store that count together or not at all. The function for a signal or a time makes such changes. If it fails, it is called
+ * again, so its changes must not count yet.
+ */
+import { Option } from "effect"
+
+type Value = Option.Option<unknown>
+
+/** Values of a store, by key. Empty keys are absent. */
+export interface Values {
+  has(key: string): boolean
+  get(key: string): unknown
+  set(key: string, value: unknown): unknown
+  delete(key: string): unknown
+  /** Record of the changes; absent unless they may have to be merged with others. */
+  readonly log?: ChangeLog | undefined
+}
+
+export const valueIn = (values: Values, key: string): Value =>
+  values.has(key) ? Option.some(values.get(key)) : Option.none()
+
+export const putValue = (values: Values, key: string, value: Value): void =>
+  void (Option.isSome(value) ? values.set(key, value.value) : values.delete(key))
+
+/**
+ * How a key was changed. Updates can be repeated on another value. A replacement is `blind` if the key was not read before it, and
+ * otherwise `derived` from a value that may be out of date.
+ */
+type Change = Array<(value: Value) => Value> | "blind" | "derived"
+
+/** Record of how one piece of work has changed the keys of a store. */
+export class ChangeLog {
+  private readonly seen = new Set<string>()
+  readonly changes = new Map<string, Change>()
+
+  read(key: string): void {
+    this.seen.add(key)
+  }
+
+  replaced(key: string): void {
+    this.changes.set(key, this.seen.has(key) ? "derived" : "blind")
+  }
+
+  updated(key: string, update: (value: Value) => Value): void {
+    const before = this.changes.get(key)
+    if (before === undefined) this.changes.set(key, [update])
+    else if (Array.isArray(before)) before.push(update)
+  }
+}
+
+/** Values of a store with the changes of one call. After `commit`, they are the values of the run. */
+export class Draft implements Values {
+  private base: Values
+  private readonly target: Values
+  /** New values of the changed keys; `undefined` after `commit`. */
+  changed: Map<string, Value> | undefined = new Map()
+  private readonly own = new ChangeLog()
+
+  /** `base` has the values that the call sees, and `target` those of the run. */
+  constructor(base: Values, target: Values) {
+    this.base = base
+    this.target = target
+  }
+
+  get log(): ChangeLog | undefined {
+    return this.changed === undefined ? this.target.log : this.own
+  }
+
+  has(key: string): boolean {
+    return Option.isSome(this.changed?.get(key) ?? valueIn(this.base, key))
+  }
+
+  get(key: string): unknown {
+    return Option.getOrUndefined(this.changed?.get(key) ?? valueIn(this.base, key))
+  }
+
+  set(key: string, value: unknown): void {
+    if (this.changed === undefined) this.target.set(key, value)
+    else this.changed.set(key, Option.some(value))
+  }
+
+  delete(key: string): void {
+    if (this.changed === undefined) this.target.delete(key)
+    else this.changed.set(key, Option.none())
+  }
+
+  /**
+   * Merges the changes into the values of the run. Returns the keys that cannot be merged: both the call and the work beside it have
+   * derived a value from the same earlier one. These keys get the value of the call.
+   */
+  commit(): ReadonlyArray<string> {
+    const { base, changed = [], own, target } = this
+    const others = base === target ? undefined : target.log?.changes
+    const conflicts: Array<string> = []
+    for (const [key, value] of changed) {
+      const [mine, theirs] = [own.changes.get(key), others?.get(key)]
+      if (theirs === undefined || mine === "blind") {
+        others?.delete(key)
+        putValue(target, key, value)
+      } else if (Array.isArray(mine)) putValue(target, key, repeat(mine, valueIn(target, key)))
+      else if (Array.isArray(theirs)) putValue(target, key, repeat(theirs, value))
+      else if (theirs === "derived") {
+        conflicts.push(key)
+        putValue(target, key, value)
+      }
+    }
+    this.changed = undefined
+    this.base = target
+    return conflicts
+  }
+}
+
+const repeat = (updates: ReadonlyArray<(value: Value) => Value>, from: Value): Value =>
+  updates.reduce((value, update) => update(value), from)

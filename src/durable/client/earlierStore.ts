@@ -1,0 +1,56 @@
+/** The store with which a run goes back to an earlier visit, or with which another run starts from there. */
+import { Effect, Record } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { isCallOfSignal } from "../../core/engine/run/idempotencyKeys.ts"
+import { changedIn, isAboutStore } from "../encoding/changedBySignals.ts"
+import { RunNotReady } from "../journal/durableErrors.ts"
+import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { carriedCell } from "../journal/names.ts"
+
+type Entries = Readonly<Record<string, string>>
+
+const carriedIn = (cells: Entries): Readonly<Record<string, number>> => JSON.parse(cells[carriedCell] ?? "{}")
+
+const withCarried = (cells: Entries, carried: Readonly<Record<string, number>>): Entries =>
+  Record.isEmptyRecord(carried)
+    ? Record.remove(cells, carriedCell)
+    : { ...cells, [carriedCell]: JSON.stringify(carried) }
+
+/** Returns an earlier store for another run, which has its own signals and visits. */
+export const forAnotherRun = (cells: Entries): Entries =>
+  withCarried(
+    cells,
+    Record.filter(carriedIn(cells), (_, name) => !isCallOfSignal(name) && !isAboutStore(name))
+  )
+
+/** Returns an earlier store for the same run. The calls of its signals that were undone since then get new keys. */
+export const forSameRun = (cells: Entries, run: LoadedRun): Entries =>
+  withCarried(cells, { ...carriedIn(cells), ...Record.filter(carriedIn(run.cells), (_, name) => isCallOfSignal(name)) })
+
+/**
+ * Returns the present values of the keys that functions have changed with `stay` since the visit `to`; `null` for a removed value. A retry
+ * keeps them, because it does not repeat these functions. It fails if it would repeat work that has changed the same key.
+ */
+export const valuesOfSignals = (
+  journal: Journal,
+  run: LoadedRun,
+  keys: ReadonlyArray<string>,
+  to: number
+): Effect.Effect<Readonly<Record<string, string | null>>, JournalUnavailable | RunNotReady> =>
+  Effect.gen(function* () {
+    const values: Record<string, string | null> = {}
+    const valueAt = (key: string, seq: number) => Effect.map(journal.cellsAt(run.key, seq), (cells) => cells[key])
+    for (const key of keys) {
+      const { first, last, work = -1 } = changedIn(carriedIn(run.cells), key) ?? { first: -1, last: -1 }
+      if (last < to) continue
+      if (work >= to || (to < first && (yield* valueAt(key, to)) !== (yield* valueAt(key, first))))
+        return yield* new RunNotReady({
+          workflow: run.workflow,
+          runId: run.id,
+          status: run.status,
+          needs: `\`retry\` would repeat work that has changed store key '${key}', but not the signals that have changed it, too. Use \`from\` to keep the present store, or \`visit: ${to}\` for the store of that time`
+        })
+      values[key] = run.cells[key] ?? null
+    }
+    return values
+  })

@@ -1,0 +1,31 @@
+/**
+ * Which visits have changed a key of the store by a function that returned `stay`. A run that goes back to an earlier visit repeats its
+ * work, but not these functions: their signals are taken. So their changes have to stay. The visits are among the numbers that a run
+ * carries.
+ */
+
+/** Numbers of the first and the last visit in which a function has changed a key, and of the last one since in which work has. */
+export interface ChangedIn {
+  readonly first: number
+  readonly last: number
+  readonly work: number | undefined
+}
+
+const nameOf = (key: string, what: keyof ChangedIn): string => `store/${what}/${key}`
+
+export const isAboutStore = (name: string): boolean => /^store\/(first|last|work)\//.test(name)
+
+export const noteFunction = (carried: Map<string, number>, key: string, seq: number): void => {
+  if (!carried.has(nameOf(key, "first"))) carried.set(nameOf(key, "first"), seq)
+  carried.set(nameOf(key, "last"), seq)
+}
+
+export const noteWork = (carried: Map<string, number>, key: string, seq: number): void => {
+  if (carried.size > 0 && carried.has(nameOf(key, "first"))) carried.set(nameOf(key, "work"), seq)
+}
+
+/** Returns the visits that have changed a key; `undefined` if no function has. */
+export const changedIn = (carried: Readonly<Record<string, number>>, key: string): ChangedIn | undefined => {
+  const { [nameOf(key, "first")]: first, [nameOf(key, "last")]: last, [nameOf(key, "work")]: work } = carried
+  return first === undefined || last === undefined ? undefined : { first, last, work }
+}
