@@ -182,7 +182,7 @@ const make = (
       hasWorkers: database.read(() => turns.hasOwner),
       awaitEnd: (run) =>
         Effect.andThen(
-          RcRef.get(listening),
+          Effect.andThen(RcRef.get(listening), keepAlive),
           ends.wait(
             run,
             Effect.suspend(() =>
@@ -237,6 +237,12 @@ const listen = (bell: string, rung: () => void): Effect.Effect<void, JournalUnav
       })
     )
   })
+
+/** Keeps the process from ending until the scope closes. An open file does not, and `listen` does not either. */
+const keepAlive: Effect.Effect<unknown, never, Scope.Scope> = Effect.acquireRelease(
+  Effect.sync(() => setInterval(Function.constVoid, lookEvery)),
+  (timer) => Effect.sync(() => clearInterval(timer))
+)
 
 /** Layers of one file in this process. */
 interface Shared {

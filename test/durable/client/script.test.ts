@@ -1,0 +1,38 @@
+/** A script that waits for a run of another process ends when its wait does, and not before. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer } from "effect"
+import * as Durable from "sluice/durable"
+import { afterAll } from "vitest"
+import { execute } from "../../support/children.ts"
+import { serverOfTests } from "../postgres.ts"
+import { journalAt, Order, ways } from "./script.ts"
+
+const server = serverOfTests()
+const folder = mkdtempSync(join(tmpdir(), "sluice-script-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const order = Order.implement({
+  // The script has nothing to do meanwhile.
+  Pack: ({ payload, to }) => Effect.delay(Effect.succeed(payload === "request" ? to.Quote() : to.Done()), 300),
+  Quote: Order.wait("Quote", { Price: ({ to }) => to.Done().reply(5) })
+})
+
+const script = [
+  "--import",
+  join(import.meta.dirname, "../../support/register.mjs"),
+  join(import.meta.dirname, "script.ts")
+]
+
+it.live.each(["a file", "a server"])("in %s, in each way to wait", (kind) => {
+  const place = kind === "a file" ? join(folder, "runs.db") : server().url
+  return Effect.gen(function* () {
+    for (const way of Object.keys(ways))
+      expect([way, yield* Effect.promise(() => execute(process.execPath, [...script, way, place]))]).toEqual([
+        way,
+        "over\n"
+      ])
+  }).pipe(Effect.provide(Layer.provide(Durable.layer(order), journalAt(place))))
+})
