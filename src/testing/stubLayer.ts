@@ -58,7 +58,7 @@ export const layer = <
     .map((place): GraphPlace => ({ ...place, targets }))
   const spec: Spec = { work: { _tag: "task", run: asFunction(outcome) }, policies: [] }
   const workflow = assemble({
-    definition: { ...graph, name: stubName(name), entries, places: [...states, ...exits], fallback: [] },
+    definition: { ...graph, name: stubName(name), entries, places: [...states, ...exits], fallback: [], tags: [] },
     specs: new Map(entries.map((entry) => [entry, spec])),
     shared: { policies: [], except: [], rollback: () => true }
   })

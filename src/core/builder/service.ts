@@ -3,7 +3,7 @@
  */
 import { Clock, Context, Effect, Layer, References, Scope, Tracer } from "effect"
 import { uniqueKey } from "../base/uniqueKey.ts"
-import type { Graph } from "../graph/Graph.ts"
+import { type Graph, isLimited } from "../graph/Graph.ts"
 import { type AnyWorkflow, CalleeKey } from "./Implementation.ts"
 
 /** The service that the Layer of a definition provides: its workflow, with the services of its handlers. */
@@ -45,7 +45,17 @@ export const workflowLayer = (service: ServiceTag, workflow: AnyWorkflow): Layer
     const own = Context.omit(...ofTheFiber)(Context.add(context, service, self))
     return self
   })
-  return Layer.effect(service, provided)
+  return Layer.effect(service, Effect.andThen(warnOfLimits(workflow.graph), provided))
+}
+
+/** Logs a warning if a definition has limited tags. Only a journal has the queues that they need. */
+const warnOfLimits = ({ name, tags }: Graph): Effect.Effect<void> => {
+  const limited = tags.filter(isLimited).map((tag) => `'${tag.name}'`)
+  return limited.length === 0
+    ? Effect.void
+    : Effect.logWarning(
+        `Workflow '${name}' runs in memory, where the limits of tag ${limited.join(" and ")} do not apply: all runs begin at once. Provide it with \`Durable.layer\`, for example on \`MemoryJournal.layer\``
+      )
 }
 
 /**

@@ -38,7 +38,7 @@ export interface AnyRun<D extends AnyDefinition> {
   readonly attempt: number
   /** Reason why the run is undone, failed or blocked. */
   readonly reason: string | undefined
-  /** Reason why the run does not continue although it is due: no running process can execute it. */
+  /** Reason why the run does not continue: no running process can execute it, or it is in a deadlock behind the limit of a tag. */
   readonly stalled: string | undefined
   /** Reason why a queued run waits: `other runs with customer "c-7": at most 5 at a time`. */
   readonly queuedFor?: string | undefined

@@ -54,6 +54,7 @@ import { heardByWorkers } from "../worker/maintenance/waking.ts"
 import { isCompensationFailed } from "../worker/nextStatus.ts"
 import type { Worker } from "../worker/Worker.ts"
 import type { Run, RunFilter } from "./DurableRun.ts"
+import { wasStartedWith } from "./repeatedStart.ts"
 import { TypedRuns } from "./TypedRuns.ts"
 import { whyStill } from "./whyStalled.ts"
 
@@ -195,7 +196,11 @@ export class Client {
     workflow
   }: Pick<NewRun, "workflow" | "id" | "input">): Effect.Effect<void, JournalUnavailable | RunIdInUse> {
     return Effect.flatMap(this.journal.find(workflow, id), (known) =>
-      known === undefined || known.input === input ? Effect.void : Effect.fail(new RunIdInUse({ workflow, runId: id }))
+      known === undefined
+        ? Effect.void
+        : Effect.flatMap(wasStartedWith(this, known, input), (isSame) =>
+            isSame ? Effect.void : Effect.fail(new RunIdInUse({ workflow, runId: id }))
+          )
     )
   }
 
@@ -419,10 +424,10 @@ export class Client {
       for (let isSent = false; ; ) {
         written.closeUnsafe()
         // The run is read before the reply. If it takes the signal between the two reads, the second one finds the reply.
-        const { key, status, waitsFor } = yield* this.find(runId)
+        const { isFirst, key, status, waitsFor } = yield* this.find(runId)
         const asked = yield* this.journal.asked(key, signal, id)
         if (asked?.reply !== undefined) return this.codecs.reply(signal).decode(asked.reply)
-        const isAwaited = isHeard({ status, waitsFor }, message)
+        const isAwaited = isHeard({ isFirst, status, waitsFor }, message)
         if (asked === undefined && (isAwaited || isEnded(status))) {
           if (isSent)
             throw new Error(
@@ -578,11 +583,13 @@ export class Client {
   }
 }
 
-/** Whether a run takes a signal now, or keeps it for a later state. A run with the status `running` decides that itself. */
+/** Whether a run takes a signal now, or keeps it for a later state. A run that is running, or has its turn, decides that itself. */
 const isHeard = (
-  { status, waitsFor }: Pick<LoadedRun, "status" | "waitsFor">,
+  { isFirst, status, waitsFor }: Pick<LoadedRun, "isFirst" | "status" | "waitsFor">,
   { kind, name }: Pick<NewMessage, "kind" | "name">
 ): boolean =>
-  kind === "signal" ? !isEnded(status) : status === "running" || (status === "waiting" && waitsFor.includes(name))
+  kind === "signal"
+    ? !isEnded(status)
+    : status === "running" || (status === "queued" && isFirst) || (status === "waiting" && waitsFor.includes(name))
 
 const isInUse = (error: unknown): error is RunIdInUse => error instanceof RunIdInUse

@@ -1,9 +1,10 @@
 /**
- * Reasons why runs do not continue, as far as their journal shows them. Stalled runs are due, but no process continues them. Queued runs
- * wait because of the limits of their queue.
+ * Reasons why runs do not continue, as far as their journal shows them. Stalled runs are due, but no process continues them. Runs in a
+ * deadlock are stalled, too. Queued runs wait because of the limits of their queue.
  */
 import { Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { limitsName } from "../journal/names.ts"
 import { isWorkedOn } from "../journal/runStatus.ts"
@@ -29,7 +30,9 @@ export const whyStill = (
     const isInNeed = (run: LoadedRun) => isWorkedOn(run) || (run.wakeAt ?? now) < now
     const hasWorkers = !runs.some(isInNeed) || (yield* journal.hasWorkers)
     const limits = yield* limitsOfQueued(journal, runs)
+    const inDeadlock = yield* deadlocked(journal, runs)
     const whyStalled = (run: LoadedRun): string | undefined => {
+      if (inDeadlock.has(run.key)) return describeDeadlock
       if (!isInNeed(run)) return undefined
       if (!hasWorkers) return "no running process executes runs"
       const { version, wakeAt = now, workflow } = run

@@ -65,8 +65,8 @@ export interface NewRun extends RunRecord {
   /** Time at which the run starts; `undefined` if the process that creates it executes it at once. */
   readonly wakeAt: number | undefined
   /**
-   * Whether the run may replace a run of its queue that waits to begin and was also created with `latest`. The older run then keeps its id,
-   * its `origin` and its start, and receives everything else from the new run. Only for runs with a queue and a `wakeAt`.
+   * Whether the run may replace the newest run of its queue. That run must wait for its first begin, and also have `latest`. It keeps its
+   * id, its `origin` and its start, and receives everything else from the new run. Only for runs with a queue and a `wakeAt`.
    */
   readonly latest?: boolean | undefined
 }
@@ -80,7 +80,7 @@ export interface StatusRecord {
   readonly wakeAt: number | undefined
   /**
    * Names of signals and ids of callees whose messages make the run due. Messages of other kinds always make it due. Only a cancellation
-   * makes a paused or blocked run due.
+   * makes a paused or blocked run due, and an `ask` does not make a queued run due.
    */
   readonly waitsFor: ReadonlyArray<string>
   /** Notes of the present visit, if any: timeouts that have started, attempts that have failed. */

@@ -5,14 +5,12 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Journal, LoadedRun, RunFilter } from "./Journal.ts"
 
-/** Number of runs that are read at once. */
-const page = 200
-
-/** Calls `use` with each page of runs, the newest first. */
+/** Calls `use` with each page of runs, the newest first. `page` is the number of runs that are read at once. */
 export const forEachPage = <E = never>(
   journal: Journal,
   filter: RunFilter,
-  use: (runs: ReadonlyArray<LoadedRun>) => Effect.Effect<void, E>
+  use: (runs: ReadonlyArray<LoadedRun>) => Effect.Effect<void, E>,
+  page = 200
 ): Effect.Effect<void, E | JournalUnavailable> => {
   const next = (last: number | undefined): Effect.Effect<void, E | JournalUnavailable> =>
     Effect.flatMap(journal.list(filter, last, page), (runs) =>

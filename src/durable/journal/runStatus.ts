@@ -37,13 +37,30 @@ export const queued = ({ deadline, notes }: LoadedRun, since: number): StatusRec
   ...{ status: "queued", since, wakeAt: deadline, waitsFor: [], notes, reason: undefined }
 })
 
+/** Status of a run that waits for the time at which it joins its queue. */
+export const delayed = ({ deadline, notes }: LoadedRun, since: number, until: number): StatusRecord => ({
+  ...{ status: "waiting", since, wakeAt: Math.min(until, deadline ?? until), waitsFor: [], notes, reason: undefined }
+})
+
+/** Time for which the present visit of a run was planned; `undefined` without such a time, or if the visit has other notes. */
+export const plannedStart = ({ notes }: Pick<StatusRecord, "notes">): number | undefined => {
+  if (notes === undefined) return undefined
+  // A journal has no other notes.
+  const [at] = Object.values((JSON.parse(notes) as Partial<NotesData>).limits ?? {})
+  return at !== undefined && notes === beginningAt(at) ? at : undefined
+}
+
+/** Whether a message ends or pauses its run. */
+export const stopsRun = ({ kind }: Pick<Message, "kind">): boolean =>
+  kind === "cancel" || kind === "terminate" || kind === "pause"
+
 /** Whether a run has to wait for other runs of its queue. A run that is about to end or to stop does not have to: it has no more work. */
 export const hasToQueue = ({ deadline, inbox, isFirst, queue, status }: LoadedRun, now: number): boolean =>
   queue !== undefined &&
   !isFirst &&
   status !== "undoing" &&
   (deadline === undefined || deadline > now) &&
-  inbox.every(({ kind }) => kind === "signal" || kind === "ended")
+  !inbox.some(stopsRun)
 
 /** Whether a process has executed any part of a run, as far as the journal shows it. */
 export const hasBegun = (run: LoadedRun): boolean =>
@@ -67,9 +84,13 @@ export const trimmedStatuses: ReadonlyArray<RunStatus> = ["running", "waiting", 
 /** Whether a run with this status continues as soon as it gets a slot of its queue. */
 export const isInQueue = ({ status }: StatusRecord): boolean => status === "queued" || status === "running"
 
+/** Whether a run with this status and without a slot begins without the help of an operator. */
+export const isAboutToBegin = ({ status }: Pick<StatusRecord, "status">): boolean =>
+  status === "running" || status === "queued" || status === "waiting"
+
 /** Whether a run with this status lets other runs of its queue begin. */
-export const letsOthersGoOn = ({ status }: StatusRecord): boolean =>
-  isEnded(status) || status === "queued" || status === "paused" || status === "blocked"
+export const letsOthersGoOn = ({ status }: StatusRecord, hasSlot: boolean): boolean =>
+  status === "waiting" ? !hasSlot : status !== "running" && status !== "undoing"
 
 /** Status of a waiting run that has to check again what it waits for. */
 export const woken = ({ notes, reason, since, status, waitsFor }: LoadedRun, now: number): StatusRecord => ({
@@ -104,5 +125,6 @@ export const dueAt = (standing: StatusRecord, inbox: ReadonlyArray<Waking>): num
 const wakes = ({ status, waitsFor }: StatusRecord, { kind, name }: Waking): boolean => {
   if (isEnded(status)) return false
   if (status === "paused" || status === "blocked") return kind === "cancel" || kind === "terminate"
+  if (status === "queued" && kind === "ask") return false
   return (kind !== "signal" && kind !== "ended") || waitsFor.includes(name)
 }

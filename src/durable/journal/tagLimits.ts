@@ -1,10 +1,10 @@
 /**
  * Limits of queues. A queue has the runs of a workflow with equal values of all limited tags. All journals use the rules of this file.
  */
-import { Duration } from "effect"
+import { Duration, Record } from "effect"
 import { count } from "../../core/base/words.ts"
 import { type GraphTag, isLimited } from "../../core/graph/Graph.ts"
-import type { LoadedRun, Move } from "./Journal.ts"
+import type { LoadedRun, Move, RunFilter } from "./Journal.ts"
 import { hasBegun } from "./runStatus.ts"
 
 /** Limits for each queue of a workflow. A note in the journal stores them. */
@@ -14,6 +14,8 @@ export interface QueueLimits {
   /** Number of runs of a queue that execute at once; absent if there is no such limit. */
   readonly concurrency?: number | undefined
   readonly rate?: Rate | undefined
+  /** Present if the newest input has to be executed last. No run then begins before an older one that is paused. */
+  readonly keepsOrder?: true | undefined
 }
 
 /** Largest number of runs of a queue that begin within any window, and the length of the window in milliseconds. */
@@ -33,17 +35,24 @@ export const limitsOf = (tags: ReadonlyArray<GraphTag>): QueueLimits | undefined
   const limited = tags.filter(isLimited)
   const [first] = limited
   if (first === undefined) return undefined
-  const { concurrency, rate } = first
+  const { concurrency, latest, rate } = first
   return {
     tags: limited.map(({ name }) => name),
     concurrency,
-    rate: rate && { limit: rate.limit, window: Duration.toMillis(rate.window) }
+    rate: rate && { limit: rate.limit, window: Duration.toMillis(rate.window) },
+    keepsOrder: latest === true && concurrency === 1 ? true : undefined
   }
 }
 
 /** Returns the queue of a run with these stored tags. `names` are the limited tags, in the order of their declaration. */
 export const queueOf = (names: ReadonlyArray<string>, tags: Readonly<Record<string, string>>): string =>
   JSON.stringify(names.map((name) => tags[name]))
+
+/** Returns the filter for the runs with the limited tags of a run. */
+export const withEqualTags = ({ tags: names }: QueueLimits, { tags, workflow }: LoadedRun): RunFilter => ({
+  workflow,
+  tags: Record.filter(tags, (_, name) => names.includes(name))
+})
 
 /** Whether a run has a queue, and no slot of it. */
 export const waitsForSlot = ({ isFirst, queue }: LoadedRun): boolean => queue !== undefined && !isFirst
@@ -61,6 +70,8 @@ export const moveOf = ({ tags: names }: QueueLimits, run: LoadedRun): Move | und
 
 /** Access to a queue within a transaction of a journal. */
 export interface Queue {
+  /** Upper bound of the number of its runs, which is known without counting them. */
+  readonly mostRuns: number
   /** Number of runs that have a slot. */
   readonly usedSlots: () => number
   /** Key of the next run in the order of the starts; `undefined` if that run is not queued. */
@@ -75,21 +86,33 @@ export interface Queue {
   readonly admit: (run: number) => void
   /** Makes a run due at `until`, so that it checks the limits again. */
   readonly putOff: (run: number, until: number) => void
+  /** Gives the status `queued` to all due runs without an owner that have to queue now. */
+  readonly queueDue: () => void
 }
 
-/** Lets the next runs of a queue begin, as far as its limits allow. */
+/** Last instant that a date can have, in milliseconds since the epoch. A long window may end after it. */
+export const lastInstant = 8.64e15
+
+/**
+ * Lets the next runs of a queue begin, as far as its limits allow. If the queue is then full, its other due runs are queued at once.
+ * Otherwise a process would have to take each of them before it reaches the runs of other queues.
+ */
 export const admit = ({ concurrency, rate }: QueueLimits, queue: Queue, now: number): void => {
-  const free = concurrency === undefined ? Number.POSITIVE_INFINITY : concurrency - queue.usedSlots()
+  // Runs are not counted for a limit that they cannot reach. A retried run counts twice for a rate: as begun, and as due.
+  const isInReach = (limit: number) => limit <= 2 * queue.mostRuns
+  const free =
+    concurrency !== undefined && isInReach(concurrency) ? concurrency - queue.usedSlots() : Number.POSITIVE_INFINITY
   for (let admitted = 0; admitted < free; admitted++) {
     const next = queue.next()
     if (next === undefined) return
-    const at = rate === undefined ? now : mayBeginAt(rate, queue, now)
+    const at = rate !== undefined && isInReach(rate.limit) ? mayBeginAt(rate, queue, now) : now
     if (at > now) {
-      queue.putOff(next, at)
-      return
+      queue.putOff(next, Math.min(at, lastInstant))
+      break
     }
     queue.admit(next)
   }
+  queue.queueDue()
 }
 
 /** Time from which another run may begin. It may be later, as runs that are due have not begun yet. */

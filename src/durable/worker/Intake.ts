@@ -3,11 +3,13 @@ import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { cellOfMessage } from "../encoding/actions.ts"
 import type { Migrated } from "../encoding/migratedRun.ts"
+import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
 import type { Change, Created, LoadedRun, Message, NewRun, StatusRecord } from "../journal/Journal.ts"
-import { blocked, queued, terminated, unblocked, woken } from "../journal/runStatus.ts"
+import { blocked, delayed, queued, terminated, unblocked, woken } from "../journal/runStatus.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
 import { type Admission, decide } from "./admission.ts"
 import type { Host } from "./Host.ts"
+import { catchUp, mayBeOvertaken } from "./overtakenRuns.ts"
 import type { PoisonRuns } from "./PoisonRuns.ts"
 import type { Admitted, Taker } from "./Poller.ts"
 import { terminateCallees } from "./stepsToUndo.ts"
@@ -101,7 +103,10 @@ export class Intake implements Taker {
     return {
       giveBack: keys.length === 0 ? Effect.void : this.waitFor(this.worker.journal.putOff(keys, this.now() + pause)),
       begin: () => {
-        for (const run of begin) this.begin(run)
+        for (const run of begin) {
+          if (mayBeOvertaken(this.worker.code, run)) this.beginWithNewest(run)
+          else this.begin(run)
+        }
       }
     }
   }
@@ -125,7 +130,8 @@ export class Intake implements Taker {
       ? { _tag: "LoadSignals" }
       : decide(this.worker, loaded, this.now(), given, isWhole)
     if (admission._tag === "Execute") this.execute(admission.read, admission.migrated)
-    else if (admission._tag === "Queue") this.leave(loaded, queued(loaded, this.now()))
+    else if (admission._tag === "Queue") this.queue(loaded)
+    else if (admission._tag === "Delay") this.delay(loaded, admission.until)
     else if (admission._tag === "Block") this.block(loaded, admission.reason)
     else if (admission._tag === "MoveToExit") this.move(admission.read, admission.cells)
     else this.beginWhole(loaded)
@@ -134,6 +140,35 @@ export class Intake implements Taker {
   private execute(read: ReadableRun, migrated?: Migrated): void {
     if (this.isStopping) this.leave(read.run, woken(read.run, this.now()))
     else this.worker.execute(read, migrated)
+  }
+
+  /** Returns a run to its queue. Logs a warning if the run is a callee that can never get a slot. */
+  private queue(run: LoadedRun): void {
+    const { code, journal } = this.worker
+    const standing = queued(run, this.now())
+    const left = this.write(run, { standing })
+    // Only runs that call others can keep their slots for ever.
+    const mayDeadlock =
+      run.caller !== undefined && code.graph.places.some(({ work }) => work?.callee ?? work?.branchCallees)
+    const warning = Effect.gen({ self: this }, function* () {
+      if ((yield* deadlocked(journal, [{ ...run, ...standing }])).size === 0) return
+      yield* Effect.logWarning(`Run '${run.id}' of workflow '${this.workflow}' is stalled: ${describeDeadlock}`)
+    })
+    this.worker.fork(mayDeadlock ? Effect.andThen(left, this.waitFor(warning)) : left)
+  }
+
+  /** Lets a run wait for its start again. It refuses its requests, which would otherwise wake it at once. */
+  private delay(run: LoadedRun, until: number): void {
+    const taken = run.inbox.flatMap(({ kind, n }) => (kind === "ask" ? n : []))
+    this.worker.fork(this.write(run, { standing: delayed(run, this.now(), until), taken }))
+  }
+
+  /** Continues a run, with the input of a newer run if one has overtaken it. */
+  private beginWithNewest(run: LoadedRun): void {
+    const begun = Effect.flatMap(this.waitFor(catchUp(this.worker, run)), (change) =>
+      change === undefined ? Effect.sync(() => this.begin(run)) : this.write(run, change)
+    )
+    this.worker.fork(this.transfer(begun))
   }
 
   /** Continues a run as soon as all its signals are loaded. */
@@ -176,12 +211,17 @@ export class Intake implements Taker {
     )
   }
 
-  /** Returns a run to the journal with a new status. The run may be due again, or another run may be due in its place. */
-  private leave({ key, visit }: LoadedRun, standing: StatusRecord, messages: ReadonlyArray<Message> = []): void {
+  /** Returns a run to the journal with a new status, and takes the messages that it has obeyed. */
+  private leave(run: LoadedRun, standing: StatusRecord, messages: ReadonlyArray<Message> = []): void {
     const taken = messages.map(({ n }) => n)
     const cells = Object.fromEntries(messages.flatMap((message) => Object.entries(cellOfMessage(message))))
-    const left = this.worker.commit({ run: key, seq: visit.seq, standing, taken, cells })
-    this.worker.fork(this.transfer(Effect.map(left, () => this.worker.wake())))
+    this.worker.fork(this.write(run, { standing, taken, cells }))
+  }
+
+  /** Writes a change that returns a run to the journal. The run may be due again, or another run may be due in its place. */
+  private write({ key, visit }: LoadedRun, change: Omit<Change, "run" | "seq">): Effect.Effect<void> {
+    const left = this.worker.commit({ ...change, run: key, seq: visit.seq })
+    return this.transfer(Effect.map(left, () => this.worker.wake()))
   }
 }
 

@@ -3,7 +3,7 @@ import { Result } from "effect"
 import type { Migrated } from "../encoding/migratedRun.ts"
 import { storeChange } from "../encoding/runStore.ts"
 import type { Change, LoadedRun } from "../journal/Journal.ts"
-import { hasToQueue } from "../journal/runStatus.ts"
+import { hasToQueue, plannedStart } from "../journal/runStatus.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
 import type { Host } from "./Host.ts"
 import { describePoison } from "./PoisonRuns.ts"
@@ -11,6 +11,8 @@ import { describePoison } from "./PoisonRuns.ts"
 export type Admission =
   /** The run waits for other runs of its queue. */
   | { readonly _tag: "Queue" }
+  /** The run was woken before the time at which it joins its queue. */
+  | { readonly _tag: "Delay"; readonly until: number }
   /** The present code cannot continue the run, or the run may kill its process. */
   | { readonly _tag: "Block"; readonly reason: string }
   /** A migration has to see all signals of the run. */
@@ -28,7 +30,10 @@ export const decide = (
   isWhole: boolean
 ): Admission => {
   const { inbox, recoveries, status } = loaded
-  if (hasToQueue(loaded, now)) return { _tag: "Queue" }
+  if (hasToQueue(loaded, now)) {
+    const until = plannedStart(loaded) ?? now
+    return until > now ? { _tag: "Delay", until } : { _tag: "Queue" }
+  }
   // A run that was cancelled or terminated does not restart its visit.
   const isToEnd = status === "blocked" && inbox.some(({ kind }) => kind === "cancel" || kind === "terminate")
   if (recoveries > options.maxRecoveries && !isToEnd) return { _tag: "Block", reason: describePoison(loaded) }

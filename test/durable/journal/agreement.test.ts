@@ -44,7 +44,7 @@ const step = fc.oneof(
   fc.record({
     does: fc.constant("send" as const),
     id,
-    kind: fc.constantFrom("signal", "signal", "signal", "cancel", "terminate", "pause"),
+    kind: fc.constantFrom("signal", "signal", "signal", "ask", "cancel", "terminate", "pause"),
     name: signalName,
     messageId: fc.option(fc.constantFrom("m-1", "m-2"), { nil: undefined })
   }),
@@ -64,7 +64,8 @@ const step = fc.oneof(
   fc.record({ does: fc.constant("trim" as const), id, keeps: fc.nat(2), limit: fc.integer({ min: 1, max: 3 }) }),
   fc.record({
     does: fc.constant("limit" as const),
-    concurrency: fc.constantFrom(undefined, 1, 2, 3),
+    concurrency: fc.constantFrom(undefined, 1, 2, 3, 2 ** 31),
+    keepsOrder: fc.constantFrom(undefined, true),
     rate: fc.option(fc.record({ limit: fc.constantFrom(1, 2, 250), window: fc.constantFrom(10, 45) }), {
       nil: undefined
     })
@@ -107,8 +108,8 @@ const perform = (journal: Journal, step: Step, now: number) =>
       return yield* journal.create(run)
     }
     if (step.does === "limit") {
-      const { concurrency, rate } = step
-      return yield* journal.note(limitsName("Order"), JSON.stringify({ tags: [], concurrency, rate }))
+      const { concurrency, keepsOrder, rate } = step
+      return yield* journal.note(limitsName("Order"), JSON.stringify({ tags: [], concurrency, keepsOrder, rate }))
     }
     if (step.does === "commit" || step.does === "revise") {
       const run = yield* journal.find("Order", step.id)

@@ -36,13 +36,17 @@ import { afterVisits } from "../../journal/replies.ts"
 import {
   dueAt,
   dueWhenLeft,
+  hasToQueue,
   initialStatus,
+  isAboutToBegin,
   isInQueue,
   isIrrevocable,
   isSignal,
   isWorkedOn,
   letsOthersGoOn,
-  mayBeTrimmed
+  mayBeTrimmed,
+  plannedStart,
+  queued
 } from "../../journal/runStatus.ts"
 import { admit, moveOf, type Queue, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
 import { firstWhere } from "./firstWhere.ts"
@@ -56,7 +60,7 @@ interface Kept {
   standing: StatusRecord
   isFirst: boolean
   /** Whether a start may replace the run while it waits to begin. */
-  readonly latest: boolean
+  latest: boolean
   /** Time at which the run began in a queue with a rate. */
   began: number | undefined
   /** Turn of the process that owns the run; `undefined` without an owner. */
@@ -184,10 +188,13 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
     const all = inQueue(workflow, queue)
     const limits = readLimits(notes.get(limitsName(workflow)))
     const isDue = ({ isFirst, standing }: Kept) => isFirst && standing.status === "queued"
+    const holdsUp = (standing: StatusRecord) =>
+      isInQueue(standing) || (limits.keepsOrder && standing.status === "paused")
     const access: Queue = {
+      mostRuns: all.length,
       usedSlots: () => all.filter(({ isFirst }) => isFirst).length,
       next: () => {
-        const next = all.find(({ isFirst, standing }) => !isFirst && isInQueue(standing))
+        const next = all.find(({ isFirst, standing }) => !isFirst && holdsUp(standing))
         return next?.standing.status === "queued" ? next.key : undefined
       },
       due: () => all.filter(isDue).length,
@@ -204,6 +211,9 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
       putOff: (key, until) => {
         const run = runs.get(key)!
         run.standing = { ...run.standing, wakeAt: Math.min(until, run.record.deadline ?? until) }
+      },
+      queueDue: () => {
+        for (const run of all) queueIfDue(run, since)
       }
     }
     admit(limits, access, since)
@@ -219,9 +229,8 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
   /** Replaces the run of the same queue that waits to begin by a new run. Returns the replaced run; `undefined` if there is none. */
   const replace = (run: NewRun): Kept | undefined => {
     const { deadline, payload, place, queue, version, workflow } = run
-    const waiting = run.latest === true && queue !== undefined ? inQueue(workflow, queue) : []
-    const replaced = waiting.findLast((one) => isReplaceable(one, run.startedAt))
-    if (replaced === undefined) return undefined
+    const replaced = run.latest === true && queue !== undefined ? inQueue(workflow, queue).at(-1) : undefined
+    if (replaced === undefined || !isReplaceable(replaced, run.startedAt)) return undefined
     const { id, origin, startedAt } = replaced.record
     replaced.record = { ...recordOf(run), id, origin, startedAt }
     replaced.visits[0] = { ...replaced.visits[0]!, payload, place, version }
@@ -253,10 +262,10 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
     leave(run)
     const isDue = run.standing.wakeAt !== standing.wakeAt
     if (isEnded(standing.status)) {
-      run.isFirst = false
+      run.isFirst = run.latest = false
       memory.ends.notify(run.key)
     }
-    if (letsOthersGoOn(standing)) admitNext(run.record, standing.since)
+    if (letsOthersGoOn(standing, run.isFirst)) admitNext(run.record, standing.since)
     const caller = isEnded(standing.status) ? runs.get(run.record.caller ?? 0) : undefined
     if (caller !== undefined && !isEnded(caller.standing.status))
       deliver(caller, { kind: "ended", name: run.record.id, payload: "null", at: standing.since })
@@ -430,6 +439,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
         const run = runs.get(change.run)
         if (run === undefined || run.holder !== undefined || seqOf(run) !== change.seq) return false
         if (!from.includes(run.standing.status)) return false
+        run.latest &&= isAboutToBegin(run.standing)
         write(run, change)
         ring()
         return true
@@ -603,12 +613,22 @@ const isReplaceable = (run: Kept, now: number): boolean => {
   return (
     latest &&
     !isFirst &&
-    (isInQueue(standing) || standing.status === "waiting") &&
+    isAboutToBegin(standing) &&
     seqOf(run) === 0 &&
     writes.isEmpty &&
     inbox.every(isSignal) &&
     (holder === undefined ? deadline > now : record.deadline === undefined)
   )
+}
+
+/** Queues a due run of a full queue, as the process would that takes it. */
+const queueIfDue = (run: Kept, now: number): void => {
+  const { status, wakeAt = Number.POSITIVE_INFINITY } = run.standing
+  if ((status !== "running" && status !== "waiting") || wakeAt > now) return
+  const loaded = { ...load(run), inbox: run.inbox }
+  if (!hasToQueue(loaded, now) || (plannedStart(loaded) ?? now) > now) return
+  run.standing = queued(loaded, now)
+  run.recoveries = 0
 }
 
 /** Sets the time at which a run without an owner is due, from its standing and its inbox. */

@@ -6,7 +6,8 @@
  * `sluice_todo`. A process that executes runs does this work as soon as the transaction is committed. No transaction of the program
  * therefore keeps a run locked for long.
  */
-import { priorities } from "../../../core/base/status.ts"
+import { priorities, runStatuses } from "../../../core/base/status.ts"
+import { lastInstant } from "../../journal/tagLimits.ts"
 
 /**
  * Settings of the functions that write. Planning a statement takes longer than executing it, so each session keeps one plan. The plan has
@@ -44,6 +45,7 @@ const wakes = `create or replace function sluice_wakes(status text, waits_for te
       select case
         when status in ('done', 'undone', 'failed', 'cancelled') then false
         when status in ('paused', 'blocked') then kind in ('cancel', 'terminate')
+        when status = 'queued' and kind = 'ask' then false
         else kind not in ('signal', 'ended') or name = any (waits_for)
       end
     $$`
@@ -99,31 +101,41 @@ const send = `create or replace function sluice_send(
 
 /**
  * Lets the next runs of a queue begin, as far as its limits allow. Without limits, one run executes at a time. Another transaction that
- * does this at the same time sees the result. The rules are those of `journal/tagLimits.ts`.
+ * does this at the same time sees the result. The rules are those of `journal/tagLimits.ts`. The limit `-1` in the notes of a run is its
+ * planned start.
  */
 const admit = `create or replace function sluice_admit(of_workflow text, of_queue text, at float8) returns void language plpgsql ${settings} as $$
     declare
       limits jsonb;
-      free integer := 1;
+      free numeric := 1;
+      most numeric;
+      reach bigint;
       span float8;
+      holding text[] := array['queued', 'running'];
+      due bigint[];
       first bigint;
       present text;
-      room integer;
+      room bigint;
       begins float8;
       wakes boolean := false;
     begin
       perform pg_advisory_xact_lock(hashtextextended(concat_ws(' ', current_schema(), of_workflow, of_queue), 0));
       select note.text::jsonb into limits from sluice_note as note where name = concat('limits of ', of_workflow);
       if found then
-        free := (limits->'concurrency')::integer;
+        free := (limits->'concurrency')::numeric;
+        most := (limits->'rate'->'limit')::numeric;
         span := (limits->'rate'->'window')::float8;
+        if limits->'keepsOrder' is not null then
+          holding := array['queued', 'running', 'paused'];
+        end if;
       end if;
-      if free is not null then
+      select 2 * max(n) into reach from sluice_run;
+      if free <= reach then
         free := free - (select count(*) from sluice_run where workflow = of_workflow and queue = of_queue and is_first);
       end if;
       loop
         exit when free <= 0;
-        select min(run.n) into first from unnest(array['queued', 'running']) as stands (status) cross join lateral (
+        select min(run.n) into first from unnest(holding) as stands (status) cross join lateral (
           select n from sluice_run as run
           where workflow = of_workflow and queue = of_queue and not is_first and run.status = stands.status
           order by n limit 1
@@ -136,17 +148,19 @@ const admit = `create or replace function sluice_admit(of_workflow text, of_queu
           exit;
         end if;
         exit when present <> 'queued';
-        if span is not null then
+        if most <= reach then
           -- In this order: a run that is taken meanwhile counts twice, and not never.
-          select (limits->'rate'->'limit')::integer - count(*) into room from sluice_run
+          select most - count(*) into room from sluice_run
             where workflow = of_workflow and queue = of_queue and is_first and status = 'queued';
           begins := case when room <= 0 then at else (
             select began from sluice_run where workflow = of_workflow and queue = of_queue and began > at - span
             order by began desc limit 1 offset room - 1
           ) end + span;
           if begins > at then
+            begins := least(begins, ${lastInstant});
             update sluice_run set wake_at = least(begins, deadline) where n = first and wake_at is distinct from least(begins, deadline);
             wakes := wakes or found;
+            free := 0;
             exit;
           end if;
         end if;
@@ -155,6 +169,22 @@ const admit = `create or replace function sluice_admit(of_workflow text, of_queu
         wakes := true;
         free := free - 1;
       end loop;
+      if free <= 0 then
+        -- The runs are locked first, so that the second statement finds all messages that have woken them.
+        due := array(
+          select n from sluice_run
+          where workflow = of_workflow and queue = of_queue and not is_first and wake_at <= at
+            -- In this form, the planner does not use the index of statuses, which has all runs that wait for their start.
+            and array_position(array['running', 'waiting'], status) is not null and (deadline > at) is not false
+            and (substring(notes from '"limits":[{]"-1":([0-9.]+)')::float8 <= at) is not false
+          order by wake_at for no key update skip locked
+        );
+        update sluice_run as run set status = 'queued', since = at, wake_at = deadline, waits_for = '{}', reason = null, recoveries = 0
+          where n = any (due) and not exists (
+            select from sluice_message as message
+            where message.run = run.n and not taken and kind in ('cancel', 'terminate', 'pause')
+          );
+      end if;
       if wakes then
         perform pg_notify(current_schema(), '');
       end if;
@@ -247,8 +277,8 @@ const create = `create or replace function sluice_create(creator integer, runs j
     end $$`
 
 /**
- * Starts a run, or replaces the run of its queue that waits to begin: `replaced` is the id of that run. Callers take turns. A transaction
- * that has locked a run does not ask for a turn, as two transactions would then wait for each other.
+ * Starts a run, or replaces the newest run of its queue if that waits to begin: `replaced` is the id of that run. Callers take turns. A
+ * transaction that has locked a run does not ask for a turn, as two transactions would then wait for each other.
  */
 const startLatest = `create or replace function sluice_start_latest(creator integer, given jsonb, out key float8, out is_new boolean, out replaced text) language plpgsql ${settings} as $$
     declare
@@ -266,7 +296,16 @@ const startLatest = `create or replace function sluice_start_latest(creator inte
           and not exists (select from sluice_cell where run = run.n)
           and not exists (select from sluice_message as message where message.run = run.n and not taken and kind not in ('signal', 'ask'))
         order by n desc limit 1 for no key update;
-      if not found then
+      if not found or (
+        select max(newest.n)
+        from unnest(array[false, true]) as slots (has_slot)
+        cross join unnest(array[${runStatuses.map((status) => `'${status}'`)}]) as stands (status) cross join lateral (
+          select n from sluice_run as run
+          where workflow = started.workflow and queue = started.queue and is_first = has_slot and run.status = stands.status
+          order by n desc limit 1
+        ) as newest
+      ) > waiting then
+        replaced := null;
         select created.key, created.is_new into key, is_new from sluice_create(creator, jsonb_build_array(given)) as created;
         update sluice_run set latest = true where n = key;
         return;
@@ -397,6 +436,8 @@ const write = `create or replace function sluice_write(writer integer, given jso
           end,
           mark = change.mark,
           is_first = run.is_first and (change.status in ('done', 'undone', 'failed', 'cancelled')) is not true,
+          latest = run.latest and (change.status in ('done', 'undone', 'failed', 'cancelled')) is not true
+            and (expected is null or run.status in ('running', 'queued', 'waiting')),
           owner = case when parks is not true then run.owner end,
           place = case
             when run.owner is null or parks then coalesce(
@@ -447,7 +488,7 @@ const write = `create or replace function sluice_write(writer integer, given jso
         for freed in
           select run.workflow, run.queue, max(run.since) as at, max(run.n) as run
           from unnest(changes) as change join sluice_run as run on run.n = change.run
-          where queue is not null and change.status in ('done', 'undone', 'failed', 'cancelled', 'queued', 'paused', 'blocked')
+          where queue is not null and change.status not in ('running', 'undoing') and not (change.status = 'waiting' and is_first)
           group by run.workflow, run.queue order by run.workflow, run.queue
         loop
           if writer is null then

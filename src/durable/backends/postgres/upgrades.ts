@@ -155,8 +155,14 @@ const format4: ReadonlyArray<string> = [
   "create index sluice_run_began on sluice_run (workflow, queue, began) where began is not null"
 ]
 
+/** Format 5: the index finds the due runs of a full queue. */
+const format5: ReadonlyArray<string> = [
+  `create index sluice_run_arriving on sluice_run (workflow, queue, wake_at)
+      where queue is not null and not is_first and wake_at is not null`
+]
+
 /**
  * Statements for each format that upgrade the tables of the format before it. Published statements never change: a change is a further
  * format. If only functions change, that format has no statements here.
  */
-export const upgrades: ReadonlyArray<ReadonlyArray<string>> = [format1, format2, format3, format4]
+export const upgrades: ReadonlyArray<ReadonlyArray<string>> = [format1, format2, format3, format4, format5]

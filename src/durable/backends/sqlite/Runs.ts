@@ -33,6 +33,7 @@ import {
   dueAt,
   dueWhenLeft,
   initialStatus,
+  isAboutToBegin,
   isIrrevocable,
   isSignal,
   isWorkedOn,
@@ -204,7 +205,7 @@ export class Runs {
     const key = Number(lastInsertRowid)
     this.sql.createVisit.run(key, 0, run.place, run.payload, run.startedAt, run.version)
     this.createTags(key, run.tags)
-    if (run.latest === true) this.sql.setLatest.run(key)
+    if (run.latest === true) this.sql.setLatest.run(1, key)
     for (const [name, value] of Object.entries(run.cells ?? {})) this.sql.writeCell.run(key, name, beforeAll, value)
     return key
   }
@@ -273,7 +274,9 @@ export class Runs {
     const { run: key, seq } = change
     const run = this.row(key)
     if (run === undefined || run.held === 1 || !from.includes(run.status)) return false
-    return this.visit(key).seq === seq && this.write(change, false) !== "Lost"
+    if (this.visit(key).seq !== seq) return false
+    if (!isAboutToBegin(run)) this.sql.setLatest.run(0, key)
+    return this.write(change, false) !== "Lost"
   }
 
   /** Makes this process the owner of due runs, and returns them. */
@@ -526,17 +529,24 @@ export class Runs {
       place,
       version
     )
-    if (letsOthersGoOn(standing)) this.letOthersGoOn(run, isEnded(status), since)
+    if (letsOthersGoOn(standing, false)) this.letOthersGoOn(run, standing)
     return wakeAt !== standing.wakeAt
   }
 
   /** Lets the next runs of the same queue begin. If the run has ended, also notifies its caller and the processes that wait for its end. */
-  private letOthersGoOn(run: number, hasEnded: boolean, at: number): void {
-    const others = one<Pick<RunRow, "id" | "caller" | "workflow" | "queue" | "is_awaited">>(this.sql.others, run)
-    if (others === undefined) return
+  private letOthersGoOn(run: number, standing: StatusRecord): void {
+    const others = one<Pick<RunRow, "id" | "caller" | "workflow" | "queue" | "is_first" | "is_awaited">>(
+      this.sql.others,
+      run
+    )
+    if (others === undefined || !letsOthersGoOn(standing, others.is_first === 1)) return
+    const [hasEnded, at] = [isEnded(standing.status), standing.since]
     const { id, queue, workflow } = others
     if (queue !== null) {
-      if (hasEnded) this.sql.leaveQueue.run(run)
+      if (hasEnded) {
+        this.sql.leaveQueue.run(run)
+        this.sql.setLatest.run(0, run)
+      }
       this.admit(workflow, queue, at)
     }
     if (hasEnded && others.is_awaited === 1) this.awaitedHasEnded()
@@ -554,12 +564,14 @@ export class Runs {
     const limits = this.limitsOf(workflow)
     const status = limits.rate === undefined ? "running" : "queued"
     const access: Queue = {
+      mostRuns: one<{ n: number }>(this.sql.lastRun)!.n,
       usedSlots: () => one<{ count: number }>(this.sql.usedSlots, workflow, queue)!.count,
-      next: () => one<{ n: number }>(this.sql.nextInQueue, workflow, queue)?.n,
+      next: () => one<{ n: number }>(this.sql.nextInQueue, workflow, queue, limits.keepsOrder ? 1 : 0)?.n,
       due: () => one<{ count: number }>(this.sql.dueInQueue, workflow, queue)!.count,
       begun: (n, after) => one<{ began: number }>(this.sql.begun, workflow, queue, after, n)?.began,
       admit: (run) => void this.sql.admit.run(status, now, run),
-      putOff: (run, until) => void this.sql.delay.run(until, run)
+      putOff: (run, until) => void this.sql.delay.run(until, run),
+      queueDue: () => void this.sql.queueDue.run(workflow, queue, now)
     }
     admit(limits, access, now)
   }

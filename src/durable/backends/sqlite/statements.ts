@@ -1,6 +1,6 @@
 /** Statements for SQLite, except those for lists. Each one finds its rows by an index, however many there are. */
 import type { DatabaseSync, StatementSync } from "node:sqlite"
-import { priorities } from "../../../core/base/status.ts"
+import { priorities, runStatuses } from "../../../core/base/status.ts"
 import { firstSignals, maxBacklog, maxSignals } from "../../journal/Journal.ts"
 import { firstReplySeq, repliesPerSeq } from "../../journal/replies.ts"
 import { presentPlace } from "../list.ts"
@@ -28,6 +28,13 @@ const takeRun = (
 ): string => `update sluice_run set status = iif(status in ('waiting', 'queued'), 'running', status),
       since = iif(status in ('waiting', 'queued'), ?1, since), wake_at = null, waits_for = '[]', held = 1${began}
     where n = ?2`
+
+/** Returns the statement that queues the due runs of a full queue. The limit `-1` in the notes of a run is its planned start. */
+const queueDue = (index = ""): string => `update sluice_run as run ${index}
+    set status = 'queued', since = ?3, wake_at = deadline, waits_for = '[]', reason = null, recoveries = 0
+    where workflow = ?1 and queue = ?2 and is_first = 0 and wake_at <= ?3 and status in ('running', 'waiting')
+      and ifnull(deadline > ?3, 1) and ifnull(notes ->> '$.limits."-1"' <= ?3, 1)
+      and not exists (select 1 from sluice_message where run = run.n and taken = 0 and kind in ('cancel', 'terminate', 'pause'))`
 
 /**
  * Condition that a run may be deleted: it has ended, and its caller, if any, is deleted. SQLite only uses an index with a condition if the
@@ -64,7 +71,7 @@ export const statements = {
   end: `update sluice_run set status = ?, since = ?, held = 0, seq = ?, place = ?
     where n = ? and version = ? and wake_at is null and waits_for = '[]' and notes is null and reason is null
       and recoveries = 0 and caller is null and queue is null and is_awaited = 0`,
-  others: `select id, caller, workflow, queue, is_awaited from sluice_run
+  others: `select id, caller, workflow, queue, is_first, is_awaited from sluice_run
     where n = ? and (caller is not null or queue is not null or is_awaited = 1)`,
   awaitEnd: "update sluice_run set is_awaited = 1 where n = ? returning status",
   open: `select n from json_each(?) as listed cross join sluice_run on n = listed.value
@@ -82,22 +89,28 @@ export const statements = {
         select min(n) as n from sluice_run where workflow = ?1 and queue = ?2 and is_first = 0 and status = 'queued'
         union all
         select min(n) from sluice_run where workflow = ?1 and queue = ?2 and is_first = 0 and status = 'running'
+        union all
+        select min(n) from sluice_run where ?3 and workflow = ?1 and queue = ?2 and is_first = 0 and status = 'paused'
       )
     )`,
+  lastRun: "select max(n) as n from sluice_run",
+  queueDue: queueDue("indexed by sluice_run_arriving"),
   dueInQueue:
     "select count(*) as count from sluice_run where workflow = ? and queue = ? and is_first = 1 and status = 'queued'",
   begun: `select began from sluice_run where workflow = ? and queue = ? and began > ?
     order by began desc limit 1 offset ? - 1`,
   admit: "update sluice_run set status = ?1, since = ?2, wake_at = ?2, is_first = 1 where n = ?3",
   delay: "update sluice_run set wake_at = min(?1, ifnull(deadline, ?1)) where n = ?2",
-  setLatest: "update sluice_run set latest = 1 where n = ?",
+  setLatest: "update sluice_run set latest = ?1 where n = ?2 and latest <> ?1",
   // A run that an operator has changed has a cell with the name of the operator.
-  replaceable: `select * from sluice_run where n = (select max(n) from sluice_run as run
+  replaceable: `select * from sluice_run as found where n = (select max(n) from sluice_run as run
     where workflow = ?1 and queue = ?2 and is_first = 0 and status in ('running', 'queued', 'waiting') and latest = 1
       and iif(held = 0, ifnull(deadline > ?3, 1), deadline is null)
       and not exists (select 1 from sluice_step where run = run.n and seq > 0)
       and not exists (select 1 from sluice_cell where run = run.n)
-      and not exists (select 1 from sluice_message where run = run.n and taken = 0 and kind not in ('signal', 'ask')))`,
+      and not exists (select 1 from sluice_message where run = run.n and taken = 0 and kind not in ('signal', 'ask')))
+    and not exists (select 1 from sluice_run as newer indexed by sluice_run_queue where workflow = ?1 and queue = ?2
+      and is_first in (0, 1) and status in (${runStatuses.map((status) => `'${status}'`)}) and newer.n > found.n)`,
   replace: `update sluice_run set version = ?2, input = ?3, deadline = ?4, compensation_timeout = ?5, tags = ?6, priority = ?7,
       trace = ?8, place = ?9, wake_at = iif(status = 'queued', min(ifnull(wake_at, ?4), ifnull(?4, wake_at)), wake_at)
     where n = ?1`,
@@ -273,13 +286,21 @@ const inFormat1 = {
 const notBefore4 = {
   take: takeRun(),
   begun: "select ?, ?, ?, ? where false",
-  setLatest: "select ?",
+  setLatest: "select ?, ?",
   replaceable: "select ?, ?, ? where false"
 }
 
+/** Replacements for statements that need format 5. */
+const notBefore5 = { queueDue: queueDue() }
+
 /** Prepares all statements for tables of a format. */
 export const prepare = (db: DatabaseSync, format: number): Statements => {
-  const texts = { ...statements, ...(format < 4 ? notBefore4 : {}), ...(format === 1 ? inFormat1 : {}) }
+  const texts = {
+    ...statements,
+    ...(format < 5 ? notBefore5 : {}),
+    ...(format < 4 ? notBefore4 : {}),
+    ...(format === 1 ? inFormat1 : {})
+  }
   // The object has a statement for each name.
   return Object.fromEntries(Object.entries(texts).map(([name, sql]) => [name, db.prepare(sql)])) as Statements
 }

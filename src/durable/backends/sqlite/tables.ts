@@ -123,7 +123,11 @@ const upgrades: ReadonlyArray<string> = [
   // rate.
   `alter table sluice_run add column latest integer not null default 0;
   alter table sluice_run add column began real;
-  create index sluice_run_began on sluice_run (workflow, queue, began) where began is not null;`
+  create index sluice_run_began on sluice_run (workflow, queue, began) where began is not null;`,
+
+  // Format 5. The index finds the due runs of a full queue.
+  `create index sluice_run_arriving on sluice_run (workflow, queue, wake_at)
+    where queue is not null and is_first = 0 and wake_at is not null;`
 ]
 
 /** Format of the tables in this release. */

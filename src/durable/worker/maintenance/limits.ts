@@ -28,17 +28,25 @@ export const publishLimits = (journal: Journal, graph: Graph): Effect.Effect<voi
     yield* journal.note(queuesName(name), "present")
   })
 
+/** Number of runs that are read at once for their moves. No run of the workflow begins meanwhile, so there should be few requests. */
+const largePage = 1000
+
 /** Moves the open runs of a workflow to the queues of their tags. A later version may have no limits: its runs stay without a queue. */
 const requeue = (
   journal: Journal,
   { name, version }: Graph,
   limits: QueueLimits
 ): Effect.Effect<void, JournalUnavailable> =>
-  forEachPage(journal, { workflow: name, statuses: openStatuses }, (runs) => {
-    const limited = runs.filter((run) => run.queue !== undefined || run.version <= version)
-    const moves = limited.flatMap((run) => moveOf(limits, run) ?? [])
-    return (moves.length > 0 && journal.requeue?.(moves)) || Effect.void
-  })
+  forEachPage(
+    journal,
+    { workflow: name, statuses: openStatuses },
+    (runs) => {
+      const limited = runs.filter((run) => run.queue !== undefined || run.version <= version)
+      const moves = limited.flatMap((run) => moveOf(limits, run) ?? [])
+      return (moves.length > 0 && journal.requeue?.(moves)) || Effect.void
+    },
+    largePage
+  )
 
 /** Lets one run of each queue check again whether it may start. */
 const admitAgain = (journal: Journal, name: string): Effect.Effect<void, JournalUnavailable> =>

@@ -1,0 +1,77 @@
+/** A start with the id of a stored run: whether it is the same start. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { memoryJournal, sqliteJournal } from "../kinds.ts"
+import { postgresJournal, serverOfTests } from "../postgres.ts"
+
+const server = serverOfTests()
+
+const Basket = Schema.Struct({
+  items: Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.Int)),
+  codes: Schema.ReadonlySet(Schema.String),
+  stops: Schema.Array(Schema.String)
+})
+
+class Cart extends Workflow.define("Cart").state("Buy", Basket, ["Done"]).exit("Done").start("Buy") {}
+
+class Old extends Workflow.define("Order")
+  .signal("Ok")
+  .state("Wait", Schema.Struct({ euros: Schema.Int }), ["Done"])
+  .exit("Done")
+  .start("Wait") {}
+
+class Order extends Workflow.define("Order", { version: 2 })
+  .signal("Ok")
+  .state("Wait", Schema.Struct({ cents: Schema.Int }), ["Done"])
+  .exit("Done")
+  .start("Wait") {}
+
+const order = Order.implement({ Wait: Order.wait("Wait", { Ok: ({ to }) => to.Done() }) })
+
+const migration = Durable.migrate(Old, Order, {
+  input: ({ input }) => ({ cents: 100 * input.euros }),
+  states: { Wait: ({ payload, to }) => to.Wait({ cents: 100 * payload.euros }) }
+})
+
+const id = "o-1"
+
+const answer = <R>(start: Effect.Effect<string, { readonly _tag: string }, R>) =>
+  Effect.catch(start, ({ _tag }) => Effect.succeed(_tag))
+
+const kinds = { memory: memoryJournal, "a file": sqliteJournal, "a server": postgresJournal(() => server().url) }
+
+describe.each(Object.entries(kinds))("in %s", (_, kind) => {
+  const open = Effect.map(Effect.flatten(kind), (journal) => Layer.succeed(Durable.Journal, journal))
+
+  it.live("the order of keys and of a set does not matter, and that of a list does", () =>
+    Effect.gen(function* () {
+      const client = Layer.provide(Durable.client(Cart), yield* open)
+      const first = { items: { lamp: { red: 1, blue: 2 }, chair: {} }, codes: new Set("ab"), stops: ["Rome", "Oslo"] }
+      const start = (changed: Partial<typeof Basket.Type>) =>
+        Effect.provide(answer(Durable.start(Cart, { ...first, ...changed }, { id })), client)
+      yield* start({})
+      expect(yield* start({ items: { chair: {}, lamp: { blue: 2, red: 1 } } })).toBe(id)
+      expect(yield* start({ codes: new Set("ba") })).toBe(id)
+      expect(yield* start({ stops: ["Oslo", "Rome"] })).toBe("RunIdInUse")
+      expect(yield* start({ items: { chair: {}, lamp: { blue: 1, red: 2 } } })).toBe("RunIdInUse")
+    })
+  )
+
+  it.live("the input of either version is the same, before and after the migration is written", () =>
+    Effect.gen(function* () {
+      const journal = yield* open
+      const old = (euros: number) =>
+        Effect.provide(answer(Durable.start(Old, { euros }, { id })), Layer.provide(Durable.client(Old), journal))
+      const present = (cents: number) => answer(Durable.start(Order, { cents }, { id }))
+      const answers = Effect.all([old(5), present(500), old(6), present(5)])
+      yield* old(5)
+      yield* Effect.gen(function* () {
+        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+        yield* Effect.andThen(Order.signal(id, "Ok"), Durable.wait(Order, id))
+        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(order, { migrations: [migration] }), journal)))
+    })
+  )
+})
