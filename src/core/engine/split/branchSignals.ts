@@ -110,6 +110,12 @@ export class Claims implements Receiver {
     if (claims?.size === 0) this.open.delete(name)
   }
 
+  /** Stops waiting for further branches to start. A signal that no started branch accepts lets later signals and times pass. */
+  start(): void {
+    this.started.openUnsafe()
+    this.taker.notify()
+  }
+
   /** Notes that a branch has ended. */
   counted(named: Named): void {
     if (this.taking?.named === named) this.taking.isCounted = true

@@ -48,7 +48,10 @@ import { type Decision, type Rule, Tally } from "./joinTally.ts"
 /** Number of branches that settle without a wait after which a run yields to other fibers. */
 const branchesBeforeYield = 2048
 
-/** Longest time for which the signals of items that are not read yet keep their place in the order, in milliseconds. */
+/** Longest time for which signals keep their place in the order while the first item of a stream is read, in milliseconds. */
+const longestFirstRead = 60_000
+
+/** The same for the further items. */
 const longestRead = 100
 
 /** Number of branches above which a run waits before it parks: a millisecond for each, up to `longestLinger`. */
@@ -193,8 +196,8 @@ class FanOut {
   private readonly parent: AnyFiber
   private readonly limit: number
   private timer: AnyFiber | undefined
-  private reading: AnyFiber | undefined
-  private lingering: AnyFiber | undefined
+  /** Timers of branches that wait for signals, by name. */
+  private timers: Map<string, AnyFiber> | undefined
   /** Deadline of the join rule, if it is stored, or has a place among signals. */
   private readonly deadline: JoinDeadline | undefined
   // Start of the first branch; only for a run with observers.
@@ -276,8 +279,7 @@ class FanOut {
     this.close()
     if (this.open > 0 || this.running.size > 0) return
     this.timer?.interruptUnsafe(this.parent.id)
-    this.reading?.interruptUnsafe(this.parent.id)
-    this.lingering?.interruptUnsafe(this.parent.id)
+    if (this.timers !== undefined) for (const timer of this.timers.values()) timer.interruptUnsafe(this.parent.id)
     this.whenEnded?.()
   }
 
@@ -286,7 +288,10 @@ class FanOut {
     const isComplete = this.tally.total === this.begun
     // The next branch is on its way, for example the next item of a stream.
     const isReading = this.held && !isComplete
-    if (isReading && this.begun > 0) this.reading ??= this.after(longestRead, () => claims.started.openUnsafe())
+    if (isReading && !claims.started.isOpen())
+      this.after(this.begun === 0 ? "firstItem" : "items", this.begun === 0 ? longestFirstRead : longestRead, () =>
+        claims.start()
+      )
     claims.release(isComplete, isReading)
     if (this.decision === "wait" && !isReading && this.open === claims.size && claims.isIdle) this.park(claims)
   }
@@ -302,10 +307,8 @@ class FanOut {
     // The journal would wake the run at once for signals that are left, again and again.
     if (run.journal === undefined || !plan.canPark || isUnfinished || hasLeft || deadline?.hasPassed) return
     // A restart costs time for each branch. So a large split stays in its process for a while, and takes further signals there.
-    if (this.begun > manyBranches) {
-      this.lingering ??= this.after(Math.min(this.begun, longestLinger), Function.constVoid)
-      if (this.lingering.pollUnsafe() === undefined) return
-    }
+    if (this.begun > manyBranches && !this.after("linger", Math.min(this.begun, longestLinger), Function.constVoid))
+      return
     this.leftTo = names
     this.decide("fail")
   }
@@ -314,15 +317,19 @@ class FanOut {
     return this.deadline === undefined ? {} : { until: this.deadline.times[0].at }
   }
 
-  /** Calls a function after some milliseconds, and then continues the branches, unless the join rule has decided by then. */
-  private after(millis: number, then: () => void): AnyFiber {
-    const fiber = fork(this.parent.context, Effect.sleep(millis))
-    fiber.addObserver(() => {
+  /** Starts a timer once, which calls a function and then continues the branches. Returns whether the timer has ended. */
+  private after(name: string, millis: number, then: () => void): boolean {
+    this.timers ??= new Map()
+    const known = this.timers.get(name)
+    if (known !== undefined) return known.pollUnsafe() !== undefined
+    const timer = fork(this.parent.context, Effect.sleep(millis))
+    this.timers.set(name, timer)
+    timer.addObserver(() => {
       if (this.decision !== "wait") return
       then()
       this.startMore()
     })
-    return fiber
+    return false
   }
 
   private startNext(): void {

@@ -52,9 +52,11 @@ export class JoinDeadline implements Receiver {
       },
       () => Effect.flatMap(taker.whenDue(this), () => next)
     )
-    const started = this.hasPassed ? Effect.timeoutOption(claims.started.await, this.limit) : Effect.void
+    // After a late restart, the items of a stream have to be read again before their signals can count.
+    const started = this.hasPassed ? Effect.timeoutOption(claims.started.await, this.limit) : taker.whenDue(this)
+    const offered = Effect.map(started, () => claims.start())
     taker.enter(this)
-    return Effect.onExitPrimitive(Effect.andThen(started, next), () => void taker.leave(this))
+    return Effect.onExitPrimitive(Effect.andThen(offered, next), () => void taker.leave(this))
   }
 
   /** Forgets the deadline, so that the next attempt has a new one. */

@@ -1,0 +1,412 @@
+/** Turns of signals and times in a durable run: their order, their keys and their changes of the store, where `test/laws` has no axis. */
+import { describe, expect, it } from "@effect/vitest"
+import { DateTime, Effect, Latch, Layer, Logger, Schedule, Schema, type Scope, Stream } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { keepUp, passing } from "../../support/processes.ts"
+import { sqliteJournal } from "../kinds.ts"
+
+/** Runs a scenario beside a journal in memory. `up` keeps a process up for its scope, and returns what kills the present one. */
+const beside = <D, A, E>(
+  client: Layer.Layer<D, never, Durable.Journal>,
+  layer: Layer.Layer<D, unknown, Durable.Journal>,
+  scenario: (up: Effect.Effect<() => void, never, Scope.Scope>, memory: Memory) => Effect.Effect<A, E, D | Scope.Scope>
+) => {
+  const memory = new Memory()
+  const outside = Layer.provide(client, Layer.succeed(Durable.Journal, make(memory)))
+  return passing(Effect.provide(scenario(keepUp(memory, layer), memory), [outside, Logger.layer([])]))
+}
+
+const slowly = <A>(items: ReadonlyArray<A>) => Stream.fromIterableEffect(Effect.delay(Effect.succeed(items), 5000))
+
+const stopAtOnce = { shutdownTimeout: 0 }
+
+describe("work and a function beside it that change one key", () => {
+  class Bill extends Workflow.define("Bill")
+    .signal("Tip", Schema.Int)
+    .store({ total: Schema.Int }, { total: 0 })
+    .state("Serve", Schema.Void, ["Sum"])
+    .state("Sum", Schema.Void, ["Paid"])
+    .exit("Paid", Schema.Int)
+    .start("Serve") {}
+  type Totals = Workflow.Context<typeof Bill, "Serve">["store"]
+  const ways = {
+    update: (store: Totals, more: number) => store.update("total", (total) => total + more),
+    set: (store: Totals, more: number) =>
+      Effect.flatMap(store.get("total"), (total) => store.set("total", total + more))
+  }
+  const names = ["update", "set"] as const
+  const cases = names.flatMap((work) => names.flatMap((tip) => [false, true].map((dies) => ({ work, tip, dies }))))
+
+  it.effect.each(cases)("count once each: %j", ({ dies, tip, work }) =>
+    Effect.gen(function* () {
+      let starts = 0
+      const bill = Bill.implement({
+        Serve: Bill.task("Serve", function* ({ store, to }) {
+          starts++
+          yield* ways[work](store, 1000)
+          return yield* Effect.delay(Effect.succeed(to.Sum()), "1 hour")
+        }).on({ Tip: ({ signal, stay, store }) => Effect.as(ways[tip](store, signal), stay()) }),
+        Sum: ({ store, to }) => Effect.map(store.get("total"), to.Paid)
+      })
+      const paid = yield* beside(Durable.client(Bill), Durable.layer(bill), (up) =>
+        Effect.gen(function* () {
+          const kill = yield* up
+          const id = yield* Durable.start(Bill, undefined)
+          yield* Effect.delay(Bill.signal(id, "Tip", 50), "1 minute")
+          yield* Effect.sleep("1 minute")
+          if (dies) kill()
+          return yield* Durable.wait(Bill, id)
+        })
+      )
+      expect(paid?.payload).toBe(1050)
+      // Only two values that were derived from the same one cannot be merged.
+      expect(starts).toBe(1 + Number(dies) + Number(work === "set" && tip === "set"))
+    })
+  )
+})
+
+describe("`Durable.retry` from an earlier state", () => {
+  class Account extends Workflow.define("Account")
+    .failure(CompensationFailed)
+    .signal("Deposit", Schema.Int)
+    .signal("Close")
+    .store({ balance: Schema.Int }, { balance: 0 })
+    .state("Register", Schema.Int, ["Open"])
+    .state("Open", Schema.Void, ["Closed"])
+    .exit("Closed", Schema.Int)
+    .start("Register") {}
+
+  const retried = (bonus: number) => {
+    let isDown = true
+    const account = Account.implement({
+      Register: Account.task("Register", function* ({ payload, store, to }) {
+        if (payload > 0) yield* store.update("balance", (cents) => cents + payload)
+        return to.Open()
+      }).compensate({ Open: () => Effect.void }),
+      Open: Account.wait("Open", {
+        *Deposit({ signal, stay, store }) {
+          yield* store.update("balance", (cents) => cents + signal)
+          return signal === 5 && isDown ? yield* Effect.die("the fraud check is down") : stay()
+        },
+        Close: ({ store, to }) => Effect.map(store.get("balance"), to.Closed)
+      })
+    })
+    return beside(Durable.client(Account), Durable.layer(account), (up) =>
+      Effect.gen(function* () {
+        yield* up
+        const id = yield* Durable.start(Account, bonus)
+        for (const cents of [100, 5]) yield* Account.signal(id, "Deposit", cents)
+        yield* Effect.exit(Durable.wait(Account, id))
+        isDown = false
+        const refusal = yield* Effect.catchTag(Durable.retry(Account, id), "RunNotReady", ({ message }) =>
+          Effect.as(Durable.retry(Account, id, { from: { Open: undefined } }), message)
+        )
+        yield* Account.signal(id, "Close")
+        return { refusal, balance: (yield* Durable.wait(Account, id)).payload }
+      })
+    )
+  }
+
+  it.effect("keeps what signals have stored since", () =>
+    Effect.map(retried(0), (result) => expect(result).toEqual({ refusal: undefined, balance: 105 }))
+  )
+
+  it.effect("is refused if it would repeat work that has changed the same key", () =>
+    Effect.map(retried(1000), (result) =>
+      expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
+    )
+  )
+})
+
+describe("a pause", () => {
+  class Offer extends Workflow.define("Offer")
+    .signal("Accept")
+    .state("Open", Schema.Void, ["Closed"])
+    .exit("Closed", Schema.Finite)
+    .start("Open") {}
+  const day = 86_400_000
+  const limits = { duration: "2 days", "point in time": DateTime.makeUnsafe(2 * day) } as const
+  const close = ({ to }: Pick<Workflow.Context<typeof Offer, "Open">, "to">) =>
+    Effect.map(DateTime.now, (now) => to.Closed(Math.round(DateTime.toEpochMillis(now) / day)))
+
+  it.effect.each([
+    ["duration", "wait", 7],
+    ["duration", "second time", 7],
+    ["point in time", "wait", 6],
+    ["point in time", "second time", 6]
+  ] as const)("from day 1 to day 6 moves only a duration: %j", ([limit, where, closes]) =>
+    Effect.gen(function* () {
+      const wait = Offer.wait("Open", { Accept: close })
+      const Open =
+        where === "wait" ? wait.after(limits[limit], close) : wait.after("30 days", close).after(limits[limit], close)
+      const closed = yield* beside(Durable.client(Offer), Durable.layer(Offer.implement({ Open })), (up) =>
+        Effect.gen(function* () {
+          yield* up
+          const id = yield* Durable.start(Offer, undefined)
+          yield* Effect.delay(Durable.pause(Offer, id), "1 day")
+          yield* Effect.delay(Durable.resume(Offer, id), "5 days")
+          return yield* Durable.wait(Offer, id)
+        })
+      )
+      expect(closed?.payload).toBe(closes)
+    })
+  )
+})
+
+describe("an approval before a change", () => {
+  class Payment extends Workflow.define("Payment")
+    .failure(CompensationFailed)
+    .signal("Approve", Schema.String)
+    .signal("Change", Schema.Int)
+    .store({ sum: Schema.Int }, { sum: 100 })
+    .state("Decide", Schema.Array(Schema.String), ["Paid"])
+    .exit("Paid", Schema.Int)
+    .start("Decide") {}
+  type Decide = Workflow.Context<typeof Payment, "Decide">
+  const changes = {
+    Change: ({ signal, stay, store }: Workflow.SignalContext<typeof Payment, "Decide", "Change">) =>
+      Effect.as(store.set("sum", signal), stay())
+  }
+  const pay = ({ store, to }: Pick<Decide, "store" | "to">) =>
+    Effect.delay(Effect.map(store.get("sum"), to.Paid), "1 second")
+  const payOnAttempt = (attempt: number) => {
+    let calls = 0
+    return (context: Pick<Decide, "store" | "to">) =>
+      Effect.suspend(() => (++calls < attempt ? Effect.fail("busy") : pay(context)))
+  }
+  const daily = { schedule: Schedule.spaced("1 day") }
+  const directors = (isSlow: boolean) =>
+    Payment.forEach(
+      "Decide",
+      ({ payload }) => (isSlow ? slowly(payload) : payload),
+      Workflow.signal("Approve", ({ item, signal }) => signal === item)
+    )
+
+  it.effect("stays first while its retry waits in the journal, and the run is not taken again and again", () =>
+    Effect.gen(function* () {
+      const payment = Payment.implement({
+        Decide: Payment.wait("Decide", { Approve: payOnAttempt(3) })
+          .retry(daily)
+          .on(changes)
+          .orDie()
+      })
+      let resumed = 0
+      const counting = Layer.effect(
+        Durable.Journal,
+        Effect.map(
+          Durable.Journal,
+          (journal): Durable.Journal => ({
+            ...journal,
+            take: (...args) => Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (resumed += length)))
+          })
+        )
+      )
+      const paid = yield* beside(Durable.client(Payment), Layer.provide(Durable.layer(payment), counting), (up) =>
+        Effect.gen(function* () {
+          const kill = yield* up
+          const id = yield* Durable.start(Payment, [])
+          yield* Payment.signal(id, "Approve", "Ada")
+          yield* Effect.delay(Payment.signal(id, "Change", 1_000_000), "1 hour")
+          yield* Effect.delay(Effect.sync(kill), "1 hour")
+          return yield* Durable.wait(Payment, id)
+        })
+      )
+      expect(paid?.payload).toBe(100)
+      expect(resumed).toBeLessThan(8)
+    })
+  )
+
+  it.effect.each([false, true])("counts for the join of its branches (slow items: %s)", (isSlow) =>
+    Effect.gen(function* () {
+      const payment = Payment.implement({
+        Decide: directors(isSlow).join(Join.all, pay).on(changes)
+      })
+      const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Payment, ["Ada", "Bob"])
+          for (const by of ["Eve", "Bob", "Ada"]) yield* Payment.signal(id, "Approve", by)
+          yield* Payment.signal(id, "Change", 1_000_000)
+          yield* up
+          return yield* Durable.wait(Payment, id)
+        })
+      )
+      expect(paid?.payload).toBe(100)
+    })
+  )
+
+  it.effect("is kept by its branch through an undo, a retry in the journal, a death and `Durable.retry`", () =>
+    Effect.gen(function* () {
+      const undone: Array<string> = []
+      const payment = Payment.implement({
+        Decide: directors(false)
+          .compensate(({ item }) => Effect.sync(() => undone.push(item)))
+          .join(Join.all, payOnAttempt(3))
+          .retry({ ...daily, times: 1 })
+          .orDie()
+      })
+      const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
+        Effect.gen(function* () {
+          const kill = yield* up
+          const id = yield* Durable.start(Payment, ["Ada", "Bob"])
+          for (const by of ["Ada", "Bob"]) yield* Payment.signal(id, "Approve", by)
+          yield* Effect.delay(Effect.sync(kill), "1 hour")
+          yield* Effect.exit(Durable.wait(Payment, id))
+          yield* Durable.retry(Payment, id)
+          return yield* Durable.wait(Payment, id)
+        })
+      )
+      expect([paid?.payload, undone]).toEqual([100, ["Bob", "Ada", "Bob", "Ada"]])
+    })
+  )
+
+  it.live("comes first if another process has sent it, and this one has not heard of it yet", () =>
+    Effect.gen(function* () {
+      const open = yield* sqliteJournal
+      const [here, there] = [yield* open, yield* open]
+      const working = Latch.makeUnsafe()
+      const payment = Payment.implement({
+        Decide: Payment.task("Decide", () => Effect.andThen(working.open, Effect.never)).on({
+          ...changes,
+          Approve: ({ store, to }) => Effect.map(store.get("sum"), to.Paid)
+        })
+      })
+      const deaf: Durable.Journal = { ...here, own: (_, lost) => here.own(() => {}, lost) }
+      const paid = yield* Effect.gen(function* () {
+        const id = yield* Durable.start(Payment, [])
+        yield* working.await
+        yield* there.send({ workflow: "Payment", id }, { kind: "signal", name: "Approve", payload: '"Ada"', at: 0 })
+        yield* Effect.ignore(Payment.signal(id, "Change", 1_000_000))
+        return yield* Durable.wait(Payment, id)
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(payment), Layer.succeed(Durable.Journal, deaf))))
+      expect(paid.payload).toBe(100)
+    })
+  )
+})
+
+describe("votes", () => {
+  class Poll extends Workflow.define("Poll")
+    .signal("Vote", Schema.Int)
+    .state("Collect", Schema.Int, ["Counted"])
+    .exit("Counted", Schema.Array(Schema.Int))
+    .start("Collect") {}
+  const voters = (count: number) => Array.from({ length: count }, (_, n) => n)
+  const pollWith = (asked: () => void, isLazy = false) =>
+    Poll.implement({
+      Collect: Poll.forEach(
+        "Collect",
+        ({ payload }) => (isLazy ? slowly(voters(payload)) : voters(payload)),
+        Workflow.signal("Vote", ({ item, signal }) => {
+          asked()
+          return signal === item
+        })
+      ).join(Join.allSettled({ within: "3 days" }), ({ results, to }) =>
+        to.Counted(results.successes.map(({ value }) => value))
+      )
+    })
+
+  it.effect.each([false, true])("count if they were sent in time, while no process was up (slow items: %s)", (isLazy) =>
+    Effect.gen(function* () {
+      const counted = yield* beside(
+        Durable.client(Poll),
+        Durable.layer(
+          pollWith(() => {}, isLazy),
+          stopAtOnce
+        ),
+        (up) =>
+          Effect.gen(function* () {
+            const id = yield* Durable.start(Poll, 4)
+            yield* Effect.scoped(Effect.all([up, Poll.signal(id, "Vote", 3), Effect.sleep("1 day")]))
+            yield* Effect.delay(Poll.signal(id, "Vote", 1), "1 day")
+            yield* Effect.delay(Poll.signal(id, "Vote", 2), "2 days")
+            yield* up
+            return yield* Durable.wait(Poll, id)
+          })
+      )
+      expect(counted?.payload).toEqual([1, 3])
+    })
+  )
+
+  it.effect("are counted at the deadline, also if the voters are never read", () =>
+    Effect.gen(function* () {
+      const poll = Poll.implement({
+        Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
+          Join.allSettled({ within: "1 second" }),
+          ({ to }) => Effect.map(DateTime.now, (now) => to.Counted([DateTime.toEpochMillis(now)]))
+        )
+      })
+      const counted = yield* beside(Durable.client(Poll), Durable.layer(poll), (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Poll, 1)
+          yield* Effect.andThen(Poll.signal(id, "Vote", 0), up)
+          return yield* Durable.wait(Poll, id)
+        })
+      )
+      expect(counted?.payload).toEqual([1001])
+    })
+  )
+
+  it.effect("cost the same each among many: one call of the function that accepts them, and few restarts", () =>
+    Effect.gen(function* () {
+      let [asked, starts] = [0, 0]
+      const poll = pollWith(() => asked++)
+      const counting = Layer.effect(
+        Durable.Journal,
+        Effect.map(
+          Durable.Journal,
+          (journal): Durable.Journal => ({
+            ...journal,
+            take: (...args) => Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
+          })
+        )
+      )
+      const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
+        Effect.gen(function* () {
+          yield* up
+          const id = yield* Durable.start(Poll, 1000)
+          for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
+          return yield* Durable.wait(Poll, id)
+        })
+      )
+      expect([counted?.payload.length, asked]).toEqual([1000, 1000])
+      expect(starts).toBeLessThan(10)
+    })
+  )
+})
+
+it.effect("the call for a signal that was undone has a new key, also in a later visit", () =>
+  Effect.gen(function* () {
+    class Order extends Workflow.define("Order")
+      .failure(CompensationFailed)
+      .signal("Card")
+      .state("Reserve", Schema.Void, ["Pay"])
+      .state("Pay", Schema.Void, ["Paid"])
+      .exit("Paid")
+      .start("Reserve") {}
+    const [charged, cancelled] = [new Array<string>(), new Array<string>()]
+    const cancel = ({ run }: { readonly run: { readonly workKey: string } }) =>
+      Effect.sync(() => cancelled.push(run.workKey))
+    const order = Order.implement({
+      Reserve: Order.task("Reserve", ({ to }) => to.Pay()).compensate({ Pay: () => Effect.void }),
+      Pay: Order.task("Pay", () => Effect.never)
+        .on({
+          Card: ({ run, to }) =>
+            charged.push(run.idempotencyKey) < 3 ? Effect.die("no answer") : Effect.succeed(to.Paid())
+        })
+        .compensate({ Paid: cancel }, { unfinished: cancel })
+    })
+    const paid = yield* beside(Durable.client(Order), Durable.layer(order), (up) =>
+      Effect.gen(function* () {
+        yield* up
+        const id = yield* Durable.start(Order, undefined)
+        yield* Order.signal(id, "Card")
+        for (const _ of [1, 2]) yield* Effect.andThen(Effect.exit(Durable.wait(Order, id)), Durable.retry(Order, id))
+        return yield* Durable.wait(Order, id)
+      })
+    )
+    expect(paid?._tag).toBe("Paid")
+    expect(new Set(charged).size).toBe(3)
+    expect(charged.filter((key) => !cancelled.includes(key))).toEqual([charged[2]])
+  })
+)
