@@ -3,7 +3,7 @@
 import { Effect, Option } from "effect"
 import { StoreKeyMissing } from "../base/Errors.ts"
 import type { AnyStore, Cell, CellRecord, CellSchema } from "../types/Store.ts"
-import { putValue, type Values, valueIn } from "./storeChanges.ts"
+import { initialValues, putValue, type Values, valueIn } from "./storeChanges.ts"
 
 // Declaration files of earlier releases name these types by this file.
 export type * from "../types/Store.ts"
@@ -22,12 +22,20 @@ export const valuesOf = (store: AnyStore): Effect.Effect<ReadonlyMap<string, unk
     return values
   })
 
-/** Returns the values with which the store of a run begins. */
-export const initialValues = (cells: CellRecord): Map<string, unknown> => {
-  const values = new Map<string, unknown>()
-  for (const [key, cell] of Object.entries(cells)) if (isCell(cell)) values.set(key, cell.initial)
-  return values
-}
+/**
+ * Returns a store that also makes every change in `other`. The result comes from the first store.
+ *
+ * @deprecated Sluice does not use it any more.
+ */
+export const mirrored = (store: AnyStore, other: AnyStore): AnyStore => ({
+  ...store,
+  set: (key, value) => Effect.andThen(other.set(key, value), store.set(key, value)),
+  update: (key, f) => Effect.andThen(Effect.ignore(other.update(key, f)), store.update(key, f)),
+  modify: (key, f) => Effect.andThen(Effect.ignore(other.modify(key, f)), store.modify(key, f)),
+  append: (key, ...items) => Effect.andThen(other.append(key, ...items), store.append(key, ...items)),
+  remove: (key) => Effect.andThen(other.remove(key), store.remove(key)),
+  clear: Effect.andThen(other.clear, store.clear)
+})
 
 /** Makes a store with the keys of a definition, over some values. */
 export const makeStore = (cells: CellRecord, values: Values = initialValues(cells)): AnyStore => {

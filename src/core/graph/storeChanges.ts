@@ -2,7 +2,9 @@
  * Changes of a store that count together or not at all. The function for a signal or a time makes such changes. If it fails, it is called
  * again, so its changes must not count yet.
  */
+
 import { Option } from "effect"
+import type { CellRecord } from "../types/Store.ts"
 
 type Value = Option.Option<unknown>
 
@@ -14,6 +16,14 @@ export interface Values {
   delete(key: string): unknown
   /** Record of the changes; absent unless they may have to be merged with others. */
   readonly log?: ChangeLog | undefined
+}
+
+/** Returns the values with which the store of a run begins. */
+export const initialValues = (cells: CellRecord): Map<string, unknown> => {
+  const values = new Map<string, unknown>()
+  for (const [key, cell] of Object.entries(cells))
+    if ("_tag" in cell && cell._tag === "Cell") values.set(key, cell.initial)
+  return values
 }
 
 export const valueIn = (values: Values, key: string): Value =>

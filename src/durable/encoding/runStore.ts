@@ -3,6 +3,7 @@
  */
 
 import { Option, Record } from "effect"
+import { isCell } from "../../core/graph/Store.ts"
 import type { ChangeLog } from "../../core/graph/storeChanges.ts"
 import type { CellRecord } from "../../core/types/Store.ts"
 import { carriedCell, separateCell } from "../journal/names.ts"
@@ -177,7 +178,7 @@ export const readCells = (
   const cells = new StoreBuffer(kept)
   for (const [name, cell] of Object.entries(declared)) {
     if (Object.hasOwn(kept, name)) cells.set(name, codecOf(name).decode(kept[name]!))
-    else if ("_tag" in cell && cell._tag === "Cell") cells.set(name, cell.initial)
+    else if (isCell(cell)) cells.set(name, cell.initial)
   }
   cells.settle()
   return cells

@@ -465,9 +465,11 @@ CREATE FUNCTION sluice.sluice_write(writer integer, given jsonb, OUT written int
         select run, part.* from unnest(changes),
           jsonb_to_recordset(parts) as part (seq integer, n integer, state text, kind text, name text, value text, undo boolean, life text)
         on conflict do nothing;
-      delete from sluice_part as part using unnest(changes) as change,
-          jsonb_to_recordset(settled) as gone (seq integer, n integer)
-        where part.run = change.run and part.seq = gone.seq and part.n = gone.n;
+      -- Parts and messages are found one by one. For a join, a server may read all that a run has.
+      delete from sluice_part where ctid = any (array(
+        select part.ctid from unnest(changes) as change, jsonb_to_recordset(settled) as gone (seq integer, n integer)
+        cross join lateral (select ctid from sluice_part where run = change.run and seq = gone.seq and n = gone.n limit 1) as part
+      ));
       -- A visit that gets on with its parts is not what its processes have died of.
       update sluice_run set recoveries = 0 where recoveries > 0 and n = any (array(
         select run from unnest(changes) where jsonb_array_length(parts) > 0 or jsonb_array_length(settled) > 0
@@ -475,8 +477,10 @@ CREATE FUNCTION sluice.sluice_write(writer integer, given jsonb, OUT written int
       update sluice_run set needs = 2 where needs < 2 and n = any (array(
         select run from unnest(changes) where parts @> '[{"kind": "over"}]'
       ));
-      update sluice_message as message set taken = true from unnest(changes) as change
-        where message.n = any (change.taken) and message.run = change.run;
+      update sluice_message set taken = true where n = any (array(
+        select given.n from unnest(changes) as change, unnest(change.taken) as given (n)
+        cross join lateral (select run from sluice_message where n = given.n limit 1) as message where message.run = change.run
+      ));
 
       update sluice_run as run set
           seq = run.seq + (change.place is not null)::integer,
@@ -716,7 +720,7 @@ ALTER TABLE sluice.sluice_todo ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
 --
 INSERT INTO public.booked VALUES ('Put')
 --
-INSERT INTO public.sluice_once VALUES ('o-Put/d7tara5a', 'o-Put/d7tara5a/1', 'Last', '"Put"', NULL, '{}')
+INSERT INTO public.sluice_once VALUES ('o-Put/7sh8h8ze', 'o-Put/7sh8h8ze/1', 'Last', '"Put"', NULL, '{}')
 --
 INSERT INTO sluice.sluice_cell VALUES (8, 'steps', 0, '1')
 --
@@ -732,9 +736,9 @@ INSERT INTO sluice.sluice_cell VALUES (13, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (14, 'steps', 0, '1')
 --
-INSERT INTO sluice.sluice_cell VALUES (16, 'steps', 0, '1')
+INSERT INTO sluice.sluice_cell VALUES (15, 'steps', 0, '1')
 --
-INSERT INTO sluice.sluice_cell VALUES (17, 'steps', 0, '1')
+INSERT INTO sluice.sluice_cell VALUES (16, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (20, 'steps', 0, '1')
 --
@@ -752,25 +756,25 @@ INSERT INTO sluice.sluice_cell VALUES (24, '', 1, '{"store/first/reminded":1,"st
 --
 INSERT INTO sluice.sluice_cell VALUES (24, 'reminded', 1, '1')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 1, 'mail-1', 'signal', 'Approval', '{"by":"Ada"}', 1798254088539, false)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 1, 'mail-1', 'signal', 'Approval', '{"by":"Ada"}', 1798254669434, false)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 12, 'mail-1', 'ask', 'Question', '"when?"', 1798254088722, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 12, 'mail-1', 'ask', 'Question', '"when?"', 1798254669943, true)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 21, 'ask-1', 'ask', 'Ask', '5', 1798254089347, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 21, 'ask-1', 'ask', 'Ask', '5', 1798254670597, true)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 22, 'ask-1', 'ask', 'Ask', '7', 1798254089376, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 22, 'ask-1', 'ask', 'Ask', '7', 1798254670621, true)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 23, '8162d03f-7008-4b80-8f29-9ba4d04319bb', 'signal', 'Signed', '"Ada"', 1798254089393, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 23, '2ee3a479-b2de-488d-a77c-4193af16d2a5', 'signal', 'Signed', '"Ada"', 1798254670642, true)
 --
-INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-26 03:01:28.271682+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-26 03:11:09.245028+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-26 03:01:28.271682+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-26 03:11:09.245028+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-26 03:01:28.271682+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-26 03:11:09.245028+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-26 03:01:28.271682+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-26 03:11:09.245028+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-26 03:01:28.271682+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-26 03:11:09.245028+00', 'sluice')
 --
 INSERT INTO sluice.sluice_note VALUES ('oldest format that may write', '1')
 --
@@ -784,51 +788,51 @@ INSERT INTO sluice.sluice_note VALUES ('payload limit of Trip', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Approval', '1048576')
 --
-INSERT INTO sluice.sluice_note VALUES ('limits of Order', '{"tags":["customer"],"concurrency":1}')
---
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Visa', '{"name":"Visa","version":1,"start":"Apply","places":{"Apply":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Granted"],"redacted":false},"Granted":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":null}')
---
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Trip', '{"name":"Trip","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive","Ask","Decline","Fail","Later","Pack","Pay","Poll","Retry","Visas"],"redacted":false},"Pack":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}}}}},"Retry":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Later":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Poll":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Ask":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Visas":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Pay":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Decline":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Fail":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Arrive":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Home"],"redacted":false},"Home":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"with":{"type":"string"},"steps":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"required":["steps","with"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Question":{"schema":{"definitions":{},"schema":{"type":"string"}},"reply":{"redacted":false}}},"cells":{"steps":{"schema":{"definitions":{},"schema":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
---
 INSERT INTO sluice.sluice_note VALUES ('limits of Approval', '{"tags":["team"],"concurrency":4}')
 --
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Ship', '{"name":"Ship","version":1,"start":"Pick","places":{"Pick":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Shipped"],"redacted":false},"Shipped":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Picked":{"schema":{"definitions":{},"schema":{"type":"null"}}}},"cells":{},"tags":{},"failure":null}')
 --
-INSERT INTO sluice.sluice_note VALUES ('handlers of Visa', '{"Apply":"{\"kind\":\"task\",\"policies\":[]}"}')
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Visa', '{"name":"Visa","version":1,"start":"Apply","places":{"Apply":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Granted"],"redacted":false},"Granted":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":null}')
 --
-INSERT INTO sluice.sluice_note VALUES ('handlers of Trip', '{"Plan":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Pay\",\"Decline\",\"Fail\"],\"unfinished\":false}]}","Pack":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Retry":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Later":"{\"kind\":\"task\",\"policies\":[]}","Poll":"{\"kind\":\"poll\",\"failures\":0,\"policies\":[{\"kind\":\"catch\"}]}","Ask":"{\"kind\":\"wait\",\"signals\":[\"Question\"],\"policies\":[]}","Visas":"{\"kind\":\"forEach\",\"callee\":\"Visa\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":false,\"policies\":[]}","Pay":"{\"kind\":\"task\",\"policies\":[]}","Decline":"{\"kind\":\"task\",\"policies\":[]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Arrive":"{\"kind\":\"task\",\"policies\":[]}"}')
+INSERT INTO sluice.sluice_note VALUES ('limits of Order', '{"tags":["customer"],"concurrency":1}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Trip', '{"name":"Trip","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive","Ask","Decline","Fail","Later","Pack","Pay","Poll","Retry","Visas"],"redacted":false},"Pack":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}}}}},"Retry":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Later":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Poll":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Ask":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Visas":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Pay":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Decline":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Fail":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Arrive":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Home"],"redacted":false},"Home":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"with":{"type":"string"},"steps":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"required":["steps","with"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Question":{"schema":{"definitions":{},"schema":{"type":"string"}},"reply":{"redacted":false}}},"cells":{"steps":{"schema":{"definitions":{},"schema":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
 --
 INSERT INTO sluice.sluice_note VALUES ('handlers of Ship', '{"Pick":"{\"kind\":\"wait\",\"signals\":[\"Picked\"],\"policies\":[]}"}')
 --
-INSERT INTO sluice.sluice_note VALUES ('queues of Order', 'present')
+INSERT INTO sluice.sluice_note VALUES ('handlers of Trip', '{"Plan":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Pay\",\"Decline\",\"Fail\"],\"unfinished\":false}]}","Pack":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Retry":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Later":"{\"kind\":\"task\",\"policies\":[]}","Poll":"{\"kind\":\"poll\",\"failures\":0,\"policies\":[{\"kind\":\"catch\"}]}","Ask":"{\"kind\":\"wait\",\"signals\":[\"Question\"],\"policies\":[]}","Visas":"{\"kind\":\"forEach\",\"callee\":\"Visa\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":false,\"policies\":[]}","Pay":"{\"kind\":\"task\",\"policies\":[]}","Decline":"{\"kind\":\"task\",\"policies\":[]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Arrive":"{\"kind\":\"task\",\"policies\":[]}"}')
 --
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Order', '{"name":"Order","version":1,"start":"Choose","places":{"Choose":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"how":{"type":"string"},"customer":{"type":"string"}},"required":["customer","how"],"additionalProperties":true}},"targets":["Approve","Book","Call","Charge","Put","Sleep"],"redacted":false},"Charge":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Approve":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge","Done"],"redacted":false},"Call":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Book":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false,"kept":{"flight":{"schema":{"definitions":{},"schema":{"type":"string"}}}}},"Sleep":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge"],"redacted":false},"Put":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Last"],"redacted":false},"Last":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Approval":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"}},"required":["by"],"additionalProperties":true}}}},"cells":{},"tags":{"customer":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
+INSERT INTO sluice.sluice_note VALUES ('handlers of Visa', '{"Apply":"{\"kind\":\"task\",\"policies\":[]}"}')
 --
 INSERT INTO sluice.sluice_note VALUES ('queues of Approval', 'present')
 --
-INSERT INTO sluice.sluice_note VALUES ('handlers of Order', '{"Choose":"{\"kind\":\"task\",\"policies\":[]}","Charge":"{\"kind\":\"task\",\"policies\":[]}","Approve":"{\"kind\":\"wait\",\"signals\":[\"Approval\"],\"policies\":[{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}},{\"kind\":\"catch\"}]}","Call":"{\"kind\":\"call\",\"callee\":\"Ship\",\"policies\":[]}","Book":"{\"kind\":\"split\",\"branches\":[\"flight\",\"hotel\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[\"flight\"],\"policies\":[]}","Sleep":"{\"kind\":\"wait\",\"signals\":[],\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1728000000},\"policies\":[]}","Put":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Last":"{\"kind\":\"task\",\"policies\":[]}"}')
---
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Approval', '{"name":"Approval","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Work","Try","Sign","Late","Queue"]},"team":{"type":"string"}},"required":["team","way"],"additionalProperties":true}},"targets":["Late","Queue","Sign","Try","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Try":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Sign":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}}}}},"Late":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Queue":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Check":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Approved"],"redacted":false},"Approved":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"},"asked":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991},"reminded":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["asked","by","reminded"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Ask":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"reply":{"redacted":false}},"Signed":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"cells":{"asked":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false},"reminded":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Progress":{"redacted":false}},"tags":{"team":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('queues of Order', 'present')
 --
 INSERT INTO sluice.sluice_note VALUES ('handlers of Approval', '{"Plan":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Work":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Try":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000}},{\"kind\":\"catch\"}],\"hears\":[\"Ask\"]}","Sign":"{\"kind\":\"forEach\",\"signals\":[\"Signed\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[],\"hears\":[\"Signed\",\"Ask\"]}","Late":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1000}}],\"hears\":[\"Ask\"]}","Queue":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Check":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}"}')
 --
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Order', '{"name":"Order","version":1,"start":"Choose","places":{"Choose":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"how":{"type":"string"},"customer":{"type":"string"}},"required":["customer","how"],"additionalProperties":true}},"targets":["Approve","Book","Call","Charge","Put","Sleep"],"redacted":false},"Charge":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Approve":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge","Done"],"redacted":false},"Call":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Book":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false,"kept":{"flight":{"schema":{"definitions":{},"schema":{"type":"string"}}}}},"Sleep":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge"],"redacted":false},"Put":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Last"],"redacted":false},"Last":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Approval":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"}},"required":["by"],"additionalProperties":true}}}},"cells":{},"tags":{"customer":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Order', '{"Choose":"{\"kind\":\"task\",\"policies\":[]}","Charge":"{\"kind\":\"task\",\"policies\":[]}","Approve":"{\"kind\":\"wait\",\"signals\":[\"Approval\"],\"policies\":[{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}},{\"kind\":\"catch\"}]}","Call":"{\"kind\":\"call\",\"callee\":\"Ship\",\"policies\":[]}","Book":"{\"kind\":\"split\",\"branches\":[\"flight\",\"hotel\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[\"flight\"],\"policies\":[]}","Sleep":"{\"kind\":\"wait\",\"signals\":[],\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1728000000},\"policies\":[]}","Put":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Last":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
 INSERT INTO sluice.sluice_part VALUES (8, 1, 0, 'Pack', 'item', 'map', '{"index":0,"item":"map","value":"\"map\""}', false, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (3, 1, 0, 'Call', 'run', 'o-Call/xdda44xg/1/1', '"Ship"', true, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (4, 1, 0, 'Book', 'branch', 'flight', '"LH 1"', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (14, 0, 0, 'Plan', 'target', 'Pay', '"Pay"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, 0, 'Visas', 'run', 't-Visas/h03lmfhq/1/1.Chad', '"Visa"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, 0, 'Visas', 'run', 't-Visas/6mudr5ih/1/1.Chad', '"Visa"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Visas', 'run', 't-Visas/h03lmfhq/1/1.Mali', '"Visa"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Visas', 'run', 't-Visas/6mudr5ih/1/1.Mali', '"Visa"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (16, 0, 0, 'Plan', 'target', 'Decline', '"Decline"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (3, 1, 0, 'Call', 'run', 'o-Call/iaym16jj/1/1', '"Ship"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (16, 1, 0, 'Decline', 'over', '', '{"parts":[],"from":0,"cause":"[{\"_tag\":\"Fail\",\"error\":\"declined\"}]","lives":{}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (4, 1, 0, 'Book', 'branch', 'flight', '"LH 1"', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (17, 1, 0, 'Fail', 'over', '', '{"parts":[],"from":0,"cause":"[{\"_tag\":\"Fail\",\"error\":\"no money\"}]","lives":{}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (15, 0, 0, 'Plan', 'target', 'Decline', '"Decline"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (16, 1, 0, 'Fail', 'over', '', '{"parts":[],"from":0,"cause":"[{\"_tag\":\"Fail\",\"error\":\"no money\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (15, 1, 0, 'Decline', 'over', '', '{"parts":[],"from":0,"cause":"[{\"_tag\":\"Fail\",\"error\":\"declined\"}]","lives":{}}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (12, 2139095040, 2, 'Ask', 'reply', '2', '"when? is unknown"', false, '1')
 --
@@ -838,151 +842,151 @@ INSERT INTO sluice.sluice_part VALUES (22, 2139095040, 4, 'Try', 'reply', '4', '
 --
 INSERT INTO sluice.sluice_part VALUES (23, 1, 0, 'Sign', 'item', 'Ada', '{"index":0,"item":"Ada","value":"\"Ada\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (1, 39, 100, '2026-12-26 03:01:22.605388+00', 2)
+INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (1, 41, 100, '2026-12-26 03:11:02.829387+00', 2)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Trip', 't-Pack', 1, '"Pack"', 1798254088554, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798254088554, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 1', 't-Pack/yu16e2vj', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Trip', 't-Pack', 1, '"Pack"', 1798254669500, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798254669500, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 1', 't-Pack/8bppoil0', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Order', 'o-second', 1, '{"how":"Charge","customer":"Charge"}', 1798254088529, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', false, false, 3, NULL, 'queued', 1798254088599, NULL, '{}', NULL, NULL, NULL, 0, 'Choose', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 8', 'o-second/r5hdhcqs', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Trip', 't-Retry', 1, '"Retry"', 1798254669597, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798254669765, 1799982669763, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1799982669763},"tries":{"1":{"count":1,"since":1798254669763,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Retry', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 4', 't-Retry/7yifhvro', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Trip', 't-Retry', 1, '"Retry"', 1798254088591, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798254088631, 1799982088630, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1799982088630},"tries":{"1":{"count":1,"since":1798254088630,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Retry', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 11', 't-Retry/ng4uhde2', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Order', 'o-second', 1, '{"how":"Charge","customer":"Charge"}', 1798254669415, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', false, false, 3, NULL, 'queued', 1798254669776, NULL, '{}', NULL, NULL, NULL, 0, 'Choose', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 11', 'o-second/fzp1xnpa', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Visa', 't-Visas/h03lmfhq/1/1.Chad', 1, '"Chad"', 1798254088707, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798254088707, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/h03lmfhq/1/1.Chad', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Trip', 't-Later', 1, '"Later"', 1798254669664, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798254669801, 1799982669801, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1799982669801},"tries":{}}', NULL, NULL, 2, 'Arrive', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 13', 't-Later/4eh7ck7x', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Order', 'o-Charge', 1, '{"how":"Charge","customer":"Charge"}', 1798254088391, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', true, false, 3, NULL, 'running', 1798254088599, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 13', 'o-Charge/47075ay7', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Trip', 't-Poll', 1, '"Poll"', 1798254669746, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798254669830, 1799982669830, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"-1":1799982669830},"tries":{"0":{"count":1,"since":1798254669830,"failed":0}}}', NULL, NULL, 1, 'Poll', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 15', 't-Poll/kqe12dee', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Visa', 't-Visas/h03lmfhq/1/1.Mali', 1, '"Mali"', 1798254088707, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798254088707, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/h03lmfhq/1/1.Mali', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Trip', 't-Visas', 1, '"Visas"', 1798254669810, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798254669810, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 16', 't-Visas/6mudr5ih', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Order', 'o-Book', 1, '{"how":"Book","customer":"Book"}', 1798254088424, NULL, NULL, NULL, '{"customer": "\"Book\""}', '["\"Book\""]', true, false, 3, NULL, 'running', 1798254088599, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 16', 'o-Book/ij3i9ur8', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Order', 'o-Charge', 1, '{"how":"Charge","customer":"Charge"}', 1798254669347, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', true, false, 3, NULL, 'running', 1798254669776, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 17', 'o-Charge/8tcjo1gm', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Order', 'o-Put', 1, '{"how":"Put","customer":"Put"}', 1798254088469, NULL, NULL, NULL, '{"customer": "\"Put\""}', '["\"Put\""]', true, false, 3, NULL, 'running', 1798254088599, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 18', 'o-Put/d7tara5a', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Ship', 'o-Call/iaym16jj/1/1', 1, '"Call"', 1798254669894, NULL, NULL, 3, '{}', NULL, false, false, 3, NULL, 'waiting', 1798254669942, NULL, '{Picked}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 0, 'Pick', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 30', 'o-Call/iaym16jj/1/1', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Trip', 't-Later', 1, '"Later"', 1798254088606, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798254088646, 1799982088646, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1799982088646},"tries":{}}', NULL, NULL, 2, 'Arrive', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 19', 't-Later/vrcrhst2', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Order', 'o-Book', 1, '{"how":"Book","customer":"Book"}', 1798254669394, NULL, NULL, NULL, '{"customer": "\"Book\""}', '["\"Book\""]', true, false, 3, NULL, 'running', 1798254669776, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 20', 'o-Book/0okzifrr', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Order', 'o-Call', 1, '{"how":"Call","customer":"Call"}', 1798254088417, NULL, NULL, NULL, '{"customer": "\"Call\""}', '["\"Call\""]', true, false, 3, NULL, 'waiting', 1798254088710, NULL, '{o-Call/xdda44xg/1/1}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Call', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 29', 'o-Call/xdda44xg', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Order', 'o-Call', 1, '{"how":"Call","customer":"Call"}', 1798254669390, NULL, NULL, NULL, '{"customer": "\"Call\""}', '["\"Call\""]', true, false, 3, NULL, 'waiting', 1798254669964, NULL, '{o-Call/iaym16jj/1/1}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Call', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 34', 'o-Call/iaym16jj', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Trip', 't-Poll', 1, '"Poll"', 1798254088618, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798254088653, 1799982088652, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"-1":1799982088652},"tries":{"0":{"count":1,"since":1798254088652,"failed":0}}}', NULL, NULL, 1, 'Poll', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 21', 't-Poll/dxxu2ouq', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Order', 'o-Put', 1, '{"how":"Put","customer":"Put"}', 1798254669411, NULL, NULL, NULL, '{"customer": "\"Put\""}', '["\"Put\""]', true, false, 3, NULL, 'running', 1798254669776, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 22', 'o-Put/7sh8h8ze', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Order', 'o-Approve', 1, '{"how":"Approve","customer":"Approve"}', 1798254088414, NULL, NULL, NULL, '{"customer": "\"Approve\""}', '["\"Approve\""]', true, false, 3, NULL, 'waiting', 1798254088654, 1800846088653, '{Approval}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"1":1800846088653},"tries":{},"layers":{"timeout 2592000000":1}}', NULL, NULL, 1, 'Approve', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 22', 'o-Approve/zijet2pb', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Trip', 't-Pay', 1, '"Pay"', 1798254669834, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798254669834, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 24', 't-Pay/zfu352r0', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Order', 'o-Sleep', 1, '{"how":"Sleep","customer":"Sleep"}', 1798254088428, NULL, NULL, NULL, '{"customer": "\"Sleep\""}', '["\"Sleep\""]', true, false, 3, NULL, 'waiting', 1798254088656, 1799982088656, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1799982088656},"tries":{},"durations":["wait"]}', NULL, NULL, 1, 'Sleep', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 23', 'o-Sleep/22ndfo9s', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Order', 'o-Approve', 1, '{"how":"Approve","customer":"Approve"}', 1798254669379, NULL, NULL, NULL, '{"customer": "\"Approve\""}', '["\"Approve\""]', true, false, 3, NULL, 'waiting', 1798254669878, 1800846669877, '{Approval}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"1":1800846669877},"tries":{},"layers":{"timeout 2592000000":1}}', NULL, NULL, 1, 'Approve', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 25', 'o-Approve/hwcqe1yg', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Trip', 't-Visas', 1, '"Visas"', 1798254088649, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798254088649, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 24', 't-Visas/h03lmfhq', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Order', 'o-Sleep', 1, '{"how":"Sleep","customer":"Sleep"}', 1798254669406, NULL, NULL, NULL, '{"customer": "\"Sleep\""}', '["\"Sleep\""]', true, false, 3, NULL, 'waiting', 1798254669879, 1799982669879, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1799982669879},"tries":{},"durations":["wait"]}', NULL, NULL, 1, 'Sleep', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 26', 'o-Sleep/ky8uyixd', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Trip', 't-Pay', 1, '"Pay"', 1798254088664, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798254088664, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 26', 't-Pay/2vhiis20', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Visa', 't-Visas/6mudr5ih/1/1.Chad', 1, '"Chad"', 1798254669893, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798254669893, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/6mudr5ih/1/1.Chad', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Ship', 'o-Call/xdda44xg/1/1', 1, '"Call"', 1798254088669, NULL, NULL, 3, '{}', NULL, false, false, 3, NULL, 'waiting', 1798254088699, NULL, '{Picked}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 0, 'Pick', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 27', 'o-Call/xdda44xg/1/1', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Visa', 't-Visas/6mudr5ih/1/1.Mali', 1, '"Mali"', 1798254669894, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798254669894, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/6mudr5ih/1/1.Mali', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Trip', 't-Arrive', 1, '"Arrive"', 1798254088711, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'done', 1798254088753, NULL, '{}', NULL, NULL, NULL, 2, 'Home', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 34', 't-Arrive/lxdvnv0c', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Trip', 't-Decline', 1, '"Decline"', 1798254669865, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798254669934, NULL, '{}', NULL, '[{"_tag":"Fail","error":"declined"}]', 1, 1, NULL, 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 29', 't-Decline/g6u5xgzk', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Trip', 't-Decline', 1, '"Decline"', 1798254088677, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798254088719, NULL, '{}', NULL, '[{"_tag":"Fail","error":"declined"}]', 1, 1, NULL, 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 31', 't-Decline/6fwfdkhz', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Trip', 't-Arrive', 1, '"Arrive"', 1798254669909, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'done', 1798254669954, NULL, '{}', NULL, NULL, NULL, 2, 'Home', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 33', 't-Arrive/u20gkpf7', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Trip', 't-Ask', 1, '"Ask"', 1798254088635, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798254088767, NULL, '{Question}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":2}}', NULL, NULL, 1, 'Ask', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 35', 't-Ask/1l01okw6', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Trip', 't-Ask', 1, '"Ask"', 1798254669782, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798254669997, NULL, '{Question}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":2}}', NULL, NULL, 1, 'Ask', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 35', 't-Ask/a1qhxojb', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Trip', 't-Fail', 1, '"Fail"', 1798254088700, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798254088785, NULL, '{}', NULL, '[{"_tag":"Fail","error":"no money"}]', NULL, 1, 'Fail', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 36', 't-Fail/uef353tc', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Trip', 't-Fail', 1, '"Fail"', 1798254669890, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798254670004, NULL, '{}', NULL, '[{"_tag":"Fail","error":"no money"}]', NULL, 1, 'Fail', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 36', 't-Fail/f1fgp5ik', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Approval', 'a-Work', 1, '{"way":"Work","team":"blue"}', 1798254088792, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798254088800, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{}}', NULL, 1, 1, NULL, 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 51', 'a-Work/g7kkbk55', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Approval', 'a-Work', 1, '{"way":"Work","team":"blue"}', 1798254670011, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798254670025, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{}}', NULL, 1, 1, NULL, 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 51', 'a-Work/nqt9pop0', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Approval', 'a-Late', 1, '{"way":"Late","team":"blue"}', 1798254088823, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798254088843, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"heard":{"since":1798254088860,"times":{"1000":{"at":1799982089867,"calls":1}}},"durations":["1000"]}', NULL, 1, 1, NULL, 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 53', 'a-Late/hd9xiq0g', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Approval', 'a-Late', 1, '{"way":"Late","team":"blue"}', 1798254670057, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798254670087, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"heard":{"since":1798254670112,"times":{"1000":{"at":1799982671119,"calls":1}}},"durations":["1000"]}', NULL, 1, 1, NULL, 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 53', 'a-Late/xdh7s13f', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Approval', 'a-Queue', 1, '{"way":"Queue","team":"blue"}', 1798254088837, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', false, false, 3, NULL, 'queued', 1798254088843, NULL, '{}', NULL, NULL, NULL, 0, 'Plan', 0, NULL, 'a-Queue/nmxa7813', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Approval', 'a-Queue', 1, '{"way":"Queue","team":"blue"}', 1798254670080, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', false, false, 3, NULL, 'queued', 1798254670087, NULL, '{}', NULL, NULL, NULL, 0, 'Plan', 0, NULL, 'a-Queue/e820oycm', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Approval', 'a-Try', 1, '{"way":"Try","team":"blue"}', 1798254088797, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798254089392, 1799118088843, '{Ask}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1799982088853},"tries":{"1":{"count":1,"since":1798254088853,"failed":0}},"heard":{"since":1798254088843,"times":{"864000000":{"at":1799118088843,"calls":0}}},"durations":["864000000"],"layers":{"retry":1}}', NULL, NULL, 1, 'Try', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 49', 'a-Try/n96x5plx', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Approval', 'a-Try', 1, '{"way":"Try","team":"blue"}', 1798254670021, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798254670639, 1799118670087, '{Ask}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1799982670101},"tries":{"1":{"count":1,"since":1798254670101,"failed":0}},"heard":{"since":1798254670087,"times":{"864000000":{"at":1799118670087,"calls":0}}},"durations":["864000000"],"layers":{"retry":1}}', NULL, NULL, 1, 'Try', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 49', 'a-Try/i9eewr2v', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Approval', 'a-Sign', 1, '{"way":"Sign","team":"blue"}', 1798254088803, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798254089414, NULL, '{Signed,Ask}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Sign', 0, 'cafcb7aa-7f1d-491a-a01e-0621dc0b5da1 50', 'a-Sign/snb85ucl', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Approval', 'a-Sign', 1, '{"way":"Sign","team":"blue"}', 1798254670028, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798254670659, NULL, '{Signed,Ask}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Sign', 0, 'fae14c1a-db93-44f0-a11f-875fd1261d5d 50', 'a-Sign/rvesjp7r', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798254088391, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798254669347, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 0, 'Choose', '{"how":"Approve","customer":"Approve"}', 1798254088414, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 0, 'Choose', '{"how":"Approve","customer":"Approve"}', 1798254669379, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 0, 'Choose', '{"how":"Call","customer":"Call"}', 1798254088417, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 0, 'Choose', '{"how":"Call","customer":"Call"}', 1798254669390, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 0, 'Choose', '{"how":"Book","customer":"Book"}', 1798254088424, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 0, 'Choose', '{"how":"Book","customer":"Book"}', 1798254669394, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 0, 'Choose', '{"how":"Sleep","customer":"Sleep"}', 1798254088428, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 0, 'Choose', '{"how":"Sleep","customer":"Sleep"}', 1798254669406, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 0, 'Choose', '{"how":"Put","customer":"Put"}', 1798254088469, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 0, 'Choose', '{"how":"Put","customer":"Put"}', 1798254669411, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (7, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798254088529, 1)
+INSERT INTO sluice.sluice_step VALUES (7, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798254669415, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"Pack"', 1798254088554, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"Pack"', 1798254669500, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Retry"', 1798254088591, 1)
+INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Retry"', 1798254669597, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 1, 'Pack', '"Pack"', 1798254088588, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 1, 'Pack', '"Pack"', 1798254669592, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Later"', 1798254088606, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Later"', 1798254669664, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 1, 'Retry', '"Retry"', 1798254088605, 1)
+INSERT INTO sluice.sluice_step VALUES (9, 1, 'Retry', '"Retry"', 1798254669664, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Poll"', 1798254088618, 1)
+INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Poll"', 1798254669746, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 1, 'Later', '"Later"', 1798254088618, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 1, 'Later', '"Later"', 1798254669746, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Ask"', 1798254088635, 1)
+INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Ask"', 1798254669782, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 1, 'Poll', '"Poll"', 1798254088635, 1)
+INSERT INTO sluice.sluice_step VALUES (11, 1, 'Poll', '"Poll"', 1798254669782, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 1, 'Charge', '"Charge"', 1798254088641, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 2, 'Arrive', '"Later"', 1798254669801, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 1, 'Approve', '"Approve"', 1798254088641, 1)
+INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Visas"', 1798254669810, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 1, 'Call', '"Call"', 1798254088642, 1)
+INSERT INTO sluice.sluice_step VALUES (12, 1, 'Ask', '"Ask"', 1798254669809, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 1, 'Book', '"Book"', 1798254088642, 1)
+INSERT INTO sluice.sluice_step VALUES (14, 0, 'Plan', '"Pay"', 1798254669834, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 1, 'Sleep', '"Sleep"', 1798254088642, 1)
+INSERT INTO sluice.sluice_step VALUES (13, 1, 'Visas', '"Visas"', 1798254669833, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 1, 'Put', '"Put"', 1798254088643, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 1, 'Charge', '"Charge"', 1798254669848, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 2, 'Arrive', '"Later"', 1798254088646, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 1, 'Approve', '"Approve"', 1798254669853, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Visas"', 1798254088649, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 1, 'Call', '"Call"', 1798254669854, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (12, 1, 'Ask', '"Ask"', 1798254088649, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 1, 'Book', '"Book"', 1798254669854, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 0, 'Plan', '"Pay"', 1798254088664, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 1, 'Sleep', '"Sleep"', 1798254669854, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (13, 1, 'Visas', '"Visas"', 1798254088664, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 1, 'Put', '"Put"', 1798254669855, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 0, 'Pick', '"Call"', 1798254088669, 1)
+INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Decline"', 1798254669865, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (16, 0, 'Plan', '"Decline"', 1798254088677, 1)
+INSERT INTO sluice.sluice_step VALUES (14, 1, 'Pay', '"Pay"', 1798254669864, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 1, 'Pay', '"Pay"', 1798254088676, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 0, 'Plan', '"Fail"', 1798254669890, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 0, 'Plan', '"Fail"', 1798254088700, 1)
+INSERT INTO sluice.sluice_step VALUES (15, 1, 'Decline', '"Decline"', 1798254669889, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (16, 1, 'Decline', '"Decline"', 1798254088700, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 0, 'Apply', '"Chad"', 1798254669893, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (18, 0, 'Apply', '"Chad"', 1798254088707, 1)
+INSERT INTO sluice.sluice_step VALUES (18, 0, 'Apply', '"Mali"', 1798254669894, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (19, 0, 'Apply', '"Mali"', 1798254088707, 1)
+INSERT INTO sluice.sluice_step VALUES (19, 0, 'Pick', '"Call"', 1798254669894, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 0, 'Plan', '"Arrive"', 1798254088711, 1)
+INSERT INTO sluice.sluice_step VALUES (20, 0, 'Plan', '"Arrive"', 1798254669909, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 1, 'Fail', '"Fail"', 1798254088710, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 1, 'Fail', '"Fail"', 1798254669908, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 1, 'Arrive', '"Arrive"', 1798254088722, 1)
+INSERT INTO sluice.sluice_step VALUES (20, 1, 'Arrive', '"Arrive"', 1798254669943, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 2, 'Home', '{"with":"Arrive","steps":1}', 1798254088753, 1)
+INSERT INTO sluice.sluice_step VALUES (20, 2, 'Home', '{"with":"Arrive","steps":1}', 1798254669954, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '{"way":"Work","team":"blue"}', 1798254088792, 1)
+INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '{"way":"Work","team":"blue"}', 1798254670011, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '{"way":"Try","team":"blue"}', 1798254088797, 1)
+INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '{"way":"Try","team":"blue"}', 1798254670021, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '{"way":"Sign","team":"blue"}', 1798254088803, 1)
+INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '{"way":"Sign","team":"blue"}', 1798254670028, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (21, 1, 'Work', 'null', 1798254088819, 1)
+INSERT INTO sluice.sluice_step VALUES (21, 1, 'Work', 'null', 1798254670052, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '{"way":"Late","team":"blue"}', 1798254088823, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '{"way":"Late","team":"blue"}', 1798254670057, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '{"way":"Queue","team":"blue"}', 1798254088837, 1)
+INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '{"way":"Queue","team":"blue"}', 1798254670080, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 1, 'Try', 'null', 1798254088843, 1)
+INSERT INTO sluice.sluice_step VALUES (22, 1, 'Try', 'null', 1798254670087, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (23, 1, 'Sign', 'null', 1798254088860, 1)
+INSERT INTO sluice.sluice_step VALUES (23, 1, 'Sign', 'null', 1798254670111, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 1, 'Late', 'null', 1798254088860, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 1, 'Late', 'null', 1798254670112, 1)
 --
 INSERT INTO sluice.sluice_tag VALUES ('customer', '"Charge"', 1)
 --

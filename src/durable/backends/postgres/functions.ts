@@ -408,9 +408,11 @@ const write = `create or replace function sluice_write(writer integer, given jso
         select run, part.* from unnest(changes),
           jsonb_to_recordset(parts) as part (seq integer, n integer, state text, kind text, name text, value text, undo boolean, life text)
         on conflict do nothing;
-      delete from sluice_part as part using unnest(changes) as change,
-          jsonb_to_recordset(settled) as gone (seq integer, n integer)
-        where part.run = change.run and part.seq = gone.seq and part.n = gone.n;
+      -- Parts and messages are found one by one. For a join, a server may read all that a run has.
+      delete from sluice_part where ctid = any (array(
+        select part.ctid from unnest(changes) as change, jsonb_to_recordset(settled) as gone (seq integer, n integer)
+        cross join lateral (select ctid from sluice_part where run = change.run and seq = gone.seq and n = gone.n limit 1) as part
+      ));
       -- A visit that gets on with its parts is not what its processes have died of.
       update sluice_run set recoveries = 0 where recoveries > 0 and n = any (array(
         select run from unnest(changes) where jsonb_array_length(parts) > 0 or jsonb_array_length(settled) > 0
@@ -418,8 +420,10 @@ const write = `create or replace function sluice_write(writer integer, given jso
       update sluice_run set needs = 2 where needs < 2 and n = any (array(
         select run from unnest(changes) where parts @> '[{"kind": "over"}]'
       ));
-      update sluice_message as message set taken = true from unnest(changes) as change
-        where message.n = any (change.taken) and message.run = change.run;
+      update sluice_message set taken = true where n = any (array(
+        select given.n from unnest(changes) as change, unnest(change.taken) as given (n)
+        cross join lateral (select run from sluice_message where n = given.n limit 1) as message where message.run = change.run
+      ));
 
       update sluice_run as run set
           seq = run.seq + (change.place is not null)::integer,
