@@ -232,12 +232,7 @@ export const get = <D extends AnyDefinition>(
   definition: D & HasGraph,
   id: string
 ): Effect.Effect<Run<D>, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
-  using(definition, (client) =>
-    Effect.map(
-      Effect.flatMap(client.find(id), (run) => client.view<D>([run])),
-      ([run]) => run!
-    )
-  )
+  using(definition, (client) => client.get<D>(id))
 
 /**
  * Lists runs, the newest first, one page at a time. Fails with `RunNotFound` if there is no run with the id `after`.

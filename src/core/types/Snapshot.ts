@@ -50,6 +50,15 @@ export interface RunData<D extends AnyDefinition> extends AnyRun<D> {
   readonly events: KeptEvents<D>
   /** The store as it was last written. A key without a value is missing. */
   readonly store: StoreValues<D>
+  /** Signals that the run could not read, the oldest first. Absent if there are none, and in lists. */
+  readonly setAside?: ReadonlyArray<{
+    readonly signal: string
+    /** Time at which the signal was sent. */
+    readonly at: DateTime.Utc
+    readonly reason: string
+    /** The payload as JSON; `"<redacted>"` if its schema has `Redacted` values, or no codec of the journal can read it. */
+    readonly payload: unknown
+  }>
 }
 
 /** A run without an outcome: it has not ended yet, or it has failed or was cancelled. */

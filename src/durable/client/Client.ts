@@ -2,6 +2,7 @@
  * Operations on the durable runs of a workflow, for any process with their journal: start, read, send, and wait for the end. A process that
  * also executes runs has a worker. The worker answers without the journal where it can.
  */
+
 import {
   Array,
   Cause,
@@ -30,7 +31,7 @@ import type { CallOptions } from "../../core/graph/Spec.ts"
 import type { RunOptions } from "../../core/types/RunOptions.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import { cellOf, Operator } from "../encoding/actions.ts"
-import { type Codecs, codecsOf } from "../encoding/codecs.ts"
+import { type Codecs, codecsOf, textCodec } from "../encoding/codecs.ts"
 import { writeSpan } from "../encoding/startSpan.ts"
 import { InboxFull, PayloadTooLarge } from "../journal/durableErrors.ts"
 import {
@@ -55,6 +56,7 @@ import { isCompensationFailed } from "../worker/nextStatus.ts"
 import type { Worker } from "../worker/Worker.ts"
 import type { Run, RunFilter } from "./DurableRun.ts"
 import { wasStartedWith } from "./repeatedStart.ts"
+import { showSetAside } from "./signalsSetAside.ts"
 import { TypedRuns } from "./TypedRuns.ts"
 import { whyStill } from "./whyStalled.ts"
 
@@ -271,6 +273,23 @@ export class Client {
     )
   }
 
+  /** Reads one run as programs receive it, with the signals that it has set aside. */
+  get<D extends AnyDefinition>(
+    id: string,
+    describe?: (cause: Cause.Cause<unknown>) => string
+  ): Effect.Effect<Run<D>, JournalUnavailable | RunNotFound> {
+    return Effect.flatMap(this.find(id), (loaded) =>
+      Effect.zipWith(
+        this.view<D>([loaded], describe),
+        showSetAside(this.journal, this.graph, loaded),
+        ([run], aside) => ({
+          ...run!,
+          ...aside
+        })
+      )
+    )
+  }
+
   /** Lists the runs that match a filter, the newest first. */
   list({
     after,
@@ -396,6 +415,8 @@ export class Client {
       const signal = { name, payload: codecs.signal(name).encode(payload), at }
       yield* this.checkSize(signal.payload, { runId: id, kind: "signal", state: "", target: name })
       const declared = graph.signals.find((signal) => signal.name === name)!
+      // A schema may write a value that it cannot read. The run would set that signal aside.
+      textCodec(declared.payload).decode(signal.payload)
       const operator = yield* Operator
       const by = operator === undefined ? undefined : JSON.stringify(operator)
       const message = { ...signal, kind: isFleeting(declared) ? "ask" : "signal", id: messageId, by } as const

@@ -172,4 +172,4 @@ export type Reached<D extends AnyDefinition, N extends StateName<D>> = {
 }[N]
 
 /** Work that a run has completed, and that is undone if the run fails. */
-export type CompletedStep = Pick<Part, "seq" | "state" | "kind" | "name">
+export type CompletedStep = Pick<Part, "seq" | "state" | "name"> & { readonly kind: Exclude<Part["kind"], "aside"> }

@@ -113,7 +113,7 @@ export interface PartKey {
 export interface Part extends PartKey {
   /** State that the part belongs to. */
   readonly state: string
-  readonly kind: "target" | "branch" | "item" | "run" | "unfinished" | "reply" | "over"
+  readonly kind: "target" | "branch" | "item" | "run" | "unfinished" | "reply" | "over" | "aside"
   /**
    * Name of the target, of the branch or of the item. For a callee, its id. For a reply, the number of its message. Empty for the work of a
    * whole state. In runs of format 1, an item is a `branch`, and its name is its index.
@@ -130,9 +130,9 @@ export interface Part extends PartKey {
   readonly undo: boolean
 }
 
-/** Part that may have to be undone. Replies and the part `over` never have to. */
+/** Part that may have to be undone. Replies, the part `over` and signals that are set aside never have to. */
 export interface Step extends Part {
-  readonly kind: Exclude<Part["kind"], "reply" | "over">
+  readonly kind: Exclude<Part["kind"], "reply" | "over" | "aside">
 }
 
 /**
@@ -353,7 +353,7 @@ export interface Journal {
    * has ended or died are due.
    *
    * `changed` is called when another process has written something, or when this process is an owner again. If the other process has
-   * blocked a run, `changed` receives its key. `lost` is called when the other processes have declared this process dead. They continue
+   * blocked a run, or has set a signal aside while this one is an owner, `changed` receives its key. `lost` is called when the other processes have declared this process dead. They continue
    * all runs that it owned.
    */
   readonly own: (
@@ -538,6 +538,17 @@ export interface Journal {
 
   /** Parts and signals of a run so far. A journal without this method keeps only what is needed to continue runs. */
   readonly past?: (run: number) => Effect.Effect<Past, JournalUnavailable>
+
+  /** Access to signals that are set aside. A journal without it stores their parts, but neither shows them nor gives them back. */
+  readonly aside?: {
+    /** Returns the parts of a run of the kind `aside`, in the order of their keys. */
+    readonly parts: (run: number) => Effect.Effect<ReadonlyArray<Part>, JournalUnavailable>
+    /**
+     * Deletes the parts of these signals, and puts the messages back at their former places in the inbox. It leaves out a signal that is not
+     * set aside any more. If the run waits for one of them, it is due.
+     */
+    readonly giveBack: (run: number, signals: ReadonlyArray<Message>) => Effect.Effect<void, JournalUnavailable>
+  }
 }
 
 /** Journal that stores the runs of a program. `sluice/durable/sqlite`, `sluice/durable/postgres` and `sluice/durable/memory` provide it. */

@@ -73,6 +73,7 @@ export const isEncoded = (text: string): boolean => text.startsWith(mark)
 export const encoded = (journal: Journal, codecs: Codecs): Journal => {
   const all = Array.ensure(codecs)
   const [present] = all
+  const { aside } = journal
   const prefix = present!.key === undefined ? mark : `${mark}${present!.key}:`
   // A text that could not be decoded is written back unchanged.
   const write = (text: string): string => (isEncoded(text) ? text : prefix + present!.encode(text))
@@ -157,6 +158,18 @@ export const encoded = (journal: Journal, codecs: Codecs): Journal => {
           parts: parts.map(readPart),
           signals: signals.map(readMessage)
         }))
+    }),
+    ...(aside && {
+      aside: {
+        parts: (run) => Effect.map(aside.parts(run), each(readPart<Part>)),
+        giveBack: (run, signals) =>
+          calledOnce(() =>
+            aside.giveBack(
+              run,
+              signals.map((signal) => ({ ...signal, payload: write(signal.payload) }))
+            )
+          )
+      }
     }),
     toUndo: (...given) => Effect.map(journal.toUndo(...given), each(readPart<Step>)),
     cellsAt: (run, seq) => Effect.map(journal.cellsAt(run, seq), Record.map(read))

@@ -18,6 +18,9 @@ export const separateCell = "migrated store"
  */
 export const finalCell = "final visit"
 
+/** Entry that a run has if a signal to it was set aside. Its value changes with each such signal. */
+export const setAsideCell = "signals set aside"
+
 /** Entry with the last payload of a kept event. */
 export const eventCell = (name: string): string => `event ${name}`
 
@@ -44,6 +47,9 @@ export const handlersName = (workflow: string): string => `handlers of ${workflo
 
 /** Name of the note with the searches for runs that wait for signals of older versions. */
 export const removedSignalsName = (workflow: string): string => `removed signals of ${workflow}`
+
+/** Name of the note that a workflow has if a signal to one of its runs was set aside. */
+export const setAsideName = (workflow: string): string => `signals set aside of ${workflow}`
 
 /** Name of the note with the state of a scheduler's job. */
 export const jobName = (scheduler: string, id: string): string => `entry ${id} of scheduler ${scheduler}`

@@ -10,8 +10,8 @@ export const repliesPerSeq = 2 ** 31
 /** Smallest `seq` of a reply. It is above the numbers of all visits, and leaves room for each safe integer as the number of a message. */
 export const firstReplySeq = 2 ** 31 - 2 ** 23
 
-/** Key behind all parts of visits, and before all replies. */
-export const afterVisits: PartKey = { seq: firstReplySeq, n: 0 }
+/** Key behind all parts of visits, and before all signals that are set aside and all replies. */
+export const afterVisits: PartKey = { seq: firstReplySeq - 2 ** 23, n: 0 }
 
 /** Returns a part as it is stored. A reply has the number of its visit as its `life`, so that it is deleted with that visit. */
 export const stored = (part: Part): Part => {

@@ -24,6 +24,7 @@ export class Migrations {
   /** Migrations by the version from which they lead. */
   private readonly steps: ReadonlyMap<number, VersionStep>
   private readonly signals: ReadonlySet<string>
+  private readonly olderSignals: ReadonlySet<string>
   private readonly places: ReadonlySet<string>
   private readonly codecs: Codecs
 
@@ -31,6 +32,7 @@ export class Migrations {
     this.steps = new Map(migrations.map((migration) => [migration.from.version, new VersionStep(migration)]))
     this.versions = [graph.version, ...[...this.steps.keys()].sort((a, b) => b - a)]
     this.signals = new Set(graph.signals.map(({ name }) => name))
+    this.olderSignals = new Set(migrations.flatMap(({ from }) => from.signals.map(({ name }) => name)))
     this.places = new Set(graph.places.map(({ name }) => name))
     this.codecs = codecs
   }
@@ -90,7 +92,7 @@ export class Migrations {
   message(message: Message): Message | undefined {
     const { kind, name, payload } = message
     if ((kind !== "signal" && kind !== "ask") || this.steps.size === 0) return message
-    if (!this.signals.has(name)) return undefined
+    if (!this.signals.has(name)) return this.olderSignals.has(name) ? undefined : message
     const readings = this.versions.map((version) => Result.try(() => this.signal(version, name, payload)))
     const text = Option.getOrElse(Array.head(Array.getSuccesses(readings)), () => payload)
     return text === payload ? message : { ...message, payload: text }

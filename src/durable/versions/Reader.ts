@@ -52,9 +52,7 @@ export class Reader {
     return Result.try({
       try: () => {
         const run = this.migrations.run(loaded)
-        const { inbox, input, visit } = run
-        // The signals are decoded again when the run takes them.
-        for (const { kind, name, payload } of inbox) if (kind === "signal") codecs.signal(name).decode(payload)
+        const { input, visit } = run
         if (run.parts.length > 0) {
           // A branch whose value does not fit would fail the run.
           const { work } = graph.places.find(({ name }) => name === visit.place) ?? {}
@@ -69,7 +67,19 @@ export class Reader {
           input: given === undefined ? codecs.payload(graph.start).decode(input) : given.input
         }
       },
-      catch: (error) => messageOf(error) ?? errorLine(error)
+      catch: describe
     })
   }
+
+  /** Returns the reason why a run could not take one of the signals in its inbox; `undefined` if it can read all of them. */
+  problemOfSignals({ inbox }: LoadedRun): string | undefined {
+    try {
+      for (const { kind, name, payload } of inbox) if (kind === "signal") this.codecs.signal(name).decode(payload)
+      return undefined
+    } catch (error) {
+      return describe(error)
+    }
+  }
 }
+
+const describe = (error: unknown): string => messageOf(error) ?? errorLine(error)

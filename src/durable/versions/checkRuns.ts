@@ -1,5 +1,5 @@
-/** Check before a deploy: it finds the runs in flight that new code could not continue. */
-import { Array, Effect, Option, Result } from "effect"
+/** Check before a deploy: it finds the runs in flight that new code could not continue, or whose signals it could not read. */
+import { Array, Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../core/base/status.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
@@ -46,7 +46,8 @@ export const checkRuns = (
       const own = readers.filter(({ workflow }) => workflow === run.workflow)
       const reader = own.find(({ versions }) => versions.includes(run.version)) ?? own[0]
       if (reader === undefined) return `the module exports no workflow '${run.workflow}'`
-      return Option.getOrUndefined(Result.getFailure(reader.read(run)))
+      const read = reader.read(run)
+      return Result.isFailure(read) ? read.failure : reader.problemOfSignals(read.success.run)
     }
     const stranded: Array<Stranded> = []
     let inFlight = 0

@@ -11,6 +11,7 @@ import type { PayloadSchema } from "../../core/types/Place.ts"
 import { hasRedacted } from "../encoding/redaction.ts"
 import type { Journal } from "../journal/Journal.ts"
 import { fingerprintName } from "../journal/names.ts"
+import { type Outline, outlineOf } from "./knownCodecs.ts"
 
 /** A definition without its types. Each schema is the JSON Schema of the stored data. */
 export interface Fingerprint {
@@ -28,8 +29,12 @@ export interface Fingerprint {
     /** Present if the place is final. Stored runs fit the place with and without it. */
     readonly final?: true
   }>
-  /** A signal has the properties `reply` and `early` only if the definition has them. */
-  readonly signals: Schemas<{ readonly reply?: { readonly redacted: boolean }; readonly early?: "keep" | "drop" }>
+  /** A signal has the properties `reply` and `early` only if the definition has them, and `codecs` only if it has known ones. */
+  readonly signals: Schemas<{
+    readonly reply?: { readonly redacted: boolean }
+    readonly early?: "keep" | "drop"
+    readonly codecs?: Outline | undefined
+  }>
   readonly cells: Schemas<{ readonly redacted?: boolean }>
   /** Events that runs keep; absent if there are none. */
   readonly events?: Readonly<Record<string, { readonly redacted: boolean }>>
@@ -84,7 +89,8 @@ export const fingerprint = ({
       {
         schema: jsonSchema(payload),
         ...(reply === undefined ? {} : { reply: { redacted: hasRedacted(reply) } }),
-        ...(early && { early })
+        ...(early && { early }),
+        ...codecsIn(payload)
       }
     ])
   ),
@@ -97,6 +103,12 @@ export const fingerprint = ({
   tags: Object.fromEntries(tags.map(({ name, schema }) => [name, { schema: jsonSchema(schema) }])),
   failure: failure === undefined ? null : jsonSchema(failure)
 })
+
+const codecsIn = (payload: PayloadSchema): { readonly codecs?: Outline } => {
+  // A payload without a schema was rejected before, because it cannot be stored.
+  const codecs = outlineOf(payload as Schema.Top)
+  return codecs === undefined ? {} : { codecs }
+}
 
 /** Known JSON Schemas. Many payloads have the same schema, and every Layer needs it. */
 const known = new WeakMap<PayloadSchema, unknown>()

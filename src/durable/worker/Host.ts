@@ -1,4 +1,5 @@
 /** The parts of a worker that the execution of one run needs. */
+
 import type { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Hooks } from "../../core/engine/model.ts"
@@ -6,6 +7,7 @@ import type { Watch } from "../../core/engine/watch/Observation.ts"
 import type { Change, Committed, Journal, Message } from "../journal/Journal.ts"
 import type { EventWriter } from "./EventWriter.ts"
 import type { WorkerOptions } from "./options.ts"
+import type { UnreadableSignals } from "./UnreadableSignals.ts"
 import type { WorkflowCode } from "./WorkflowCode.ts"
 
 export interface Host {
@@ -35,8 +37,11 @@ export interface Host {
   inboxOf(run: number): Effect.Effect<ReadonlyArray<Message>>
   /** Writes that a run does not take a signal. */
   refuse(run: { readonly key: number; readonly seq: number }, message: number): void
-  /** Keys of the runs that are loaded with all their signals next time. The signal for which they wait is not among the first ones. */
-  readonly intake: { readonly whole: Set<number> }
+  readonly intake: {
+    /** Keys of the runs that are loaded with all their signals next time. The signal for which they wait is not among the first ones. */
+    readonly whole: Set<number>
+    readonly unreadable: UnreadableSignals
+  }
   /** Lets another run execute while one only waits. */
   whileIdle<A, E>(run: number, waiting: Effect.Effect<A, E>): Effect.Effect<A, E>
 }

@@ -7,6 +7,7 @@ import type { Received } from "../../core/engine/run/mailbox.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
 import type { Happening } from "../../core/engine/run/Taker.ts"
 import { cellOfMessage } from "../encoding/actions.ts"
+import { textCodec } from "../encoding/codecs.ts"
 import type { RunEncoder } from "../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
 import type { Change, Message, Part } from "../journal/Journal.ts"
@@ -19,6 +20,7 @@ import type { VisitParts } from "./VisitParts.ts"
 /** The execution that receives the messages. */
 interface Recipient {
   readonly key: number
+  readonly seq: number
   readonly run: Run
   readonly cells: StoreBuffer
   readonly parts: VisitParts
@@ -89,19 +91,30 @@ export class Inbox implements JournalInbox {
     return true
   }
 
-  private receiveSignal({ at, kind, n, name, payload }: Message): boolean {
-    const { hooks, signals } = this.owner.run
-    const read = Result.try(() => this.host.code.codecs.signal(name).decode(payload))
-    // Other code has sent a signal that this code cannot read. The run is blocked for that reason when it is taken next. A sender that
-    // waits for a reply gets none.
-    if (kind === "signal" && Result.isFailure(read)) return true
-    const signal = { name, payload: Result.getOrUndefined(read), number: n, at }
-    const isWanted = Result.isSuccess(read) && (kind === "signal" || signals.keeps(name))
-    if (isWanted) {
+  private receiveSignal(message: Message): boolean {
+    const { at, kind, n, name, payload } = message
+    const { host, owner } = this
+    const { hooks, signals } = owner.run
+    const declared = host.code.graph.signals.find((signal) => signal.name === name)
+    // A signal that this code does not know stays in the inbox for newer code. The run does not wait for it, so it wakes nothing.
+    if (declared === undefined && kind === "signal") return true
+    const isWanted = declared !== undefined && (kind === "signal" || signals.keeps(name))
+    const read = isWanted ? Result.try(() => textCodec(declared.payload).decode(payload)) : undefined
+    const signal = { name, payload: read && Result.getOrUndefined(read), number: n, at }
+    if (declared === undefined || read === undefined) {
+      this.settle(signal, Option.none(), undefined)
+      return false
+    }
+    if (Result.isSuccess(read)) {
       signals.mailbox.putBack(signal)
       hooks?.signalled(name, signal.payload)
-    } else this.settle(signal, Option.none(), undefined)
-    return isWanted
+    } else if (declared.reply === undefined) host.intake.unreadable.setAside(owner, message, declared, read.failure)
+    else {
+      // The sender of a request gets `NotWaiting`, so no later code may take it.
+      this.settle(signal, Option.none(), undefined)
+      host.refuse(owner, n)
+    }
+    return true
   }
 
   /** Whether the journal may have signals that a state needs, and that the run has not received here. */

@@ -1,4 +1,5 @@
 /** Intake of one worker: it brings new and due runs into the process, and gives back those that may not execute. */
+
 import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { cellOfMessage } from "../encoding/actions.ts"
@@ -14,6 +15,7 @@ import type { PoisonRuns } from "./PoisonRuns.ts"
 import type { Admitted, Taker } from "./Poller.ts"
 import { terminateCallees } from "./stepsToUndo.ts"
 import type { Transfers } from "./Transfers.ts"
+import { type SignalReader, UnreadableSignals } from "./UnreadableSignals.ts"
 
 /** Largest number of reasons for blocked runs that a process logs. One change of the code may block all runs. */
 const mostReasons = 20
@@ -22,7 +24,7 @@ const mostReasons = 20
 const pause = 2000
 
 /** The worker that executes the runs. */
-interface Executor extends Host {
+interface Executor extends Host, Pick<SignalReader, "active"> {
   readonly transfers: Transfers
   /** Whether this process may execute runs now. */
   readonly isOwner: boolean
@@ -46,12 +48,14 @@ export class Intake implements Taker {
   readonly versions: ReadonlyArray<number>
   /** Keys of the runs that need all their signals when they are taken next. */
   readonly whole = new Set<number>()
+  readonly unreadable: UnreadableSignals
   /** Reasons for blocked runs that this process has logged. */
   private readonly blockedFor = new Set<string>()
 
   constructor(worker: Executor, workers: Neighbours) {
     this.worker = worker
     this.workers = workers
+    this.unreadable = new UnreadableSignals(worker)
     this.workflow = worker.code.graph.name
     this.versions = worker.code.migrations.versions
   }
@@ -121,14 +125,15 @@ export class Intake implements Taker {
       const standing = unblocked(run, this.now())
       if (yield* this.worker.journal.revise({ run: key, seq: run.visit.seq, standing }, ["blocked"])) this.worker.wake()
     })
-    return this.waitFor(unblocking)
+    return this.waitFor(Effect.andThen(this.unreadable.checkKey(key), unblocking))
   }
 
   /** Continues a run that this process has taken, if the present code can. */
   private begin(loaded: LoadedRun, given?: DecodedRun, isWhole = false): void {
-    const admission: Admission = this.whole.delete(loaded.key)
-      ? { _tag: "LoadSignals" }
-      : decide(this.worker, loaded, this.now(), given, isWhole)
+    const admission: Admission =
+      this.whole.delete(loaded.key) || this.unreadable.areUnchecked(loaded)
+        ? { _tag: "LoadSignals" }
+        : decide(this.worker, loaded, this.now(), given, isWhole)
     if (admission._tag === "Execute") this.execute(admission.read, admission.migrated)
     else if (admission._tag === "Queue") this.queue(loaded)
     else if (admission._tag === "Delay") this.delay(loaded, admission.until)
@@ -171,11 +176,11 @@ export class Intake implements Taker {
     this.worker.fork(this.transfer(begun))
   }
 
-  /** Continues a run as soon as all its signals are loaded. */
+  /** Continues a run as soon as all its signals are loaded, with those that other code has set aside. */
   private beginWhole(loaded: LoadedRun): void {
-    const read = Effect.map(this.waitFor(this.worker.journal.inbox([loaded.key])), (inbox) =>
-      this.begin({ ...loaded, inbox }, undefined, true)
-    )
+    const checking = this.unreadable.areUnchecked(loaded) ? this.unreadable.check(loaded) : Effect.void
+    const reading = Effect.andThen(checking, () => this.worker.journal.inbox([loaded.key]))
+    const read = Effect.map(this.waitFor(reading), (inbox) => this.begin({ ...loaded, inbox }, undefined, true))
     this.worker.fork(this.transfer(read))
   }
 

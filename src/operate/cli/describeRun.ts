@@ -1,8 +1,10 @@
 /** Durable runs as text and as JSON. */
+
 import { Array, Cause, DateTime, Effect, Order, Predicate, Result } from "effect"
 import { causeLine, messageOf, nameOf } from "../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { visible } from "../../core/base/visible.ts"
+import type { ShownAside } from "../../durable/client/signalsSetAside.ts"
 import type { WhyStill } from "../../durable/client/whyStalled.ts"
 import { describeAction, type OperatorAction, withoutActions } from "../../durable/encoding/actions.ts"
 import { causeCodec, eventIn } from "../../durable/encoding/codecs.ts"
@@ -115,6 +117,12 @@ const byName = Order.mapInput(Order.String, ([name]: readonly [string, string]) 
 export const dataLines = ({ events, store }: ShownData): ReadonlyArray<string> =>
   Object.entries({ event: events, store }).flatMap(([kind, values]) =>
     Object.entries(values).map(([name, value]) => `  ${kind} ${visible(name)}  ${valueText(value)}`)
+  )
+
+export const asideLines = ({ setAside = [] }: ShownAside): ReadonlyArray<string> =>
+  setAside.map(
+    ({ at, payload, reason, signal }) =>
+      `  ${DateTime.formatIso(at)}  signal ${visible(signal)} set aside  ${valueText(payload)}  ${visible(reason)}`
   )
 
 const valueText = (value: unknown): string => (value === hidden ? hidden : visible(JSON.stringify(value)))

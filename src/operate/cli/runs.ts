@@ -1,4 +1,5 @@
 /** `sluice runs`: shows and manages durable runs. Before a deploy, it finds the runs that new code could not continue. */
+
 import { Array, Config, Console, Effect, Option, Record, Redacted, Result, Stream } from "effect"
 import { Argument, Command, Flag } from "effect/cli"
 import type { RunNotFound } from "../../core/base/Errors.ts"
@@ -11,6 +12,7 @@ import { makeRunId } from "../../core/engine/run/runId.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { Client } from "../../durable/client/Client.ts"
 import * as operations from "../../durable/client/operations.ts"
+import { showSetAside } from "../../durable/client/signalsSetAside.ts"
 import { whyStill } from "../../durable/client/whyStalled.ts"
 import { actionsOf, Operator } from "../../durable/encoding/actions.ts"
 import { type Codecs, codecsOf, textCodec } from "../../durable/encoding/codecs.ts"
@@ -18,7 +20,7 @@ import { hidden } from "../../durable/encoding/redaction.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import { checkRuns, type Stranded } from "../../durable/versions/checkRuns.ts"
 import { heardByWorkers } from "../../durable/worker/maintenance/waking.ts"
-import { actionLine, dataLines, readData, runJson, runLine, visitLine, visitReader } from "./describeRun.ts"
+import { actionLine, asideLines, dataLines, readData, runJson, runLine, visitLine, visitReader } from "./describeRun.ts"
 import { type Located, locate, place, readUrl, workflow } from "./journal.ts"
 import { source } from "./loadModule.ts"
 import { choose, findIn } from "./moduleExports.ts"
@@ -107,10 +109,17 @@ const show = Command.make(
     const why = (yield* refusing(whyStill(journal, [run])))(run)
     const data = yield* refusing(readData(journal, run))
     const actions = yield* refusing(actionsOf(journal, run))
+    const aside = yield* refusing(showSetAside(journal, client.graph, run))
     yield* Console.log(
       json
-        ? JSON.stringify({ ...runJson(run, why), ...data, path, actions }, null, 2)
-        : [runLine(run, why), ...path.map(visitLine), ...dataLines(data), ...actions.map(actionLine)].join("\n")
+        ? JSON.stringify({ ...runJson(run, why), ...data, ...aside, path, actions }, null, 2)
+        : [
+            runLine(run, why),
+            ...path.map(visitLine),
+            ...dataLines(data),
+            ...asideLines(aside),
+            ...actions.map(actionLine)
+          ].join("\n")
     )
   }, userErrors)
 ).pipe(Command.withDescription("Shows the status of a run, what it waits for, its path and its data"))

@@ -2,6 +2,7 @@
  * Definitions of workflows as their journal has stored them, for use without their code. They contain the states and exits, and say which
  * payloads may be shown.
  */
+
 import {
   Array,
   Effect,
@@ -9,6 +10,7 @@ import {
   Order,
   Predicate,
   Record,
+  Result,
   Schema,
   SchemaAST,
   SchemaRepresentation,
@@ -19,6 +21,7 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import type { TagSchema } from "../../core/types/Place.ts"
 import type { Journal } from "../../durable/journal/Journal.ts"
 import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
+import { type Outline, schemaOfOutline } from "../../durable/versions/knownCodecs.ts"
 import { inWords } from "./describeRun.ts"
 
 /** Number of runs that are read, the newest first. They are needed because a journal has no list of its workflows. */
@@ -64,9 +67,9 @@ const graphOf = ({ cells, events = {}, name, places, signals, start, tags, versi
     ...(final && { final })
   })),
   fallback: [],
-  signals: Object.entries(signals).map(([name, { early, reply, schema }]) => ({
+  signals: Object.entries(signals).map(([name, { codecs, early, reply, schema }]) => ({
     name,
-    payload: readSchema(schema),
+    payload: codecs === undefined ? readSchema(schema) : withCodecs(readSchema(schema), codecs),
     ...(reply === undefined ? {} : { reply: shownJson(reply.redacted) }),
     ...(early && { early })
   })),
@@ -95,6 +98,15 @@ const readSchema = (stored: unknown): Schema.Top => {
   } catch {
     return Schema.Json
   }
+}
+
+/** Returns a schema that also rejects JSON which the codecs of Effect in a payload cannot read. It leaves the JSON as it is. */
+const withCodecs = (schema: Schema.Top, outline: Outline): Schema.Top => {
+  // The known codecs need no services.
+  const read = Schema.decodeUnknownResult(schemaOfOutline(outline) as Schema.Codec<unknown>, { errors: "all" })
+  return schema.check(
+    Schema.makeFilter((json) => Result.match(read(json), { onSuccess: () => true, onFailure: ({ issue }) => issue }))
+  )
 }
 
 /**

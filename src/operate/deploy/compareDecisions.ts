@@ -1,9 +1,11 @@
 /** Comparison of past decisions of runs with those of the present code. */
+
 import { Array, Effect, Record } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { endedStatuses } from "../../core/base/status.ts"
 import { codecsOf } from "../../durable/encoding/codecs.ts"
 import type { Journal, LoadedRun, Past } from "../../durable/journal/Journal.ts"
+import { readSetAside } from "../../durable/journal/setAside.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
 import { Decider, type Deciding } from "./Decider.ts"
 
@@ -64,8 +66,14 @@ export const waysOf = (
 ): ReadonlyArray<Array.NonEmptyReadonlyArray<Difference>> =>
   Object.values(Array.groupBy(differences, ({ is, state, was }) => JSON.stringify([state, was, is])))
 
+/** Reads the past of a run. The messages of signals that are set aside count as taken, but no function has received them. */
 export const pastOf = (journal: Journal, run: LoadedRun): Effect.Effect<Past, JournalUnavailable> =>
-  journal.past?.(run.key) ?? Effect.succeed({ parts: [], signals: [] })
+  journal.past === undefined
+    ? Effect.succeed({ parts: [], signals: [] })
+    : Effect.zipWith(journal.past(run.key), readSetAside(journal, run), ({ parts, signals }, aside) => {
+        const unread = new Set(aside.map(({ message }) => message.n))
+        return { parts, signals: signals.filter(({ n }) => !unread.has(n)) }
+      })
 
 class Comparison {
   readonly asked = new Map<string, number>()

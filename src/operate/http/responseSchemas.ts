@@ -39,7 +39,11 @@ const runFields = (graph: Graph, where: Schema.Struct.Fields) => ({
 export const runOf = (graph: Graph): Schema.Top => {
   const { name: workflow, places, start } = graph
   const input = shownPayloadOf(graph, start)
-  const data = dataFields(graph)
+  const signal = Schema.Struct({ signal: Schema.String, at: Time, reason: Schema.String, payload: Schema.Json })
+  const data = {
+    ...dataFields(graph),
+    setAside: Schema.optionalKey(Schema.Array(named(`${workflow}SignalSetAside`, signal)))
+  }
   const run = (name: string, where: Schema.Struct.Fields) =>
     named(`${workflow}${name}`, Schema.Struct(runFields(graph, { ...where, ...data })))
   const runsAt = ({ kind, name }: GraphPlace) => {

@@ -23,6 +23,9 @@ const mostVisits = 100
 /** Number of operator actions shown, the last ones. */
 const mostActions = 20
 
+/** Number of signals shown that are set aside, the last ones. */
+const mostSetAside = 20
+
 /** Returns the view of a run. `refused` is a form that was rejected. */
 export const runView = (site: Site, workflow: Shown, id: string, refused?: Filled): Asking<View> =>
   Effect.gen(function* () {
@@ -88,10 +91,11 @@ const drawStanding = (workflow: Shown, run: Run<AnyDefinition>, now: number): Ht
   return html`<p id="standing" data-live>${parts}</p>`
 }
 
-/** Returns the stored events of a run and its store: each name with its value as JSON, without `Redacted` values. */
-const dataOf = ({ graph }: Shown, { events, store }: Run<AnyDefinition>) => ({
+/** Returns the stored events of a run and its store: each name with its value as JSON, without `Redacted` values. Adds the signals set aside. */
+const dataOf = ({ graph }: Shown, { events, setAside = [], store }: Run<AnyDefinition>) => ({
   events: textsOf(events, eventWriter(graph)),
-  store: textsOf(store, storeWriter(graph))
+  store: textsOf(store, storeWriter(graph)),
+  setAside: setAside.slice(-mostSetAside)
 })
 
 const textsOf = (values: Readonly<Record<string, unknown>>, write: (name: string, value: unknown) => string) =>
@@ -107,7 +111,7 @@ const drawFacts = (
 ): Html => {
   const { graph } = workflow
   const tags = tagsOf(run)
-  const { events, store } = dataOf(workflow, run)
+  const { events, setAside, store } = dataOf(workflow, run)
   const drawValue = ([name, text]: readonly [string, string]) => html`<b>${name}</b> ${short(text)}`
   const facts: ReadonlyArray<readonly [name: string, said: ReadonlyArray<Content>]> = [
     ["Started", [moment(run.startedAt)]],
@@ -115,6 +119,13 @@ const drawFacts = (
     ["Tags", tags === undefined ? [] : [tags]],
     ["Events", events.map(drawValue)],
     ["Store", store.map(drawValue)],
+    [
+      "Signals set aside",
+      setAside.map(
+        ({ at, payload, reason, signal }) =>
+          html`<b>${signal}</b> ${short(JSON.stringify(payload))} ${ago(at, now)}: ${reason}`
+      )
+    ],
     ["Undone", undone.filter(({ isUndone }) => isUndone).map(({ state }) => state)],
     ["Operators", actions.map((action) => html`${describeAction(action)} ${ago(action.at, now)}`)],
     ["Called by", callers],

@@ -47,6 +47,8 @@ interface Change {
   readonly cases?: object
   /** What is wrong with runs that it finds under its own version. */
   readonly problems?: { readonly [S in Stand]?: string }
+  /** Status of the run with a signal that the table cannot read. The signal does not block it. */
+  readonly withoutSignal?: Durable.RunStatus
 }
 
 const both = (problem: string) => ({ "waits for a signal": problem, "has a signal": problem })
@@ -83,10 +85,12 @@ const changes: Readonly<Record<string, Change>> = {
   "an exit is added": { table: { exits: ["Done", "Refused"] } },
   "a signal is gone": {
     table: { signals: {} },
+    withoutSignal: "done",
     problems: { "has a signal": "'Approval' is not declared" }
   },
   "a signal has another payload": {
     table: { signals: { Approval: Schema.Struct({ by: Schema.String }) } },
+    withoutSignal: "waiting",
     cases: { signals: { Approval: ({ payload }: { readonly payload: string }) => ({ by: payload }) } },
     problems: {
       "has a signal": "The stored value of 'Approval' does not match its schema: SchemaError: Expected object"
@@ -94,6 +98,7 @@ const changes: Readonly<Record<string, Change>> = {
   },
   "a signal has another name": {
     table: { signals: { Consent: Schema.String } },
+    withoutSignal: "waiting",
     problems: { "has a signal": "'Approval' is not declared" }
   },
   "a cell has another value": {
@@ -224,12 +229,12 @@ const deploy = (table: Table, version: number, cases: object | undefined, isCanc
 
 const done = Object.fromEntries(stands.map((stand) => [stand, "done"]))
 
-describe.each(Object.entries(changes))("when %s", (_, { cases = {}, problems = {}, table }) => {
+describe.each(Object.entries(changes))("when %s", (_, { cases = {}, problems = {}, table, withoutSignal }) => {
   it.effect("under the same version, runs go on that fit, and others are blocked until code comes that they fit", () =>
     Effect.gen(function* () {
       const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)
       expect(said).toEqual(problems)
-      expect(after).toEqual({ ...done, ...problems })
+      expect(after).toEqual({ ...done, ...problems, ...(withoutSignal && { "has a signal": withoutSignal }) })
       expect(atLast).toEqual(done)
     })
   )

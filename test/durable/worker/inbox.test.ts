@@ -90,7 +90,7 @@ it.effect("a state that drops what came too early drops all of it", () => {
   })
 })
 
-it.effect("a run is blocked as soon as it waits for one that cannot be read", () => {
+it.effect("a run sets one aside that cannot be read, as soon as it waits for it", () => {
   class Changed extends Workflow.define("Tally")
     .signal("Go", Schema.Struct({ by: Schema.String }))
     .signal("Add", Schema.Int)
@@ -110,8 +110,8 @@ it.effect("a run is blocked as soon as it waits for one that cannot be read", ()
     expect(stranded).toMatchObject([{ id: "t", problem }])
     yield* Effect.provide(TestClock.adjust("1 minute"), Layer.provide(Durable.layer(changed), journal))
     expect(yield* Effect.provide(Durable.get(Tally, "t"), outside)).toMatchObject({
-      status: "blocked",
-      reason: problem
+      status: "waiting",
+      setAside: [{ signal: "Go", reason: "Expected object" }]
     })
   })
 })

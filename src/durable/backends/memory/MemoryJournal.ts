@@ -4,6 +4,7 @@
  * A `Memory` has the same role as the file of another journal. Several journals on one memory behave like several processes: one of them
  * owns the runs at a time, and the next owner continues them.
  */
+
 import { Effect, Latch } from "effect"
 import { isEnded } from "../../../core/base/status.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
@@ -48,6 +49,7 @@ import {
   plannedStart,
   queued
 } from "../../journal/runStatus.ts"
+import { keysOf } from "../../journal/setAside.ts"
 import { admit, moveOf, type Queue, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
 import { firstWhere } from "./firstWhere.ts"
 import { StoredParts } from "./StoredParts.ts"
@@ -150,7 +152,7 @@ interface Written {
 }
 
 /** Makes a journal on a memory. Default: a memory of its own. */
-export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "requeue">> => {
+export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "requeue" | "aside">> => {
   const { keys, notes, runs } = memory
   let own: Turn | undefined
 
@@ -496,7 +498,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
         )
       })
   })
-  return { ...journal, requeue: (moves) => Effect.sync(() => moves.forEach(requeue)) }
+  return { ...journal, aside: aside(memory), requeue: (moves) => Effect.sync(() => moves.forEach(requeue)) }
 }
 
 /**
@@ -550,6 +552,19 @@ const reading = ({
   cellsAt: (run, seq) => Effect.sync(() => runs.get(run)?.writes.before(seq) ?? {}),
 
   namedSignals: (run) => Effect.sync(() => (runs.get(run)?.named ?? []).map(({ at, by, name }) => ({ name, by, at })))
+})
+
+const aside = ({ runs }: Memory): NonNullable<Journal["aside"]> => ({
+  parts: (run) => Effect.sync(() => runs.get(run)?.parts.aside ?? []),
+
+  giveBack: (key, signals) =>
+    Effect.sync(() => {
+      const run = runs.get(key)
+      if (run === undefined) return
+      const given = signals.filter(({ n }) => keysOf(n).every((part) => run.parts.remove(part)))
+      run.inbox = [...run.inbox, ...given].sort((one, other) => one.n - other.n)
+      if (run.holder === undefined) run.standing = { ...run.standing, wakeAt: dueAt(run.standing, given) }
+    })
 })
 
 /** Returns the message with this name and id that a run was sent; `undefined` if there is none. */

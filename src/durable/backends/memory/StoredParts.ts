@@ -1,6 +1,7 @@
 /** Parts of a run in memory. No operation but `trim` reads the parts that it does not return. */
+
 import type { Part, PartKey, Step } from "../../journal/Journal.ts"
-import { stored, visitOfReply } from "../../journal/replies.ts"
+import { afterVisits, stored, visitOfReply } from "../../journal/replies.ts"
 import { firstWhere } from "./firstWhere.ts"
 
 export class StoredParts {
@@ -19,20 +20,27 @@ export class StoredParts {
   }
 
   add(part: Part): void {
+    if (part.kind === "aside") this.remove(part)
     if (part.kind !== "reply") this.ordered.splice(this.indexOf(part), 0, part)
     else if (!this.replies.has(Number(part.name))) this.replies.set(Number(part.name), stored(part))
   }
 
-  remove(key: PartKey): void {
+  /** Removes a part, and returns whether it was there. */
+  remove(key: PartKey): boolean {
     const index = this.indexOf(key)
     const part = this.ordered[index]
-    if (part !== undefined && compare(part, key) === 0) this.ordered.splice(index, 1)
+    return part !== undefined && compare(part, key) === 0 && this.ordered.splice(index, 1).length === 1
   }
 
   /** Returns the parts of a visit, without its replies. */
   ofVisit(seq: number): ReadonlyArray<Part> {
     const at = (seq: number) => firstWhere(this.ordered, (part) => part.seq >= seq)
     return this.ordered.slice(at(seq), at(seq + 1))
+  }
+
+  /** Parts of the signals that are set aside. */
+  get aside(): ReadonlyArray<Part> {
+    return this.ordered.slice(this.indexOf(afterVisits))
   }
 
   toUndo(before: PartKey, limit: number, from: number): ReadonlyArray<Step> {

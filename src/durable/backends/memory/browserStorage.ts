@@ -97,6 +97,7 @@ export const openStored = (
       remove: writing(journal.remove),
       note: writing(journal.note),
       replaceNote: writing(journal.replaceNote),
+      aside: { parts: journal.aside.parts, giveBack: writing(journal.aside.giveBack) },
       own: journal.own,
       nextDue: journal.nextDue,
       backlog: journal.backlog,

@@ -8,6 +8,7 @@
  * connections of the program, the journal has up to four connections. It has two more while this process executes runs, and one more while
  * this process waits for the end of runs.
  */
+
 import { PgClient } from "@effect/sql-pg/PgClient"
 import { Clock, Duration, Effect, Function, Latch, Layer, Queue, RcRef, Schedule, type Scope, Semaphore } from "effect"
 import { InvalidOptions } from "../../../core/base/Errors.ts"
@@ -31,6 +32,7 @@ import { limitsName } from "../../journal/names.ts"
 import { isWorkedOn, trimmedStatuses } from "../../journal/runStatus.ts"
 import { moveOf, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
 import type { PostgresOptions } from "../journalOptions.ts"
+import { announcing, aside } from "./aside.ts"
 import { Batches } from "./Batches.ts"
 import { ClockCheck } from "./ClockCheck.ts"
 import { ask, askOnce, askWithin, isTooLong, ownPool, type Pool } from "./connection.ts"
@@ -266,8 +268,9 @@ const make = (
       },
 
       commit: (change) => {
-        const { held } = member
-        return changes.add({ change, held, mark: isAddition(change) ? undefined : newMark() }, sizeOfChange(change))
+        const { held, n } = member
+        const writing = { change, held, mark: isAddition(change) ? undefined : newMark() }
+        return announcing(client, sql, schema, n, change, changes.add(writing, sizeOfChange(change)))
       },
 
       take: (served, now, limit) =>
@@ -354,6 +357,7 @@ const make = (
           ask<{ n: number; isTaken: boolean; reply: string | null }>(client, sql.asked, run, signal, id),
           ([asked]) => asked && { ...asked, reply: asked.reply ?? undefined }
         ),
+      aside: aside(client, () => sql),
       withdraw: (run, n) => Effect.map(ask(client, sql.withdraw, run, n), ({ length }) => length === 1),
 
       // A transaction gets the number of a message before it ends, so a later message may have a lower number. Messages are found by their

@@ -6,6 +6,7 @@
 import { priorities } from "../../../core/base/status.ts"
 import { elsewhere, firstSignals, maxBacklog, maxSignals } from "../../journal/Journal.ts"
 import { firstReplySeq, repliesPerSeq } from "../../journal/replies.ts"
+import { firstAsideSeq } from "../../journal/setAside.ts"
 import { constant, identifier } from "./names.ts"
 import { mayWrite } from "./tables.ts"
 
@@ -204,6 +205,30 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
     )
     update ${schema}.sluice_message as message set taken = true, kind = 'withdrawn' from run
     where message.n = $2 and message.run = run.n and not taken and ${mayWrite(schema)} returning 1`,
+  aside: `select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part
+    where run = $1 and seq >= ${firstAsideSeq} and seq < ${firstReplySeq} order by seq, n`,
+  // The run is locked first, as for a change. So its owner finds the messages when it parks, or this statement finds it parked. A message
+  // may have been deleted with old visits.
+  giveBack: `with locked as materialized (
+      select n from ${schema}.sluice_run where n = $1 and ${mayWrite(schema)} for no key update
+    ),
+    gone as (
+      delete from ${schema}.sluice_part as part using locked, jsonb_to_recordset($2::jsonb)
+        as given (n bigint, kind text, name text, payload text, at float8, seq integer, part integer)
+      where part.run = locked.n and part.seq in (given.seq, given.seq + 1) and part.n = given.part
+      returning given.n, given.kind, given.name, given.payload, given.at
+    ),
+    back as (
+      insert into ${schema}.sluice_message (n, run, kind, name, payload, at) overriding system value
+        select distinct n, $1::bigint, kind, name, payload, at from gone
+      on conflict (n) do update set taken = false returning kind, name, at
+    )
+    update ${schema}.sluice_run as run set wake_at = least(wake_at, (
+      select min(at) from back
+      where run.owner is null and ${schema}.sluice_wakes(run.status, run.waits_for, back.kind, back.name)
+    )) from locked where run.n = locked.n`,
+  // Other processes treat this as the news of a blocked run: they check whether their code can do better.
+  announceAside: "select pg_notify($1, concat_ws(' ', 'blocked', $2::bigint, $3::integer))",
   messagesSince: `select message.n::float8 as n, run::float8 as run, kind, name, payload, at
     from ${schema}.sluice_run as run join ${schema}.sluice_message as message on message.run = run.n
     where run.owner = $1 and not taken and (message.n > $2 or message.n = any ($3::bigint[])) order by message.n`,

@@ -1,6 +1,7 @@
 /**
  * Runs in a file. The caller of a method that writes has already started a transaction.
  */
+
 import type { DatabaseSync, SQLInputValue, StatementSync } from "node:sqlite"
 import { type EndedStatus, isEnded, type Priority, priorities, type RunStatus } from "../../../core/base/status.ts"
 import type {
@@ -41,6 +42,7 @@ import {
   mayBeTrimmed,
   type Waking
 } from "../../journal/runStatus.ts"
+import { keysOf } from "../../journal/setAside.ts"
 import { admit, moveOf, type Queue, type QueueLimits, readLimits, waitsForSlot } from "../../journal/tagLimits.ts"
 import { listKeys } from "./list.ts"
 import { prepare, type Statements } from "./statements.ts"
@@ -356,6 +358,19 @@ export class Runs {
   /** Removes a signal from the inbox of a run that cannot take it now. Returns whether it did. */
   withdraw(key: number, n: number): boolean {
     return this.sql.withdraw.run(n, key).changes === 1
+  }
+
+  partsAside(key: number): ReadonlyArray<Part> {
+    return all<PartRow<Part>>(this.sql.aside, key).map(toPart)
+  }
+
+  giveBack(key: number, signals: ReadonlyArray<Message>): void {
+    const given = signals.filter(({ n }) =>
+      keysOf(n).every((part) => this.sql.settle.run(key, part.seq, part.n).changes === 1)
+    )
+    for (const { at, kind, n, name, payload } of given) this.sql.giveBack.run(n, key, kind, name, payload, at)
+    const run = this.row(key)
+    if (run?.held === 0) this.sql.wake.run(dueAt(toStanding(run), given) ?? null, key)
   }
 
   lastMessage(): number {

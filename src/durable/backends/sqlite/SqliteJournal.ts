@@ -177,6 +177,10 @@ const make = (
       inbox: (keys) => database.read(() => runs.inbox(keys)),
       asked: (run, signal, id) => database.read(() => runs.asked(run, signal, id)),
       withdraw: (run, n) => database.write(() => runs.withdraw(run, n)),
+      aside: {
+        parts: (run) => database.read(() => runs.partsAside(run)),
+        giveBack: (run, signals) => database.write(() => runs.giveBack(run, signals))
+      },
       lastMessage: database.read(() => runs.lastMessage()),
       messagesSince: (n) => database.read(() => (turns.held === undefined ? [] : runs.messagesSince(n))),
       hasWorkers: database.read(() => turns.hasOwner),

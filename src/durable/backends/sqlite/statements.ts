@@ -1,8 +1,10 @@
 /** Statements for SQLite, except those for lists. Each one finds its rows by an index, however many there are. */
+
 import type { DatabaseSync, StatementSync } from "node:sqlite"
 import { priorities, runStatuses } from "../../../core/base/status.ts"
 import { firstSignals, maxBacklog, maxSignals } from "../../journal/Journal.ts"
 import { firstReplySeq, repliesPerSeq } from "../../journal/replies.ts"
+import { firstAsideSeq } from "../../journal/setAside.ts"
 import { presentPlace } from "../list.ts"
 
 /** Returns the statement that writes the row of a run. Format 1 does not have `column`. */
@@ -229,6 +231,10 @@ export const statements = {
   isToEnd: "select 1 from sluice_message where run = ? and taken = 0 and kind in ('cancel', 'terminate') limit 1",
   withdraw: `update sluice_message set taken = 1, kind = 'withdrawn' where n = ? and run = ? and taken = 0
     and exists (select 1 from sluice_run where n = sluice_message.run and (held = 0 or status = 'undoing'))`,
+  aside: `select * from sluice_part where run = ? and seq >= ${firstAsideSeq} and seq < ${firstReplySeq} order by seq, n`,
+  // The message may have been deleted with old visits.
+  giveBack: `insert into sluice_message (n, run, kind, name, payload, at, taken) values (?, ?, ?, ?, ?, ?, 0)
+    on conflict (n) do update set taken = 0`,
   takeMessage: "update sluice_message set taken = 1 where n = ? and run = ?",
   lastMessage: "select max(n) as n from sluice_message",
   messagesSince: `select message.n, run, kind, name, payload, at from sluice_message as message

@@ -8,7 +8,7 @@ import { report, unblock } from "./unblocking.ts"
 import { compare, wakeChanged } from "./waking.ts"
 
 /** A worker, as far as its jobs need it. */
-interface Maintained extends Pick<Host, "journal" | "code" | "options" | "waitFor"> {
+interface Maintained extends Pick<Host, "journal" | "code" | "options" | "waitFor" | "intake"> {
   /** Visits to delete; `undefined` if runs keep all of them. */
   readonly oldVisits: OldVisits | undefined
   /** Versions of the workflow whose runs this process takes. Other versions may have workers of their own in this process. */
@@ -35,6 +35,8 @@ const unblocking: Job = Effect.fnUntraced(function* (worker) {
   yield* report(name, counts)
 })
 
+const givingBack: Job = (worker) => worker.waitFor(worker.intake.unreadable.checkAll)
+
 const warning: Job = (worker) => worker.waitFor(warnOfOlder(worker.journal, worker.code.graph, worker.versionsHere))
 
 const retention: Job = (worker) => worker.waitFor(purge(worker.journal, worker.code.graph, worker.options.keep))
@@ -43,6 +45,6 @@ const trimming: Job = (worker) => worker.waitFor(worker.oldVisits?.trim(worker.j
 
 /** Starts the jobs, which last until the scope closes. Those that make runs due start before the first search for runs. */
 export const maintain = Effect.fnUntraced(function* (worker: Maintained): Effect.fn.Return<void, never, Scope.Scope> {
-  for (const job of [waking, unblocking]) yield* Effect.forkScoped(job(worker), { startImmediately: true })
+  for (const job of [waking, unblocking, givingBack]) yield* Effect.forkScoped(job(worker), { startImmediately: true })
   for (const job of [warning, retention, trimming]) yield* Effect.forkScoped(job(worker))
 })
