@@ -436,7 +436,7 @@ export const resume = <D extends AnyDefinition>(
  * executes.
  *
  * Fails with `RunNotReady` if the run has another status. Also fails with it if the run was only rolled back in part: call `undoAgain` or
- * `resolve` first.
+ * `resolve` first. Without `from` and `visit`, it also fails if a new callee would repeat the final steps of an earlier one.
  *
  * ```ts
  * Durable.retry(Order, "o-1")

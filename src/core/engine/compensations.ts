@@ -8,6 +8,7 @@ import type { AnyFunction } from "../types/Result.ts"
 import type { BegunStep, CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "./model.ts"
 import { performing, tagOf, tapEffect, toEffect } from "./result.ts"
 import { Parked } from "./run/checkpoint.ts"
+import { runOf } from "./run/Run.ts"
 
 /** Turns a function that chooses the transition into the work of a state. */
 export type Choosing = (choose: AnyFunction) => Perform
@@ -54,8 +55,10 @@ export const undoOfRun = (state: string, { name, undo }: Pick<Callee, "name" | "
   target: undefined,
   callee: name,
   compensation: {
-    undo: ({ cause, value }: { readonly cause: Cause.Cause<unknown>; readonly value: CalledRun }) =>
-      undo(value.id, cause, value.mayBeMissing),
+    undo: (context: { readonly cause: Cause.Cause<unknown>; readonly value: CalledRun; readonly store: object }) => {
+      const { id, mayBeMissing } = context.value
+      return undo(id, context.cause, mayBeMissing, () => runOf(context).keys.addFinalCall(id))
+    },
     retry: undefined,
     timeout: undefined,
     uninterruptible: false

@@ -108,6 +108,7 @@ const makeNode = (
     needsSignals: early !== undefined || policySignals.size > 0 || (waitsFor.size > 0 && work?._tag !== "wait"),
     rollsBack: place.rollback === true,
     isFinal: place.final === true,
+    calls: work !== undefined && calleesOf(work).length > 0,
     layers
   }
 }

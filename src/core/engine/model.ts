@@ -13,6 +13,7 @@ import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts
 import type { RuleName } from "../types/JoinRule.ts"
 import type { AnyStore } from "../types/Store.ts"
 import type { Checkpoint, Layers, Leave, Park, Parked, WaitNotes } from "./run/checkpoint.ts"
+import type { FinalCalls } from "./run/FinalCalls.ts"
 import type { Frame, Undo } from "./run/frame.ts"
 import type { Generation, Generations, Named } from "./run/idempotencyKeys.ts"
 import type { Mailbox, Received } from "./run/mailbox.ts"
@@ -93,6 +94,8 @@ export interface Node {
   readonly rollsBack: boolean
   /** Whether a run that enters the place forgets its completed steps. */
   readonly isFinal: boolean
+  /** Whether the state or one of its branches calls a workflow. */
+  readonly calls: boolean
   /** Layers of timeouts and retries, by name. The notes of a visit use these names, because a deploy may add other policies. */
   readonly layers: Layers
 }
@@ -208,6 +211,10 @@ export interface Keys {
   endGeneration(generation: Generation | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined
   /** Ends a generation, because its callee has failed. A retry calls another run. */
   failGeneration(generation: Generation | undefined): void
+  /** Callees that have final steps; `undefined` until there is one. */
+  readonly finalCalls: FinalCalls | undefined
+  /** Notes that a callee has final steps. For the caller of this run, they are final steps of this run. */
+  addFinalCall(id: string): void
   /** Makes the origin of the run its id, so that signals find the run. Two callees may have the same id. */
   takeOriginAsId(): void
 }
@@ -303,6 +310,8 @@ export interface RunJournal {
   readonly finality: {
     /** Forgets the steps before the present visit, if its state is final and the journal may still have some; otherwise `undefined`. */
     readonly beforeWork: Effect.Effect<void> | undefined
+    /** Lets the next write store that a callee has final steps, in place of the callees of an earlier visit. */
+    called(id: string, replaced: ReadonlyArray<string>): void
   }
   readonly stop: {
     /** Whether the run was interrupted so that another process can continue it. */

@@ -12,6 +12,7 @@ import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { begunAround, type Frame, guardStartOf } from "./run/frame.ts"
 import { first, type Generation } from "./run/idempotencyKeys.ts"
 import { checkLimit, durationOf } from "./time.ts"
+import { unlessFinal } from "./work/repeatedCalls.ts"
 
 /**
  * Layer around the work: a policy, or the compensation of unfinished work. Compensations of targets are not layers, because the functions
@@ -83,7 +84,8 @@ export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Aro
             return limited(inner, visit, durationOf(limit, clock), placed)
           })
       })
-      .with({ _tag: "retry" }, ({ options }) => (visit) => {
+      .with({ _tag: "retry" }, ({ options: given }) => (visit) => {
+        const options = visit.node.calls ? unlessFinal(visit, given) : given
         const { hooks, journal } = visit.runtime
         return retries(visit, inner(visit), (attempts) => {
           // While a branch waits for its retry, the other branches work. The wait therefore stays in memory.

@@ -131,9 +131,9 @@ export interface Callee {
   readonly within: (effect: AnyEffect) => AnyEffect
   /**
    * Undoes a run that outlives its process. If the run is in progress, it is ended first. Fails if the run does not exist, unless it may be
-   * missing.
+   * missing. Calls `madeFinal` if final steps of the run remain.
    */
-  readonly undo: (runId: string, cause: Cause.Cause<unknown>, mayBeMissing: boolean) => AnyEffect
+  readonly undo: (runId: string, cause: Cause.Cause<unknown>, mayBeMissing: boolean, madeFinal: () => void) => AnyEffect
   /** Ends a run that outlives its process, and undoes nothing. */
   readonly terminate: (runId: string) => AnyEffect
 }
@@ -148,6 +148,8 @@ export interface CallOptions extends RunOptions {
   readonly undoing: (cause: Cause.Cause<unknown>) => Effect.Effect<void> | undefined
   /** Passes the completed steps of the run to the caller when the run reaches an exit. The caller undoes them if it fails later. */
   readonly adopt: (steps: CompletedSteps) => void
+  /** Called if the run or one of its callees has final steps, at the latest when the run has ended. */
+  readonly madeFinal: () => void
   /** Notes before the run begins that it outlives its process. If the caller fails, it ends or undoes the run by its id. */
   readonly adoptRun: (runId: string) => Effect.Effect<void>
   /** Whether the caller parks in the same journal while it waits for the callee. */

@@ -51,6 +51,7 @@ import { longestWait, watch } from "../journal/watchRuns.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import { Migrations } from "../versions/Migrations.ts"
 import type { DecodedRun } from "../versions/Reader.ts"
+import { hasFinalSteps } from "../worker/Finality.ts"
 import { heardByWorkers } from "../worker/maintenance/waking.ts"
 import { isCompensationFailed } from "../worker/nextStatus.ts"
 import type { Worker } from "../worker/Worker.ts"
@@ -474,12 +475,12 @@ export class Client {
     entry: string,
     payload: unknown,
     input: unknown,
-    { id = makeRunId(), ...options }: StartOptions = {},
+    { id = makeRunId(), madeFinal, ...options }: StartOptions & Partial<Pick<CallOptions, "madeFinal">> = {},
     started?: Latch.Latch
   ): Effect.Effect<unknown, unknown> {
     const starting = this.start(entry, payload, input, { ...options, id })
     const announced = started === undefined ? starting : Effect.ensuring(starting, started.open)
-    return Effect.flatten(Effect.catchIf(this.ended(id, announced), (error) => !isInUse(error), Effect.die))
+    return Effect.flatten(Effect.catchIf(this.ended(id, announced, madeFinal), (error) => !isInUse(error), Effect.die))
   }
 
   /** Waits for the end of a run, and returns its result. */
@@ -493,10 +494,10 @@ export class Client {
    */
   call(
     input: unknown,
-    { address, adoptRun, compensationTimeout, isLeft, origin: id }: CallOptions
+    { address, adoptRun, compensationTimeout, isLeft, madeFinal, origin: id }: CallOptions
   ): Effect.Effect<unknown, unknown> {
     const { start } = this.graph
-    const options = { id, origin: id, compensationTimeout }
+    const options = { id, origin: id, compensationTimeout, madeFinal }
     const calling = Effect.suspend(() => {
       if (address?.journal !== this.journal) {
         // A caller in memory ends with its process. Any other caller may have to undo this run, even a year later.
@@ -510,7 +511,7 @@ export class Client {
       }
       const started = this.start(start, input, input, called)
       return Effect.flatMap(this.waitFor(Effect.andThen(started, this.find(id))), (run) =>
-        isEnded(run.status) ? this.exitOf(run) : Effect.succeed(new Parked({ for: "run", run: id }))
+        isEnded(run.status) ? this.exitOf(run, madeFinal) : Effect.succeed(new Parked({ for: "run", run: id }))
       )
     })
     // Users do not choose the id of a callee. So an id in use is a defect.
@@ -518,12 +519,17 @@ export class Client {
   }
 
   /** Undoes a run for its caller. A run that has not ended is cancelled. A failed run was undone already, and one at a final exit stays done. */
-  undo(id: string, cause: Cause.Cause<unknown>, mayBeMissing = false): Effect.Effect<void, unknown> {
+  undo(
+    id: string,
+    cause: Cause.Cause<unknown>,
+    mayBeMissing: boolean,
+    madeFinal: () => void
+  ): Effect.Effect<void, unknown> {
     return Effect.gen({ self: this }, function* () {
       const run = yield* this.waitFor(this.find(id))
       const at = yield* Clock.currentTimeMillis
       if (run.status === "done") {
-        if (this.graph.places.some(({ final, name }) => final && name === run.visit.place)) return
+        if (this.isAtFinalExit(run)) return madeFinal()
         const reason = this.codecs.cause.encode(cause)
         const standing = { status: "undoing", since: at, wakeAt: at, waitsFor: [], notes: undefined, reason } as const
         yield* this.waitFor(this.journal.revise({ run: run.key, seq: run.visit.seq, standing }, ["done"]))
@@ -531,7 +537,7 @@ export class Client {
       } else if (run.status !== "undoing" && !isEnded(run.status)) {
         yield* this.waitFor(this.send(id, { kind: "cancel", name: "", payload: "null", at }))
       }
-      const waiting = Effect.exit(this.waitFor(this.wait(id)))
+      const waiting = Effect.exit(this.waitFor(Effect.flatten(this.ended(id, undefined, madeFinal))))
       const ended = yield* this.worker?.whileIdle(run.caller, waiting) ?? waiting
       // The caller knows why the run has ended. It does not know yet that a compensation has failed.
       if (Exit.isFailure(ended) && ended.cause.reasons.some(isCompensationFailed)) yield* ended
@@ -540,7 +546,7 @@ export class Client {
         (error) => error instanceof RunNotFound,
         (error) => {
           // The run may have reached its exit before the cancellation arrived.
-          if (error.hasEnded) return this.undo(id, cause)
+          if (error.hasEnded) return this.undo(id, cause, false, madeFinal)
           return mayBeMissing ? Effect.void : Effect.fail(error)
         }
       )
@@ -564,14 +570,19 @@ export class Client {
 
   /**
    * Waits for the end of a run. If `starting` is given, it starts the run first. The waiter is there before that, because a run may end
-   * before its start returns. The journal has only a copy of its error.
+   * before its start returns. The journal has only a copy of its error. `madeFinal` is called if the run has final steps.
    */
-  private ended<E = never>(id: string, starting?: Effect.Effect<Created, E>): Effect.Effect<Ended, E | Unreadable> {
+  private ended<E = never>(
+    id: string,
+    starting?: Effect.Effect<Created, E>,
+    madeFinal?: () => void
+  ): Effect.Effect<Ended, E | Unreadable> {
     const { worker } = this
     return Effect.suspend(() => {
       let ended: Ended | undefined
-      const stop = worker?.waiters.add(id, (exit) => {
+      const stop = worker?.waiters.add(id, (exit, isFinal) => {
         ended = exit
+        if (isFinal) madeFinal?.()
       })
       // If this process executes runs, they wait for an unavailable journal. Their waiters do the same.
       const ask = <A>(asked: Effect.Effect<A, JournalUnavailable>) => worker?.waitFor(asked) ?? asked
@@ -579,7 +590,7 @@ export class Client {
         if (ended !== undefined) return Effect.succeed(ended)
         return Effect.flatMap(this.found(id, ask(this.journal.find(this.graph.name, id))), (run) =>
           isEnded(run.status)
-            ? Effect.succeed(this.exitOf(run))
+            ? Effect.succeed(this.exitOf(run, madeFinal))
             : Effect.flatMap(ask(this.journal.awaitEnd(run.key)), () => lookWhenLeft(run.key))
         )
       }
@@ -594,8 +605,14 @@ export class Client {
     })
   }
 
-  /** Returns the result of an ended run. */
-  private exitOf({ reason, status, visit }: LoadedRun): Ended {
+  private isAtFinalExit({ status, visit }: LoadedRun): boolean {
+    return status === "done" && this.graph.places.some(({ final, name }) => final && name === visit.place)
+  }
+
+  /** Returns the result of an ended run. `madeFinal` is called if the run has final steps. */
+  private exitOf(run: LoadedRun, madeFinal: (() => void) | undefined): Ended {
+    const { reason, status, visit } = run
+    if (madeFinal !== undefined && (this.isAtFinalExit(run) || hasFinalSteps(run))) madeFinal()
     const isAtExit = this.graph.places.some(({ kind, name }) => kind === "exit" && name === visit.place)
     if (isAtExit && (status === "done" || status === "undone")) {
       return Exit.succeed({ _tag: visit.place, payload: this.codecs.payload(visit.place).decode(visit.payload) })

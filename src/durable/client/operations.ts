@@ -5,8 +5,9 @@ import { CompensationFailed, RunIdInUse, type RunNotFound } from "../../core/bas
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus, runStatuses } from "../../core/base/status.ts"
 import { afterPause, Checkpoint } from "../../core/engine/run/checkpoint.ts"
-import { originOf } from "../../core/engine/run/idempotencyKeys.ts"
+import { Generations, generationOfCallee, originOf, visitOfCallee } from "../../core/engine/run/idempotencyKeys.ts"
 import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
+import { readFinalCalls } from "../encoding/finalCalls.ts"
 import { storeChange } from "../encoding/runStore.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
 import type { Change, LoadedRun, Message, Over, StatusRecord, Step } from "../journal/Journal.ts"
@@ -48,6 +49,14 @@ export const retry = (
       yield* client.checkSize(text, { runId: id, kind: "input", state, target: state })
     }
     const first = firstUndone(run)
+    const repeated = entry === undefined ? repeatedCallee(run, first) : undefined
+    if (repeated !== undefined)
+      return yield* new RunNotReady({
+        workflow: run.workflow,
+        runId: id,
+        status: run.status,
+        needs: `\`retry\` would repeat the final steps of the callee '${repeated}' under new keys. Use \`from\` to continue in a state after the call, or \`visit: ${first}\` to repeat them`
+      })
     if (first === run.visit.seq) return yield* retryHere(client, id, entry)
     // Some steps are undone, and others are not. The run can neither repeat all of them nor rely on all of them.
     if ((yield* client.journal.toUndo(run.key, undefined, 1)).length > 0)
@@ -70,9 +79,26 @@ export const retry = (
  * Returns the number of the first visit of which a step was undone when the run failed. If there is none, it returns that of the present
  * visit.
  */
-export const firstUndone = ({ parts, status, visit }: LoadedRun): number => {
+export const firstUndone = (run: LoadedRun): number =>
+  (isEnded(run.status) ? overOf(run)?.from : undefined) ?? run.visit.seq
+
+/** Returns the id of a callee whose final steps a new callee would repeat, if an ended run continues at the visit `first`. */
+const repeatedCallee = (run: LoadedRun, first: number): string | undefined => {
+  if (run.status !== "failed" && run.status !== "cancelled") return undefined
+  const callees = readFinalCalls(run).filter((id) => visitOfCallee(id) >= first)
+  if (first < run.visit.seq) return callees[0]
+  // In the same visit, work whose generation has not ended continues with its callee.
+  const generations = new Generations(overOf(run)?.lives)
+  return callees.find((id) => {
+    const { branch, number, state } = generationOfCallee(id)
+    const now = generations.now(branch, undefined)
+    return now.state !== state || now.number !== number
+  })
+}
+
+const overOf = ({ parts }: LoadedRun): Over | undefined => {
   const over = parts.find(({ kind }) => kind === "over")
-  return over === undefined || !isEnded(status) ? visit.seq : (JSON.parse(over.value) as Over).from
+  return over && JSON.parse(over.value)
 }
 
 const retryNeeds = "a run that is failed, blocked or cancelled"

@@ -1,7 +1,7 @@
 /**
  * Service of a workflow whose runs are in a journal. Callers use it in the same way as a workflow in memory.
  */
-import { type Cause, Effect, Fiber, Latch, Option, type Scope, Stream } from "effect"
+import { Effect, Fiber, Latch, Option, type Scope, Stream } from "effect"
 import type { RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
@@ -14,7 +14,7 @@ import { pathLength } from "../../core/engine/run/failurePosition.ts"
 import { makeRunId } from "../../core/engine/run/runId.ts"
 import { EventLog } from "../../core/engine/watch/EventLog.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import type { AnyEffect, CallOptions } from "../../core/graph/Spec.ts"
+import type { AnyEffect, Callee, CallOptions } from "../../core/graph/Spec.ts"
 import type { EventOf } from "../../core/types/EventOf.ts"
 import type { RunOptions, SendOptions } from "../../core/types/RunOptions.ts"
 import type { Snapshot } from "../../core/types/Snapshot.ts"
@@ -44,7 +44,7 @@ export const makeService = (client: Client): DurableService => {
     [CalleeKey]: {
       run: (input: unknown, options: CallOptions) => client.call(input, options),
       within: (effect: AnyEffect) => effect,
-      undo: (id: string, cause: Cause.Cause<unknown>, mayBeMissing: boolean) => client.undo(id, cause, mayBeMissing),
+      undo: (...given: Parameters<Callee["undo"]>) => client.undo(...given),
       terminate: (id: string) => client.terminate(id)
     }
   }

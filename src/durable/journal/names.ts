@@ -18,6 +18,9 @@ export const separateCell = "migrated store"
  */
 export const finalCell = "final visit"
 
+/** Entry for a callee that has final steps, with the key of its caller. */
+export const finalCallCell = (id: string): string => `final call ${id}`
+
 /** Entry that a run has if a signal to it was set aside. Its value changes with each such signal. */
 export const setAsideCell = "signals set aside"
 

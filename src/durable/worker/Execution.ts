@@ -87,6 +87,7 @@ export class Execution implements RunJournal {
     this.waits = new Parking(host, this)
     this.events = new KeptEvents(host, this)
     this.finality = new Finality(host, this, loaded)
+    this.finality.recover(loaded)
     this.inbox = new Inbox(host, this, loaded.inbox, hasMoreSignals)
     this.parts = new VisitParts(host, this, loaded, this.visit.notesIfAny?.parts ?? 0)
     this.parts.recover(loaded)
@@ -328,7 +329,8 @@ export class Execution implements RunJournal {
       input: changed?.input,
       cells: changed === undefined ? this.besideOldStore(stored) : { ...changed.cells, ...stored }
     }
-    return host.commitThen(forgotten ? forgetting(written, forgotten) : written, run.hooks, (committed) => {
+    const all = this.finality.withCalls(forgotten ? forgetting(written, forgotten) : written)
+    return host.commitThen(all, run.hooks, (committed) => {
       if (committed === "Lost") {
         stop.reason = "lost"
         return Effect.interrupt

@@ -3,10 +3,13 @@
  *
  * That usually happens in the write of the transition. It happens later if the transition is delayed, or if no process with this definition
  * has made it: the run was moved by an operator or a migration, or the place has become final in a deploy.
+ *
+ * The journal also stores which callees of the run have final steps.
  */
 import { Effect, Option, Result } from "effect"
 import type { Node } from "../../core/engine/model.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
+import { readFinalCalls, writeFinalCall } from "../encoding/finalCalls.ts"
 import { isDone } from "../encoding/keptItems.ts"
 import type { Change, LoadedRun, Part, StatusRecord, Step } from "../journal/Journal.ts"
 import { finalCell } from "../journal/names.ts"
@@ -37,12 +40,39 @@ export class Finality {
   private since: number
   /** Number of the visit in which the run was loaded, if its place is final. Later visits to final places need only their transitions. */
   private readonly loadedAtFinal: number | undefined
+  /** Changes of the entries for callees with final steps, until they are written. */
+  private calls: Map<string, string | null> | undefined
 
   constructor(host: Host, owner: FinalRun, loaded: LoadedRun) {
     this.host = host
     this.owner = owner
     this.since = readSince(loaded)
     this.loadedAtFinal = owner.run.node.isFinal ? loaded.visit.seq : undefined
+  }
+
+  /** Recovers the callees with final steps. The owner calls it after it has set its `finality`. */
+  recover(loaded: LoadedRun): void {
+    for (const id of readFinalCalls(loaded)) this.owner.run.keys.addFinalCall(id)
+    this.calls = undefined
+  }
+
+  /** Whether the run or one of its callees has final steps. */
+  get hasFinalSteps(): boolean {
+    return this.since > 0 || this.owner.run.keys.finalCalls !== undefined
+  }
+
+  called(id: string, replaced: ReadonlyArray<string>): void {
+    this.calls ??= new Map()
+    for (const [name, value] of writeFinalCall(this.owner.key, id, replaced)) this.calls.set(name, value)
+  }
+
+  /** Returns a change that also stores the callees since the last write. */
+  withCalls(change: Change): Change {
+    const { calls } = this
+    if (calls === undefined) return change
+    // The journal rejects the end of a run, and its entry into a final place, after a cancellation. The next write has the callees again.
+    if (change.standing === undefined && !change.isFinal) this.calls = undefined
+    return { ...change, cells: { ...change.cells, ...Object.fromEntries(calls) } }
   }
 
   /** Reads the steps to forget with the transition that ends the present visit. */
@@ -75,6 +105,7 @@ export class Finality {
   /** Notes that the journal has forgotten steps. */
   written({ seq }: Forgotten): void {
     this.since = seq
+    this.calls = undefined
     // A callee in memory has steps that no journal stores.
     if (seq > this.owner.visit.seq) this.owner.run.rollback?.forget()
   }
@@ -108,6 +139,9 @@ export const forgetting = (change: Change, { isEntering, seq, steps }: Forgotten
 /** Returns the value of a completed branch as a part without a compensation. Parts never change, so it has a number below all others. */
 const valueOf = (step: Part): ReadonlyArray<Part> =>
   isDone(step) ? [{ ...step, n: step.n - 2 ** 31, undo: false }] : []
+
+/** Whether a stored run or one of its callees has final steps. */
+export const hasFinalSteps = (run: LoadedRun): boolean => readSince(run) > 0 || readFinalCalls(run).length > 0
 
 /** Reads the entry `finalCell`. A fork has the entry of another run. Without the entry, all visits are searched for steps. */
 const readSince = ({ cells, key }: LoadedRun): number => {

@@ -54,7 +54,7 @@ export class Worker implements Host {
   /** Observers of single runs, by run id. They receive the events of a run from the next time that this process takes it. */
   readonly observers = new Listeners<string, Observe>()
   /** Functions that receive the results of runs that end in this process, by run id. */
-  readonly waiters = new Listeners<string, (exit: Exit.Exit<unknown, unknown>) => void>()
+  readonly waiters = new Listeners<string, (exit: Exit.Exit<unknown, unknown>, hasFinalSteps: boolean) => void>()
   /** Functions that are called when this process has written a change of a run, by run key. */
   readonly followers = new Listeners<number, () => void>()
   isStopping = false
@@ -262,7 +262,7 @@ export class Worker implements Host {
         if (this.active.all.get(key) === owned) this.active.all.delete(key)
         this.clear(key)
         if (owned.outcome !== undefined) {
-          for (const waiter of this.waiters.of(id) ?? []) waiter(owned.outcome)
+          for (const waiter of this.waiters.of(id) ?? []) waiter(owned.outcome, owned.finality.hasFinalSteps)
           // The caller may be due, in any worker.
           if (caller !== undefined) this.workers.wakeAll()
         }

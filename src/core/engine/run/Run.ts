@@ -183,7 +183,11 @@ export class Run implements AnyRun {
   enter(node: Node, payload: unknown): Visit {
     // A run with a journal has dropped these signals together with the transition.
     if (this.ownSignals !== undefined && this.journal === undefined) this.ownSignals.enter(node)
-    if (node.isFinal && this.journal === undefined) this.rollback?.forget()
+    // A run that begins in a final state has no steps yet.
+    if (node.isFinal && this.journal === undefined && this.passedCount > 0) {
+      this.rollback?.forget()
+      this.settings?.madeFinal?.()
+    }
     this.node = node
     this.attempt = 0
     this.ownKeys?.enter()

@@ -1,6 +1,7 @@
 /** Identity of a run and of each piece of its work. A run creates this object when it first needs its id or a key. */
 import type { Cause, Effect } from "effect"
 import type { CompletedStep, Keys, RunJournal, Signals } from "../model.ts"
+import { FinalCalls } from "./FinalCalls.ts"
 import { type Frame, guardStartOf } from "./frame.ts"
 import {
   calleeIdOf,
@@ -31,6 +32,7 @@ interface GivenIdentity {
   readonly id?: string | undefined
   readonly origin?: string | undefined
   readonly format?: RunFormat | undefined
+  readonly madeFinal?: (() => void) | undefined
 }
 
 export class RunKeys implements Keys {
@@ -39,6 +41,7 @@ export class RunKeys implements Keys {
   private ownId: string | undefined
   private ownOrigin: string | undefined = undefined
   private ownGenerations: Generations | undefined = undefined
+  finalCalls: FinalCalls | undefined = undefined
 
   constructor(run: Keyed, given: GivenIdentity | undefined) {
     this.run = run
@@ -113,6 +116,14 @@ export class RunKeys implements Keys {
 
   endGeneration(generation: Generation = first, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
     return this.generations.end(generation) ? this.run.undoing([], [generation], cause) : undefined
+  }
+
+  addFinalCall(id: string): void {
+    this.finalCalls ??= new FinalCalls()
+    const replaced = this.finalCalls.add(id)
+    if (replaced === undefined) return
+    this.run.journal?.finality.called(id, replaced)
+    this.given?.madeFinal?.()
   }
 
   failGeneration(generation: Generation = first): void {

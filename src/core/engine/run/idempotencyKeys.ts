@@ -66,6 +66,9 @@ export const generationOfCallee = (id: string): Generation => {
     : { state: Number(state), branch: { name: decodeURIComponent(name) }, number: Number(number) }
 }
 
+/** Returns the number of the visit that has called a run, from the id of that run. */
+export const visitOfCallee = (id: string): number => Number(/\/(\d+)\/[^/]+$/.exec(id)?.[1] ?? 0)
+
 /** Returns the ids that the caller of a run may have, from the id of that run. */
 export const callerIdsOf = (id: string): ReadonlyArray<string> => {
   const [, origin] = /^(.+)\/\d+\/\d+(?:\.[^/]+)?$/s.exec(id) ?? []

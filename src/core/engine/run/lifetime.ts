@@ -105,13 +105,20 @@ const ended = (run: Run, exit: Exit.Exit<unknown, unknown>): AnyEffect => {
   if (Exit.isSuccess(exit) && released === undefined) return exit
   return Effect.flatMap(Effect.exit(released ?? Effect.void), (released) => {
     if (Exit.isSuccess(exit)) return Exit.isSuccess(released) ? exit : Effect.failCause(run.annotate(released.cause))
-    const cause = run.annotate(Exit.isSuccess(released) ? exit.cause : Cause.combine(exit.cause, released.cause))
+    const own = withRefusal(run, exit.cause)
+    const cause = run.annotate(Exit.isSuccess(released) ? own : Cause.combine(own, released.cause))
     const { journal } = run
     if (journal === undefined) return unwound(run, run.rollback, cause)
     return Effect.flatMap(journal.unwind(cause), (isWanted) =>
       isWanted ? unwound(run, run.rollback, cause) : Effect.failCause(cause)
     )
   })
+}
+
+/** Adds to a failure why it was not retried, if a retry would have repeated the final steps of a callee. */
+const withRefusal = ({ keys, seq }: Run, cause: Cause.Cause<unknown>): Cause.Cause<unknown> => {
+  const refusal = keys.finalCalls?.refusal
+  return refusal?.seq === seq && Cause.hasFails(cause) ? Cause.combine(cause, Cause.die(refusal.error)) : cause
 }
 
 /** Undoes the completed steps of a failed run, and fails. */

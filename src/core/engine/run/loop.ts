@@ -52,6 +52,7 @@ export const advance = (run: Run, start: Node, entered: Transition): AnyEffect =
     return fail(run, Cause.die(defect))
   }
   run.node = node
+  if (node.isFinal) run.settings?.madeFinal?.()
   // The sender of a signal does not wait for the rollback.
   run.signalsIfAny?.end()
   return Effect.succeed(transition)
