@@ -1,0 +1,182 @@
+/** The service with a journal: one worker after another, and a process without handlers for senders and operators. */
+import { type Context, Effect, Exit, Fiber, Layer, Scope } from "effect"
+import * as Durable from "sluice/durable"
+import type { ServiceOf } from "sluice/types"
+import type { Scenario } from "./cells.ts"
+import { beginningOf, type Circumstance, circumstances, isRequest, type Sending } from "./circumstances.ts"
+import { defineCallee, defineOrder, type Order } from "./definitions.ts"
+import { type Disturbance, disturbances } from "./disturbances.ts"
+import { implement } from "./implement.ts"
+import type { Journal } from "./journals.ts"
+import { SharedJournal } from "./SharedJournal.ts"
+import type { Service } from "./services.ts"
+import type { World } from "./World.ts"
+
+interface Process {
+  readonly Order: Order
+  readonly scope: Scope.Closeable
+  isAlive: boolean
+  /** Present as soon as the process has started. */
+  services?: Context.Context<ServiceOf<Order>>
+}
+
+const tags = () => ({ account: "Ada" })
+
+let plays = 0
+
+export class DurableService implements Service {
+  private readonly world: World
+  private readonly scenario: Scenario
+  private readonly circumstance: Circumstance
+  private readonly journal: SharedJournal
+  private readonly suffix = String(++plays)
+  private readonly Order: Order
+  private client!: Context.Context<ServiceOf<Order>>
+  private process: Process | undefined
+  private id = "order"
+
+  constructor(world: World, scenario: Scenario, journal: Journal) {
+    this.world = world
+    this.scenario = scenario
+    this.circumstance = circumstances[scenario.circumstance]
+    this.journal = new SharedJournal(journal, world)
+    this.Order = defineOrder(this.suffix, 1, this.circumstance.isQueued === true)
+  }
+
+  /** Starts the run. The first worker comes a second later, as in a deploy. */
+  readonly start: Effect.Effect<Service, never, Scope.Scope> = Effect.gen({ self: this }, function* () {
+    const { Order, circumstance, journal, world } = this
+    const client = Layer.provide(
+      Durable.client(Order, { tags }),
+      Layer.succeed(Durable.Journal, journal.connect(false))
+    )
+    this.client = yield* Layer.build(client)
+    if (circumstance.isQueued) {
+      yield* this.begin("ahead", { Hold: beginningOf(circumstance) })
+      this.id = yield* this.operate(Durable.start(Order, 1))
+    } else yield* this.begin(this.id, { Open: undefined })
+    world.time.fork(Effect.delay(this.boot(1), "1 second"))
+    yield* Effect.addFinalizer(() => this.end)
+    return this
+  })
+
+  /** Sends a plain signal through the worker, if there is one. A request comes from the other process, which outlives the worker. */
+  send(sending: Sending) {
+    const { process } = this
+    const isOwn = process?.isAlive && process.services !== undefined && !isRequest(sending)
+    const [Order, services] = isOwn ? [process.Order, process.services!] : [this.Order, this.client]
+    // All signals have the same payload.
+    return Effect.provide(Order.signal(this.id, sending.signal as "Tip", sending.id), services)
+  }
+
+  readonly ended: Effect.Effect<void> = Effect.gen({ self: this }, function* () {
+    const { isRetried }: Disturbance = disturbances[this.scenario.disturbance]
+    const wait = this.operate(Effect.exit(Durable.wait(this.Order, this.id)))
+    if (Exit.isSuccess(yield* wait) || !isRetried) return
+    yield* Effect.delay(this.retry, "3 seconds")
+    yield* wait
+  })
+
+  readonly read = Effect.gen({ self: this }, function* () {
+    const { Order, services = this.client } = this.process!
+    const { outcome, reason, status, store } = yield* Effect.provide(Durable.get(Order, this.id), services)
+    return { result: outcome?._tag ?? status, reason, booked: store.booked ?? [] }
+  }).pipe(Effect.orDie)
+
+  readonly cancel = Effect.suspend(() => this.operate(Effect.ignore(Durable.cancel(this.Order, this.id))))
+
+  pause(seconds: number) {
+    const { Order, id, world } = this
+    // A run is paused only when its state has ended or waits. Until then, `resume` fails.
+    const resume = Effect.retry(Effect.delay(Durable.resume(Order, id), "1 second"), { times: 300 })
+    world.facts.gap = { from: world.time.now, to: world.time.now + seconds }
+    world.time.fork(this.operate(Effect.ignore(Effect.delay(resume, (seconds - 1) * 1000))))
+    return this.operate(Effect.ignore(Durable.pause(Order, id)))
+  }
+
+  kill(seconds: number, meanwhile: Effect.Effect<void> = Effect.void) {
+    this.process!.isAlive = false
+    this.world.time.fork(this.restart(1, Effect.andThen(meanwhile, Effect.sleep(seconds * 1000))))
+    return Effect.never
+  }
+
+  replace(version: number) {
+    const process = this.process!
+    const stopping = this.world.time.fork(Scope.close(process.scope, Exit.void), () => process.isAlive)
+    this.world.time.fork(this.restart(version, Effect.andThen(Fiber.await(stopping), Effect.sleep("1 second"))))
+    return Effect.void
+  }
+
+  /** Retries the failed run. In a queue, it has to wait again, and a newer input arrives meanwhile. */
+  private readonly retry = Effect.gen({ self: this }, function* () {
+    const { Order, circumstance, id, world } = this
+    const { seq, state } = yield* this.operate(Durable.get(Order, id))
+    world.facts.retried = { at: world.time.now, isRewound: state !== "Pay" }
+    if (circumstance.isQueued) yield* this.begin("ahead again", { Hold: world.time.now + 3 })
+    // If work and signals have changed the same key, the operator has to choose a store.
+    const byVisit = () => {
+      world.facts.retried!.namesVisit = true
+      return Durable.retry(Order, id, { visit: seq - 1 })
+    }
+    yield* this.operate(Effect.catchTag(Durable.retry(Order, id), "RunNotReady", byVisit))
+    if (!circumstance.isQueued) return
+    const newer = yield* Effect.delay(this.operate(Durable.start(Order, 1)), "1 second")
+    if (newer === id) world.facts.isReplaced = true
+    else yield* this.operate(Durable.cancel(Order, newer))
+  })
+
+  private readonly end = Effect.suspend(() => {
+    if (this.process !== undefined) this.process.isAlive = false
+    this.world.executing.clear()
+    // The queries of the process end first.
+    return Effect.delay(this.journal.release, 1)
+  })
+
+  private restart(version: number, pause: Effect.Effect<void>) {
+    const gap = { from: this.world.time.now, to: Number.POSITIVE_INFINITY }
+    this.world.facts.gap = gap
+    return Effect.gen({ self: this }, function* () {
+      yield* Effect.andThen(pause, this.end)
+      gap.to = this.world.time.now
+      yield* this.boot(version)
+    })
+  }
+
+  private boot(version: number) {
+    return Effect.sync(() => {
+      const { circumstance, journal, scenario, suffix, world } = this
+      const Order = version === 1 ? this.Order : defineOrder(suffix, version, circumstance.isQueued === true)
+      const { callee, order } = implement(world, scenario, Order, defineCallee(suffix))
+      const options = { shutdownTimeout: "500 millis" } as const
+      const layer = Durable.layer(order, { ...options, tags, migrations: migrationsTo(this.Order, Order) }).pipe(
+        Layer.provide(Durable.layer(callee, options)),
+        Layer.provide(Layer.succeed(Durable.Journal, journal.connect(true)))
+      )
+      const process: Process = { Order, scope: Scope.makeUnsafe(), isAlive: true }
+      this.process = process
+      const starting = Effect.map(Layer.buildWithScope(layer, process.scope), (services) => {
+        process.services = services
+      })
+      world.time.fork(starting, () => process.isAlive)
+    })
+  }
+
+  /** Starts a run at an entry. */
+  private begin(id: string, from: { readonly Open: undefined } | { readonly Hold: number }) {
+    this.world.time.fork(this.operate(Effect.exit(this.Order.run(1, { id, from }))))
+    return Effect.sleep(1)
+  }
+
+  private operate<A, E>(effect: Effect.Effect<A, E, ServiceOf<Order>>): Effect.Effect<A> {
+    return Effect.orDie(Effect.provide(effect, this.client))
+  }
+}
+
+const migrationsTo = (Old: Order, New: Order): readonly [] => {
+  const cases = {
+    input: () => 2,
+    states: { Pay: ({ to }: { readonly to: { readonly Pay: (payload: number) => unknown } }) => to.Pay(2) }
+  }
+  // Both versions have the same type, so the compiler cannot check this migration.
+  return (Old === New ? [] : [Durable.migrate(Old, New as never, cases as never)]) as never
+}

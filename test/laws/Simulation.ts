@@ -1,0 +1,96 @@
+/** Virtual time for fibers that also use a real database. Time passes only when no fiber can continue, and no query is under way. */
+import { setImmediate } from "node:timers/promises"
+import { Clock, Context, Duration, Effect, type Exit, Fiber, Logger, Scheduler } from "effect"
+
+/** Number of turns without time passing after which the fibers count as spinning. */
+const mostTurns = 200_000
+
+/** Real time after which a query counts as hanging, in milliseconds. */
+const longestQuery = 300_000
+
+export class Simulation {
+  /** Present time, in seconds. */
+  get now(): number {
+    return this.millis / 1000
+  }
+
+  private millis = 0
+  private readonly tasks: Array<() => void> = []
+  private readonly timers = new Set<{ readonly at: number; readonly ring: () => void }>()
+  private readonly queries = new Set<Promise<unknown>>()
+
+  private readonly clock: Clock.Clock = {
+    currentTimeMillisUnsafe: () => this.millis,
+    currentTimeMillis: Effect.sync(() => this.millis),
+    currentTimeNanosUnsafe: () => this.nanos,
+    currentTimeNanos: Effect.sync(() => this.nanos),
+    monotonicTimeNanosUnsafe: () => this.nanos,
+    monotonicTimeNanos: Effect.sync(() => this.nanos),
+    sleep: (duration) =>
+      Effect.callback((resume) => {
+        const timer = { at: this.millis + Math.ceil(Duration.toMillis(duration)), ring: () => resume(Effect.void) }
+        this.timers.add(timer)
+        return Effect.sync(() => this.timers.delete(timer))
+      })
+  }
+
+  private get nanos(): bigint {
+    return BigInt(this.millis) * 1_000_000n
+  }
+
+  /** Starts a fiber. As soon as `isAlive` is false, it and its children do nothing more: not even a finalizer runs. */
+  fork<A, E>(effect: Effect.Effect<A, E>, isAlive = () => true): Fiber.Fiber<A, E> {
+    const scheduler: Scheduler.Scheduler = {
+      executionMode: "async",
+      shouldYield: () => !isAlive(),
+      makeDispatcher: () => ({
+        scheduleTask: (task) => void this.tasks.push(() => isAlive() && task()),
+        flush: () => {}
+      })
+    }
+    const context = Context.make(Clock.Clock, this.clock).pipe(
+      Context.add(Scheduler.Scheduler, scheduler),
+      Context.add(Logger.CurrentLoggers, new Set())
+    )
+    return Effect.runForkWith(context)(effect)
+  }
+
+  /** Executes a query in no virtual time. It ends even if its caller dies, as a query does that a server has received. */
+  query<A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> {
+    return Effect.suspend(() => {
+      const fiber = Effect.runFork(Effect.provideService(effect, Clock.Clock, this.clock))
+      const exit = fiber.pollUnsafe()
+      if (exit !== undefined) return Effect.andThen(Effect.yieldNow, exit)
+      const limit = setTimeout(() => fiber.interruptUnsafe(), longestQuery)
+      const ended: Promise<unknown> = new Promise((resolve) => fiber.addObserver(resolve)).then(() => {
+        clearTimeout(limit)
+        this.queries.delete(ended)
+      })
+      this.queries.add(ended)
+      return Effect.flatten(Fiber.await(fiber))
+    })
+  }
+
+  sleepUntil(seconds: number): Effect.Effect<void> {
+    return Effect.suspend(() => (seconds > this.now ? Effect.sleep((seconds - this.now) * 1000) : Effect.void))
+  }
+
+  /** Lets time pass until an Effect has ended. Returns `undefined` if the fibers spin, or if all of them wait without a timer. */
+  async run<A, E>(effect: Effect.Effect<A, E>): Promise<Exit.Exit<A, E> | undefined> {
+    const fiber = this.fork(effect)
+    for (let turns = 0; fiber.pollUnsafe() === undefined && turns < mostTurns; turns++) {
+      if (this.tasks.length > 0) for (const task of this.tasks.splice(0)) task()
+      else if (this.queries.size > 0) await Promise.race(this.queries)
+      else {
+        const [next] = [...this.timers].sort((one, other) => one.at - other.at)
+        if (next === undefined || next.at === Number.POSITIVE_INFINITY) break
+        if (next.at > this.millis) turns = 0
+        this.millis = Math.max(this.millis, next.at)
+        this.timers.delete(next)
+        next.ring()
+      }
+    }
+    await Promise.all([...this.queries, setImmediate()])
+    return fiber.pollUnsafe()
+  }
+}

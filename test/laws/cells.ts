@@ -1,0 +1,71 @@
+/** The table: all cells, those that cannot exist, and samples. */
+import { hash } from "node:crypto"
+import { Record } from "effect"
+import { type Circumstance, circumstances } from "./circumstances.ts"
+import { type Disturbance, disturbances } from "./disturbances.ts"
+import type { journals } from "./journals.ts"
+import { kinds, type Place, places } from "./places.ts"
+
+export interface Scenario {
+  readonly place: keyof typeof places
+  readonly circumstance: keyof typeof circumstances
+  readonly disturbance: keyof typeof disturbances
+  readonly ending: "exit" | "rollback"
+}
+
+export interface Cell extends Scenario {
+  readonly journal: keyof typeof journals
+}
+
+const placesOfKinds = new Set(Object.values(kinds).flatMap((row) => ("reason" in row ? [] : row)))
+
+export const cellsIn = (journal: Cell["journal"]): ReadonlyArray<Cell> =>
+  [...placesOfKinds].flatMap((place) =>
+    Record.keys(circumstances).flatMap((circumstance) =>
+      Record.keys(disturbances).flatMap((disturbance) =>
+        (["exit", "rollback"] as const).map((ending) => ({ journal, place, circumstance, disturbance, ending }))
+      )
+    )
+  )
+
+export const nameOf = (cell: Cell): string => Object.values(cell).join(" / ")
+
+/** Returns the reason why a cell cannot exist, if there is one. */
+export const whyImpossible = (cell: Cell): string | undefined => {
+  const { isWait }: Place = places[cell.place]
+  const { isQueued }: Circumstance = circumstances[cell.circumstance]
+  const { needsJournal }: Disturbance = disturbances[cell.disturbance]
+  if (cell.journal === "none" && needsJournal)
+    return "only a durable run is paused, is retried, or outlives its process"
+  if (cell.journal === "none" && isQueued) return "only durable runs have queues"
+  if (isWait && cell.circumstance === "works") return "a wait has no work beside its functions"
+  if (!isWait && cell.circumstance === "has a backlog for a wait and .on")
+    return "only a wait has functions for signals beside those of `.on`"
+  return undefined
+}
+
+export const isPossible = (cell: Cell): boolean => whyImpossible(cell) === undefined
+
+/** Returns the items in an order that depends only on the seed. */
+export const shuffled = <A>(items: ReadonlyArray<A>, seed: string): ReadonlyArray<A> =>
+  items
+    .map((item, n) => ({ item, rank: hash("md5", `${seed} ${n}`) }))
+    .sort((one, other) => (one.rank < other.rank ? -1 : 1))
+    .map(({ item }) => item)
+
+export const pairsOf = (cell: Cell): ReadonlyArray<string> =>
+  Object.entries(cell).flatMap((one, n, all) => all.slice(n + 1).map((other) => `${one} ${other}`))
+
+/** Returns few of the cells, in which each pair of values still meets. */
+export const pairwise = (cells: ReadonlyArray<Cell>, seed: string): ReadonlyArray<Cell> => {
+  const all = shuffled(cells, seed).map((cell) => ({ cell, pairs: pairsOf(cell) }))
+  const met = new Set<string>()
+  const chosen: Array<Cell> = []
+  for (let wanted = all[0]!.pairs.length; wanted > 0; wanted--)
+    for (const { cell, pairs } of all) {
+      if (pairs.filter((pair) => !met.has(pair)).length < wanted) continue
+      for (const pair of pairs) met.add(pair)
+      chosen.push(cell)
+    }
+  return chosen
+}

@@ -1,0 +1,56 @@
+/** Checks cells: plays each one with its disturbance at the moments of an undisturbed play, and judges each play. */
+import { Effect } from "effect"
+import { type Cell, nameOf, shuffled } from "./cells.ts"
+import { isDistinct } from "./circumstances.ts"
+import { disturbances } from "./disturbances.ts"
+import { journals, type NextJournal } from "./journals.ts"
+import { type Breach, judge } from "./laws.ts"
+import { type Play, play } from "./play.ts"
+
+export interface Fault extends Breach {
+  readonly cell: Cell
+  readonly moment: string | undefined
+}
+
+export interface Options {
+  /** Largest number of moments for each cell. */
+  readonly moments: number
+  /** Decides which moments these are. */
+  readonly seed: string
+  readonly onPlay?: (play: Play, moment: string | undefined) => void
+}
+
+const playIn = (next: NextJournal, cell: Cell, moment?: string) =>
+  Effect.flatMap(next, (journal) => Effect.promise(() => play(cell, journal, moment)))
+
+const known = new Map<string, ReadonlyArray<string>>()
+
+/** Returns the moments of a cell. All journals have the same ones, so the fastest journal finds them. */
+const momentsOf = Effect.fnUntraced(function* (cell: Cell) {
+  const journal = cell.journal === "none" ? "none" : "memory"
+  const undisturbed: Cell = { ...cell, journal, disturbance: "none" }
+  const name = nameOf(undisturbed)
+  if (!known.has(name)) known.set(name, (yield* playIn(yield* journals[journal], undisturbed)).world.moments)
+  return known.get(name)!.filter((moment) => disturbances[cell.disturbance].at.test(moment) && isDistinct(moment))
+})
+
+/** Checks cells of one journal. `missed` is the number of plays that never came to their moment. */
+export const check = (journal: Cell["journal"], cells: ReadonlyArray<Cell>, { moments, onPlay, seed }: Options) =>
+  Effect.gen(function* () {
+    const next = yield* journals[journal]
+    const result = { plays: 0, missed: 0, faults: [] as Fault[] }
+    for (const cell of cells) {
+      const chosen = shuffled(yield* momentsOf(cell), `${seed} ${nameOf(cell)}`).slice(0, moments)
+      for (const moment of chosen.length === 0 ? [undefined] : chosen) {
+        const played = yield* playIn(next, cell, moment)
+        onPlay?.(played, moment)
+        result.plays++
+        if (moment !== undefined && played.world.facts.struck === undefined) result.missed++
+        result.faults.push(...judge(played).map((breach) => ({ ...breach, cell, moment })))
+      }
+    }
+    return result
+  }).pipe(Effect.scoped, Effect.runPromise)
+
+export const describeFault = ({ cell, law, moment, what }: Fault): string =>
+  `${nameOf(cell)}${moment === undefined ? "" : `, ${moment}`}: law ${law}: ${what}`

@@ -1,0 +1,64 @@
+/** Makes the workflows of a scenario: the handler of its place, within the policies that the other axes need. */
+import { Effect, Schedule } from "effect"
+import type { Workflow } from "sluice"
+import type { Scenario } from "./cells.ts"
+import { deadline } from "./circumstances.ts"
+import type { Callee, Order } from "./definitions.ts"
+import { type Disturbance, disturbances } from "./disturbances.ts"
+import { makeParts } from "./parts.ts"
+import { type Place, places, type Step } from "./places.ts"
+import type { World } from "./World.ts"
+
+/** A durable run parks for a pause of this length. */
+const retry = { times: 3, schedule: Schedule.spaced("6 seconds") }
+
+export const implement = (world: World, scenario: Scenario, Order: Order, Callee: Callee) => {
+  const place: Place = places[scenario.place]
+  const { policy }: Disturbance = disturbances[scenario.disturbance]
+  const isWork = place.endedBy === "work"
+  // A backlog lasts beyond the deadline, unless the state has work to finish before then.
+  const parts = makeParts(world, scenario, Order, Callee, isWork ? 0.05 : 1)
+  const { charge, due, expire, isSent, others, own, refund, undo } = parts
+
+  const guarded = (step: Step, timeout: number) => {
+    if (policy === undefined || policy === "catch") return step
+    return (policy === "timeout" ? step.timeout(timeout * 1000) : step).retry(retry)
+  }
+  const listening = (step: Step) => {
+    const byOn = isSent("Note") ? others : {}
+    const functions = place.isWait || !isSent("Deposit") ? byOn : { ...own, ...byOn }
+    return Object.keys(functions).length === 0 ? step : step.on(functions)
+  }
+
+  // Every handler has these methods.
+  let step = guarded(place.handler(parts) as Step, isWork ? 40 : 400)
+  if (!place.refundsItself) step = step.compensate({ Ship: refund }, undo)
+  step = listening(step)
+  if (!place.isWait && place.endedBy !== "deadline") step = step.after(deadline * 1000, expire)
+  if (policy === "catch") step = step.catchTag("Down", ({ to }: Workflow.Context<Order, "Pay">) => to.Expired())
+
+  const Ship = Order.task("Ship", ({ run, to }) =>
+    Effect.as(
+      world.ask("notice", "shipment", run.idempotencyKey, 1),
+      scenario.ending === "exit" ? to.Shipped() : to.SoldOut()
+    )
+  )
+  const openAt = (seconds: number) =>
+    Effect.map(world.time.sleepUntil(seconds), () => {
+      world.facts.opened = world.time.now
+    })
+  const order = Order.implement({
+    Open: ({ to }) => Effect.as(openAt(10), to.Pay(Order.graph.version)),
+    Hold: ({ payload, to }) =>
+      Effect.as(world.facts.retried ? world.time.sleepUntil(payload) : openAt(payload), to.Shipped()),
+    // The policies keep the state of a handler, and no timeout outlasts its retries.
+    Pay: step as never,
+    Ship: guarded(Ship as unknown as Step, 40) as unknown as typeof Ship
+  })
+  const callee = Callee.implement({
+    Charge: Callee.task("Charge", (context) =>
+      Effect.as(Effect.andThen(due(), charge(context)), context.to.Charged())
+    ).compensate({ Charged: refund }, undo)
+  })
+  return { order, callee }
+}

@@ -1,0 +1,43 @@
+/** Last axis: where the runs are kept. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { PgClient } from "@effect/sql-pg"
+import { Context, Effect, Layer, Redacted, type Scope } from "effect"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as PostgresJournal from "sluice/durable/postgres"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { startServer } from "../durable/server.ts"
+
+export type Journal = Context.Service.Shape<typeof Durable.Journal>
+
+/** Returns the journal for the next play, if it has one. */
+export type NextJournal = Effect.Effect<Journal | undefined>
+
+const open = <E>(layer: Layer.Layer<Journal, E>) =>
+  Effect.orDie(Effect.map(Layer.build(layer), Context.get(Durable.Journal)))
+
+const folder = Effect.acquireRelease(
+  Effect.sync(() => mkdtempSync(join(tmpdir(), "sluice-laws-"))),
+  (folder) => Effect.sync(() => rmSync(folder, { recursive: true }))
+)
+
+const server = Effect.acquireRelease(
+  Effect.promise(() => startServer()),
+  ({ end }) => Effect.promise(end)
+)
+
+export const journals = {
+  none: Effect.succeed(Effect.undefined),
+  memory: Effect.succeed(Effect.scoped(open(MemoryJournal.layer))),
+  SQLite: Effect.flatMap(folder, (folder) =>
+    Effect.map(open(SqliteJournal.layer({ filename: join(folder, "runs.db") })), Effect.succeed)
+  ),
+  PostgreSQL: Effect.flatMap(server, ({ url }) =>
+    Effect.map(
+      open(Layer.provide(PostgresJournal.layer(), PgClient.layer({ url: Redacted.make(url) }))),
+      Effect.succeed
+    )
+  )
+} satisfies Record<string, Effect.Effect<NextJournal, never, Scope.Scope>>

@@ -1,0 +1,26 @@
+/** The part of the table that `npm test` checks. `npm run laws` checks all of it. */
+import { describe, expect, it } from "vitest"
+import { seeds } from "../support/seeds.ts"
+import { type Cell, cellsIn, isPossible, pairsOf, pairwise, shuffled } from "./cells.ts"
+import { check, describeFault } from "./check.ts"
+
+const possibleIn = (journal: Cell["journal"]) => cellsIn(journal).filter(isPossible)
+
+const expectLawful = async (cells: ReadonlyArray<Cell>, moments: number, seed: string) => {
+  const { faults, missed, plays } = await check(cells[0]!.journal, cells, { moments, seed })
+  expect(faults.map(describeFault)).toEqual([])
+  expect(plays - missed).toBeGreaterThan(0.9 * cells.length)
+}
+
+describe.each(seeds.map(String))("the seven laws, with seed %s", (seed) => {
+  it.each(["none", "memory"] as const)("hold where each pair of values meets: journal %s", async (journal) => {
+    const all = possibleIn(journal)
+    const cells = pairwise(all, seed)
+    expect(new Set(cells.flatMap(pairsOf))).toEqual(new Set(all.flatMap(pairsOf)))
+    await expectLawful(cells, 2, seed)
+  })
+
+  it.each(["SQLite", "PostgreSQL"] as const)("hold in a sample: journal %s", (journal) =>
+    expectLawful(shuffled(possibleIn(journal), `${seed} ${journal}`).slice(0, 20), 1, seed)
+  )
+})

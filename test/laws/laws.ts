@@ -1,0 +1,202 @@
+/** The seven laws. Each one returns what a play has done against it. */
+import { Array } from "effect"
+import { type Circumstance, circumstances, deadline, isRequest } from "./circumstances.ts"
+import { type Disturbance, disturbances } from "./disturbances.ts"
+import { type Place, places } from "./places.ts"
+import type { Play } from "./play.ts"
+import { type Call, type Entry, isWork, type Sent } from "./World.ts"
+
+/** Seconds that a process may need to notice something. */
+const slack = 3
+
+const never = Number.POSITIVE_INFINITY
+
+/** Adds to a play what follows from its record. */
+const study = (play: Play) => {
+  const { scenario, world } = play
+  const { gap, opened = never, retried, struck = never } = world.facts
+  const place: Place = places[scenario.place]
+  const circumstance: Circumstance = circumstances[scenario.circumstance]
+  const disturbance: Disturbance = disturbances[struck === never ? "none" : scenario.disturbance]
+  const isPause = scenario.disturbance === "pause"
+
+  // The deadline lies between `earliest` and `latest`. They differ if the record cannot say when the work has begun.
+  const isHeldUp = gap !== undefined && gap.from <= opened + 0.1 && gap.to > opened
+  const earliest = (isHeldUp && isPause && gap.from < opened ? gap.to : opened) + deadline
+  const isBegunAgain = retried !== undefined || (disturbance.policy !== undefined && hasOwnDeadline(play))
+  let begun = isHeldUp ? gap.to : opened
+  // A join or a wait is work. It begins after `.on` has taken the signals that have already arrived.
+  const isForOn = ({ id }: Call) =>
+    scenario.place === "within of a join" ||
+    (place.isWait === true && world.sent.some((sent) => sent.id === id && sent.signal === "Note"))
+  for (const { began, ended = gap?.to ?? began } of Array.takeWhile(world.calls, isForOn)) {
+    if (began <= begun + 0.1) begun = Math.max(begun, ended)
+    if (gap !== undefined && gap.from <= begun + 0.1) begun = Math.max(begun, gap.to)
+  }
+  const paused = isPause && gap !== undefined && !isHeldUp ? gap.to - gap.from : 0
+  const latest = isBegunAgain ? never : begun + paused + deadline + slack
+
+  const calledAt = (id: string) => world.calls.find((call) => call.id === id)?.began ?? never
+  const expiredAt = Math.min(calledAt("deadline"), world.counts[0]?.at ?? never)
+  const isVote = ({ id }: Sent) => id.startsWith("vote")
+  /** Signals for a function that the run has to take, unless the state ends before their turn. */
+  const owed = world.sent.filter((sent) => !isVote(sent) && /^(accepted|reply)/.test(sent.told?.what ?? ""))
+  /** Whether the store should have a signal. A run that goes back keeps what has stayed, unless an operator names the visit. */
+  const isBookable = ({ id }: Sent) =>
+    !retried?.isRewound || calledAt(id) > retried.at || (id !== "card" && !retried.namesVisit)
+  const hasPaid = play.end.result === "Shipped" || play.end.result === "SoldOut"
+  const vote = world.sent.findLast(isVote)
+  // Without `unfinished`, a charge that was interrupted is work without a compensation.
+  const ledger = world.ledger.filter(
+    ({ isAnswered, kind }) => isAnswered || kind !== "charge" || !disturbance.isCertain
+  )
+  return {
+    ...{ ...play, place, circumstance, disturbance, earliest, latest },
+    ...{ calledAt, expiredAt, owed, isBookable, hasPaid, vote, ledger }
+  }
+}
+
+/** Whether the deadline is within the retry policy, so that each attempt may have its own. */
+const hasOwnDeadline = ({ scenario }: Play) => {
+  const { endedBy, isWait }: Place = places[scenario.place]
+  return isWait === true || endedBy === "deadline"
+}
+
+type Law = (play: ReturnType<typeof study>) => Iterable<string>
+
+const isRefunded = (ledger: ReadonlyArray<Entry>, key: string) =>
+  ledger.some(({ kind, piece }) => kind === "refund" && piece === key)
+
+const once: Law = function* ({ ledger, world: { facts } }) {
+  for (const [n, { key, kind, piece }] of ledger.entries()) {
+    const before = ledger.slice(0, n)
+    const other = before.find((entry) => entry.key === key && entry.piece !== piece)
+    if (other !== undefined) yield `two pieces of work share a key: '${other.piece}' and '${piece}'`
+    if (kind === "charge" && isRefunded(before, key)) yield `a charge has a key that was undone: '${piece}'`
+    const last = before.findLast((entry) => entry.piece === piece)
+    if (last === undefined || last.key === key || kind === "refund") continue
+    const isUndone = kind === "charge" ? isRefunded(before, last.key) : before.some(({ kind }) => kind === "refund")
+    if (!isUndone) yield `repeated work has a new key, although it was not undone: '${piece}'`
+  }
+  if (facts.isReplaced) yield "`latest` has given a new input to a run that had begun"
+}
+
+const undo: Law = function* ({ end, ledger, place }) {
+  const charged = new Set(ledger.flatMap(({ key, kind }) => (kind === "charge" ? key : [])))
+  const left = [...charged].filter((key) => !isRefunded(ledger, key)).length
+  const due = end.result === "Shipped" ? (place.charges ?? 1) : 0
+  if (hasEnded(end.result) && left > due) yield `the partner keeps too much: ${left} charges after ${end.result}`
+  if (left < due) yield `the partner has too little: ${left} charges after ${end.result}`
+}
+
+const order: Law = function* ({ calledAt, earliest, expiredAt, latest, owed, place, vote, world }) {
+  const returnedBy = (id: string, time: number) =>
+    world.calls.some((call) => call.id === id && call.hasReturned && call.ended! <= time)
+  for (const { began, beside, id } of world.calls) {
+    if (beside.length > 0) yield `two functions run at once: '${id}' and '${beside[0]}'`
+    const sent = world.sent.find((sent) => sent.id === id)
+    const passed = owed.find((other) => other.at < (sent?.at ?? earliest) && !returnedBy(other.id, began))
+    if (passed !== undefined)
+      yield `${sent ? "a signal" : "the deadline"} overtakes an earlier signal: '${id}' before '${passed.id}'`
+    // A join function is work, beside which `.on` takes signals.
+    if (sent !== undefined && sent.at > latest && began < expiredAt && calledAt(id) === began)
+      if (place.endedBy !== "work" || !world.facts.gap || expiredAt < never)
+        yield `a signal that was sent after the deadline beats it: '${id}'`
+  }
+  const count = world.counts.at(-1)
+  if (count?.votes === 0 && vote?.told?.what === "accepted" && vote.at < earliest && vote.at < count.at)
+    yield "a vote that was sent before the deadline is not counted"
+}
+
+const oneWrite: Law = function* (play) {
+  const { circumstance, disturbance, end, hasJournal, hasPaid, isBookable, place, world } = play
+  const signals = end.booked.filter((entry) => !isWork(entry))
+  const hasReturned = (id: string) => world.calls.some((call) => call.id === id && call.hasReturned)
+  const twice = signals.find((id, n) => signals.indexOf(id) !== n)
+  if (twice !== undefined) yield `a change of the store is applied twice: '${twice}'`
+  for (const id of signals)
+    if (!hasReturned(id)) yield `the store has a change by a function that never returned: '${id}'`
+  if (hasPaid || end.result === "Expired")
+    for (const sent of play.owed)
+      if (hasReturned(sent.id) && isBookable(sent) && !signals.includes(sent.id))
+        yield `a signal was taken, and its change of the store is lost: '${sent.id}'`
+
+  if (hasJournal && world.peeks.length > 0) yield `a function sees unwritten changes of the work: '${world.peeks[0]}'`
+  if (!circumstance.works || place.isWait) return
+  // The changes of a failed attempt remain.
+  const count = end.booked.length - signals.length
+  if (count > 1 && !disturbance.fails && !place.keepsBranch) yield `the change by the work is applied ${count} times`
+  if (count === 0 && hasPaid && place.endedBy === "work" && !(place.keepsBranch && world.facts.gap))
+    yield "the change by the work is lost"
+}
+
+const truth: Law = function* ({ disturbance, end, isBookable, place, vote, world }) {
+  for (const sent of world.sent) {
+    const { id, told } = sent
+    const count = end.booked.filter((entry) => entry === id).length
+    if (told === undefined) {
+      if (hasEnded(end.result)) yield `a sender is never answered: '${id}'`
+    } else if (told.what === "NotWaiting" || told.what === "RunNotFound") {
+      if (count > 0) yield `a sender that got ${told.what} was obeyed: '${id}'`
+    } else if (isRequest(sent)) {
+      if (told.what !== `reply ${id}`) yield `a sender gets the reply of another: '${id}'`
+      if (count !== 1 && isBookable(sent)) yield `a sender that got a reply was obeyed ${count} times: '${id}'`
+      const returned = world.calls.findLast((call) => call.id === id && call.began <= told.at)?.ended ?? never
+      if (told.at > returned + slack) yield `the reply of \`stay\` is late: '${id}'`
+    }
+  }
+  const { from = 0, to = 0 } = world.facts.gap ?? {}
+  const hadTime = disturbance.policy !== "timeout" && disturbance.policy !== "catch" && to - from < 10
+  if (end.result === "Expired" && place.endedBy === "work" && vote?.told?.what === "accepted" && hadTime)
+    yield "a branch has lost its signal, and the run expires"
+}
+
+const limits: Law = function* ({ circumstance, disturbance, earliest, expiredAt, latest, world }) {
+  const { gap, opened = never } = world.facts
+  const first = Math.min(world.work[0] ?? never, world.calls[0]?.began ?? never, world.ledger[0]?.at ?? never)
+  if (circumstance.isQueued && first < opened) yield "the run works before the run ahead of it has ended"
+  else if (expiredAt < earliest) yield `the deadline is early: by ${Math.round(earliest - expiredAt)} seconds`
+  if (expiredAt === never || disturbance.policy === "timeout") return
+  // The deadline waits for a process, and for the functions before it.
+  const busy = world.calls.flatMap(({ began, ended = began }) => (began < expiredAt ? ended : []))
+  const due = Math.max(latest, ...[gap?.to ?? 0, ...busy].map((time) => time + slack))
+  if (expiredAt > due) yield `the deadline is late: by ${Math.round(expiredAt - due + slack)} seconds`
+}
+
+const hasEnded = (result: string) => ["Shipped", "SoldOut", "Expired", "failed", "cancelled"].includes(result)
+
+const progress: Law = function* ({ disturbance, end: { reason, result }, scenario, world }) {
+  // Every state has a deadline, and every version has code, so each run has to end.
+  if (!hasEnded(result)) yield `the run does not end: ${result}, ${reason}`
+  // No retry policy applies to the functions of `.on` and `.after`.
+  const mayFail = disturbance.fails && !disturbance.isRetried && /Down/.test(reason ?? "")
+  if (result === "failed" && !mayFail) yield `the run fails without a cause: ${reason}`
+  if (result === "cancelled" && !disturbance.cancels) yield "the run is cancelled without a cause"
+  if (world.facts.struck === undefined && result !== (scenario.ending === "exit" ? "Shipped" : "SoldOut"))
+    yield `an undisturbed run has the wrong end: ${result}`
+}
+
+export const laws = {
+  "1 Once": once,
+  "2 Undo": undo,
+  "3 Order": order,
+  "4 One write": oneWrite,
+  "5 Truth": truth,
+  "6 Limits": limits,
+  "7 Progress": progress
+}
+
+export interface Breach {
+  readonly law: string
+  /** What is wrong. The part before a colon is the same for all breaches of a kind. */
+  readonly what: string
+}
+
+/** Returns the first breach of each kind. */
+export const judge = (play: Play): ReadonlyArray<Breach> => {
+  const studied = study(play)
+  const all = Object.entries(laws).flatMap(([law, check]) => [...check(studied)].map((what) => ({ law, what })))
+  return Object.values(Array.groupBy(all, kindOf)).map(([first]) => first)
+}
+
+export const kindOf = ({ law, what }: Breach): string => `${law}: ${what.split(":")[0]}`

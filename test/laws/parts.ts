@@ -1,0 +1,71 @@
+/** Functions from which the places make their handlers. */
+import { Effect } from "effect"
+import type { Workflow } from "sluice"
+import type { Scenario } from "./cells.ts"
+import { beginningOf, type Circumstance, circumstances } from "./circumstances.ts"
+import type { Callee, Order } from "./definitions.ts"
+import { disturbances } from "./disturbances.ts"
+import { type Down, isWork, type World } from "./World.ts"
+
+type Context = Pick<Workflow.Context<Order, "Pay">, "run" | "store">
+type Choosing = Context & Pick<Workflow.Context<Order, "Pay">, "to">
+type Hearing<S extends "Card" | "Deposit" | "Tip"> = Workflow.SignalContext<Order, "Pay", S>
+
+/** `perSignal` is the time that a function for a signal of a backlog takes, in seconds. */
+export const makeParts = (world: World, scenario: Scenario, Order: Order, Callee: Callee, perSignal: number) => {
+  const circumstance: Circumstance = circumstances[scenario.circumstance]
+  const { signals, works } = circumstance
+  const { time } = world
+
+  const book = ({ store }: Context, entry: string) => store.update("booked", (booked) => [...booked, entry])
+  const readAndBook = ({ store }: Context, entry: string) =>
+    Effect.tap(store.get("booked"), (booked) => store.set("booked", [...booked, entry]))
+  const charge = ({ run }: Pick<Context, "run">, piece = "order") => world.ask("charge", piece, run.idempotencyKey, 2)
+  const refund = ({ run }: { readonly run: { readonly idempotencyKey: string; readonly workKey: string } }) =>
+    world.ask("refund", run.workKey, run.idempotencyKey, 1)
+  const undoing = { retry: { times: 1 }, timeout: "10 seconds" } as const
+
+  /** Plain work. It changes the store first, so that the change is unwritten for as long as possible. */
+  const work = <A, E>(context: Context, effect: Effect.Effect<A, E>) =>
+    Effect.suspend(() => {
+      const entry = `work ${world.work.push(time.now)}`
+      return world.during(entry, works ? Effect.andThen(book(context, entry), effect) : effect)
+    })
+
+  /** Function for a signal or a time. It changes the store first, so that a failure has something to discard. */
+  const take = <A>(context: Context, id: string, request: Effect.Effect<void, Down>, result: () => A) => {
+    // A store can repeat an `update` on another value, but not a `get` and a `set`. So both ways occur.
+    const peek = Effect.map((id === "first" ? readAndBook : book)(context, id), (booked) => {
+      if (booked.some((entry) => isWork(entry) && world.executing.has(entry))) world.peeks.push(id)
+    })
+    return world.call(id, peek.pipe(Effect.andThen(request), Effect.map(result)))
+  }
+  const notice = <A>(context: Context & { readonly signal: string }, result: () => A) => {
+    const { run, signal: id } = context
+    const request = world.ask("notice", id, run.idempotencyKey, id.startsWith("backlog") ? perSignal : 1)
+    return take(context, id, request, result)
+  }
+  const pay = (context: Choosing, id: string) => take(context, id, charge(context, id), () => context.to.Ship())
+  const plain = (context: Hearing<"Deposit">) => notice(context, () => context.stay())
+  const request = (context: Hearing<"Tip">) => notice(context, () => context.stay(context.signal))
+
+  const isSent = (signal: string) => signals.some((sending) => sending.signal === signal)
+  const chargesAt = beginningOf(circumstance) + 20
+
+  return {
+    ...{ Order, Callee, world, charge, work, pay, refund, isSent },
+    /** Options of each `.compensate`. */
+    undo: "isCertain" in disturbances[scenario.disturbance] ? undoing : { ...undoing, unfinished: refund },
+    /** Functions for the signals that a wait takes itself, and for those of `.on`. */
+    own: { Deposit: plain, Tip: request },
+    others: { Note: plain, Question: request },
+    card: (context: Hearing<"Card">) =>
+      context.signal === "expired card" ? notice(context, () => context.stay()) : pay(context, context.signal),
+    expire: (context: Choosing) => take(context, "deadline", Effect.void, () => context.to.Expired()),
+    isDue: () => time.now >= chargesAt,
+    /** Waits until it is time to charge, and for some seconds more. */
+    due: (later = 0) => Effect.andThen(time.sleepUntil(chargesAt), Effect.sleep(later * 1000))
+  }
+}
+
+export type Parts = ReturnType<typeof makeParts>

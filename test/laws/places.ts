@@ -1,0 +1,171 @@
+/** First axis: where the charge happens. */
+import { Effect, Schedule, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import type { BranchWork, Policy, Work } from "../../src/core/graph/Spec.ts"
+import { deadline, type Sending } from "./circumstances.ts"
+import type { Parts } from "./parts.ts"
+
+/** A handler with any errors and services, for the policies that all places share. */
+export interface Step {
+  on(functions: object): Step
+  after(millis: number, then: unknown): Step
+  timeout(millis: number): Step
+  catchTag(tag: string, then: unknown): Step
+  retry(options: object): Step
+  compensate(compensations: object, options: object): Step
+}
+
+export interface Place {
+  /** What ends the state with a charge. Unless the deadline does, it leads to `Expired`. */
+  readonly endedBy: "work" | "signal" | "deadline"
+  /** Returns the handler, as a `Step`. */
+  readonly handler: (parts: Parts) => unknown
+  readonly signals?: ReadonlyArray<Sending>
+  readonly isWait?: boolean
+  /** Number of charges. Default: 1. */
+  readonly charges?: number
+  /** Whether a branch or a callee refunds the charge. Otherwise the compensation of the state does. */
+  readonly refundsItself?: boolean
+  /** Whether the journal keeps a branch. A death may then lose the changes of the store by the work, and a stop may keep them. */
+  readonly keepsBranch?: boolean
+}
+
+const millis = deadline * 1000
+const card: Sending = { signal: "Card", id: "card", at: 30 }
+const expiredCard: Sending = { signal: "Card", id: "expired card", at: 25 }
+
+const byCard = ({ Order, card, expire, own }: Parts) => Order.wait("Pay", { ...own, Card: card }).after(millis, expire)
+const endless = ({ Order, work }: Parts) => Order.task("Pay", (context) => work(context, Effect.never))
+
+export const places = {
+  task: {
+    endedBy: "work",
+    handler: ({ Order, charge, due, work }) =>
+      Order.task("Pay", (context) =>
+        work(context, Effect.as(Effect.andThen(due(), charge(context)), context.to.Ship()))
+      )
+  },
+  branch: {
+    ...{ endedBy: "work", charges: 2, refundsItself: true, keepsBranch: true },
+    handler: ({ Order, charge, due, refund, undo, work }) =>
+      Order.split("Pay", {
+        goods: (context) => work(context, Effect.andThen(due(), charge(context, "goods"))),
+        postage: (context) => Effect.andThen(due(4), charge(context, "postage"))
+      })
+        .journal({ goods: Schema.Void, postage: Schema.Void })
+        .compensate({ goods: refund, postage: refund }, undo)
+        .join(Join.all, ({ to }) => to.Ship())
+  },
+  item: {
+    ...{ endedBy: "work", charges: 2, refundsItself: true, keepsBranch: true },
+    handler: ({ Order, charge, due, refund, undo, work }) =>
+      Order.forEach(
+        "Pay",
+        () => ["goods", "postage"],
+        (context) => {
+          const charging = Effect.andThen(due(4 * context.index), charge(context, context.item))
+          return context.index === 0 ? work(context, charging) : charging
+        }
+      )
+        .journal(Schema.Void)
+        .compensate(refund, undo)
+        .join(Join.all, ({ to }) => to.Ship())
+  },
+  join: {
+    endedBy: "work",
+    handler: ({ Order, charge, due, work }) =>
+      Order.split("Pay", { check: (context) => work(context, due()) }).join(Join.all, (context) =>
+        Effect.as(charge(context), context.to.Ship())
+      )
+  },
+  catch: {
+    endedBy: "work",
+    handler: ({ Order, charge, due, work }) =>
+      Order.task("Pay", (context) => work(context, Effect.andThen(due(), Effect.fail({ _tag: "Declined" } as const))))
+        // Any other error passes, as the failure of a function for a signal has to.
+        .catchTag("Declined", (context) => Effect.as(charge(context), context.to.Ship()))
+  },
+  "first signal of a wait": { endedBy: "signal", isWait: true, signals: [card], handler: byCard },
+  "later signal of a wait": { endedBy: "signal", isWait: true, signals: [expiredCard, card], handler: byCard },
+  "deadline of a wait": {
+    ...{ endedBy: "deadline", isWait: true },
+    handler: ({ Order, own, pay }) => Order.wait("Pay", own).after(millis, (context) => pay(context, "deadline"))
+  },
+  ".on": {
+    ...{ endedBy: "signal", signals: [expiredCard, card] },
+    handler: (parts) => endless(parts).on({ Card: parts.card })
+  },
+  ".after": {
+    endedBy: "deadline",
+    handler: (parts) => endless(parts).after(millis, (context) => parts.pay(context, "deadline"))
+  },
+  "branch that waits for a signal": {
+    ...{ endedBy: "work", keepsBranch: true, signals: [{ signal: "Card", id: "vote", at: 20 }] },
+    handler: ({ Order, charge, work }) =>
+      Order.split("Pay", { vote: Workflow.signal("Card") }).join(Join.all, (context) =>
+        work(context, Effect.as(charge(context), context.to.Ship()))
+      )
+  },
+  "within of a join": {
+    ...{ endedBy: "deadline", keepsBranch: true, signals: [{ signal: "Card", id: "vote", at: 20 }] },
+    handler: ({ Order, charge, work, world }) =>
+      Order.forEach(
+        "Pay",
+        () => ["vote", "vote that never comes"],
+        Workflow.signal("Card", ({ item, signal }) => signal.startsWith(item))
+      ).join(Join.allSettled({ within: millis }), (context) => {
+        world.counts.push({ at: world.time.now, votes: context.results.successes.length })
+        return work(context, Effect.as(charge(context), context.to.Ship()))
+      })
+  },
+  callee: {
+    ...{ endedBy: "work", refundsItself: true },
+    handler: ({ Callee, Order, work }) =>
+      Order.task(
+        "Pay",
+        Workflow.call(Callee, () => undefined, {
+          Charged: (context) => work(context, Effect.succeed(context.to.Ship()))
+        })
+      )
+  },
+  "branch that calls": {
+    ...{ endedBy: "work", refundsItself: true },
+    handler: ({ Callee, Order, work }) =>
+      Order.split("Pay", { callee: Workflow.call(Callee, () => undefined) }).join(Join.all, (context) =>
+        work(context, Effect.succeed(context.to.Ship()))
+      )
+  },
+  poll: {
+    endedBy: "work",
+    handler: ({ Order, charge, isDue, work }) =>
+      Order.poll(
+        "Pay",
+        (context) =>
+          isDue() ? work(context, Effect.as(charge(context), context.to.Ship())) : Effect.succeed(context.pending),
+        { schedule: Schedule.spaced("10 seconds") }
+      )
+  }
+} satisfies Record<string, Place>
+
+/** Everything in the engine that calls a function of the user for work. */
+type Kind =
+  | Work["_tag"]
+  | `branch ${Extract<BranchWork, { _tag: string }>["_tag"]}`
+  | Exclude<Policy["_tag"], "timeout" | "retry" | "guard" | "compensate">
+
+/** Places by kind of work, or the reason why a kind has none. A new kind does not compile until it has its row. */
+export const kinds: Record<Kind, readonly [keyof typeof places, ...Array<keyof typeof places>] | { reason: string }> = {
+  task: ["task"],
+  route: { reason: "a route chooses without an Effect, so it cannot call a partner" },
+  split: ["branch", "join"],
+  forEach: ["item", "within of a join"],
+  wait: ["first signal of a wait", "later signal of a wait", "deadline of a wait"],
+  poll: ["poll"],
+  call: ["callee"],
+  "branch call": ["branch that calls"],
+  "branch signal": ["branch that waits for a signal"],
+  on: [".on"],
+  after: [".after"],
+  catch: ["catch"],
+  catchTags: ["catch"]
+}
