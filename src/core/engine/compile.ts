@@ -1,4 +1,5 @@
 /** Compiles a graph and its handlers into linked nodes. Everything that is the same for all runs is computed here, once. */
+
 import { Duration } from "effect"
 import { match, P } from "ts-pattern"
 import { type LimitInput, toLimit } from "../base/numbersAndTimes.ts"
@@ -26,6 +27,7 @@ import { checkLimit, instantOf } from "./time.ts"
 import { callWorkflow } from "./work/calling.ts"
 import { type Heard, type HeardTime, listening } from "./work/listening.ts"
 import { pollForAnswer } from "./work/polling.ts"
+import { allOrNoChanges } from "./work/turns.ts"
 import { waitForSignal } from "./work/waiting.ts"
 
 /** Compiles a validated graph with a handler for every state. */
@@ -206,7 +208,8 @@ const heardBy = (
     const later = placed.filter(
       ({ layer = 0, policy: { _tag } }) => layer > index + 1 && /^(catch|unfinished)/.test(_tag)
     )
-    const around = (then: AnyFunction): Around => withPolicies(repeatable(finish(registering(undos)(then))), later)
+    const around = (then: AnyFunction): Around =>
+      withPolicies(allOrNoChanges(repeatable(finish(registering(undos)(then)))), later)
     if (policy._tag === "after") {
       const { since, then, until } = policy
       const [name, shown] = [nameOfTime(until, times), names[deadline + times.length]!]

@@ -181,6 +181,8 @@ export interface Steps extends CompletedSteps {
    * undone.
    */
   takeCompleted(): ReadonlyArray<CompletedStep>
+  /** Steps that have chosen a target, and that the journal does not have yet. They stay in the list. */
+  readonly unwritten: ReadonlyArray<CompletedStep>
   /** Workflow of a callee in memory, whose steps no journal can store; `undefined` if there is none. */
   readonly adopted: string | undefined
   /** Adds steps from the journal, the last one at the end. All of them are earlier than the present steps. */
@@ -203,6 +205,11 @@ export interface Keys {
   keyOf(branch: Named | undefined, frame: Frame | undefined): string
   /** Returns the idempotency key of a generation in a visit. */
   keyAt(seq: number, generation: Generation | undefined): string
+  /**
+   * Returns the key of unfinished work. If a function of a wait has used the key of its visit and has stayed, that work is not unfinished.
+   * The rest of the wait then has a key that no partner knows.
+   */
+  keyOfUnfinished(seq: number, generation: Generation | undefined): string
   /** Returns the id of the run that a generation calls. */
   calleeIdOf(generation: Generation | undefined): string
   /** Ends a generation, because its work is about to be undone. Returns false if it was over before. */
@@ -334,7 +341,7 @@ export interface StoredVisit {
   readonly begins: number
   /** Whether the work had begun when the visit was loaded. */
   readonly hasBegun: boolean
-  /** Whether the work begins later than the journal shows, so that its start has to be written. */
+  /** Whether the work begins or continues later than the journal shows, so that its times have to be written. */
   readonly isLate: boolean
 }
 
@@ -400,6 +407,8 @@ export interface PartJournal {
     generation: Generation | undefined,
     signal: Received | undefined
   ): Effect.Effect<StepKey>
+  /** Writes the completed steps of the visit before its transition, which has to wait. Returns `undefined` if there are none. */
+  keepCompleted(): Effect.Effect<void> | undefined
   /** Returns an unused key. It is for a step that is not written, because it is undone in its own visit. */
   newKey(): StepKey
   /** Writes that another run is about to be called, or that work is about to start that is undone unless it finishes. */

@@ -15,7 +15,7 @@ export interface Values {
   set(key: string, value: unknown): unknown
   delete(key: string): unknown
   /** Record of the changes; absent unless they may have to be merged with others. */
-  readonly log?: ChangeLog | undefined
+  log?: ChangeLog | undefined
 }
 
 /** Returns the values with which the store of a run begins. */
@@ -64,7 +64,7 @@ export class Draft implements Values {
   private readonly target: Values
   /** New values of the changed keys; `undefined` after `commit`. */
   changed: Map<string, Value> | undefined = new Map()
-  private readonly own = new ChangeLog()
+  private own = new ChangeLog()
 
   /** `base` has the values that the call sees, and `target` those of the run. */
   constructor(base: Values, target: Values) {
@@ -94,6 +94,12 @@ export class Draft implements Values {
     else this.changed.set(key, Option.none())
   }
 
+  /** Drops the changes so far. */
+  drop(): void {
+    this.changed?.clear()
+    this.own = new ChangeLog()
+  }
+
   /**
    * Merges the changes into the values of the run. Returns the keys that cannot be merged: both the call and the work beside it have
    * derived a value from the same earlier one. These keys get the value of the call.
@@ -117,6 +123,58 @@ export class Draft implements Values {
     this.changed = undefined
     this.base = target
     return conflicts
+  }
+}
+
+/** Values of a run in memory, for a call beside its work. The work sees the changes of the call at once, and they can be taken back. */
+export class Revocable implements Values {
+  private readonly target: Values
+  /** Values before the first change of each key; `undefined` after `end`. */
+  private before: Map<string, Value> | undefined = new Map()
+  private readonly others = new ChangeLog()
+
+  constructor(target: Values) {
+    this.target = target
+    target.log = this.others
+  }
+
+  has(key: string): boolean {
+    return this.target.has(key)
+  }
+
+  get(key: string): unknown {
+    return this.target.get(key)
+  }
+
+  set(key: string, value: unknown): void {
+    this.note(key)
+    this.target.set(key, value)
+  }
+
+  delete(key: string): void {
+    this.note(key)
+    this.target.delete(key)
+  }
+
+  private note(key: string): void {
+    if (this.before === undefined || this.before.has(key)) return
+    this.before.set(key, valueIn(this.target, key))
+    this.others.changes.delete(key)
+  }
+
+  /** Takes back the changes so far. Updates that the work has made since stay, and so does a value that it has set. */
+  drop(): void {
+    for (const [key, value] of this.before ?? []) {
+      const since = this.others.changes.get(key) ?? []
+      if (Array.isArray(since)) putValue(this.target, key, repeat(since, value))
+    }
+    this.before?.clear()
+  }
+
+  /** Makes the changes final. */
+  end(): void {
+    this.before = undefined
+    this.target.log = undefined
   }
 }
 

@@ -28,7 +28,7 @@ export const forSameRun = (cells: Entries, run: LoadedRun): Entries =>
   withCarried(cells, { ...carriedIn(cells), ...Record.filter(carriedIn(run.cells), (_, name) => isCallOfSignal(name)) })
 
 /**
- * Returns the present values of the keys that functions have changed with `stay` since the visit `to`; `null` for a removed value. A retry
+ * Returns the present values of the keys that the functions for signals have changed since the visit `to`; `null` for a removed value. A retry
  * keeps them, because it does not repeat these functions. It fails if it would repeat work that has changed the same key.
  */
 export const valuesOfSignals = (

@@ -110,7 +110,12 @@ const retryHere = (
 ): Effect.Effect<void, Failure | RunNotReady> =>
   revise(client, id, "retry", retryNeeds, ["failed", "blocked", "cancelled"], (run, now) => {
     if (entry === undefined)
-      return { standing: run.status === "blocked" ? unblocked(run, now) : going(now, { notes: run.notes }) }
+      return {
+        standing:
+          run.status === "blocked"
+            ? unblocked(run, now)
+            : going(now, { notes: run.notes && JSON.stringify({ ...JSON.parse(run.notes), endedAt: run.since }) })
+      }
     const { payload, state: place } = entry
     const { codecs, graph, migrations } = client
     if (!migrations.versions.includes(run.version)) return undefined

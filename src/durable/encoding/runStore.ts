@@ -52,6 +52,8 @@ export class StoreBuffer extends Map<string, unknown> {
   private readonly written = new Map<string, Option.Option<unknown>>()
   /** Record of how the work has changed the store; `undefined` unless functions are called beside the work. */
   log: ChangeLog | undefined
+  /** Changed keys that only the function for a signal has changed. */
+  private ofSignal: ReadonlySet<string> | undefined
   private storedCarried: string
   private ownCarried: Map<string, number> | undefined
   /** Actions of operators on the run, as the store keeps them, until they are written. */
@@ -94,14 +96,24 @@ export class StoreBuffer extends Map<string, unknown> {
     return kept
   }
 
-  /** Records that the journal has these values of a function in a visit. The work may have changed them further. */
-  keep(values: ReadonlyMap<string, Option.Option<unknown>>, seq: number): void {
+  /** Records that the journal has these values of a function. The work may have changed them further. */
+  keep(values: ReadonlyMap<string, Option.Option<unknown>>): void {
     for (const [name, value] of values) {
-      noteFunction(this.carried, name, seq)
       const isEqual = this.has(name) === Option.isSome(value) && this.get(name) === Option.getOrUndefined(value)
       if (isEqual) this.written.delete(name)
       else this.written.set(name, value)
     }
+  }
+
+  /** Notes which keys a function has changed in a visit. A retry of the visit repeats the function for a time, as it does work. */
+  noteChanges(keys: Iterable<string>, isForSignal: boolean, seq: number): void {
+    for (const key of keys) (isForSignal ? noteFunction : noteWork)(this.carried, key, seq)
+  }
+
+  /** Notes the keys that the function for a signal is about to change together with its transition. */
+  expectFromSignal(keys: ReadonlyArray<string>, seq: number): void {
+    this.noteChanges(keys, true, seq)
+    this.ofSignal = new Set(keys.filter((key) => !this.written.has(key)))
   }
 
   /** Returns the entry with the carried numbers, if they have changed since the last call. */
@@ -154,7 +166,7 @@ export class StoreBuffer extends Map<string, unknown> {
     const texts: Array<[string, string | null]> = Object.entries({ ...actions, ...(events && writeEvents(events)) })
     this.actions = undefined
     for (const name of this.written.keys()) {
-      noteWork(this.carried, name, seq)
+      if (!this.ofSignal?.has(name)) noteWork(this.carried, name, seq)
       try {
         texts.push([name, this.has(name) ? encode(name, this.get(name)) : null])
       } catch (error) {
@@ -164,6 +176,7 @@ export class StoreBuffer extends Map<string, unknown> {
     }
     texts.push(...Object.entries(this.takeCarried()))
     this.settle()
+    this.ofSignal = undefined
     this.events = undefined
     return texts.length === 0 ? undefined : Object.fromEntries(texts)
   }

@@ -1,5 +1,12 @@
 import type { StoredVisit } from "../../core/engine/model.ts"
-import { Checkpoint, callingNotes, type Layers, type NotesData, noNotes } from "../../core/engine/run/checkpoint.ts"
+import {
+  afterPause,
+  Checkpoint,
+  callingNotes,
+  type Layers,
+  type NotesData,
+  noNotes
+} from "../../core/engine/run/checkpoint.ts"
 import type { Migrated } from "../encoding/migratedRun.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
 
@@ -31,7 +38,9 @@ export class CurrentVisit implements StoredVisit {
   /** `at` is the time of the transition to the visit. `loaded` is absent if this process has made that transition. */
   constructor(seq: number, at: number, layers: Layers, loaded?: Loaded) {
     const text = loaded?.run.notes
-    this.loaded = text === undefined ? noNotes : JSON.parse(text)
+    const stored: NotesData = text === undefined ? noNotes : JSON.parse(text)
+    const { endedAt } = stored
+    this.loaded = endedAt === undefined ? stored : afterPause({ ...stored, endedAt: undefined }, endedAt, loaded!.now)
     const notes = text === undefined ? undefined : new Checkpoint(this.loaded, layers)
     this.seq = seq
     this.layers = layers
@@ -39,10 +48,11 @@ export class CurrentVisit implements StoredVisit {
     this.calling = notes?.calling
     this.migrated = loaded?.migrated
     this.hasBegun = notes === undefined || notes.begun > 0 || !notes.isPostponed
-    this.isLate = loaded !== undefined && (!this.hasBegun || (notes === undefined && hasWaited(loaded)))
+    const isFirst = loaded !== undefined && (!this.hasBegun || (notes === undefined && hasWaited(loaded)))
+    this.isLate = isFirst || endedAt !== undefined
     // A run that was resumed and then recovered has begun no earlier than its status.
     const began = notes === undefined ? Math.max(at, loaded?.run.since ?? at) : (notes.heard?.since ?? at)
-    this.begins = this.isLate ? Math.max(loaded!.now, notes?.begins ?? at) : began
+    this.begins = isFirst ? Math.max(loaded!.now, notes?.begins ?? at) : began
   }
 
   get notes(): Checkpoint {

@@ -156,7 +156,8 @@ export class Execution implements RunJournal {
       // The next process repeats the work, and with it the changes of the store. It does not repeat the branches that the journal has.
       if (status === "running" && !this.parts.hasKept) this.cells.settle()
       const notes = this.visit.notesOfRestart
-      return this.write({ standing: this.standing(status, { wakeAt: this.host.now(), notes, reason }) })
+      const standing = this.standing(status, { wakeAt: this.host.now(), notes, reason })
+      return this.write({ standing, parts: status === "running" ? this.parts.writeCompleted() : undefined })
     }
     if (Exit.isSuccess(exit)) {
       const standing = this.standing(this.run.node.rollsBack ? "undone" : "done")

@@ -169,7 +169,8 @@ export class Inbox implements JournalInbox {
     ])
     const replies = signal === undefined ? [] : this.writeReply(signal, reply)
     this.conflicts.push(...(call?.draft?.commit() ?? []))
-    cells.keep(changed, visit.seq)
+    cells.keep(changed)
+    if (changed.size > 0) cells.noteChanges(changed.keys(), signal !== undefined, visit.seq)
     this.settled ??= { taken: [], parts: [], cells: {}, hasCall: false }
     if (signal !== undefined) this.settled.taken.push(signal.number)
     this.settled.parts.push(...replies)
@@ -212,7 +213,12 @@ export class Inbox implements JournalInbox {
     const { turns } = this.owner.run
     if (turns.length === 0) return { taken: commands, parts }
     const replies = turns.flatMap(({ reply, signal }) => (signal === undefined ? [] : this.writeReply(signal, reply)))
-    for (const { draft } of turns) draft?.commit()
+    const { cells, visit } = this.owner
+    for (const { draft, signal } of turns) {
+      const keys = [...(draft?.changed?.keys() ?? [])]
+      if (signal !== undefined) cells.expectFromSignal(keys, visit.seq)
+      draft?.commit()
+    }
     return {
       taken: [...turns.flatMap(({ signal }) => signal?.number ?? []), ...commands],
       parts: joined(parts, replies)

@@ -9,7 +9,7 @@ import type { Part, PartKey } from "../journal/Journal.ts"
 export class RecoveredParts {
   /** Completed branches, by generation, until their values are needed. */
   private readonly done = new Map<string, Part>()
-  /** Unfinished work and called runs. The first equal step that starts again continues each of them. */
+  /** Unfinished work, called runs, and work whose transition was not written. The first equal step that starts again continues each of them. */
   private readonly begun = new Set<BegunStep>()
   /** Generations that have started again. */
   private readonly again = new Set<string>()
@@ -63,7 +63,8 @@ export class RecoveredParts {
   /** Unfinished steps that no new step has continued. */
   get abandoned(): ReadonlyArray<BegunStep> {
     return [...this.begun].filter(
-      ({ generation, undo }) => undo.kind === "run" || !this.again.has(nameOfGeneration(generation))
+      ({ generation, undo }) =>
+        undo.kind === "run" || undo.kind === "target" || !this.again.has(nameOfGeneration(generation))
     )
   }
 
@@ -78,6 +79,6 @@ const nameOf = ({ produced }: CompletedStep): string | undefined => (produced as
 const nameOfGeneration = ({ branch, call, number }: Generation = first): string =>
   JSON.stringify([branch?.name, call, number])
 
-/** Returns a name that distinguishes steps: the id of a called run, or the generation of other work. */
+/** Returns a name that distinguishes steps: the id of a called run, or the kind and the generation of other work. */
 const workOf = (step: CompletedStep): string =>
-  step.undo.kind === "run" ? nameOf(step)! : nameOfGeneration(step.generation)
+  step.undo.kind === "run" ? nameOf(step)! : `${step.undo.kind} ${nameOfGeneration(step.generation)}`

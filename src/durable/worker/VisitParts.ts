@@ -76,7 +76,7 @@ export class VisitParts implements PartJournal {
     this.recovered ??= new RecoveredParts()
     this.count = Math.max(this.count, n + 1)
     if (kind === "over" || kind === "reply" || over?.parts.includes(n)) return
-    if (kind === "unfinished" || kind === "run") {
+    if (kind === "unfinished" || kind === "run" || kind === "target") {
       // If work around this part is discarded before the part starts again, this part is undone with it.
       const { frame, storedAs, generation, produced, undo } = host.code.parts.read({ ...part, kind }, visit, run)
       const by = notes.over.get(n)
@@ -194,6 +194,7 @@ export class VisitParts implements PartJournal {
     if (this.finishing.length > 0) this.release(() => true)
     const completed = owner.run.rollback?.takeCompleted().filter(({ storedAs }) => storedAs === undefined)
     this.given = completed ?? none
+    for (const step of this.given) this.replaceRecovered(step)
     return completed?.flatMap((step) => {
       try {
         return host.code.parts.write(step, this.newKey(), owner.run)
@@ -203,6 +204,30 @@ export class VisitParts implements PartJournal {
         return []
       }
     })
+  }
+
+  keepCompleted(): Effect.Effect<void> | undefined {
+    const parts = this.writeCompleted()
+    return parts.length === 0 ? undefined : this.owner.write({ parts })
+  }
+
+  /** Returns the parts for the steps that have chosen a target. Another process undoes them, unless it completes the same work again. */
+  writeCompleted(): ReadonlyArray<Part> {
+    return (this.owner.run.rollback?.unwritten ?? none).flatMap((step) => {
+      const parts = this.writeStep(step)
+      if (parts.length === 0) return parts
+      this.replaceRecovered(step)
+      this.release((finished) => isSameGeneration(finished.generation, step.generation))
+      return parts
+    })
+  }
+
+  /** Removes the step that an earlier process had completed, if the same work has been completed again. */
+  private replaceRecovered(step: CompletedStep): void {
+    const before = step.undo.kind === "target" ? this.recovered?.takeBegun(step) : undefined
+    if (before === undefined) return
+    this.owner.run.steps.finish(before)
+    this.finished = [...this.finished, keyOf(before)]
   }
 
   /** Takes back the last change, because the journal has not written it. Its steps have to be undone now. */
@@ -215,6 +240,7 @@ export class VisitParts implements PartJournal {
   undoAbandoned(): Effect.Effect<void> | undefined {
     const { owner, recovered } = this
     if (recovered === undefined || recovered.isEmpty) return undefined
+    for (const step of owner.run.rollback?.unwritten ?? none) this.replaceRecovered(step)
     // The work of the state itself has ended.
     recovered.beginGeneration(owner.run.keys.generationOf(undefined, undefined))
     const { abandoned, unasked } = recovered

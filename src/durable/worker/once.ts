@@ -1,12 +1,12 @@
 /**
  * States whose SQL is written exactly once, even if their step restarts. One transaction contains the SQL and the transition.
  */
-import { Clock, DateTime, Effect, Random } from "effect"
+
+import { Clock, Effect, Random } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
-import type { RunJournal, Targets, Transition } from "../../core/engine/model.ts"
+import type { RunJournal, Targets } from "../../core/engine/model.ts"
 import { toEffect } from "../../core/engine/result.ts"
 import { type Run, runOf } from "../../core/engine/run/Run.ts"
-import { instantOf } from "../../core/engine/time.ts"
 import { valuesOf } from "../../core/graph/Store.ts"
 import type { RunInfo } from "../../core/types/Context.ts"
 import type { Result } from "../../core/types/Result.ts"
@@ -15,6 +15,7 @@ import { codecsOf } from "../encoding/codecs.ts"
 import type { Journal } from "../journal/Journal.ts"
 import { withTransaction } from "../journal/transaction.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
+import { type OnceResult, readResult, type StoredResult, writeResult } from "./onceResult.ts"
 import { deleteEnded, deleteLater, onceTable, rowNameOf } from "./onceRows.ts"
 
 /** Parts of a task's context that `once` reads. */
@@ -22,16 +23,6 @@ interface OnceContext {
   readonly run: RunInfo
   readonly store: AnyStore
   readonly to: Targets
-}
-
-/** Stored transition of a visit. */
-interface Chosen {
-  readonly target: string
-  readonly payload: string
-  /** Time at which the transition takes effect, in milliseconds since the epoch; `null` for at once. */
-  readonly later: number | null
-  /** Changed values of the store, as JSON: each as a text, or `null` for a removed value. */
-  readonly cells: string
 }
 
 /** Failure of a transaction that has to be repeated, after `wait`. */
@@ -52,21 +43,32 @@ const realTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
  * Interrupts a step that the journal has ended. A process that was frozen beyond its lease may still execute such a step, whose row the
  * next owner has deleted. The check follows the insert: until the commit, the new row keeps other processes from writing theirs.
  */
-const checkStep = ({ id, workflow }: Run, { address }: RunJournal, seq: number): Effect.Effect<void, Repeat> => {
+const checkStep = (
+  { id, workflow }: Run,
+  { address }: RunJournal,
+  seq: number,
+  signal: number | undefined
+): Effect.Effect<void, Repeat> => {
   // The engine does not know the type of the journal in an address.
   const journal = address.journal as Journal
-  const finding = Effect.suspend(() => journal.find(workflow, id))
+  // A function that stays ends no visit. Its signal is taken then.
+  const isTaken =
+    signal === undefined
+      ? Effect.succeed(false)
+      : Effect.map(journal.inbox([address.run]), (all) => all.every(({ n }) => n !== signal))
+  const finding = Effect.suspend(() => Effect.zip(journal.find(workflow, id), isTaken))
   // No transaction stays open while the run waits for the journal. The journal may need the connection that this transaction has.
   const pause = Effect.flatMap(Random.nextIntBetween(0, 1000), (millis) => realTime(Effect.sleep(millis)))
   return Effect.matchEffect(realTime(Effect.timeout(finding, longestCheck)), {
     onFailure: () => Effect.fail(new Repeat(Effect.andThen(pause, whenAvailable(journal, workflow, finding)))),
-    onSuccess: (found) => (found?.key === address.run && found.visit.seq === seq ? Effect.void : Effect.interrupt)
+    onSuccess: ([found, isTaken]) =>
+      found?.key === address.run && found.visit.seq === seq && !isTaken ? Effect.void : Effect.interrupt
   })
 }
 
 /**
- * Executes the function of a task in one transaction of the `SqlClient`, which may belong to any database. The same transaction stores the
- * transition, and the changes to the store of the run. If the step restarts after a crash, it finds them, and continues without a call of
+ * Executes the function of a task, a signal or a time in one transaction of the `SqlClient`, which may belong to any database. The same transaction stores the
+ * result, and the changes to the store of the run. If the step restarts after a crash, it finds them, and continues without a call of
  * the function. So the SQL of the function is written exactly once.
  *
  * If the function fails, nothing is written, and the task fails with the same error. The task can also fail with `SqlError`. The table
@@ -113,6 +115,8 @@ export const once =
     const { journal, machine, seq } = running
     const { origin } = running.keys
     const codecs = codecsOf(machine.graph)
+    const signal = running.turns.find((turn) => turn.isCalling && turn.store === store)?.signal
+    const answered = signal !== undefined && machine.answered.has(signal.name) ? signal.name : undefined
     let hasRead = false
     let conflicts = 0
     const working = Effect.fnUntraced(function* (
@@ -121,36 +125,27 @@ export const once =
       before: ReadonlyMap<string, unknown>
     ) {
       const [known] =
-        yield* sql<Chosen>`select target, payload, later, cells from sluice_once where run in (${row}, ${origin}) and visit = ${key}`
+        yield* sql<StoredResult>`select target, payload, later, cells from sluice_once where run in (${row}, ${origin}) and visit = ${key}`
       hasRead = true
       if (known !== undefined) {
-        const { cells, later, payload, target } = known
-        for (const [name, text] of Object.entries<string | null>(JSON.parse(cells)))
+        const { changes, result } = readResult(known, to, codecs, answered)
+        for (const [name, text] of Object.entries(changes))
           yield* text === null ? store.remove(name) : store.set(name, codecs.cell(name).decode(text))
-        const transition = to[target]!(codecs.payload(target).decode(payload))
-        return later === null ? transition : { ...transition, after: DateTime.makeUnsafe(later) }
+        return result
       }
-      const chosen = (yield* toEffect(work(context))) as Transition
+      const chosen = (yield* toEffect(work(context))) as OnceResult
       const values = yield* valuesOf(store)
       const written = Object.keys(machine.graph.cells).filter((name) => before.get(name) !== values.get(name))
       const cells = written.map((name) => [name, values.has(name) ? codecs.cell(name).encode(values.get(name)) : null])
-      const { _tag, after, payload } = chosen
-      const later = after === undefined ? null : instantOf(after, yield* Clock.currentTimeMillis)
+      const stored = writeResult(chosen, Object.fromEntries(cells), codecs, answered, yield* Clock.currentTimeMillis)
       // If another process has written the row of this step meanwhile, that row stays, and the insert fails.
       yield* sql`delete from sluice_once where run = ${row} and visit <> ${key}`
-      const inserting = sql`insert into sluice_once ${sql.insert({
-        run: row,
-        visit: key,
-        target: _tag,
-        payload: codecs.payload(_tag).encode(payload),
-        later,
-        cells: JSON.stringify(Object.fromEntries(cells))
-      })}`
+      const inserting = sql`insert into sluice_once ${sql.insert({ run: row, visit: key, ...stored })}`
       // The next transaction finds the row of the other process.
       yield* Effect.mapError(inserting, (error) =>
         error.reason._tag === "UniqueViolation" && ++conflicts === 1 ? new Repeat() : error
       )
-      if (journal !== undefined) yield* checkStep(running, journal, seq)
+      if (journal !== undefined) yield* checkStep(running, journal, seq, signal?.number)
       return chosen
     })
     return Effect.gen(function* () {
@@ -158,7 +153,7 @@ export const once =
       const row = yield* rowNameOf(sql, origin)
       yield* deleteEnded(sql)
       const before = yield* valuesOf(store)
-      const done: Effect.Effect<Transition, unknown, unknown> = Effect.catch(
+      const done: Effect.Effect<OnceResult, unknown, unknown> = Effect.catch(
         withTransaction(sql, working(sql, row, before)),
         (error) =>
           error instanceof Repeat

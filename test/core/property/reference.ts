@@ -793,6 +793,8 @@ class Interpreter {
   private answered({ answered, state }: Visit, from: number, { at, result }: Ended): void {
     if (answered.length > 0 && state.unfinished !== undefined && result !== refused && result._tag !== "done")
       this.timeline.ambiguous = true
+    // After a first call that has stayed, unfinished work has another key.
+    if (result === refused && state.unfinished !== undefined) this.timeline.ambiguous = true
     answered.push([from, at])
   }
 

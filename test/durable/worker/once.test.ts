@@ -187,3 +187,33 @@ it.effect("the failure of a function stays a failure if its connection is lost b
     assert.strictEqual(yield* Effect.flip(Booking.implement({ Book }).run(2)), "overdrawn")
   }).pipe(withAccount(inServer))
 )
+
+it.live.each(["stays", "leaves"])(
+  "a function for a signal that %s writes its SQL once, and gives its reply after a restart",
+  (how) => {
+    class Till extends Workflow.define("Till")
+      .signal("Pay", Schema.Int, { reply: Schema.Int })
+      .state("Open", Schema.Void, ["Closed"])
+      .exit("Closed")
+      .start("Open") {}
+    const pay = Durable.once(function* ({ signal, stay, to }: Workflow.SignalContext<typeof Till, "Open", "Pay">) {
+      const sql = yield* SqlClient.SqlClient
+      yield* sql`insert into account values (${signal})`
+      return how === "stays" ? stay(signal + 1) : to.Closed().reply(signal + 1)
+    })
+    const memory = new Memory()
+    const journal = () => Layer.succeed(Durable.Journal, make(memory))
+    const process = (after: Effect.Effect<unknown>) => {
+      const Open = Till.wait("Open", { Pay: (context) => Effect.tap(Effect.orDie(pay(context)), after) })
+      return Layer.build(Layer.provide(Durable.layer(Till.implement({ Open }), { shutdownTimeout: 0 }), journal()))
+    }
+    return Effect.gen(function* () {
+      const { halt, reached } = newHalt()
+      const id = yield* Durable.start(Till, undefined)
+      const asking = yield* Effect.forkChild(Till.signal(id, "Pay", 100), { startImmediately: true })
+      yield* Effect.scoped(Effect.andThen(process(halt), reached))
+      yield* process(Effect.void)
+      assert.deepStrictEqual([yield* Fiber.join(asking), yield* booked], [101, [100]])
+    }).pipe(Effect.provide(Layer.provide(Durable.client(Till), journal())), withAccount(inFile))
+  }
+)

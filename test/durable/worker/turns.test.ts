@@ -410,3 +410,157 @@ it.effect("the call for a signal that was undone has a new key, also in a later 
     expect(charged.filter((key) => !cancelled.includes(key))).toEqual([charged[2]])
   })
 )
+
+describe("a ledger", () => {
+  class Till extends Workflow.define("Till")
+    .failure(CompensationFailed)
+    .signal("Deposit", Schema.Int, { reply: Schema.Int })
+    .signal("Stop")
+    .signal("Go", Schema.Literals(["Open", "Done", "Stopped"]))
+    .store({ balance: Schema.Int }, { balance: 0 })
+    .state("Register", Schema.Void, ["Open"])
+    .state("Open", Schema.Void, ["Open", "Done", "Stopped"])
+    .exit("Done")
+    .exit("Stopped", Schema.Void, { rollback: true })
+    .start("Register") {}
+  /** No test sends this signal. Its function lets each handler go to all targets. */
+  const anywhere = { Go: ({ signal, to }: Workflow.SignalContext<typeof Till, "Open", "Go">) => to[signal]() }
+  const Register = Till.task("Register", ({ to }) => to.Open()).compensate({ Open: () => Effect.void })
+  const makeBank = () => {
+    const held = new Map<string, number>()
+    let refunds = 0
+    return {
+      amounts: () => [...held.values()],
+      refunds: () => refunds,
+      charge: (key: string, cents: number) => Effect.sync(() => void held.set(key, cents)),
+      refund: ({ run }: { readonly run: { readonly workKey: string } }) =>
+        Effect.sync(() => {
+          refunds++
+          held.delete(run.workKey)
+        })
+    }
+  }
+  const deposit = (id: string, cents: number) => Effect.delay(Till.signal(id, "Deposit", cents), "1 minute")
+
+  it.effect("keeps what the first function of a wait has charged before it stayed", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const Open = Till.wait("Open", {
+        Deposit: ({ run, signal, stay }) => Effect.as(bank.charge(run.idempotencyKey, signal), stay(signal))
+      }).compensate({}, { unfinished: bank.refund })
+      yield* beside(Durable.client(Till), Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })), (up) =>
+        Effect.gen(function* () {
+          yield* up
+          const id = yield* Durable.start(Till, undefined)
+          for (const cents of [10, 20]) yield* deposit(id, cents)
+          yield* Durable.cancel(Till, id)
+          yield* Effect.exit(Durable.wait(Till, id))
+        })
+      )
+      expect([bank.amounts(), bank.refunds()]).toEqual([[10, 20], 1])
+    })
+  )
+
+  it.effect.each([true, false])(
+    "undoes once the work that has ended beside a function, after a death (it stops: %s)",
+    (stops) =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const Open = Till.task("Open", ({ run, to }) =>
+          Effect.delay(Effect.as(bank.charge(run.idempotencyKey, 100), to.Done.after("1 day")), "1 hour")
+        )
+          .compensate({ Done: bank.refund })
+          .on({ Stop: ({ stay, to }) => Effect.delay(Effect.succeed(stops ? to.Stopped() : stay()), "2 hours") })
+        yield* beside(
+          Durable.client(Till),
+          Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })),
+          (up) =>
+            Effect.gen(function* () {
+              const kill = yield* up
+              const id = yield* Durable.start(Till, undefined)
+              yield* Effect.delay(Till.signal(id, "Stop"), "1 minute")
+              yield* Effect.delay(Effect.sync(kill), "90 minutes")
+              if (!stops) yield* Effect.delay(Durable.cancel(Till, id), "10 hours")
+              yield* Effect.exit(Durable.wait(Till, id))
+            })
+        )
+        expect([bank.amounts(), bank.refunds()]).toEqual([[], 1])
+      })
+  )
+
+  it.effect("has one fee, although a deploy changes its time", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const after = (limit: "1 hour" | "3 hours") =>
+        Till.implement({
+          Register,
+          Open: Till.wait("Open", { Stop: ({ to }) => to.Done() })
+            .after("1 day", ({ to }) => to.Done())
+            .after(limit, ({ run, stay }) => Effect.as(bank.charge(run.idempotencyKey, 5), stay()))
+            .on(anywhere)
+        })
+      const done = yield* beside(Durable.client(Till), Durable.layer(after("1 hour")), (up, memory) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Till, undefined)
+          yield* Effect.scoped(Effect.andThen(up, Effect.sleep("2 hours")))
+          yield* keepUp(memory, Durable.layer(after("3 hours")))
+          return yield* Durable.wait(Till, id)
+        })
+      )
+      expect([done?._tag, bank.amounts()]).toEqual(["Done", [5]])
+    })
+  )
+
+  it.effect("keeps the deposits of transitions through `Durable.retry`", () =>
+    Effect.gen(function* () {
+      let isDown = true
+      const Open = Till.wait("Open", {
+        Deposit: ({ signal, store, to }) =>
+          Effect.map(
+            store.update("balance", (cents) => cents + signal),
+            (balance) => to.Open().reply(balance)
+          ),
+        Stop: ({ to }) => (isDown ? Effect.die("down") : Effect.succeed(to.Done()))
+      })
+      const store = yield* beside(
+        Durable.client(Till),
+        Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })),
+        (up) =>
+          Effect.gen(function* () {
+            yield* up
+            const id = yield* Durable.start(Till, undefined)
+            for (const cents of [5, 6]) yield* deposit(id, cents)
+            yield* Effect.andThen(Till.signal(id, "Stop"), Effect.exit(Durable.wait(Till, id)))
+            isDown = false
+            yield* Effect.andThen(Durable.retry(Till, id), Durable.wait(Till, id))
+            return (yield* Durable.get(Till, id)).store
+          })
+      )
+      expect(store).toEqual({ balance: 11 })
+    })
+  )
+
+  it.effect("does not count the time until a retried run continues toward `.after`", () =>
+    Effect.gen(function* () {
+      let calls = 0
+      const till = Till.implement({
+        Register: ({ to }) => to.Open(),
+        Open: Till.task("Open", ({ to }) =>
+          Effect.delay(calls++ === 0 ? Effect.die("down") : Effect.succeed(to.Done()), "1 minute")
+        )
+          .after("1 hour", ({ to }) => to.Stopped())
+          .on(anywhere)
+      })
+      const done = yield* beside(Durable.client(Till), Durable.layer(till), (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Till, undefined)
+          yield* Effect.scoped(Effect.andThen(up, Effect.exit(Durable.wait(Till, id))))
+          yield* Effect.delay(Durable.retry(Till, id), "1 day")
+          yield* Effect.delay(up, "1 day")
+          return yield* Durable.wait(Till, id)
+        })
+      )
+      expect(done?._tag).toBe("Done")
+    })
+  )
+})

@@ -19,7 +19,7 @@ import { makeRunId } from "./runId.ts"
 interface Keyed {
   readonly seq: number
   readonly journal: RunJournal | undefined
-  readonly signals: Pick<Signals, "carried">
+  readonly signals: Pick<Signals, "carried" | "waitNotes">
   undoing(
     steps: ReadonlyArray<CompletedStep>,
     generations: ReadonlyArray<Generation>,
@@ -101,6 +101,13 @@ export class RunKeys implements Keys {
 
   keyAt(seq: number, generation: Generation | undefined): string {
     return this.format.workKey(this.origin, seq, generation)
+  }
+
+  keyOfUnfinished(seq: number, generation: Generation = first): string {
+    const key = this.keyAt(seq, generation)
+    if (seq !== this.run.seq || generation.call !== undefined || generation.branch !== undefined) return key
+    const { firstCall } = this.run.signals.waitNotes
+    return firstCall?.hasStayed && firstCall.life === generation.state ? `${key}/waiting` : key
   }
 
   calleeIdOf(generation: Generation = first): string {

@@ -46,9 +46,9 @@ export class Turn {
   signal: Received | undefined
   /** Whether the function has not returned yet. */
   isCalling = true
-  /** Whether the function has chosen a transition. */
-  hasChosen = false
   reply: Option.Option<unknown> = Option.none()
+  /** Store in the context of the function. */
+  store: object | undefined = undefined
   /** Changes of the store that become final with the turn. */
   draft: Draft | undefined = undefined
 

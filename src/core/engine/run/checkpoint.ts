@@ -90,6 +90,8 @@ export interface NotesData {
   readonly calling?: string | undefined
   /** Names of the times that are durations, and so do not count while the run is paused. */
   readonly durations?: ReadonlyArray<string>
+  /** Time at which the run had ended before an operator retried it. Durations do not count from then until its work continues. */
+  readonly endedAt?: number | undefined
   /** Present if the run was being undone when it was blocked, with the reason of the rollback. */
   readonly undoing?: { readonly reason?: string | undefined }
 }

@@ -47,6 +47,8 @@ export interface Call {
   readonly store: AnyStore
   /** Frame of the work that continues beside the call; `undefined` if the call is part of the work. */
   readonly beside: Frame | undefined
+  /** Drops the changes that the call has made to the store so far. */
+  dropChanges(): void
 }
 
 /** Returns the start by the innermost guard around a frame; `undefined` if there is no guard. */

@@ -87,6 +87,8 @@ export interface FirstCall {
   readonly life: number
   /** Number of its signal; absent for the function of the deadline. */
   readonly signal?: number | undefined
+  /** Present if the function has let the wait continue. What it has done under the key is final then. */
+  readonly hasStayed?: true
 }
 
 /** Idempotency key of a compensation. `n` is the number of the step within its visit. */

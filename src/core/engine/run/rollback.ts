@@ -190,6 +190,13 @@ export class Rollback implements Steps {
     return completed
   }
 
+  get unwritten(): ReadonlyArray<CompletedStep> {
+    return this.after(0).filter(
+      (step): step is Completed =>
+        step instanceof Completed && step.storedAs === undefined && step.undo.kind === "target"
+    )
+  }
+
   get adopted(): string | undefined {
     return this.after(0).find((step) => step instanceof Adopted)?.callee.name
   }
@@ -376,7 +383,9 @@ export class Rollback implements Steps {
     const { origin } = this
     const branch = target === undefined ? branchOf(produced) : undefined
     const key = this.keyOf(completed)
-    const workKey = origin.keys.keyAt(completed.seq, completed.generation)
+    const { generation, seq } = completed
+    const workKey =
+      undo.kind === "unfinished" ? origin.keys.keyOfUnfinished(seq, generation) : origin.keys.keyAt(seq, generation)
     const context = withInput(origin, {
       run: { id: origin.id, idempotencyKey: key, key, workKey },
       payload: branch === undefined ? produced : branch.payload,

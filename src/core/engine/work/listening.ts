@@ -76,7 +76,8 @@ class Listener implements Beside {
     this.clock = clock
     this.names = new Set(heard.signals.keys())
     this.since = journal?.visit.begins ?? signals.beginsAt ?? clock.currentTimeMillisUnsafe()
-    this.times = heard.times.map((time) => this.alarmOf(time))
+    const names = storedNames(heard.times, Object.keys(journal?.visit.notes.heard?.times ?? {}))
+    this.times = heard.times.map((time, index) => this.alarmOf(time, names[index]!))
     this.timesOfWork = storedTimesOf(visit)
     this.note()
     if (journal !== undefined) journal.cells.log = new ChangeLog()
@@ -136,10 +137,12 @@ class Listener implements Beside {
     const worked = Effect.flatMap(Effect.exit(this.begin(this.visit.within(this.frame))), (exit) => {
       // Further signals are left to the next state. The result of the work waits for a function that is running.
       taker.leave(this)
-      return Effect.as(
-        taker.when(() => !taker.isHeldBy(this)),
-        { exit, byFunction: false } satisfies Ended
-      )
+      const written = taker.isHeldBy(this) ? run.journal?.parts.keepCompleted() : undefined
+      const calm = taker.when(() => !taker.isHeldBy(this))
+      return Effect.as(written === undefined ? calm : Effect.andThen(written, calm), {
+        exit,
+        byFunction: false
+      } satisfies Ended)
     })
     const listened = Effect.map(Effect.exit(this.listen()), (exit): Ended => ({ exit, byFunction: true }))
     return Effect.flatMap(Effect.raceFirst(worked, listened), ({ byFunction, exit }) => {
@@ -209,16 +212,16 @@ class Listener implements Beside {
     })
   }
 
-  private alarmOf(time: HeardTime): HeardAlarm {
+  private alarmOf(time: HeardTime, name: string): HeardAlarm {
     const { runtime: run } = this.visit
-    const { name, since, until } = time
+    const { since, until } = time
     const visit = run.journal?.visit
     const notes = visit?.notes
     const hasBegun = notes?.calling === name
     if (notes !== undefined && hasBegun) notes.calling = undefined
     const known = notes?.heard?.times[name]
-    // A time that was noted before the work began counts from the real start.
-    if (known !== undefined && (visit?.hasBegun || known.calls > 0 || hasBegun))
+    // Until its first call, a time is calculated again if a deploy has changed it, or if it was noted before the work began.
+    if (known !== undefined && ((visit?.hasBegun && name === time.name) || known.calls > 0 || hasBegun))
       return { time, name, hasBegun, at: known.at ?? Number.POSITIVE_INFINITY, calls: known.calls }
     const first = since === "first" ? firstDeadlineIn(run.signals.carried, this.nameOf(time)) : undefined
     if (first !== undefined) {
@@ -247,6 +250,17 @@ class Listener implements Beside {
         times: Object.fromEntries(times.map((time) => [time.name, storedAlarm(time)]))
       }
   }
+}
+
+/**
+ * Returns the names of times in the notes of a visit. If a deploy has removed as many times as it has added, it has changed their limits.
+ * They keep their names then, and with these their keys and their calls.
+ */
+const storedNames = (times: ReadonlyArray<HeardTime>, stored: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const names = times.map(({ name }) => name)
+  const gone = stored.filter((name) => !names.includes(name))
+  const added = names.filter((name) => !stored.includes(name))
+  return gone.length === added.length ? names.map((name) => gone[added.indexOf(name)] ?? name) : names
 }
 
 /** Returns the deadline that the wait or the join of a visit has stored, if any. */

@@ -6,7 +6,7 @@
 import { type Clock, Effect, Exit, Option, Predicate } from "effect"
 import type { Limit, LimitInput } from "../../base/numbersAndTimes.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
-import { Draft } from "../../graph/storeChanges.ts"
+import { Draft, Revocable } from "../../graph/storeChanges.ts"
 import { inCall, StayResult, signalled, timed } from "../contexts.ts"
 import type { Run, Visit } from "../model.ts"
 import type { Around } from "../policies.ts"
@@ -29,6 +29,8 @@ export interface Call {
   readonly alarm: Alarm | undefined
   /** Frame of the work that continues beside the function; `undefined` if the function is part of the work. */
   readonly beside: Frame | undefined
+  /** Writes what the journal has to have before the call; `undefined` if there is nothing. */
+  readonly before?: Effect.Effect<void> | undefined
   readonly perform: Around
   /** Called when the function has let the state continue. Returns whether the run parks now, and so writes the result anyway. */
   stays(result: StayResult): boolean
@@ -41,20 +43,24 @@ export const callInTurn = (visit: Visit, turn: Turn, call: Call): AnyEffect => {
   const { runtime: run } = visit
   const { journal, keys, signals } = run
   const { signal } = turn
-  const draft = draftOf(run, call.beside !== undefined)
-  const store = draft === undefined ? run.store : run.storeOver(draft)
-  const frame = { ...run.frame(visit.frame), call: { name: call.name, store, beside: call.beside } }
+  const values = valuesOf(run, call.beside !== undefined)
+  const draft = values instanceof Draft ? values : undefined
+  const store = run.storeOver(values)
+  turn.store = store
+  const frame = {
+    ...run.frame(visit.frame),
+    call: { name: call.name, store, beside: call.beside, dropChanges: () => values.drop() }
+  }
   const isAnswered = signal !== undefined && run.machine.answered.has(signal.name)
   const own = inCall(visit, frame)
   const perform = Effect.suspend(() =>
     call.perform(signal === undefined ? timed(own) : signalled(own, signal.payload, isAnswered))
   )
   let isFinal = false
-  const announced = journal?.inbox.calling(call.alarm?.name)
+  const announced = journal?.inbox.calling(call.alarm?.name) ?? call.before
   const called = Effect.flatMap(announced === undefined ? perform : Effect.andThen(announced, perform), (result) => {
     if (!(result instanceof StayResult)) {
       turn.draft = draft
-      turn.hasChosen = true
       return Effect.succeed(isAnswered ? withoutReply(turn, result) : result)
     }
     turn.reply = isAnswered ? Option.some(result.reply) : Option.none()
@@ -69,6 +75,7 @@ export const callInTurn = (visit: Visit, turn: Turn, call: Call): AnyEffect => {
     return journal === undefined || parks ? Effect.succeed(result) : Effect.as(journal.inbox.write, result)
   })
   return Effect.onExitPrimitive(called, (exit) => {
+    if (values instanceof Revocable) values.end()
     call.ended(exit)
     turn.isCalling = false
     if (!isFinal) return void signals.taker.notify()
@@ -77,14 +84,17 @@ export const callInTurn = (visit: Visit, turn: Turn, call: Call): AnyEffect => {
   })
 }
 
-/**
- * Returns the own values of a call. Beside the work of a durable run, these are the written ones: after a crash, the work makes its changes
- * again. Beside the work of a run in memory, a call needs none, because it is never repeated.
- */
-const draftOf = ({ journal, values }: Run, isBeside: boolean): Draft | undefined => {
+/** Returns the own values of a call. Beside the work of a durable run, it sees the written ones: a crash makes the work change them again. */
+const valuesOf = ({ journal, values }: Run, isBeside: boolean): Draft | Revocable => {
   if (!isBeside) return new Draft(values, values)
-  return journal && new Draft(journal.cells.kept, values)
+  return journal === undefined ? new Revocable(values) : new Draft(journal.cells.kept, values)
 }
+
+/** Drops the changes that a function has made to the store if it fails. A catch after the function does not see them. */
+export const allOrNoChanges =
+  (perform: Around): Around =>
+  (visit) =>
+    Effect.onExitPrimitive(perform(visit), (exit) => void (Exit.isFailure(exit) && visit.frame?.call?.dropChanges()))
 
 /** Moves the reply of a result to its turn. A result without a reply is not a transition, and is refused later. */
 const withoutReply = (turn: Turn, result: unknown): unknown => {

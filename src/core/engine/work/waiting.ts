@@ -55,6 +55,8 @@ class Wait implements Receiver<Alarm> {
   readonly clock: Clock.Clock
   readonly names: ReadonlySet<string>
   readonly times: ReadonlyArray<Alarm>
+  /** Whether a restart of the visit would start the deadline again. */
+  private isUnwritten = false
 
   constructor(plan: Plan, visit: Visit, clock: Clock.Clock) {
     this.plan = plan
@@ -90,7 +92,7 @@ class Wait implements Receiver<Alarm> {
     const [alarm] = this.times
     if (alarm === undefined) return
     const { node, runtime: run } = this.visit
-    run.journal?.visit.notes.setDeadline(alarm.at)
+    this.isUnwritten = run.journal?.visit.notes.setDeadline(alarm.at) === true && Number.isFinite(alarm.at)
     if (this.plan.deadline?.since === "first" && (alarm.calls > 0 || Number.isFinite(alarm.at)))
       noteFirstDeadline(run.signals.carried, node.name, alarm.at)
   }
@@ -147,14 +149,18 @@ class Wait implements Receiver<Alarm> {
     const perform = signal ? plan.functions.get(signal.name)! : plan.deadline!.perform
     // The compensation of unfinished work knows only one key, so a call with another key needs its own.
     const undo = hasKey ? undefined : begunAround(frame)?.undo
+    const before = this.isUnwritten ? run.journal?.inbox.write : undefined
+    this.isUnwritten = false
     let parks = false
     const called = callInTurn(visit, turn, {
       name: hasKey ? undefined : name,
       alarm,
       beside: undefined,
+      before,
       perform: undo === undefined ? perform : (own) => finished(perform, own, undo),
       stays: (result) => {
         if (signal !== undefined || hasKey) signals.waitNotes.keyHolder ??= signal ? "signal" : "time"
+        if (hasKey) signals.waitNotes.firstCall = { ...signals.waitNotes.firstCall!, hasStayed: true }
         if (alarm !== undefined) {
           setAgain(alarm, result, run, this.clock)
           signals.waitNotes.alarm = storedAlarm(alarm)
