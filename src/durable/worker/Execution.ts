@@ -316,7 +316,7 @@ export class Execution implements RunJournal {
         ? change.cells
         : cells.takeWritten((name, value) => this.encoder.value(name, value), next !== undefined, seq)
     const stored = calls === undefined ? ofWork : { ...calls.cells, ...ofWork }
-    const finished = parts.takeFinished()
+    const finished = parts.finished.take()
     const isOver = next === undefined && standing !== undefined && standing.status !== "running"
     const failed = isOver ? parts.takeFailedGenerations() : undefined
     const written = {

@@ -179,7 +179,9 @@ export class Inbox implements JournalInbox {
     this.settled.hasCall = true
     Object.assign(this.settled.cells, cells.takeCarried())
     visit.calling = undefined
-    parts.release((step) => call.generation !== undefined && isSameGeneration(step.generation, call.generation))
+    parts.finished.release(
+      (step) => call.generation !== undefined && isSameGeneration(step.generation, call.generation)
+    )
   }
 
   /** Returns what is settled, for the next write. */

@@ -3,7 +3,7 @@
  * about to be undone.
  */
 
-import { Cause, Effect, Option } from "effect"
+import { Cause, Effect, Function, Option } from "effect"
 import type { BegunStep, CompletedBranch, CompletedStep, PartJournal, StoredVisit } from "../../core/engine/model.ts"
 import { type Generation, Generations, isSameGeneration, type Named } from "../../core/engine/run/idempotencyKeys.ts"
 import type { Received } from "../../core/engine/run/mailbox.ts"
@@ -11,6 +11,7 @@ import type { Run } from "../../core/engine/run/Run.ts"
 import { isDone } from "../encoding/keptItems.ts"
 import type { Change, LoadedRun, Over, Part, PartKey, Visit } from "../journal/Journal.ts"
 import { readGeneration } from "../versions/completedParts.ts"
+import { FinishedWork } from "./FinishedWork.ts"
 import type { Host } from "./Host.ts"
 import { RecoveredParts } from "./RecoveredParts.ts"
 import { stepsToUndo } from "./stepsToUndo.ts"
@@ -45,10 +46,7 @@ export class VisitParts implements PartJournal {
   private calls = 0
   /** Steps in the last change for the journal, in case the journal does not write it. */
   private given: ReadonlyArray<CompletedStep> = none
-  /** Work that has finished, and whose completed step is not written yet. Until then, it stays unfinished in the journal. */
-  private finishing: ReadonlyArray<BegunStep> = none
-  /** Finished work that the next write removes from the journal. */
-  private finished: ReadonlyArray<PartKey> = none
+  readonly finished: FinishedWork = new FinishedWork()
   /** Steps of any visit that this process has undone, or has tried to undo. */
   private tried: Set<string> | undefined
 
@@ -167,21 +165,8 @@ export class VisitParts implements PartJournal {
     // `register` has set the key before the step started.
     if (!hasFinished) this.owner.visit.notes.giveUp(step.storedAs!.n)
     // A branch has written its value already.
-    else if (step.generation?.branch !== undefined) this.finished = [...this.finished, keyOf(step)]
-    else this.finishing = [...this.finishing, step]
-  }
-
-  /** Lets the next write remove finished work from the journal. That write has the result of the work. */
-  release(isWritten: (step: BegunStep) => boolean): void {
-    this.finished = [...this.finished, ...this.finishing.filter(isWritten).map(keyOf)]
-    this.finishing = this.finishing.filter((step) => !isWritten(step))
-  }
-
-  /** Returns the work that has finished since the last call. */
-  takeFinished(): ReadonlyArray<PartKey> {
-    const { finished } = this
-    this.finished = none
-    return finished
+    else if (step.generation?.branch !== undefined) this.finished.remove(step)
+    else this.finished.hold(step)
   }
 
   /**
@@ -191,7 +176,7 @@ export class VisitParts implements PartJournal {
    */
   takeCompleted(unwritten?: Array<CompletedStep>): ReadonlyArray<Part> | undefined {
     const { host, owner } = this
-    if (this.finishing.length > 0) this.release(() => true)
+    this.finished.release(Function.constTrue)
     const completed = owner.run.rollback?.takeCompleted().filter(({ storedAs }) => storedAs === undefined)
     this.given = completed ?? none
     for (const step of this.given) this.replaceRecovered(step)
@@ -217,7 +202,7 @@ export class VisitParts implements PartJournal {
       const parts = this.writeStep(step)
       if (parts.length === 0) return parts
       this.replaceRecovered(step)
-      this.release((finished) => isSameGeneration(finished.generation, step.generation))
+      this.finished.release((finished) => isSameGeneration(finished.generation, step.generation))
       return parts
     })
   }
@@ -227,12 +212,12 @@ export class VisitParts implements PartJournal {
     const before = step.undo.kind === "target" ? this.recovered?.takeBegun(step) : undefined
     if (before === undefined) return
     this.owner.run.steps.finish(before)
-    this.finished = [...this.finished, keyOf(before)]
+    this.finished.remove(before)
   }
 
   /** Takes back the last change, because the journal has not written it. Its steps have to be undone now. */
   putBack(finished: ReadonlyArray<PartKey>): void {
-    this.finished = finished
+    this.finished.putBack(finished)
     this.owner.run.steps.restore(this.given)
   }
 
@@ -285,7 +270,7 @@ export class VisitParts implements PartJournal {
     const { host, over, owner } = this
     const { seq } = owner
     const written = steps.flatMap((step) => this.writeStep(step))
-    this.release((step) => generations.some((ended) => isSameGeneration(ended, step.generation)))
+    this.finished.release((step) => generations.some((ended) => isSameGeneration(ended, step.generation)))
     const keys = steps.flatMap(({ storedAs }) => storedAs ?? [])
     this.tried ??= new Set()
     for (const key of keys) this.tried.add(nameOf(key))
@@ -363,5 +348,3 @@ const readOver = (parts: ReadonlyArray<Part>): (Over & { readonly key: PartKey }
 }
 
 const nameOf = ({ n, seq }: PartKey): string => `${seq}/${n}`
-
-const keyOf = ({ storedAs }: BegunStep): PartKey => ({ seq: storedAs!.seq, n: storedAs!.n })

@@ -384,7 +384,8 @@ it.effect("the call for a signal that was undone has a new key, also in a later 
       .state("Pay", Schema.Void, ["Paid"])
       .exit("Paid")
       .start("Reserve") {}
-    const [charged, cancelled] = [new Array<string>(), new Array<string>()]
+    const charged: Array<string> = []
+    const cancelled: Array<string> = []
     const cancel = ({ run }: { readonly run: { readonly workKey: string } }) =>
       Effect.sync(() => cancelled.push(run.workKey))
     const order = Order.implement({
@@ -491,7 +492,7 @@ describe("a ledger", () => {
   it.effect("has one fee, although a deploy changes its time", () =>
     Effect.gen(function* () {
       const bank = makeBank()
-      const after = (limit: "1 hour" | "3 hours") =>
+      const withFeeAfter = (limit: "1 hour" | "3 hours") =>
         Till.implement({
           Register,
           Open: Till.wait("Open", { Stop: ({ to }) => to.Done() })
@@ -499,11 +500,11 @@ describe("a ledger", () => {
             .after(limit, ({ run, stay }) => Effect.as(bank.charge(run.idempotencyKey, 5), stay()))
             .on(anywhere)
         })
-      const done = yield* beside(Durable.client(Till), Durable.layer(after("1 hour")), (up, memory) =>
+      const done = yield* beside(Durable.client(Till), Durable.layer(withFeeAfter("1 hour")), (up, memory) =>
         Effect.gen(function* () {
           const id = yield* Durable.start(Till, undefined)
           yield* Effect.scoped(Effect.andThen(up, Effect.sleep("2 hours")))
-          yield* keepUp(memory, Durable.layer(after("3 hours")))
+          yield* keepUp(memory, Durable.layer(withFeeAfter("3 hours")))
           return yield* Durable.wait(Till, id)
         })
       )
