@@ -37,11 +37,10 @@ export class Parking implements JournalWaits {
 
   park(park: Park): Effect.Effect<void> {
     return Effect.suspend(() => {
-      const { parts, run, stop } = this.owner
+      const { parts, stop } = this.owner
       const standing = this.parkedFor(park)
       if (stop.reason === "paused") return this.pause({ notes: standing.notes })
-      // Between two attempts, signals get no replies. A signal that waits for a reply from the last attempt is not kept for the next one.
-      if (park.for === "retry") run.signalsIfAny?.forget(run.node, run.node.policySignals)
+      this.dropOthers(standing.waitsFor)
       return this.owner.write({ standing, parts: parts.takeCompleted() })
     })
   }
@@ -51,9 +50,16 @@ export class Parking implements JournalWaits {
     const { inbox, loaded, run, stop, visit } = this.owner
     const notes = loaded.recoveries > 0 ? visit.notesOfRestart : loaded.notes
     const kept = { notes, waitsFor: [...run.node.policySignals] }
+    this.dropOthers(kept.waitsFor)
     return stop.reason === undefined
       ? this.owner.write({ standing: this.waiting(kept), taken: inbox.commands })
       : this.pause(kept)
+  }
+
+  /** Drops the requests that a parked run does not wait for, and that no later state may take. Each would wake it again at once. */
+  private dropOthers(waitsFor: ReadonlyArray<string>): void {
+    const { run } = this.owner
+    run.signalsIfAny?.forget(run.node, new Set([...waitsFor, ...run.node.policySignals]))
   }
 
   /** Status of the run while it waits for something. */

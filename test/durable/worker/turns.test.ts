@@ -565,3 +565,47 @@ describe("a ledger", () => {
     })
   )
 })
+
+it.effect(
+  "a request that has come before its wait is due gets no reply, and does not wake the run again and again",
+  () =>
+    Effect.gen(function* () {
+      class Deal extends Workflow.define("Deal")
+        .signal("Approve", Schema.Void, { reply: Schema.Boolean })
+        .state("Prepare", Schema.Void, ["Decide"])
+        .state("Decide", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Prepare") {}
+      const deal = Deal.implement({
+        Prepare: ({ to }) => to.Decide.after("1 hour"),
+        Decide: Deal.wait("Decide", { Approve: ({ to }) => to.Done().reply(true) })
+      })
+      let takes = 0
+      const limited = Layer.effect(
+        Durable.Journal,
+        Effect.map(
+          Durable.Journal,
+          (journal): Durable.Journal => ({
+            ...journal,
+            take: (...args) => Effect.suspend(() => (++takes > 100 ? Effect.never : journal.take(...args)))
+          })
+        )
+      )
+      const asked = yield* beside(Durable.client(Deal), Layer.provide(Durable.layer(deal), limited), (up, memory) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Deal, undefined)
+          yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 minute")))
+          // A sender has seen the run while it was still running.
+          const journal = make(memory)
+          yield* journal.send(
+            { workflow: "Deal", id },
+            { kind: "ask", name: "Approve", payload: "null", at: 0, id: "a" }
+          )
+          yield* Effect.andThen(up, Effect.sleep("1 minute"))
+          return yield* journal.asked((yield* journal.find("Deal", id))!.key, "Approve", "a")
+        })
+      )
+      expect(asked).toMatchObject({ isTaken: true, reply: undefined })
+      expect(takes).toBeLessThan(20)
+    })
+)
