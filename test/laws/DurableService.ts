@@ -2,9 +2,10 @@
 import { type Context, Effect, Exit, Fiber, Layer, Scope } from "effect"
 import * as Durable from "sluice/durable"
 import type { ServiceOf } from "sluice/types"
+import { type Catalog, catalogFor } from "./Catalog.ts"
 import type { Scenario } from "./cells.ts"
 import { beginningOf, type Circumstance, circumstances, isRequest, type Sending } from "./circumstances.ts"
-import { defineCallee, defineOrder, type Order } from "./definitions.ts"
+import type { Order } from "./definitions.ts"
 import { type Disturbance, disturbances } from "./disturbances.ts"
 import { implement } from "./implement.ts"
 import type { Journal } from "./journals.ts"
@@ -22,14 +23,12 @@ interface Process {
 
 const tags = () => ({ account: "Ada" })
 
-let plays = 0
-
 export class DurableService implements Service {
   private readonly world: World
   private readonly scenario: Scenario
   private readonly circumstance: Circumstance
   private readonly journal: SharedJournal
-  private readonly suffix = String(++plays)
+  private readonly catalog: Catalog
   private readonly Order: Order
   private client!: Context.Context<ServiceOf<Order>>
   private process: Process | undefined
@@ -40,7 +39,8 @@ export class DurableService implements Service {
     this.scenario = scenario
     this.circumstance = circumstances[scenario.circumstance]
     this.journal = new SharedJournal(journal, world)
-    this.Order = defineOrder(this.suffix, 1, this.circumstance.isQueued === true)
+    this.catalog = catalogFor(journal)
+    this.Order = this.catalog.order(1, this.circumstance.isQueued === true)
   }
 
   /** Starts the run. The first worker comes a second later, as in a deploy. */
@@ -144,9 +144,9 @@ export class DurableService implements Service {
 
   private boot(version: number) {
     return Effect.sync(() => {
-      const { circumstance, journal, scenario, suffix, world } = this
-      const Order = version === 1 ? this.Order : defineOrder(suffix, version, circumstance.isQueued === true)
-      const { callee, order } = implement(world, scenario, Order, defineCallee(suffix))
+      const { catalog, circumstance, journal, scenario, world } = this
+      const Order = catalog.order(version, circumstance.isQueued === true)
+      const { callee, order } = implement(world, scenario, Order, catalog.callee)
       const options = { shutdownTimeout: "500 millis" } as const
       const layer = Durable.layer(order, { ...options, tags, migrations: migrationsTo(this.Order, Order) }).pipe(
         Layer.provide(Durable.layer(callee, options)),

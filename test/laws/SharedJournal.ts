@@ -3,6 +3,7 @@
  * simulated, because real ones take real time.
  */
 import { Effect, Exit, Fiber, Latch, Record, Scope } from "effect"
+import type { Change, Created, NewRun } from "../../src/durable/journal/Journal.ts"
 import type { Journal } from "./journals.ts"
 import type { World } from "./World.ts"
 
@@ -10,11 +11,20 @@ type Method = (...args: ReadonlyArray<unknown>) => Effect.Effect<unknown, unknow
 
 const writes = new Set(["create", "commit", "revise", "send", "withdraw"])
 const ends = new Set(["done", "undone", "failed", "cancelled"])
+/** Reads that a sender repeats while it waits for its reply. */
+const polls = new Set(["find", "asked"])
+
+const mayEndRun = (write: string, change: unknown) =>
+  // The first argument of `commit` is a change.
+  write === "commit" ? ends.has((change as Change).standing?.status ?? "") : write !== "send"
 
 export class SharedJournal {
   private readonly real: Journal
   private readonly world: World
-  private readonly written = Latch.makeUnsafe()
+  private readonly ending = Latch.makeUnsafe()
+  private readonly workflows = new Map<number, string>()
+  /** Answers to the polls since the last other query. Nothing else changes the journal. */
+  private answers = new Map<string, unknown>()
   private readonly owners = new Set<{ readonly process: Journal; readonly changed: () => void }>()
   private ownership = Scope.makeUnsafe()
 
@@ -26,14 +36,18 @@ export class SharedJournal {
   /** Returns the journal of a new process. Each write of a worker for a run is a moment. */
   connect(isWorker: boolean): Journal {
     const { real, world } = this
-    const members = Record.map<string, unknown, unknown>({ ...real }, (member, name) => {
+    const create = (run: NewRun) =>
+      Effect.tap(real.create(run), ({ key }: Created) => Effect.sync(() => this.workflows.set(key, run.workflow)))
+    const members = Record.map<string, unknown, unknown>({ ...real, create }, (member, name) => {
       if (Effect.isEffect(member)) return world.time.query(member as Effect.Effect<unknown>)
       return (...args: ReadonlyArray<unknown>) => {
         // The members of a journal are Effects without services, or functions that return one.
-        const query = world.time.query(Effect.suspend(() => (member as Method)(...args)))
+        const call = Effect.suspend(() => (member as Method)(...args))
+        if (polls.has(name)) return this.poll(`${name} ${JSON.stringify(args)}`, call)
+        const query = this.query(call)
         if (isWorker && name === "take") return Effect.tap(query, (runs) => this.taken(runs))
         if (!writes.has(name)) return query
-        const write = Effect.tap(query, () => Effect.sync(() => this.notify(process)))
+        const write = Effect.tap(query, () => Effect.sync(() => this.notify(process, mayEndRun(name, args[0]))))
         return isWorker && name !== "send" ? this.betweenMoments(write) : write
       }
     })
@@ -44,7 +58,7 @@ export class SharedJournal {
       own: (changed) =>
         Effect.gen({ self: this }, function* () {
           const owning = real.own(() => {})
-          yield* world.time.query(Scope.provide(owning, this.ownership))
+          yield* this.query(Scope.provide(owning, this.ownership))
           const owner = { process, changed }
           this.owners.add(owner)
           yield* Effect.addFinalizer(() => Effect.sync(() => this.owners.delete(owner)))
@@ -58,8 +72,26 @@ export class SharedJournal {
     const { ownership } = this
     this.owners.clear()
     this.ownership = Scope.makeUnsafe()
-    return this.world.time.query(Scope.close(ownership, Exit.void))
+    return this.query(Scope.close(ownership, Exit.void))
   })
+
+  /** Executes a query that may change the journal. */
+  private query<A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> {
+    const forget = Effect.sync(() => {
+      this.answers = new Map()
+    })
+    return this.world.time.query(Effect.ensuring(effect, forget))
+  }
+
+  private poll(question: string, read: Effect.Effect<unknown, unknown>) {
+    return this.world.time.query(
+      Effect.suspend(() => {
+        const { answers } = this
+        if (answers.has(question)) return Effect.succeed(answers.get(question))
+        return Effect.tap(read, (answer) => Effect.sync(() => answers.set(question, answer)))
+      })
+    )
+  }
 
   private betweenMoments(write: Effect.Effect<unknown, unknown>) {
     return Effect.gen({ self: this }, function* () {
@@ -73,19 +105,20 @@ export class SharedJournal {
     return Array.isArray(runs) && runs.length > 0 ? this.world.reach(`after ${this.world.nextWrite()}`) : Effect.void
   }
 
-  private notify(writer: Journal): void {
+  private notify(writer: Journal, mayHaveEnded: boolean): void {
     for (const { changed, process } of this.owners) if (process !== writer) changed()
-    this.written.openUnsafe()
-    this.written.closeUnsafe()
+    if (!mayHaveEnded) return
+    this.ending.openUnsafe()
+    this.ending.closeUnsafe()
   }
 
   private awaitEnd(run: number): ReturnType<Journal["awaitEnd"]> {
     return Effect.gen({ self: this }, function* () {
       while (true) {
-        const written = yield* Effect.forkChild(this.written.await, { startImmediately: true })
-        const [found] = yield* this.world.time.query(this.real.list({}, run + 1, 1))
+        const ending = yield* Effect.forkChild(this.ending.await, { startImmediately: true })
+        const [found] = yield* this.world.time.query(this.real.list({ workflow: this.workflows.get(run) }, run + 1, 1))
         if (found?.key !== run || ends.has(found.status)) return
-        yield* Fiber.join(written)
+        yield* Fiber.join(ending)
       }
     })
   }

@@ -49,7 +49,7 @@ export class World {
   /** Functions that have seen a change of the store by work that had not ended. */
   readonly peeks: Array<string> = []
   /** Moments at which a disturbance could have come. */
-  readonly moments: Array<string> = []
+  readonly moments = new Set<string>()
   readonly facts: {
     /** Time at which the state before has ended, or the run ahead in the queue. */
     opened?: number
@@ -89,8 +89,8 @@ export class World {
   reach(name: string): Effect.Effect<void, Down> {
     return Effect.suspend(() => {
       let moment = name
-      for (let n = 2; this.moments.includes(moment); n++) moment = `${name} (${n})`
-      this.moments.push(moment)
+      for (let n = 2; this.moments.has(moment); n++) moment = `${name} (${n})`
+      this.moments.add(moment)
       return this.disturb(moment)
     })
   }

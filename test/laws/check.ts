@@ -18,6 +18,22 @@ export interface Options {
   /** Decides which moments these are. */
   readonly seed: string
   readonly onPlay?: (play: Play, moment: string | undefined) => void
+  readonly onCell?: (result: Result) => void
+}
+
+export interface Result {
+  plays: number
+  /** Number of plays that never came to their moment. */
+  missed: number
+  readonly faults: Array<Fault>
+}
+
+export const noResult = (): Result => ({ plays: 0, missed: 0, faults: [] })
+
+export const addTo = (sum: Result, { faults, missed, plays }: Result): void => {
+  sum.plays += plays
+  sum.missed += missed
+  sum.faults.push(...faults)
 }
 
 const playIn = (next: NextJournal, cell: Cell, moment?: string) =>
@@ -30,16 +46,17 @@ const momentsOf = Effect.fnUntraced(function* (cell: Cell) {
   const journal = cell.journal === "none" ? "none" : "memory"
   const undisturbed: Cell = { ...cell, journal, disturbance: "none" }
   const name = nameOf(undisturbed)
-  if (!known.has(name)) known.set(name, (yield* playIn(yield* journals[journal], undisturbed)).world.moments)
+  if (!known.has(name)) known.set(name, [...(yield* playIn(yield* journals[journal], undisturbed)).world.moments])
   return known.get(name)!.filter((moment) => disturbances[cell.disturbance].at.test(moment) && isDistinct(moment))
 })
 
-/** Checks cells of one journal. `missed` is the number of plays that never came to their moment. */
-export const check = (journal: Cell["journal"], cells: ReadonlyArray<Cell>, { moments, onPlay, seed }: Options) =>
+/** Checks cells of one journal. */
+export const check = (journal: Cell["journal"], cells: Iterable<Cell>, { moments, onCell, onPlay, seed }: Options) =>
   Effect.gen(function* () {
     const next = yield* journals[journal]
-    const result = { plays: 0, missed: 0, faults: [] as Fault[] }
+    const sum = noResult()
     for (const cell of cells) {
+      const result = noResult()
       const chosen = shuffled(yield* momentsOf(cell), `${seed} ${nameOf(cell)}`).slice(0, moments)
       for (const moment of chosen.length === 0 ? [undefined] : chosen) {
         const played = yield* playIn(next, cell, moment)
@@ -48,8 +65,10 @@ export const check = (journal: Cell["journal"], cells: ReadonlyArray<Cell>, { mo
         if (moment !== undefined && played.world.facts.struck === undefined) result.missed++
         result.faults.push(...judge(played).map((breach) => ({ ...breach, cell, moment })))
       }
+      onCell?.(result)
+      addTo(sum, result)
     }
-    return result
+    return sum
   }).pipe(Effect.scoped, Effect.runPromise)
 
 export const describeFault = ({ cell, law, moment, what }: Fault): string =>

@@ -1,5 +1,5 @@
 /** Last axis: where the runs are kept. */
-import { mkdtempSync, rmSync } from "node:fs"
+import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { PgClient } from "@effect/sql-pg"
@@ -18,8 +18,11 @@ export type NextJournal = Effect.Effect<Journal | undefined>
 const open = <E>(layer: Layer.Layer<Journal, E>) =>
   Effect.orDie(Effect.map(Layer.build(layer), Context.get(Durable.Journal)))
 
+/** No play cuts off the machine, so a file in memory spares the wait for the disk at each commit. */
+const fastFolder = existsSync("/dev/shm") ? "/dev/shm" : tmpdir()
+
 const folder = Effect.acquireRelease(
-  Effect.sync(() => mkdtempSync(join(tmpdir(), "sluice-laws-"))),
+  Effect.sync(() => mkdtempSync(join(fastFolder, "sluice-laws-"))),
   (folder) => Effect.sync(() => rmSync(folder, { recursive: true }))
 )
 

@@ -90,8 +90,10 @@ const undo: Law = function* ({ end, ledger, place }) {
 }
 
 const order: Law = function* ({ calledAt, earliest, expiredAt, latest, owed, place, vote, world }) {
-  const returnedBy = (id: string, time: number) =>
-    world.calls.some((call) => call.id === id && call.hasReturned && call.ended! <= time)
+  const returns = new Map<string, number>()
+  for (const { ended, hasReturned, id } of world.calls)
+    if (hasReturned) returns.set(id, Math.min(ended!, returns.get(id) ?? never))
+  const returnedBy = (id: string, time: number) => (returns.get(id) ?? never) <= time
   for (const { began, beside, id } of world.calls) {
     if (beside.length > 0) yield `two functions run at once: '${id}' and '${beside[0]}'`
     const sent = world.sent.find((sent) => sent.id === id)

@@ -1,43 +1,69 @@
 /**
  * `npm run laws`: checks all cells, and prints the counts. `--only` is a regular expression for the names of cells. `--moments` is the
- * largest number of moments for each cell. `--show` prints the record of each play whose moment has this text.
+ * largest number of moments for each cell. `--show` prints the record of each play whose moment has this text. `--threads` is the
+ * number of cells that are played at once.
  */
+import { availableParallelism } from "node:os"
 import { parseArgs } from "node:util"
 import { Array, Record } from "effect"
-import { cellsIn, isPossible, nameOf, whyImpossible } from "./cells.ts"
-import { check, describeFault, type Fault, type Options } from "./check.ts"
+import { type Cell, cellsIn, isPossible, nameOf, shuffled, whyImpossible } from "./cells.ts"
+import { addTo, describeFault, type Fault, noResult } from "./check.ts"
 import { journals } from "./journals.ts"
 import { kindOf, laws } from "./laws.ts"
 import { kinds } from "./places.ts"
+import { checkInThreads } from "./threads.ts"
 
-const { moments, only, seed, show } = parseArgs({
+const { moments, only, seed, show, threads } = parseArgs({
   options: {
     moments: { type: "string" },
     only: { type: "string", default: "" },
     seed: { type: "string", default: "1" },
-    show: { type: "string" }
+    show: { type: "string" },
+    threads: { type: "string", default: String(availableParallelism()) }
   }
 }).values
 
 /** A play in a database takes many times as long as one in memory. */
 const usualMoments = { none: Number.POSITIVE_INFINITY, memory: Number.POSITIVE_INFINITY, SQLite: 1, PostgreSQL: 1 }
 
-const onPlay: Options["onPlay"] = ({ end, world: { calls, facts, ledger, sent } }, moment = "") => {
-  if (show !== undefined && moment.includes(show))
-    console.dir({ moment, facts, sent, calls, ledger, end }, { depth: 4, breakLength: 200 })
-}
+/** Time between two lines of progress, in seconds. */
+const reportEvery = 15
 
-const countCells = (faults: ReadonlyArray<Fault>) => new Set(faults.map(({ cell }) => cell)).size
+const countCells = (faults: ReadonlyArray<Fault>) => new Set(faults.map(({ cell }) => nameOf(cell))).size
 const selected = (journal: keyof typeof journals) => cellsIn(journal).filter((cell) => nameOf(cell).match(only))
+
+/** Checks cells, and prints the progress and the faults meanwhile. */
+const checkAloud = async (journal: Cell["journal"], cells: ReadonlyArray<Cell>) => {
+  const began = performance.now()
+  const seconds = () => Math.round((performance.now() - began) / 1000)
+  const sum = noResult()
+  let done = 0
+  const report = () =>
+    console.log(
+      `${journal}: ${done} of ${cells.length} cells, ${sum.plays} plays, ${sum.faults.length} faults, ${seconds()} s`
+    )
+  const timer = setInterval(report, reportEvery * 1000)
+  // In a random order, the progress tells how long the rest will take.
+  const job = { journal, cells: shuffled(cells, seed), moments: Number(moments ?? usualMoments[journal]), seed, show }
+  await checkInThreads(job, Number(threads), (result) => {
+    done++
+    addTo(sum, result)
+    for (const [first, ...others] of Object.values(Array.groupBy(result.faults, kindOf)))
+      console.log(
+        `FAULT ${describeFault(first)}${others.length > 0 ? ` (and at ${others.length} further moments)` : ""}`
+      )
+  })
+  clearInterval(timer)
+  report()
+  return { ...sum, seconds: seconds() }
+}
 
 const rows: Record<string, object> = {}
 const all: Array<Fault> = []
 for (const journal of Record.keys(journals)) {
   const cells = selected(journal).filter(isPossible)
   if (cells.length === 0) continue
-  const began = performance.now()
-  const options = { moments: Number(moments ?? usualMoments[journal]), seed, onPlay }
-  const { faults, missed, plays } = await check(journal, cells, options)
+  const { faults, missed, plays, seconds } = await checkAloud(journal, cells)
   for (const fault of faults) all.push(fault)
   rows[journal] = {
     ...{
@@ -45,10 +71,11 @@ for (const journal of Record.keys(journals)) {
       impossible: selected(journal).length - cells.length,
       faulty: countCells(faults),
       plays,
-      missed
+      missed,
+      faults: faults.length
     },
     ...Record.map(laws, (_, name) => countCells(faults.filter(({ law }) => law === name))),
-    seconds: Math.round((performance.now() - began) / 1000)
+    seconds
   }
 }
 

@@ -1,9 +1,9 @@
 /** The service that executes the run of a play, as senders, operators and disturbances see it. This file has the one without a journal. */
 import { Cause, Effect, Exit, Layer, type Scope } from "effect"
 import { type NotWaiting, type RunNotFound, Workflow } from "sluice"
+import { firstCatalog } from "./Catalog.ts"
 import type { Scenario } from "./cells.ts"
 import type { Sending } from "./circumstances.ts"
-import { defineCallee, defineOrder } from "./definitions.ts"
 import { implement } from "./implement.ts"
 import type { World } from "./World.ts"
 
@@ -30,7 +30,7 @@ export interface Service {
 
 export const startInMemory = (world: World, scenario: Scenario): Effect.Effect<Service, never, Scope.Scope> =>
   Effect.gen(function* () {
-    const { callee, order } = implement(world, scenario, defineOrder("", 1, false), defineCallee(""))
+    const { callee, order } = implement(world, scenario, firstCatalog.order(1, false), firstCatalog.callee)
     const services = yield* Layer.build(Workflow.layer(callee))
     const run = yield* Effect.provide(order.fork(1, { from: { Open: undefined } }), services)
     const impossible = () => Effect.die("this disturbance needs a journal")
