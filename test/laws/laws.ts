@@ -127,9 +127,8 @@ const oneWrite: Law = function* (play) {
   if (!circumstance.works || place.isWait) return
   // The changes of a failed attempt remain.
   const count = end.booked.length - signals.length
-  if (count > 1 && !disturbance.fails && !place.keepsBranch) yield `the change by the work is applied ${count} times`
-  if (count === 0 && hasPaid && place.endedBy === "work" && !(place.keepsBranch && world.facts.gap))
-    yield "the change by the work is lost"
+  if (count > 1 && !disturbance.fails) yield `the change by the work is applied ${count} times`
+  if (count === 0 && hasPaid && place.endedBy === "work") yield "the change by the work is lost"
 }
 
 const truth: Law = function* ({ disturbance, end, isBookable, place, vote, world }) {

@@ -26,8 +26,6 @@ export interface Place {
   readonly charges?: number
   /** Whether a branch or a callee refunds the charge. Otherwise the compensation of the state does. */
   readonly refundsItself?: boolean
-  /** Whether the journal keeps a branch. A death may then lose the changes of the store by the work, and a stop may keep them. */
-  readonly keepsBranch?: boolean
 }
 
 const millis = deadline * 1000
@@ -46,7 +44,7 @@ export const places = {
       )
   },
   branch: {
-    ...{ endedBy: "work", charges: 2, refundsItself: true, keepsBranch: true },
+    ...{ endedBy: "work", charges: 2, refundsItself: true },
     handler: ({ Order, charge, due, refund, undo, work }) =>
       Order.split("Pay", {
         goods: (context) => work(context, Effect.andThen(due(), charge(context, "goods"))),
@@ -57,7 +55,7 @@ export const places = {
         .join(Join.all, ({ to }) => to.Ship())
   },
   item: {
-    ...{ endedBy: "work", charges: 2, refundsItself: true, keepsBranch: true },
+    ...{ endedBy: "work", charges: 2, refundsItself: true },
     handler: ({ Order, charge, due, refund, undo, work }) =>
       Order.forEach(
         "Pay",
@@ -100,14 +98,14 @@ export const places = {
     handler: (parts) => endless(parts).after(millis, (context) => parts.pay(context, "deadline"))
   },
   "branch that waits for a signal": {
-    ...{ endedBy: "work", keepsBranch: true, signals: [{ signal: "Card", id: "vote", at: 20 }] },
+    ...{ endedBy: "work", signals: [{ signal: "Card", id: "vote", at: 20 }] },
     handler: ({ Order, charge, work }) =>
       Order.split("Pay", { vote: Workflow.signal("Card") }).join(Join.all, (context) =>
         work(context, Effect.as(charge(context), context.to.Ship()))
       )
   },
   "within of a join": {
-    ...{ endedBy: "deadline", keepsBranch: true, signals: [{ signal: "Card", id: "vote", at: 20 }] },
+    ...{ endedBy: "deadline", signals: [{ signal: "Card", id: "vote", at: 20 }] },
     handler: ({ Order, charge, work, world }) =>
       Order.forEach(
         "Pay",

@@ -56,7 +56,7 @@ export class StateVisit implements Visit {
   }
 
   get store(): AnyStore {
-    return this.frame?.call?.store ?? this.runtime.store
+    return this.frame?.call?.store ?? storeOf(this.runtime, this.named)
   }
 
   get emit(): Emit {
@@ -118,6 +118,10 @@ export class GivenVisit extends StateVisit {
     return new GivenVisit(this, this.attempt, frame, this.part, this.given)
   }
 }
+
+/** Returns the store for a branch, or for other work. A journal has to know which changes belong to which branch. */
+export const storeOf = (run: Pick<Run, "journal" | "store" | "storeOver">, branch: Named | undefined): AnyStore =>
+  branch === undefined || run.journal === undefined ? run.store : run.storeOver(run.journal.cells.ofBranch(branch))
 
 /** Returns the same visit with additional context for one of its functions. */
 export const giving = (visit: Visit, given: object, named = visit.named): GivenVisit =>

@@ -8,7 +8,7 @@ import type { CompensationFailed } from "../base/Errors.ts"
 import type { Limit } from "../base/numbersAndTimes.ts"
 import type { Graph } from "../graph/Graph.ts"
 import type { Address, AnyEffect, Callee, CompletedSteps } from "../graph/Spec.ts"
-import type { ChangeLog, Draft, Values } from "../graph/storeChanges.ts"
+import type { Draft, Values } from "../graph/storeChanges.ts"
 import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts"
 import type { RuleName } from "../types/JoinRule.ts"
 import type { AnyStore } from "../types/Store.ts"
@@ -350,10 +350,12 @@ export interface JournalInbox {
   /** Returns the Effect that loads the signals which may come before a signal or a time; `undefined` if the run has them all. */
   loadBefore(happening: Happening): Effect.Effect<void> | undefined
   /**
-   * Writes that the function for a time is about to be called, so that no signal overtakes it after a crash. `time` is `undefined` for the
+   * Writes that the function for a time is about to be called, so that after a crash no signal overtakes it, and no deploy changes its key. `time` is `undefined` for the
    * function of a signal. Returns `undefined` if there is nothing to write.
    */
   calling(time: string | undefined): Effect.Effect<void> | undefined
+  /** Restarts the visit, because a function and the work have both derived these keys of the store from the same earlier values. */
+  restart(keys: ReadonlyArray<string>): Effect.Effect<never>
   /**
    * Makes a signal or a time final while the run stays in its state. The next write has all of it: that the signal was taken, its reply,
    * and the changes of the store. `call` is absent for a signal that no function has received.
@@ -369,10 +371,10 @@ export interface JournalInbox {
 
 /** Values of the store of a durable run, by key. Empty keys are absent. */
 export interface StoredCells extends Map<string, unknown> {
-  /** Values as the journal has them. */
-  readonly kept: Map<string, unknown>
-  /** Record of how the work has changed the store; `undefined` unless functions are called beside the work. */
-  log: ChangeLog | undefined
+  /** Returns the values for a branch and its compensation. Their changes are written with their results. */
+  ofBranch(branch: Named): Values
+  /** Returns the values for a function beside the work. It sees the written ones: a crash makes the work change them again. */
+  draftBesideWork(): Draft
   /** Numbers that last from visit to visit. */
   readonly carried: Map<string, number>
 }

@@ -44,7 +44,7 @@ export const makeStore = (cells: CellRecord, values: Values = initialValues(cell
     return valueIn(values, key)
   }
   const replace = (key: string, value: Option.Option<unknown>): void => {
-    values.log?.replaced(key)
+    values.log?.replaced(key, value)
     putValue(values, key, value)
   }
   const reset = (key: string): void => {

@@ -6,7 +6,16 @@
 import { Option } from "effect"
 import type { CellRecord } from "../types/Store.ts"
 
-type Value = Option.Option<unknown>
+export type Value = Option.Option<unknown>
+
+export type Update = (value: Value) => Value
+
+/** Receives what a store is about to do with its values. */
+export interface Recorder {
+  read(key: string): void
+  replaced(key: string, value: Value): void
+  updated(key: string, update: Update): void
+}
 
 /** Values of a store, by key. Empty keys are absent. */
 export interface Values {
@@ -15,7 +24,7 @@ export interface Values {
   set(key: string, value: unknown): unknown
   delete(key: string): unknown
   /** Record of the changes; absent unless they may have to be merged with others. */
-  log?: ChangeLog | undefined
+  log?: Recorder | undefined
 }
 
 /** Returns the values with which the store of a run begins. */
@@ -36,10 +45,10 @@ export const putValue = (values: Values, key: string, value: Value): void =>
  * How a key was changed. Updates can be repeated on another value. A replacement is `blind` if the key was not read before it, and
  * otherwise `derived` from a value that may be out of date.
  */
-type Change = Array<(value: Value) => Value> | "blind" | "derived"
+export type Change = Array<Update> | "blind" | "derived"
 
 /** Record of how one piece of work has changed the keys of a store. */
-export class ChangeLog {
+class ChangeLog implements Recorder {
   private readonly seen = new Set<string>()
   readonly changes = new Map<string, Change>()
 
@@ -51,7 +60,7 @@ export class ChangeLog {
     this.changes.set(key, this.seen.has(key) ? "derived" : "blind")
   }
 
-  updated(key: string, update: (value: Value) => Value): void {
+  updated(key: string, update: Update): void {
     const before = this.changes.get(key)
     if (before === undefined) this.changes.set(key, [update])
     else if (Array.isArray(before)) before.push(update)
@@ -64,15 +73,15 @@ export class Draft implements Values {
   private readonly target: Values
   /** New values of the changed keys; `undefined` after `commit`. */
   changed: Map<string, Value> | undefined = new Map()
-  private own = new ChangeLog()
+  protected own = new ChangeLog()
 
-  /** `base` has the values that the call sees, and `target` those of the run. */
-  constructor(base: Values, target: Values) {
+  /** `target` has the values of the run, and `base` those that the call sees. */
+  constructor(target: Values, base: Values = target) {
     this.base = base
     this.target = target
   }
 
-  get log(): ChangeLog | undefined {
+  get log(): Recorder | undefined {
     return this.changed === undefined ? this.target.log : this.own
   }
 
@@ -101,28 +110,24 @@ export class Draft implements Values {
   }
 
   /**
-   * Merges the changes into the values of the run. Returns the keys that cannot be merged: both the call and the work beside it have
-   * derived a value from the same earlier one. These keys get the value of the call.
+   * Adds to the changes of the call what the work beside it has written since its start. Returns the keys for which that is not possible:
+   * both have derived a value from the same earlier one.
    */
+  catchUp(): ReadonlyArray<string> {
+    return []
+  }
+
+  /** Merges the changes into the values of the run. Returns the keys that cannot be merged. These get the value of the call. */
   commit(): ReadonlyArray<string> {
-    const { base, changed = [], own, target } = this
-    const others = base === target ? undefined : target.log?.changes
-    const conflicts: Array<string> = []
-    for (const [key, value] of changed) {
-      const [mine, theirs] = [own.changes.get(key), others?.get(key)]
-      if (theirs === undefined || mine === "blind") {
-        others?.delete(key)
-        putValue(target, key, value)
-      } else if (Array.isArray(mine)) putValue(target, key, repeat(mine, valueIn(target, key)))
-      else if (Array.isArray(theirs)) putValue(target, key, repeat(theirs, value))
-      else if (theirs === "derived") {
-        conflicts.push(key)
-        putValue(target, key, value)
-      }
-    }
+    const conflicts = [...(this.changed ?? [])].flatMap(([key, value]) => (this.merge(key, value) ? [] : key))
     this.changed = undefined
-    this.base = target
+    this.base = this.target
     return conflicts
+  }
+
+  protected merge(key: string, value: Value): boolean {
+    putValue(this.target, key, value)
+    return true
   }
 }
 
@@ -178,5 +183,5 @@ export class Revocable implements Values {
   }
 }
 
-const repeat = (updates: ReadonlyArray<(value: Value) => Value>, from: Value): Value =>
+export const repeat = (updates: ReadonlyArray<Update>, from: Value): Value =>
   updates.reduce((value, update) => update(value), from)

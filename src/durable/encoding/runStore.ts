@@ -2,13 +2,15 @@
  * The store of a durable run: its values by key, and the keys that have changed since the last write.
  */
 
-import { Option, Record } from "effect"
+import { Record } from "effect"
+import type { Named } from "../../core/engine/run/idempotencyKeys.ts"
 import { isCell } from "../../core/graph/Store.ts"
-import type { ChangeLog } from "../../core/graph/storeChanges.ts"
+import { type Draft, putValue, type Recorder, type Value, type Values, valueIn } from "../../core/graph/storeChanges.ts"
 import type { CellRecord } from "../../core/types/Store.ts"
 import { carriedCell, separateCell } from "../journal/names.ts"
 import { noteFunction, noteWork } from "./changedBySignals.ts"
 import type { TextCodec } from "./codecs.ts"
+import { Author, DraftBesideWork, UnwrittenKey } from "./unwrittenChanges.ts"
 
 /** Values of some store `keys` as texts, with their version and the number of their visit. A key without a value was removed. */
 export interface SeparateStore {
@@ -48,10 +50,13 @@ export const writeEvents = (events: ReadonlyMap<string, WriteEvent>): Readonly<R
 
 /** Values of a store, by key, with a record of the changes since the last write. */
 export class StoreBuffer extends Map<string, unknown> {
-  /** Keys that have changed since the last write, with the value that the journal has of each, if any. */
-  private readonly written = new Map<string, Option.Option<unknown>>()
-  /** Record of how the work has changed the store; `undefined` unless functions are called beside the work. */
-  log: ChangeLog | undefined
+  /** Keys that have changed since the last write. */
+  private readonly changed = new Map<string, UnwrittenKey>()
+  /** Author of all changes but those of branches. */
+  private work: Author | undefined
+  private branches: WeakMap<Named, Author> | undefined
+  /** Changes of the last function that was called beside the work. */
+  private draft: DraftBesideWork | undefined
   /** Changed keys that only the function for a signal has changed. */
   private ofSignal: ReadonlySet<string> | undefined
   private storedCarried: string
@@ -73,35 +78,72 @@ export class StoreBuffer extends Map<string, unknown> {
   }
 
   override set(name: string, value: unknown): this {
-    this.note(name)
+    this.changing(name)
     return super.set(name, value)
   }
 
   override delete(name: string): boolean {
-    this.note(name)
+    this.changing(name)
     return super.delete(name)
   }
 
-  private note(name: string): void {
-    if (!this.written.has(name)) this.written.set(name, this.has(name) ? Option.some(this.get(name)) : Option.none())
+  changing(name: string): UnwrittenKey {
+    const record = this.changed.get(name) ?? new UnwrittenKey(valueIn(this, name))
+    this.changed.set(name, record)
+    return record
   }
 
-  /** Values of the store as the journal has them. */
-  get kept(): Map<string, unknown> {
-    const kept = new Map(this)
-    for (const [name, before] of this.written) {
-      if (Option.isSome(before)) kept.set(name, before.value)
-      else kept.delete(name)
+  get log(): Recorder {
+    this.work ??= new Author(this)
+    return this.work
+  }
+
+  ofBranch(branch: Named): Values {
+    this.branches ??= new WeakMap()
+    const author = this.branches.get(branch) ?? new Author(this)
+    this.branches.set(branch, author)
+    return author
+  }
+
+  hasChangesOf(branch: Named): boolean {
+    return (this.branches?.get(branch)?.changed.size ?? 0) > 0
+  }
+
+  /**
+   * Counts the changes of a branch as written. Returns the values that the journal has to get for that, and the keys whose values the branch
+   * has derived from unwritten changes of other work.
+   */
+  takeChangesOf(branch: Named): { readonly values: Map<string, Value>; readonly mixed: ReadonlyArray<string> } {
+    const author = this.branches?.get(branch)
+    const values = new Map<string, Value>()
+    const mixed: Array<string> = []
+    for (const name of author?.changed ?? []) {
+      const record = this.changed.get(name)
+      if (record === undefined) continue
+      const { edits, isMixed } = record.write(author!, valueIn(this, name))
+      values.set(name, record.written)
+      this.draft?.miss(name, edits, record.written)
+      if (isMixed) mixed.push(name)
     }
-    return kept
+    author?.changed.clear()
+    return { values, mixed }
   }
 
-  /** Records that the journal has these values of a function. The work may have changed them further. */
-  keep(values: ReadonlyMap<string, Option.Option<unknown>>): void {
+  draftBesideWork(): Draft {
+    const written = new Map(this)
+    for (const [name, record] of this.changed) putValue(written, name, record.written)
+    this.draft = new DraftBesideWork(this, written)
+    return this.draft
+  }
+
+  /** Records that the journal has these values of a branch, or of the function with `draft`. The work may have changed them further. */
+  keep(values: ReadonlyMap<string, Value>, draft?: Draft): void {
+    // The function of a wait has seen all changes.
+    const hasAll = draft !== undefined && draft !== this.draft
     for (const [name, value] of values) {
-      const isEqual = this.has(name) === Option.isSome(value) && this.get(name) === Option.getOrUndefined(value)
-      if (isEqual) this.written.delete(name)
-      else this.written.set(name, value)
+      const record = this.changing(name)
+      record.written = value
+      if (hasAll || record.unwritten.length === 0) this.changed.delete(name)
     }
   }
 
@@ -113,7 +155,7 @@ export class StoreBuffer extends Map<string, unknown> {
   /** Notes the keys that the function for a signal is about to change together with its transition. */
   expectFromSignal(keys: ReadonlyArray<string>, seq: number): void {
     this.noteChanges(keys, true, seq)
-    this.ofSignal = new Set(keys.filter((key) => !this.written.has(key)))
+    this.ofSignal = new Set(keys.filter((key) => !this.changed.has(key)))
   }
 
   /** Returns the entry with the carried numbers, if they have changed since the last call. */
@@ -126,8 +168,10 @@ export class StoreBuffer extends Map<string, unknown> {
 
   /** Forgets all changes: the journal has the values, or must not get them. */
   settle(): void {
-    this.written.clear()
-    this.log?.changes.clear()
+    this.changed.clear()
+    this.work = undefined
+    this.branches = undefined
+    this.draft = undefined
   }
 
   /** Records an action of an operator on the run. */
@@ -161,16 +205,16 @@ export class StoreBuffer extends Map<string, unknown> {
     seq: number
   ): Readonly<Record<string, string | null>> | undefined {
     const { actions, events } = this
-    if (this.written.size === 0 && this.ownCarried === undefined && actions === undefined && events === undefined)
+    if (this.changed.size === 0 && this.ownCarried === undefined && actions === undefined && events === undefined)
       return undefined
     const texts: Array<[string, string | null]> = Object.entries({ ...actions, ...(events && writeEvents(events)) })
     this.actions = undefined
-    for (const name of this.written.keys()) {
+    for (const name of this.changed.keys()) {
       if (!this.ofSignal?.has(name)) noteWork(this.carried, name, seq)
       try {
         texts.push([name, this.has(name) ? encode(name, this.get(name)) : null])
       } catch (error) {
-        this.written.delete(name)
+        this.changed.delete(name)
         if (isGoingOn) throw error
       }
     }

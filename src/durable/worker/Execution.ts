@@ -6,6 +6,7 @@ import { Cause, Duration, Effect, Exit, Function } from "effect"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import type { CompletedStep, Node, RunJournal, Transition } from "../../core/engine/model.ts"
 import { Parked } from "../../core/engine/run/checkpoint.ts"
+import type { Named } from "../../core/engine/run/idempotencyKeys.ts"
 import { Run } from "../../core/engine/run/Run.ts"
 import { formatOf } from "../../core/engine/run/RunFormat.ts"
 import { start, startUnwinding } from "../../core/engine/run/start.ts"
@@ -28,6 +29,7 @@ import { KeptEvents } from "./KeptEvents.ts"
 import { statusAfter, statusOfFailure, statusRecord } from "./nextStatus.ts"
 import { Parking } from "./Parking.ts"
 import { Stop } from "./Stop.ts"
+import { StoreWrites } from "./StoreWrites.ts"
 import { stepsToUndo, terminateCallees } from "./stepsToUndo.ts"
 import { VisitParts } from "./VisitParts.ts"
 
@@ -52,6 +54,7 @@ export class Execution implements RunJournal {
   readonly events: KeptEvents
   readonly finality: Finality
   readonly stop: Stop = new Stop()
+  private storeWrites: StoreWrites | undefined
   private status: RunStatus
   /** Reason for the rollback, as it is stored. */
   private reason: string | undefined
@@ -153,8 +156,8 @@ export class Execution implements RunJournal {
       const { held } = this.waits
       if (held !== undefined) return this.write({ standing: held })
       const status = this.status === "undoing" ? "undoing" : "running"
-      // The next process repeats the work, and with it the changes of the store. It does not repeat the branches that the journal has.
-      if (status === "running" && !this.parts.hasKept) this.cells.settle()
+      // The next process repeats the work, and with it the changes of the store. Those of stored branches are written already.
+      if (status === "running") this.cells.settle()
       const notes = this.visit.notesOfRestart
       const standing = this.standing(status, { wakeAt: this.host.now(), notes, reason })
       return this.write({ standing, parts: status === "running" ? this.parts.writeCompleted() : undefined })
@@ -234,7 +237,6 @@ export class Execution implements RunJournal {
     const { parts: completed, taken } = this.inbox.withTurns(parts.takeCompleted(), commands)
     return this.writeThen({ next, standing, taken, parts: completed, forgotten }, () => {
       this.visit = new CurrentVisit(this.seq + 1, at, node.layers)
-      this.cells.log = undefined
       parts.clear()
       run.commit()
       // Refuses signals that have arrived meanwhile, and that the next state does not hear. Otherwise, their senders would wait for its
@@ -295,9 +297,20 @@ export class Execution implements RunJournal {
     return statusRecord(status, this.host.now(), rest)
   }
 
-  /** Writes a change, and with it the changes of the store. The store is left out if the visit may restart before its next transition. */
-  write(change: Happened): Effect.Effect<void> {
-    return Effect.uninterruptible(this.writeThen(change, Function.constVoid))
+  /**
+   * Writes a change, and with it the changes of the store. If the visit may restart before its next transition, these are only the changes
+   * of `branch`, whose result the change has.
+   */
+  write(change: Happened, branch?: Named): Effect.Effect<void> {
+    const now = (change: Happened) => this.writeThen(change, Function.constVoid)
+    const isOfBranch = branch !== undefined && this.status !== "undoing" && this.cells.hasChangesOf(branch)
+    if (!isOfBranch && !this.inbox.hasSettled) return Effect.uninterruptible(now(change))
+    this.storeWrites ??= new StoreWrites(this, now)
+    return Effect.uninterruptible(
+      isOfBranch
+        ? this.storeWrites.ofBranch(branch, change)
+        : this.storeWrites.oneAtATime(Effect.suspend(() => now(change)))
+    )
   }
 
   /** Writes a change, and then calls `then`. The caller is uninterruptible, so nothing prevents the call. */

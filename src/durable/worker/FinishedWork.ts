@@ -23,6 +23,11 @@ export class FinishedWork {
     this.ready = [...this.ready, { seq: storedAs!.seq, n: storedAs!.n }]
   }
 
+  /** Lets the next write settle work that has no record, under an unused key. The journal then counts the recoveries of the run anew. */
+  countAsProgress(key: PartKey): void {
+    this.ready = [...this.ready, key]
+  }
+
   /** Lets the next write remove the records of the held work whose result it has. */
   release(isWritten: (step: BegunStep) => boolean): void {
     if (this.held.length === 0) return

@@ -59,7 +59,7 @@ export class Inbox implements JournalInbox {
   private readAt: number
   private settled: Settled | undefined
   /** Keys of the store whose changes by a function and by the work cannot be merged. */
-  private readonly conflicts: Array<string> = []
+  readonly conflicts: Array<string> = []
 
   constructor(host: Host, owner: Recipient, messages: ReadonlyArray<Message>, hasMoreSignals: boolean) {
     this.host = host
@@ -153,8 +153,8 @@ export class Inbox implements JournalInbox {
   }
 
   calling(time: string | undefined): Effect.Effect<void> | undefined {
-    const { run, visit } = this.owner
-    if (visit.calling === time || run.node.acceptedSignals.size === 0) return undefined
+    const { visit } = this.owner
+    if (visit.calling === time) return undefined
     visit.calling = time
     return this.write
   }
@@ -169,7 +169,7 @@ export class Inbox implements JournalInbox {
     ])
     const replies = signal === undefined ? [] : this.writeReply(signal, reply)
     this.conflicts.push(...(call?.draft?.commit() ?? []))
-    cells.keep(changed)
+    cells.keep(changed, call?.draft)
     if (changed.size > 0) cells.noteChanges(changed.keys(), signal !== undefined, visit.seq)
     this.settled ??= { taken: [], parts: [], cells: {}, hasCall: false }
     if (signal !== undefined) this.settled.taken.push(signal.number)
@@ -178,6 +178,8 @@ export class Inbox implements JournalInbox {
     if (call === undefined) return
     this.settled.hasCall = true
     Object.assign(this.settled.cells, cells.takeCarried())
+    // The first call for a time is progress, as a completed part is. A time that comes again and again must not hide a poison run.
+    if (visit.notes.heard?.times[visit.calling ?? ""]?.calls === 0) parts.finished.countAsProgress(parts.newKey())
     visit.calling = undefined
     parts.finished.release(
       (step) => call.generation !== undefined && isSameGeneration(step.generation, call.generation)
@@ -199,15 +201,24 @@ export class Inbox implements JournalInbox {
   }
 
   get write(): Effect.Effect<void> {
-    return Effect.flatMap(this.owner.writeNotes, () => (this.conflicts.length === 0 ? Effect.void : this.restart))
+    return Effect.flatMap(this.owner.writeNotes, () =>
+      this.conflicts.length > 0 ? this.restart(this.conflicts) : Effect.void
+    )
   }
 
-  /** Restarts the work, because it has derived a value of the store from one that a function has replaced since. */
-  private get restart(): Effect.Effect<void> {
+  get hasSettled(): boolean {
+    return this.settled !== undefined
+  }
+
+  restart(conflicts: ReadonlyArray<string>): Effect.Effect<never> {
     const { run, stop } = this.owner
-    const keys = this.conflicts.splice(0).map((key) => `'${key}'`)
+    if (stop.isSuspended) return Effect.interrupt
+    const keys = conflicts.map((key) => `'${key}'`)
     const warning = `State '${run.state}' of run '${run.id}' (workflow '${run.workflow}') starts its work again: the work and a function beside it have both read and set store key ${keys.join(", ")}. Use \`store.update\` in one of them`
-    return Effect.map(Effect.logWarning(warning), () => stop.leave("suspended"))
+    return Effect.flatMap(Effect.logWarning(warning), () => {
+      stop.leave("suspended")
+      return Effect.interrupt
+    })
   }
 
   /** Returns the changes for the turns that become final with a transition: their signals and their replies. */

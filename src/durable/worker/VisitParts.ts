@@ -22,7 +22,7 @@ interface PartsRun {
   readonly run: Run
   readonly seq: number
   readonly visit: StoredVisit
-  write(change: Pick<Change, "parts" | "settled" | "taken">): Effect.Effect<void>
+  write(change: Pick<Change, "parts" | "settled" | "taken">, branch?: Named): Effect.Effect<void>
 }
 
 /** Shared empty list: most visits have no parts. */
@@ -32,8 +32,6 @@ export class VisitParts implements PartJournal {
   private readonly host: Host
   private readonly owner: PartsRun
   count: number
-  /** Whether this process has written the value of a branch in the present visit. */
-  hasKept = false
   /** Parts that earlier processes have left, if any. */
   private recovered: RecoveredParts | undefined
   /** Branches that earlier processes have completed in any attempt, by name. */
@@ -94,7 +92,6 @@ export class VisitParts implements PartJournal {
   /** Removes the parts of the ended visit, because the next one has started. */
   clear(): void {
     this.count = 0
-    this.hasKept = false
     this.recovered = undefined
     if (this.earlier.size > 0) this.earlier.clear()
     this.over = undefined
@@ -141,8 +138,7 @@ export class VisitParts implements PartJournal {
       const parts = signal !== undefined && first.undo ? [{ ...first, undo: false }, write()] : [first]
       const { n, seq } = parts.at(-1)!
       const key = { seq, n }
-      this.hasKept = true
-      return Effect.as(owner.write({ parts, taken: signal && [signal.number] }), key)
+      return Effect.as(owner.write({ parts, taken: signal && [signal.number] }, branch.named), key)
     })
   }
 
@@ -317,7 +313,9 @@ export class VisitParts implements PartJournal {
     const { n, seq } = step.storedAs
     owner.visit.notes.over.delete(n)
     if (over !== undefined && seq === owner.seq) this.over = { ...over, parts: over.parts.filter((part) => part !== n) }
-    return owner.write({ settled: [{ seq, n }] })
+    // The step of a branch has the form of a branch.
+    const branch = step.undo.kind === "branch" ? (step.produced as CompletedBranch).named : undefined
+    return owner.write({ settled: [{ seq, n }] }, branch)
   }
 
   failed(generation: Generation): void {

@@ -1,22 +1,13 @@
 /** Turns of signals and times in a durable run: their order, their keys and their changes of the store, where `test/laws` has no axis. */
+
 import { describe, expect, it } from "@effect/vitest"
-import { DateTime, Effect, Latch, Layer, Logger, Schedule, Schema, type Scope, Stream } from "effect"
+import { DateTime, Effect, Latch, Layer, Schedule, Schema, Stream } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { keepUp, passing } from "../../support/processes.ts"
+import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { keepUp } from "../../support/processes.ts"
 import { sqliteJournal } from "../kinds.ts"
-
-/** Runs a scenario beside a journal in memory. `up` keeps a process up for its scope, and returns what kills the present one. */
-const beside = <D, A, E>(
-  client: Layer.Layer<D, never, Durable.Journal>,
-  layer: Layer.Layer<D, unknown, Durable.Journal>,
-  scenario: (up: Effect.Effect<() => void, never, Scope.Scope>, memory: Memory) => Effect.Effect<A, E, D | Scope.Scope>
-) => {
-  const memory = new Memory()
-  const outside = Layer.provide(client, Layer.succeed(Durable.Journal, make(memory)))
-  return passing(Effect.provide(scenario(keepUp(memory, layer), memory), [outside, Logger.layer([])]))
-}
+import { beside } from "./beside.ts"
 
 const slowly = <A>(items: ReadonlyArray<A>) => Stream.fromIterableEffect(Effect.delay(Effect.succeed(items), 5000))
 

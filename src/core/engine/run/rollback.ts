@@ -1,10 +1,12 @@
 /** Rollback: runs the compensations of completed steps, the last step first, and collects their failures. */
+
 import { Cause, type Context, type Duration, Effect, Exit, Option } from "effect"
 import { CompensationFailed, CompensationTimeout } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, CompletedSteps } from "../../graph/Spec.ts"
+import type { Values } from "../../graph/storeChanges.ts"
 import type { RunInfo } from "../../types/Context.ts"
 import type { AnyStore } from "../../types/Store.ts"
-import { withInput } from "../contexts.ts"
+import { storeOf, withInput } from "../contexts.ts"
 import type {
   BegunStep,
   CompletedBranch,
@@ -32,6 +34,7 @@ interface Origin extends Pick<RunInfo, "id"> {
   readonly hasInput: boolean
   readonly givenInput: unknown
   readonly store: AnyStore
+  storeOver(values: Values): AnyStore
   readonly hooks: Hooks | undefined
   readonly journal: RunJournal | undefined
   undoing(
@@ -390,7 +393,7 @@ export class Rollback implements Steps {
       run: { id: origin.id, idempotencyKey: key, key, workKey },
       payload: branch === undefined ? produced : branch.payload,
       cause,
-      store: completed.frame?.call?.store ?? origin.store,
+      store: completed.frame?.call?.store ?? storeOf(origin, branch?.named),
       ...(branch && { value: branch.value, ...branch.label }),
       ...(undo.kind === "unfinished" && { workKey })
     })

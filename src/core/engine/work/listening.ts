@@ -5,7 +5,6 @@
 import { Cause, type Clock, DateTime, Effect, Exit } from "effect"
 import { type LimitInput, toLimit } from "../../base/numbersAndTimes.ts"
 import type { AnyEffect, PerRun, WaitLimit } from "../../graph/Spec.ts"
-import { ChangeLog } from "../../graph/storeChanges.ts"
 import { StayResult } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import type { Around } from "../policies.ts"
@@ -80,7 +79,6 @@ class Listener implements Beside {
     this.times = heard.times.map((time, index) => this.alarmOf(time, names[index]!))
     this.timesOfWork = storedTimesOf(visit)
     this.note()
-    if (journal !== undefined) journal.cells.log = new ChangeLog()
   }
 
   get ahead(): Receiver | undefined {

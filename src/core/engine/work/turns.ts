@@ -58,22 +58,27 @@ export const callInTurn = (visit: Visit, turn: Turn, call: Call): AnyEffect => {
   )
   let isFinal = false
   const announced = journal?.inbox.calling(call.alarm?.name) ?? call.before
-  const called = Effect.flatMap(announced === undefined ? perform : Effect.andThen(announced, perform), (result) => {
-    if (!(result instanceof StayResult)) {
-      turn.draft = draft
-      return Effect.succeed(isAnswered ? withoutReply(turn, result) : result)
+  const called = Effect.flatMap(
+    announced === undefined ? perform : Effect.andThen(announced, perform),
+    (result): AnyEffect => {
+      const outdated = draft?.catchUp() ?? []
+      if (outdated.length > 0) return journal!.inbox.restart(outdated)
+      if (!(result instanceof StayResult)) {
+        turn.draft = draft
+        return Effect.succeed(isAnswered ? withoutReply(turn, result) : result)
+      }
+      turn.reply = isAnswered ? Option.some(result.reply) : Option.none()
+      if (journal === undefined) draft?.commit()
+      else
+        journal.inbox.settle(signal, turn.reply, {
+          draft,
+          generation: call.name === undefined ? undefined : keys.generationOf(undefined, frame)
+        })
+      isFinal = true
+      const parks = call.stays(result)
+      return journal === undefined || parks ? Effect.succeed(result) : Effect.as(journal.inbox.write, result)
     }
-    turn.reply = isAnswered ? Option.some(result.reply) : Option.none()
-    if (journal === undefined) draft?.commit()
-    else
-      journal.inbox.settle(signal, turn.reply, {
-        draft,
-        generation: call.name === undefined ? undefined : keys.generationOf(undefined, frame)
-      })
-    isFinal = true
-    const parks = call.stays(result)
-    return journal === undefined || parks ? Effect.succeed(result) : Effect.as(journal.inbox.write, result)
-  })
+  )
   return Effect.onExitPrimitive(called, (exit) => {
     if (values instanceof Revocable) values.end()
     call.ended(exit)
@@ -84,10 +89,10 @@ export const callInTurn = (visit: Visit, turn: Turn, call: Call): AnyEffect => {
   })
 }
 
-/** Returns the own values of a call. Beside the work of a durable run, it sees the written ones: a crash makes the work change them again. */
+/** Returns the own values of a call. */
 const valuesOf = ({ journal, values }: Run, isBeside: boolean): Draft | Revocable => {
-  if (!isBeside) return new Draft(values, values)
-  return journal === undefined ? new Revocable(values) : new Draft(journal.cells.kept, values)
+  if (!isBeside) return new Draft(values)
+  return journal === undefined ? new Revocable(values) : journal.cells.draftBesideWork()
 }
 
 /** Drops the changes that a function has made to the store if it fails. A catch after the function does not see them. */
