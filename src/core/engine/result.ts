@@ -27,7 +27,7 @@ export const performing = (f: AnyFunction): Perform =>
 const byName = /^(?:async\s+)?(?:function\b\s*)?\*?\s*[\w$]*\s*\(\s*(?:\{[\w$\s,:{}]*\})?\s*\)\s*(?:=>|\{)/
 
 /** Whether a function sees only the parts of its context that it names. `false` for a function without a readable source. */
-const takesByName = (f: AnyFunction): boolean => {
+export const takesByName = (f: AnyFunction): boolean => {
   const source = Function.prototype.toString.call(f)
   return byName.test(source) && !/\b(?:arguments|eval)\b/.test(source)
 }

@@ -1,8 +1,10 @@
 /** Branches that wait for signals. Each signal goes to the first branch that accepts it, and stays its value for the whole visit. */
-import { type Clock, Effect, Latch, Option } from "effect"
+import { type Clock, Effect, Function, Latch, Option } from "effect"
 import type { BranchSignal } from "../../graph/Spec.ts"
+import type { AnyFunction } from "../../types/Result.ts"
+import { withInput } from "../contexts.ts"
 import type { Visit } from "../model.ts"
-import { performing } from "../result.ts"
+import { takesByName } from "../result.ts"
 import type { Named } from "../run/idempotencyKeys.ts"
 import type { Received } from "../run/mailbox.ts"
 import type { Receiver, Taker, Turn } from "../run/Taker.ts"
@@ -73,13 +75,12 @@ export class Claims implements Receiver {
     named: Named,
     contextOf: (signal: unknown) => Visit
   ): Effect.Effect<Produced> {
-    const isAccepted = accepts === undefined ? undefined : performing(accepts)
     return Effect.callback((resume) => {
       const known = this.earlier(named)
       if (known !== undefined) return resume(Effect.succeed(known))
       const claim: Claim = {
         named,
-        accepts: ({ payload }) => isAccepted === undefined || isAccepted(contextOf(payload)) === true,
+        accepts: accepts === undefined ? Function.constTrue : deciding(accepts, contextOf(undefined)),
         take: resume
       }
       this.open.set(name, (this.open.get(name) ?? new Set<Claim>()).add(claim))
@@ -204,6 +205,28 @@ export class Claims implements Receiver {
       if (decision !== false) return [claim, decision]
     }
     return [undefined, false]
+  }
+}
+
+/**
+ * Makes the decision of a branch about a signal. Only the function knows which signal is its own, so it may be asked about every signal.
+ * Its context is therefore made only once.
+ */
+const deciding = (accepts: AnyFunction, visit: Visit): Claim["accepts"] => {
+  // The context has what its type promises.
+  const ask = accepts as (context: object) => unknown
+  if (takesByName(accepts)) {
+    // Such a function cannot keep its context.
+    const context = Object.assign(visit, { signal: undefined as unknown })
+    return ({ payload }) => {
+      context.signal = payload
+      return ask(context) === true
+    }
+  }
+  let context: object | undefined
+  return ({ payload }) => {
+    context ??= visit.context
+    return ask(withInput(visit.runtime, { ...context, signal: payload })) === true
   }
 }
 
