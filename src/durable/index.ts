@@ -48,7 +48,7 @@ import {
 import { type RunIdInUse, type RunNotFound, WorkflowDefinitionError } from "../core/base/Errors.ts"
 import type { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
 import { runStatuses } from "../core/base/status.ts"
-import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
+import { type AnyWorkflow, CalleeKey, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
 import { serviceOf } from "../core/builder/service.ts"
 import { makeRunId } from "../core/engine/run/runId.ts"
 import { watchOf } from "../core/engine/watch/Observation.ts"
@@ -144,7 +144,7 @@ export const layer = <D extends AnyDefinition, E, R, const M extends ReadonlyArr
   ...[options]: DurableArguments<D, M>
 ): Layer.Layer<ServiceOf<D>, never, Journal | Exclude<R | ServicesOfMigrations<M>, ServiceOf<D>>> => {
   // The code that executes workflows does not use their types.
-  const parts = (workflow as unknown as AnyWorkflow)[PartsKey]
+  const { [CalleeKey]: callee, [PartsKey]: parts } = workflow as unknown as AnyWorkflow
   const { definition } = parts
   const given: DurableOptions & Partial<TagOptions<D>> = options ?? {}
   const problems = [
@@ -167,7 +167,7 @@ export const layer = <D extends AnyDefinition, E, R, const M extends ReadonlyArr
       clock
     )
     const client = new Client(definition, journal, tagsOf(given), worker)
-    const self = makeService(client)
+    const self = makeService(client, (asked) => Effect.provideContext(callee.callsFinal(asked), outer))
     // The handlers receive the service of their own workflow, as a workflow can call itself.
     yield* worker.start(Context.add(outer, serviceOf(definition), self))
     return self

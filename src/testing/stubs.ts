@@ -195,9 +195,12 @@ const nothing: Callee = {
   name: "nothing",
   exits: [done._tag],
   finalExits: [],
+  hasFinalPlace: false,
+  callsFinal: () => Effect.succeed(false),
   run: () => Effect.succeed(done),
   within: Function.identity,
   undo: () => Effect.void,
+  failAgain: () => Effect.void,
   terminate: () => Effect.void
 }
 

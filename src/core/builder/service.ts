@@ -38,6 +38,7 @@ export const workflowLayer = (service: ServiceTag, workflow: AnyWorkflow): Layer
       [CalleeKey]: {
         ...workflow[CalleeKey],
         run: (input, options) => provide(workflow[CalleeKey].run(input, options)),
+        callsFinal: (asked) => provide(workflow[CalleeKey].callsFinal(asked)),
         within: provide
       }
     }

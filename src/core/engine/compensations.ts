@@ -82,12 +82,15 @@ export const findUndo = (state: string, spec: Spec, kind: Undo["kind"], name: st
 /** Whether a branch calls another workflow. */
 export const isCall = (work: BranchWork): work is BranchCall => typeof work !== "function" && work._tag === "call"
 
-/** Workflows that a state or its branches call. */
-export const calleesOf = (work: Work): ReadonlyArray<Callee> => {
+/** Workflows that a state or its branches call. With the name of a branch of a split, only the workflow of that branch. */
+export const calleesOf = (work: Work, name?: string): ReadonlyArray<Callee> => {
   if (work._tag === "call") return [work.callee]
+  if (work._tag === "split" && name !== undefined) return calleeOfBranch(work.branches[name]!)
   const branches = work._tag === "split" ? Object.values(work.branches) : work._tag === "forEach" ? [work.each] : []
-  return branches.flatMap((branch) => (isCall(branch) ? branch.callee : []))
+  return branches.flatMap(calleeOfBranch)
 }
+
+const calleeOfBranch = (branch: BranchWork): ReadonlyArray<Callee> => (isCall(branch) ? [branch.callee] : [])
 
 /** Registers the compensation of the target that a function chooses. */
 export const registering =

@@ -111,6 +111,7 @@ const makeNode = (
     rollsBack: place.rollback === true,
     isFinal: place.final === true,
     calls: work !== undefined && calleesOf(work).length > 0,
+    callees: (branch) => (work === undefined ? [] : calleesOf(work, branch?.name)),
     layers
   }
 }

@@ -96,6 +96,8 @@ export interface Node {
   readonly isFinal: boolean
   /** Whether the state or one of its branches calls a workflow. */
   readonly calls: boolean
+  /** Returns the workflows that a branch calls, or without one, those of the whole state. */
+  readonly callees: (branch: Named | undefined) => ReadonlyArray<Callee>
   /** Layers of timeouts and retries, by name. The notes of a visit use these names, because a deploy may add other policies. */
   readonly layers: Layers
 }

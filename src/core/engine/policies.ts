@@ -12,6 +12,7 @@ import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { begunAround, type Frame, guardStartOf } from "./run/frame.ts"
 import { first, type Generation } from "./run/idempotencyKeys.ts"
 import { checkLimit, durationOf } from "./time.ts"
+import { inTurns } from "./work/concurrentStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
 
 /**
@@ -232,7 +233,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       })
     })
     const start = Effect.suspend(() => (cutOff.length === 0 ? once : Effect.andThen(throwAwayCutOff(), once)))
-    const given: unknown = guard(start)
+    const given: unknown = guard(inTurns(visit, start))
     if (!Effect.isEffect(given)) throw invalidResult(run.workflow, node.name, "the guard", given)
     const settled = Effect.onExitPrimitive(given as AnyEffect, (exit) => {
       isOver = true

@@ -125,6 +125,9 @@ export interface Callee {
   readonly exits: ReadonlyArray<string>
   /** Exits after which the caller has nothing of the run to undo. */
   readonly finalExits: ReadonlyArray<string>
+  readonly hasFinalPlace: boolean
+  /** Returns whether a workflow that it calls can enter a final place, at any depth. It skips those in `asked`, and adds the others. */
+  readonly callsFinal: (asked: Set<Callee>) => Effect.Effect<boolean>
   /** Runs the callee with the services of its Layer. */
   readonly run: (input: unknown, options: CallOptions) => AnyEffect
   /** Provides an Effect with the services of the callee's Layer. The completed steps of the callee are undone with them. */
@@ -134,6 +137,8 @@ export interface Callee {
    * missing. Calls `madeFinal` if final steps of the run remain.
    */
   readonly undo: (runId: string, cause: Cause.Cause<unknown>, mayBeMissing: boolean, madeFinal: () => void) => AnyEffect
+  /** Fails with the cause of a run that outlives its process, if that run has failed. */
+  readonly failAgain: (runId: string) => AnyEffect
   /** Ends a run that outlives its process, and undoes nothing. */
   readonly terminate: (runId: string) => AnyEffect
 }

@@ -52,7 +52,11 @@ export class Finality {
 
   /** Recovers the callees with final steps. The owner calls it after it has set its `finality`. */
   recover(loaded: LoadedRun): void {
-    for (const id of readFinalCalls(loaded)) this.owner.run.keys.addFinalCall(id)
+    for (const id of readFinalCalls(loaded)) {
+      const { keys } = this.owner.run
+      keys.addFinalCall(id)
+      keys.finalCalls?.recovered.add(id)
+    }
     this.calls = undefined
   }
 

@@ -9,6 +9,8 @@ export class FinalCalls {
   private seq = 0
   /** Ids of the callees, by the name of their branch; `undefined` for the work of the state itself. */
   private readonly ids = new Map<string | undefined, string>()
+  /** Ids of the callees from before a restart, until their work has been called again. */
+  readonly recovered: Set<string> = new Set()
   /** Reason why a retry has stopped, with the number of its visit. */
   refusal: { readonly seq: number; readonly error: Error } | undefined
 

@@ -4,6 +4,7 @@ import { CompensationFailed, RunTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { isExit } from "../effectInternals.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
+import { callerIdsOf } from "./idempotencyKeys.ts"
 import { OwnFiber } from "./ownFiber.ts"
 import type { Run } from "./Run.ts"
 import type { Rollback } from "./rollback.ts"
@@ -115,10 +116,14 @@ const ended = (run: Run, exit: Exit.Exit<unknown, unknown>): AnyEffect => {
   })
 }
 
-/** Adds to a failure why it was not retried, if a retry would have repeated the final steps of a callee. */
+/**
+ * Adds to a failure why it was not retried, if a retry would have repeated the final steps of a callee. The failure of a called run stays as
+ * it is, because no catch and no join rule of its caller handles a cause with a defect.
+ */
 const withRefusal = ({ keys, seq }: Run, cause: Cause.Cause<unknown>): Cause.Cause<unknown> => {
   const refusal = keys.finalCalls?.refusal
-  return refusal?.seq === seq && Cause.hasFails(cause) ? Cause.combine(cause, Cause.die(refusal.error)) : cause
+  if (refusal?.seq !== seq || !Cause.hasFails(cause) || callerIdsOf(keys.origin).length > 0) return cause
+  return Cause.combine(cause, Cause.die(refusal.error))
 }
 
 /** Undoes the completed steps of a failed run, and fails. */

@@ -10,7 +10,7 @@ import type { BegunStep, Perform, Steps, Transition, Undo, Visit } from "../mode
 import { invalidResult, isUsable, tagOf, toEffect } from "../result.ts"
 import { Parked } from "../run/checkpoint.ts"
 import { guardStartOf } from "../run/frame.ts"
-import { checkCall } from "./repeatedCalls.ts"
+import { refusedCall } from "./repeatedCalls.ts"
 
 /** Makes the work of a call. In memory, signals find the callee by its id: the id of this run, and the name of the state. */
 export const callWorkflow = (state: string, { callee, cases, input }: CallWork, choosing: Choosing): Perform => {
@@ -47,7 +47,8 @@ const running = (
   const given: unknown = input(visit.context as never)
   if (!isUsable(given)) throw invalidResult(run.workflow, state, `the input of '${callee.name}'`, given)
   const generation = run.keys.generationOf(named, frame)
-  checkCall(run, generation)
+  const refused = refusedCall(run, callee, generation)
+  if (refused !== undefined) return refused
   let origin: string | undefined
   const originOf = () => (origin ??= run.keys.calleeIdOf(generation))
   let called: CalledRun | undefined

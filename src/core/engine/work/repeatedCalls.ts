@@ -1,13 +1,19 @@
 /** Refuses to repeat a call whose callee has final steps, if the call would start a new run. */
 import { Effect } from "effect"
-import type { RetryOptions } from "../../graph/Spec.ts"
+import type { AnyEffect, Callee, RetryOptions } from "../../graph/Spec.ts"
 import type { Run, Visit } from "../model.ts"
 import { type Generation, generationOfCallee } from "../run/idempotencyKeys.ts"
 
-/** Throws if the callee of a generation would repeat final steps. That is left for a guard, and for a visit that restarts. */
-export const checkCall = (run: Run, generation: Generation | undefined): void => {
-  const repeated = run.keys.finalCalls?.repeatedBy(run.keys.calleeIdOf(generation))
-  if (repeated !== undefined) throw refusalOf(run, repeated)
+/**
+ * Returns what happens in place of a call whose new callee would repeat final steps; `undefined` for any other call. That is left for a
+ * guard, and for a visit that restarts. After a restart, a callee that has failed gives its failure once more.
+ */
+export const refusedCall = (run: Run, callee: Callee, generation: Generation | undefined): AnyEffect | undefined => {
+  const { finalCalls } = run.keys
+  const repeated = finalCalls?.repeatedBy(run.keys.calleeIdOf(generation))
+  if (repeated === undefined) return undefined
+  const refused = Effect.die(refusalOf(run, repeated))
+  return finalCalls!.recovered.delete(repeated) ? Effect.andThen(callee.failAgain(repeated), refused) : refused
 }
 
 /** Makes a retry end with the failure of its attempt, if the next attempt would repeat final steps. */
@@ -28,7 +34,7 @@ export const unlessFinal = (visit: Visit, options: RetryOptions): RetryOptions =
 })
 
 /** Returns the id of a callee whose final steps the next attempt of a state, or of a branch, would repeat. */
-const repeatedByRetry = ({ frame, named, runtime: { keys, seq } }: Visit): string | undefined => {
+export const repeatedByRetry = ({ frame, named, runtime: { keys, seq } }: Visit): string | undefined => {
   const { finalCalls } = keys
   if (finalCalls === undefined) return undefined
   const branches = named === undefined ? finalCalls.of(seq).map((id) => generationOfCallee(id).branch) : [named]
