@@ -1,5 +1,5 @@
 /** Last axis: where the runs are kept. */
-import { existsSync, mkdtempSync, rmSync } from "node:fs"
+import { existsSync, mkdtempSync, rmSync, statfsSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { PgClient } from "@effect/sql-pg"
@@ -18,8 +18,14 @@ export type NextJournal = Effect.Effect<Journal | undefined>
 const open = <E>(layer: Layer.Layer<Journal, E>) =>
   Effect.orDie(Effect.map(Layer.build(layer), Context.get(Durable.Journal)))
 
+/** Whether a folder has a GiB left. That for shared memory is small in many containers. */
+const hasRoom = (folder: string) => {
+  const { bavail, bsize } = statfsSync(folder)
+  return bavail * bsize > 2 ** 30
+}
+
 /** No play cuts off the machine, so a file in memory spares the wait for the disk at each commit. */
-const fastFolder = existsSync("/dev/shm") ? "/dev/shm" : tmpdir()
+const fastFolder = existsSync("/dev/shm") && hasRoom("/dev/shm") ? "/dev/shm" : tmpdir()
 
 const folder = Effect.acquireRelease(
   Effect.sync(() => mkdtempSync(join(fastFolder, "sluice-laws-"))),
