@@ -33,7 +33,7 @@ describe("the program", () => {
   it("goes on with orders whose shop was killed, as its page says", () => {
     const register = fileOf("../support/register.mjs")
     const main = fileOf("../../examples/durable-orders/main.ts")
-    const output = executeSync(process.execPath, ["--import", register, main])
+    const output = executeSync(process.execPath, ["--import", register, main], { stdio: "pipe" })
     expect(readFileSync(fileOf("../../examples/durable-orders/README.md"), "utf8")).toContain(`\n${output}\`\`\``)
   })
 })

@@ -53,52 +53,55 @@ describe("a process", () => {
     )
   )
 
-  it.live("can end while its request for notifications has no answer", () =>
-    Effect.gen(function* () {
-      const { url } = server()
-      const network = yield* forgetfulNetwork(url)
-      const journal = yield* openIn(network.url, { schema: newSchema() })
-      const { key } = yield* journal.create(newRun("o-1"))
-      yield* network.dropAt("LISTEN")
-      expect(yield* Effect.flip(journal.awaitEnd(key))).toMatchObject({
-        reason: "The server did not answer within 5000 ms"
+  // Each of these waits for a time limit.
+  describe.concurrent("that has lost a connection", () => {
+    it.live("can end while its request for notifications has no answer", () =>
+      Effect.gen(function* () {
+        const { url } = server()
+        const network = yield* forgetfulNetwork(url)
+        const journal = yield* openIn(network.url, { schema: newSchema() })
+        const { key } = yield* journal.create(newRun("o-1"))
+        yield* network.dropAt("LISTEN")
+        expect(yield* Effect.flip(journal.awaitEnd(key))).toMatchObject({
+          reason: "The server did not answer within 5000 ms"
+        })
       })
-    })
-  )
+    )
 
-  it.live("can end if the network drops its connection just after the answer to that request", () =>
-    Effect.gen(function* () {
-      const network = yield* forgetfulNetwork(server().url)
-      const journal = yield* openIn(network.url, { schema: newSchema() })
-      const { key } = yield* journal.create(newRun("o-1"))
-      // The client sends this if its request was interrupted, and has got an answer all the same.
-      yield* network.dropAt("UNLISTEN")
-      const waiting = yield* Effect.forkDetach(journal.awaitEnd(key))
-      yield* network.whenSent("LISTEN")
-      waiting.interruptUnsafe()
-      yield* Effect.timeout(Fiber.await(waiting), "25 seconds")
-    })
-  )
+    it.live("can end if the network drops its connection just after the answer to that request", () =>
+      Effect.gen(function* () {
+        const network = yield* forgetfulNetwork(server().url)
+        const journal = yield* openIn(network.url, { schema: newSchema() })
+        const { key } = yield* journal.create(newRun("o-1"))
+        // The client sends this if its request was interrupted, and has got an answer all the same.
+        yield* network.dropAt("UNLISTEN")
+        const waiting = yield* Effect.forkDetach(journal.awaitEnd(key))
+        yield* network.whenSent("LISTEN")
+        waiting.interruptUnsafe()
+        yield* Effect.timeout(Fiber.await(waiting), "25 seconds")
+      })
+    )
 
-  it.live("can end while it waits for a run, and listens on a connection that nobody knows to be gone", () =>
-    Effect.gen(function* () {
-      const { url } = server()
-      const schema = newSchema()
-      const network = yield* forgetfulNetwork(url)
-      const { key } = yield* (yield* openIn(url, { schema })).create(newRun("o-1"))
-      const client = yield* connect(url)
-      const process = Effect.gen(function* () {
-        const journal = yield* openIn(network.url, { schema })
-        yield* Effect.forkScoped(journal.awaitEnd(key))
-        const listening = client.unsafe("select from pg_stat_activity where query = $1 and state = 'idle'", [
-          `LISTEN ${identifier(schema)}`
-        ])
-        yield* until(listening, ({ length }) => length > 0)
-        yield* network.drop
-      }).pipe(Effect.scoped)
-      yield* Effect.timeout(Fiber.join(yield* Effect.forkDetach(process)), "25 seconds")
-    })
-  )
+    it.live("can end while it waits for a run, and listens on a connection that nobody knows to be gone", () =>
+      Effect.gen(function* () {
+        const { url } = server()
+        const schema = newSchema()
+        const network = yield* forgetfulNetwork(url)
+        const { key } = yield* (yield* openIn(url, { schema })).create(newRun("o-1"))
+        const client = yield* connect(url)
+        const process = Effect.gen(function* () {
+          const journal = yield* openIn(network.url, { schema })
+          yield* Effect.forkScoped(journal.awaitEnd(key))
+          const listening = client.unsafe("select from pg_stat_activity where query = $1 and state = 'idle'", [
+            `LISTEN ${identifier(schema)}`
+          ])
+          yield* until(listening, ({ length }) => length > 0)
+          yield* network.drop
+        }).pipe(Effect.scoped)
+        yield* Effect.timeout(Fiber.join(yield* Effect.forkDetach(process)), "25 seconds")
+      })
+    )
+  })
 
   // This waits for half a minute.
   if (process.env.SLUICE_LONG === "true") {

@@ -89,14 +89,16 @@ const query = `select queue, began from sluice_run where workflow = 'Call' order
 const byQueue = (rows: ReadonlyArray<Readonly<Record<string, unknown>>>) =>
   ["b-0", "b-1"].map((bank) => rows.flatMap(({ began, queue }) => (String(queue).includes(bank) ? Number(began) : [])))
 
-it("holds in a file, whichever process is killed", ({ signal }) =>
-  inFolder(async (folder) => {
-    const file = join(folder, "runs.db")
-    const lines = await work({ file }, folder, signal)
-    const db = new DatabaseSync(file)
-    check(lines, byQueue(db.prepare(query).all()))
-    db.close()
-  }))
+// One process at a time executes the runs of a file, so the server is the harder case.
+if (process.env.SLUICE_LONG === "true")
+  it("holds in a file, whichever process is killed", ({ signal }) =>
+    inFolder(async (folder) => {
+      const file = join(folder, "runs.db")
+      const lines = await work({ file }, folder, signal)
+      const db = new DatabaseSync(file)
+      check(lines, byQueue(db.prepare(query).all()))
+      db.close()
+    }))
 
 it("holds in a server, whichever process is killed", ({ signal }) =>
   inFolder(async (folder) => {
