@@ -75,8 +75,10 @@ const once: Law = function* ({ ledger, world: { facts } }) {
     if (kind === "charge" && isRefunded(before, key)) yield `a charge has a key that was undone: '${piece}'`
     const last = before.findLast((entry) => entry.piece === piece)
     if (last === undefined || last.key === key || kind === "refund") continue
-    const isUndone = kind === "charge" ? isRefunded(before, last.key) : before.some(({ kind }) => kind === "refund")
-    if (!isUndone) yield `repeated work has a new key, although it was not undone: '${piece}'`
+    // An operator who names a visit repeats its work on purpose.
+    const isWanted = kind === "notice" && facts.retried?.namesVisit === true
+    if (!isRefunded(before, last.key) && !isWanted)
+      yield `repeated work has a new key, although it was not undone: '${piece}'`
   }
   if (facts.isReplaced) yield "`latest` has given a new input to a run that had begun"
 }

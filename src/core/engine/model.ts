@@ -7,7 +7,7 @@ import type { Cause, Duration, Effect, Exit, Option } from "effect"
 import type { CompensationFailed } from "../base/Errors.ts"
 import type { Limit } from "../base/numbersAndTimes.ts"
 import type { Graph } from "../graph/Graph.ts"
-import type { Address, AnyEffect, Callee, CompletedSteps } from "../graph/Spec.ts"
+import type { Address, AnyEffect, Callee, CompletedSteps, RepeatedCall } from "../graph/Spec.ts"
 import type { Draft, Values } from "../graph/storeChanges.ts"
 import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts"
 import type { RuleName } from "../types/JoinRule.ts"
@@ -304,6 +304,8 @@ export interface RunJournal {
   readonly cells: StoredCells
   readonly inbox: JournalInbox
   readonly parts: PartJournal
+  /** `undefined` unless a retry has gone behind visits of the run, or of its caller. */
+  readonly earlier: EarlierKeys | undefined
   /** Whether the run is left to another process. This process then undoes nothing more. */
   readonly isLeft: boolean
   /** Time until the deadline of the run, if it has one. */
@@ -332,6 +334,16 @@ export interface RunJournal {
     /** Stores an emitted event whose definition keeps it. */
     emitted(state: string, event: string, payload: unknown): void
   }
+}
+
+/** Keys that work had before a retry went behind it. `seq` is the number of the visit that repeats the work. */
+export interface EarlierKeys {
+  /** Returns the key that a generation keeps; `undefined` if it has its own. */
+  keyAt(seq: number, generation: Generation | undefined): string | undefined
+  /** Returns the call that a generation repeats, if any. */
+  callAt(seq: number, generation: Generation | undefined): RepeatedCall | undefined
+  /** Whether the function for a signal, or for the deadline, may have the key of its wait. In a repeated wait, only the same one may. */
+  mayClaimKey(seq: number, signal: number | undefined): boolean
 }
 
 /** Present visit of a durable run. */

@@ -149,6 +149,8 @@ export interface CallOptions extends RunOptions {
   readonly caller: Caller
   /** Text with which all idempotency keys of the run begin. For a run in a journal, it is the id of the run. */
   readonly origin: string
+  /** Earlier call that this one repeats, after a retry of the caller has gone behind it. */
+  readonly repeats: RepeatedCall | undefined
   /** Called before a run in memory starts to undo steps by itself. */
   readonly undoing: (cause: Cause.Cause<unknown>) => Effect.Effect<void> | undefined
   /** Passes the completed steps of the run to the caller when the run reaches an exit. The caller undoes them if it fails later. */
@@ -161,6 +163,14 @@ export interface CallOptions extends RunOptions {
   readonly isLeft: boolean
   /** Address of a durable caller. It can park until the end of a callee in the same journal. */
   readonly address: Address | undefined
+}
+
+/** Call whose work keeps its keys when it is repeated. */
+export interface RepeatedCall {
+  /** Text with which the keys began, if the callee was in memory. */
+  readonly origin: string
+  /** Ids that the callee may have had, if it was in a journal. The first one that exists counts. */
+  readonly ids: ReadonlyArray<string>
 }
 
 /** Journal of a durable run, and its key there. */

@@ -56,6 +56,7 @@ import { heardByWorkers } from "../worker/maintenance/waking.ts"
 import { isCompensationFailed } from "../worker/nextStatus.ts"
 import type { Worker } from "../worker/Worker.ts"
 import type { Run, RunFilter } from "./DurableRun.ts"
+import { entriesOfCallee } from "./keptKeys.ts"
 import { wasStartedWith } from "./repeatedStart.ts"
 import { showSetAside } from "./signalsSetAside.ts"
 import { TypedRuns } from "./TypedRuns.ts"
@@ -69,6 +70,8 @@ export interface StartOptions extends RunOptions {
   readonly caller?: number | undefined
   /** Text with which all idempotency keys of the run begin. Default: its id and 8 random characters. */
   readonly origin?: string | undefined
+  /** Entries with which the run begins, beside its store. */
+  readonly cells?: NewRun["cells"]
   /** Whether the run may replace a run of its queue that waits to start. */
   readonly latest?: boolean | undefined
 }
@@ -117,6 +120,7 @@ export class Client {
     {
       at,
       caller,
+      cells,
       compensationTimeout,
       id = makeRunId(),
       latest,
@@ -140,6 +144,7 @@ export class Client {
       const span = Context.getOption(fiber.context, Tracer.ParentSpan)
       const tags = this.codecs.tags.encode(this.tagsOf({ input }))
       const inputText = this.codecs.payload(start).encode(input)
+      const action = cellOf("start", fiber.getRef(Operator), startedAt)
       const run = {
         workflow,
         version,
@@ -156,7 +161,7 @@ export class Client {
         trace: Option.isNone(span) ? undefined : writeSpan(span.value),
         latest,
         // A later start cannot replace a run with values in its store.
-        cells: latest ? undefined : cellOf("start", fiber.getRef(Operator), startedAt),
+        cells: latest ? undefined : cells === undefined ? action : { ...cells, ...action },
         place: entry,
         payload: entry === start && payload === input ? inputText : this.codecs.payload(entry).encode(payload)
       }
@@ -494,11 +499,17 @@ export class Client {
    */
   call(
     input: unknown,
-    { address, adoptRun, compensationTimeout, isLeft, madeFinal, origin: id }: CallOptions
+    { address, adoptRun, compensationTimeout, isLeft, madeFinal, origin: id, repeats }: CallOptions
   ): Effect.Effect<unknown, unknown> {
     const { start } = this.graph
-    const options = { id, origin: id, compensationTimeout, madeFinal }
-    const calling = Effect.suspend(() => {
+    const entries =
+      repeats === undefined
+        ? Effect.undefined
+        : Effect.suspend(() =>
+            this.waitFor(entriesOfCallee(this, id, this.codecs.payload(start).encode(input), repeats.ids))
+          )
+    const calling = Effect.flatMap(entries, (cells) => {
+      const options = { id, origin: id, compensationTimeout, madeFinal, cells }
       if (address?.journal !== this.journal) {
         // A caller in memory ends with its process. Any other caller may have to undo this run, even a year later.
         return this.run(start, input, input, { ...options, caller: address === undefined ? undefined : elsewhere })

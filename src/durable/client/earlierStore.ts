@@ -3,13 +3,20 @@ import { Effect, Record } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isCallOfSignal } from "../../core/engine/run/idempotencyKeys.ts"
 import { changedIn, isAboutStore } from "../encoding/changedBySignals.ts"
+import {
+  type EarlierVisit,
+  isAboutKeys,
+  noMoreRepeats,
+  repeatingFirst,
+  writeEarlier
+} from "../encoding/earlierVisits.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { carriedCell } from "../journal/names.ts"
+import { carriedCell, earlierCell } from "../journal/names.ts"
 
-type Entries = Readonly<Record<string, string>>
+export type Entries = Readonly<Record<string, string>>
 
-const carriedIn = (cells: Entries): Readonly<Record<string, number>> => JSON.parse(cells[carriedCell] ?? "{}")
+export const carriedIn = (cells: Entries): Readonly<Record<string, number>> => JSON.parse(cells[carriedCell] ?? "{}")
 
 const withCarried = (cells: Entries, carried: Readonly<Record<string, number>>): Entries =>
   Record.isEmptyRecord(carried)
@@ -19,13 +26,35 @@ const withCarried = (cells: Entries, carried: Readonly<Record<string, number>>):
 /** Returns an earlier store for another run, which has its own signals and visits. */
 export const forAnotherRun = (cells: Entries): Entries =>
   withCarried(
-    cells,
-    Record.filter(carriedIn(cells), (_, name) => !isCallOfSignal(name) && !isAboutStore(name))
+    Record.remove(cells, earlierCell),
+    Record.filter(carriedIn(cells), (_, name) => !isCallOfSignal(name) && !isAboutStore(name) && !isAboutKeys(name))
   )
 
-/** Returns an earlier store for the same run. The calls of its signals that were undone since then get new keys. */
-export const forSameRun = (cells: Entries, run: LoadedRun): Entries =>
-  withCarried(cells, { ...carriedIn(cells), ...Record.filter(carriedIn(run.cells), (_, name) => isCallOfSignal(name)) })
+/**
+ * Returns an earlier store for the same run. The calls of its signals that were undone since then get new keys. The next visits repeat
+ * `visits`. Without these, they all have new keys, and the run still knows which keys its completed steps had.
+ */
+export const forSameRun = (
+  cells: Entries,
+  run: LoadedRun,
+  to: number,
+  visits: ReadonlyArray<EarlierVisit> | undefined
+): Entries => {
+  const present = carriedIn(run.cells)
+  const carried = {
+    ...Record.filter(carriedIn(cells), (_, name) => !isAboutKeys(name)),
+    ...Record.filter(present, (_, name) => isCallOfSignal(name))
+  }
+  if (visits !== undefined)
+    return withCarried(
+      { ...cells, ...writeEarlier(run.origin ?? run.id, visits) },
+      { ...carried, ...(visits[0]?.work.seq === to && repeatingFirst(run.visit.seq + 1)) }
+    )
+  const earlier = run.cells[earlierCell]
+  if (earlier === undefined) return withCarried(cells, carried)
+  const repeats = Record.filter(present, (_, name) => isAboutKeys(name))
+  return withCarried({ ...cells, [earlierCell]: earlier }, { ...carried, ...repeats, [noMoreRepeats]: 1 })
+}
 
 /**
  * Returns the present values of the keys that the functions for signals have changed since the visit `to`; `null` for a removed value. A retry

@@ -14,6 +14,7 @@ import type { Change, LoadedRun, Message, Over, StatusRecord, Step } from "../jo
 import { unblocked } from "../journal/runStatus.ts"
 import type { Client } from "./Client.ts"
 import { forAnotherRun, forSameRun, valuesOfSignals } from "./earlierStore.ts"
+import { visitsOfRetry } from "./keptKeys.ts"
 
 type Failure = JournalUnavailable | RunNotFound
 
@@ -147,9 +148,10 @@ const goBack = (
     const emptied = Record.map(withoutActions(run.cells), () => null)
     const kept =
       action === "retry" ? yield* valuesOfSignals(client.journal, run, Object.keys(client.graph.cells), to) : {}
+    const visits = action === "retry" ? yield* visitsOfRetry(client, run, to) : undefined
     yield* revise(client, run.id, action, needs, from, (_, at) => ({
       next: { ...visit, at },
-      cells: { ...emptied, ...forSameRun(cells, run), ...kept },
+      cells: { ...emptied, ...forSameRun(cells, run, to, visits), ...kept },
       standing: going(at)
     }))
   })

@@ -1,13 +1,14 @@
 /** Decides whether a start repeats the start of a stored run with the same id. */
-import { Effect, Equal, Predicate, Result } from "effect"
+import { Effect, Equal, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Codecs, TextCodec } from "../encoding/codecs.ts"
+import { sortedJson } from "../encoding/sortedJson.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import type { Migrations } from "../versions/Migrations.ts"
 
 /** The client that repeats the start. Its version may be older or newer than that of the run. */
-interface Starter {
+export interface Starter {
   readonly graph: Graph
   readonly journal: Journal
   readonly codecs: Codecs
@@ -49,18 +50,7 @@ export const wasStartedWith = (
 const areEqual = ({ decode }: TextCodec, one: string, other: string): boolean => {
   const [ones, others]: ReadonlyArray<unknown> = [JSON.parse(one), JSON.parse(other)]
   return (
-    sorted(ones, false) === sorted(others, false) ||
-    (sorted(ones, true) === sorted(others, true) && Equal.equals(decode(one), decode(other)))
+    sortedJson(ones, false) === sortedJson(others, false) ||
+    (sortedJson(ones, true) === sortedJson(others, true) && Equal.equals(decode(one), decode(other)))
   )
-}
-
-/** Writes JSON with sorted keys. `sortsLists` says whether the items of lists are sorted, too. */
-const sorted = (json: unknown, sortsLists: boolean): string => {
-  if (Array.isArray(json)) {
-    const items = json.map((item) => sorted(item, sortsLists))
-    return `[${sortsLists ? items.sort() : items}]`
-  }
-  if (!Predicate.isObject(json)) return JSON.stringify(json)
-  const entries = Object.entries(json).map(([key, value]) => `${JSON.stringify(key)}:${sorted(value, sortsLists)}`)
-  return `{${entries.sort()}}`
 }

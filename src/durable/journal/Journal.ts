@@ -146,6 +146,8 @@ export interface Over {
   readonly parts: ReadonlyArray<number>
   /** Number of the first visit with an undone step. */
   readonly from: number
+  /** Pieces of earlier visits that are undone, by the number of their visit. Earlier releases do not write it. */
+  readonly undone?: Readonly<Record<number, ReadonlyArray<string>>> | undefined
   /** Cause of the last rollback. */
   readonly cause: string
 }
@@ -538,6 +540,12 @@ export interface Journal {
 
   /** Parts and signals of a run so far. A journal without this method keeps only what is needed to continue runs. */
   readonly past?: (run: number) => Effect.Effect<Past, JournalUnavailable>
+
+  /**
+   * Returns the parts of a run of the kind `over`, of all its visits. In a journal without this method, a retry that goes back gives a new key
+   * to all work that has a compensation, whether or not it was undone.
+   */
+  readonly over?: (run: number) => Effect.Effect<ReadonlyArray<Part>, JournalUnavailable>
 
   /** Access to signals that are set aside. A journal without it stores their parts, but neither shows them nor gives them back. */
   readonly aside?: {

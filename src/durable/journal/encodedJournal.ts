@@ -159,6 +159,7 @@ export const encoded = (journal: Journal, codecs: Codecs): Journal => {
           signals: signals.map(readMessage)
         }))
     }),
+    ...(journal.over && { over: (run) => Effect.map(journal.over!(run), each(readPart<Part>)) }),
     ...(aside && {
       aside: {
         parts: (run) => Effect.map(aside.parts(run), each(readPart<Part>)),

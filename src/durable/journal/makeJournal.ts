@@ -8,7 +8,7 @@ import { woken } from "./runStatus.ts"
 type Derived = "counts" | "versions" | "backlog" | "firstVisit" | "wakeWaiting" | "purge" | "lastMessage"
 
 /** Members that runs can do without. `Journal` says for each one what is missing then. */
-export type Feature = "requeue" | "trim" | "namedSignals" | "bringForward" | "stamps" | "past" | "aside"
+export type Feature = "requeue" | "trim" | "namedSignals" | "bringForward" | "stamps" | "past" | "over" | "aside"
 
 /** Members that each backend implements. */
 export type JournalCore = Omit<Journal, Derived | Feature>

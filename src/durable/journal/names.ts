@@ -18,6 +18,9 @@ export const separateCell = "migrated store"
  */
 export const finalCell = "final visit"
 
+/** Entry with the visits that a retry has gone behind, and the keys of their work. */
+export const earlierCell = "earlier visits"
+
 /** Entry for a callee that has final steps, with the key of its caller. */
 export const finalCallCell = (id: string): string => `final call ${id}`
 

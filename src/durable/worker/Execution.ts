@@ -12,6 +12,7 @@ import { formatOf } from "../../core/engine/run/RunFormat.ts"
 import { start, startUnwinding } from "../../core/engine/run/start.ts"
 import type { Address } from "../../core/graph/Spec.ts"
 import type { RunResumed } from "../../core/types/Event.ts"
+import { type EarlierVisits, readEarlier } from "../encoding/earlierVisits.ts"
 import { besideOldStore, type Migrated } from "../encoding/migratedRun.ts"
 import { RunEncoder } from "../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
@@ -28,6 +29,7 @@ import { joined } from "./joined.ts"
 import { KeptEvents } from "./KeptEvents.ts"
 import { statusAfter, statusOfFailure, statusRecord } from "./nextStatus.ts"
 import { Parking } from "./Parking.ts"
+import { noteRepeats } from "./repeatedVisits.ts"
 import { Stop } from "./Stop.ts"
 import { StoreWrites } from "./StoreWrites.ts"
 import { stepsToUndo, terminateCallees } from "./stepsToUndo.ts"
@@ -48,6 +50,7 @@ export class Execution implements RunJournal {
   visit: CurrentVisit
   readonly cells: StoreBuffer
   readonly parts: VisitParts
+  readonly earlier: EarlierVisits | undefined
   readonly inbox: Inbox
   readonly encoder: RunEncoder
   readonly waits: Parking
@@ -82,6 +85,7 @@ export class Execution implements RunJournal {
     this.visit = new CurrentVisit(visit.seq, visit.at, node.layers, { run: loaded, isNew, now: host.now(), migrated })
     this.resumed = whyResumed(loaded, this.visit)
     this.cells = cells
+    this.earlier = readEarlier(loaded, cells)
     this.payload = payload
     const timeout = deadline === undefined ? undefined : Duration.millis(deadline - startedAt)
     const settings = { id, origin: origin ?? id, format: formatOf(origin), timeout, compensationTimeout, journal: this }
@@ -318,6 +322,7 @@ export class Execution implements RunJournal {
     const { cells, host, key, parts, run, seq, stop } = this
     if (stop.reason === "lost") return Effect.interrupt
     const { forgotten, next } = change
+    noteRepeats(host.code, run, this.earlier, next)
     const calls = this.inbox.takeSettled()
     const hasNotes = next !== undefined || !calls?.hasCall || this.status === "undoing"
     const standing = change.standing ?? (hasNotes ? undefined : this.continuing)

@@ -8,6 +8,7 @@ import type { BegunStep, CompletedBranch, CompletedStep, PartJournal, StoredVisi
 import { type Generation, Generations, isSameGeneration, type Named } from "../../core/engine/run/idempotencyKeys.ts"
 import type { Received } from "../../core/engine/run/mailbox.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
+import { undoneBefore } from "../encoding/earlierVisits.ts"
 import { isDone } from "../encoding/keptItems.ts"
 import type { Change, LoadedRun, Over, Part, PartKey, Visit } from "../journal/Journal.ts"
 import { readGeneration } from "../versions/completedParts.ts"
@@ -273,7 +274,12 @@ export class VisitParts implements PartJournal {
     const parts = keys.flatMap((key) => (key.seq === seq && !over?.parts.includes(key.n) ? key.n : []))
     const from = Math.min(over?.from ?? seq, ...keys.map(({ seq }) => seq))
     if (generations.length === 0 && parts.length === 0 && from === (over?.from ?? seq)) return undefined
-    const now = { parts: [...(over?.parts ?? []), ...parts], from, cause: host.code.codecs.cause.encode(cause) }
+    const now = {
+      parts: [...(over?.parts ?? []), ...parts],
+      from,
+      undone: undoneBefore(seq, steps, over),
+      cause: host.code.codecs.cause.encode(cause)
+    }
     const { part, settled } = this.replaceOver(now, generations)
     return owner.write({ parts: [...written, part], settled })
   }
@@ -329,7 +335,7 @@ export class VisitParts implements PartJournal {
     this.failedGenerations = none
     const now = over ?? { parts: [], from: owner.seq, cause: host.code.codecs.cause.encode(Cause.empty) }
     const { part, settled } = this.replaceOver(
-      { parts: now.parts, from: now.from, cause: now.cause },
+      { parts: now.parts, from: now.from, undone: over?.undone, cause: now.cause },
       failedGenerations
     )
     return { parts: [part], settled }

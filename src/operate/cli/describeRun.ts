@@ -11,7 +11,7 @@ import { causeCodec, eventIn } from "../../durable/encoding/codecs.ts"
 import { hidden } from "../../durable/encoding/redaction.ts"
 import { isEncoded } from "../../durable/journal/encodedJournal.ts"
 import type { Journal, LoadedRun, Visit } from "../../durable/journal/Journal.ts"
-import { carriedCell, finalCell, separateCell } from "../../durable/journal/names.ts"
+import { carriedCell, earlierCell, finalCell, separateCell } from "../../durable/journal/names.ts"
 import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
 
 export const runJson = (run: LoadedRun, { queuedFor, stalled }: WhyStill = {}) => ({
@@ -101,7 +101,13 @@ export const readData = (
   { cells, version, workflow }: LoadedRun
 ): Effect.Effect<ShownData, JournalUnavailable> =>
   Effect.map(readFingerprint(journal, workflow, version), (known) => {
-    const { [carriedCell]: _, [separateCell]: __, [finalCell]: ___, ...all } = withoutActions(cells)
+    const {
+      [carriedCell]: _,
+      [separateCell]: __,
+      [finalCell]: ___,
+      [earlierCell]: ____,
+      ...all
+    } = withoutActions(cells)
     const [events, store] = Array.partition(Object.entries(all).sort(byName), ([cell, text]) => {
       const event = eventIn(cell)
       return event === undefined

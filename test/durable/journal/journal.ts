@@ -1127,6 +1127,19 @@ export const testJournal = (
       )
     })
 
+    describeFeature("over", "over", () => {
+      it.effect("has the parts of that kind of all visits", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          const over = [0, 1].map((seq) => ({ ...part(seq, 1), kind: "over" as const, undo: false }))
+          yield* journal.commit({ run: key, seq: 0, next: to("Charge"), parts: [part(0, 0), over[0]!] })
+          yield* journal.commit({ run: key, seq: 1, parts: [over[1]!] })
+          expect(yield* journal.over!(key)).toEqual(over)
+        })
+      )
+    })
+
     describeFeature("past", "past", () => {
       it.effect("has the completed branches and the taken signals of all visits", () =>
         Effect.gen(function* () {

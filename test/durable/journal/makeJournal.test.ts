@@ -17,7 +17,7 @@ const coreOf = (journal: JournalCore): JournalCore =>
 testJournal(
   "the core of SqliteJournal",
   Effect.map(sqliteJournal, (open) => Effect.map(open, (journal) => makeJournal(coreOf(journal)))),
-  ["requeue", "trim", "namedSignals", "bringForward", "stamps", "past"]
+  ["requeue", "trim", "namedSignals", "bringForward", "stamps", "past", "over"]
 )
 
 /** Core of a journal in memory whose process executes runs. */

@@ -1,5 +1,6 @@
 /** Identity of a run and of each piece of its work. A run creates this object when it first needs its id or a key. */
 import type { Cause, Effect } from "effect"
+import type { RepeatedCall } from "../../graph/Spec.ts"
 import type { CompletedStep, Keys, RunJournal, Signals } from "../model.ts"
 import { FinalCalls } from "./FinalCalls.ts"
 import { type Frame, guardStartOf } from "./frame.ts"
@@ -31,6 +32,7 @@ interface Keyed {
 interface GivenIdentity {
   readonly id?: string | undefined
   readonly origin?: string | undefined
+  readonly repeats?: RepeatedCall | undefined
   readonly format?: RunFormat | undefined
   readonly madeFinal?: (() => void) | undefined
 }
@@ -61,7 +63,8 @@ export class RunKeys implements Keys {
   get origin(): string {
     const { given } = this
     // A random id is unique by itself.
-    this.ownOrigin ??= given?.origin ?? (given?.id === undefined ? this.id : originOf(this.id))
+    this.ownOrigin ??=
+      given?.repeats?.origin ?? given?.origin ?? (given?.id === undefined ? this.id : originOf(this.id))
     return this.ownOrigin
   }
 
@@ -100,7 +103,7 @@ export class RunKeys implements Keys {
   }
 
   keyAt(seq: number, generation: Generation | undefined): string {
-    return this.format.workKey(this.origin, seq, generation)
+    return this.run.journal?.earlier?.keyAt(seq, generation) ?? this.format.workKey(this.origin, seq, generation)
   }
 
   keyOfUnfinished(seq: number, generation: Generation = first): string {

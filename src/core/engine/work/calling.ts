@@ -60,6 +60,7 @@ const running = (
       return originOf()
     },
     madeFinal: () => run.keys.addFinalCall(originOf()),
+    repeats: run.journal?.earlier?.callAt(run.seq, generation),
     caller: { workflow: run.workflow, runId: run.id, state },
     compensationTimeout: run.compensationTimeout,
     // If a callee undoes its own steps, the present generation of the caller's work ends.

@@ -152,7 +152,7 @@ interface Written {
 }
 
 /** Makes a journal on a memory. Default: a memory of its own. */
-export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "requeue" | "aside">> => {
+export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "requeue" | "over" | "aside">> => {
   const { keys, notes, runs } = memory
   let own: Turn | undefined
 
@@ -498,7 +498,12 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
         )
       })
   })
-  return { ...journal, aside: aside(memory), requeue: (moves) => Effect.sync(() => moves.forEach(requeue)) }
+  return {
+    ...journal,
+    aside: aside(memory),
+    over: (run) => Effect.sync(() => runs.get(run)?.parts.over ?? []),
+    requeue: (moves) => Effect.sync(() => moves.forEach(requeue))
+  }
 }
 
 /**

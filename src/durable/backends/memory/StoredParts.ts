@@ -43,6 +43,10 @@ export class StoredParts {
     return this.ordered.slice(this.indexOf(afterVisits))
   }
 
+  get over(): ReadonlyArray<Part> {
+    return this.ordered.filter(({ kind }) => kind === "over")
+  }
+
   toUndo(before: PartKey, limit: number, from: number): ReadonlyArray<Step> {
     const steps: Array<Step> = []
     for (let index = this.indexOf(before) - 1; index >= 0 && steps.length < limit; index--) {

@@ -111,6 +111,7 @@ export const openStored = (
       visits: journal.visits,
       firstVisit: journal.firstVisit,
       toUndo: journal.toUndo,
+      over: journal.over,
       namedSignals: journal.namedSignals,
       list: journal.list,
       counts: journal.counts,

@@ -33,6 +33,7 @@ type Reading = Pick<
   | "namedSignals"
   | "stamps"
   | "past"
+  | "over"
 >
 
 /** Returns the runs with these keys, in the order of the keys. */
@@ -103,6 +104,7 @@ export const reading = (client: Pool, schema: string, sql: () => Statements): Re
         (rows) => new Map(rows.map(({ n, stamp }) => [n, stamp]))
       ),
 
+    over: (run) => Effect.map(ask<PartRow<Part>>(client, sql().over, run), (rows) => rows.map(toPart)),
     past: (run) =>
       Effect.all({
         parts: Effect.map(ask<PartRow<Part>>(client, sql().done, run), (rows) => rows.map(toPart)),

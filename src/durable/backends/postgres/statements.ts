@@ -239,6 +239,8 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
     where sender.run = $1 and sender.kind = 'by' and message.kind <> 'withdrawn' order by message.n`,
   done: `select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part
     where run = $1 and seq < ${firstReplySeq} and kind in ('branch', 'item') order by seq, n`,
+  over: `select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part
+    where run = $1 and seq < ${firstReplySeq} and kind = 'over' order by seq`,
   taken: `select ${message} from ${schema}.sluice_message where run = $1 and taken and kind in ('signal', 'ask') order by n`,
   toUndo: `select seq, n, state, kind, name, value, undo, ${life} from ${schema}.sluice_part
     where run = $1 and seq between $5 and $2 and (seq, n) < ($2, $3) and undo order by seq desc, n desc limit $4`,

@@ -406,6 +406,10 @@ export class Runs {
     return one<Visit>(this.sql.firstVisit, key, from, JSON.stringify(places))
   }
 
+  over(key: number): ReadonlyArray<Part> {
+    return all<PartRow<Part>>(this.sql.partsOver, key).map(toPart)
+  }
+
   past(key: number): Past {
     return { parts: all<PartRow<Part>>(this.sql.done, key).map(toPart), signals: all<Message>(this.sql.taken, key) }
   }

@@ -18,6 +18,7 @@ type Reading = Pick<
   | "namedSignals"
   | "stamps"
   | "past"
+  | "over"
 >
 
 /** Number of runs that are counted at once, as counting blocks the event loop. */
@@ -56,5 +57,6 @@ export const reading = (database: Database, runs: Runs): Reading => ({
   firstVisit: (run, places, from) => database.read(() => runs.firstVisit(run, places, from)),
   namedSignals: (run) => database.read(() => runs.namedSignals(run)),
   stamps: (keys) => database.read(() => runs.stamps(keys)),
-  past: (run) => database.read(() => runs.past(run))
+  past: (run) => database.read(() => runs.past(run)),
+  over: (run) => database.read(() => runs.over(run))
 })

@@ -182,6 +182,7 @@ export const statements = {
   createPart: insertPart(", life", ", ?"),
   parts: "select * from sluice_part where run = ? and seq = ? order by n",
   done: `select * from sluice_part where run = ? and seq < ${firstReplySeq} and kind in ('branch', 'item') order by seq, n`,
+  partsOver: `select * from sluice_part where run = ? and seq < ${firstReplySeq} and kind = 'over' order by seq`,
   toUndo: `select * from sluice_part where run = ? and (seq, n) >= (?, 0) and (seq, n) < (?, ?) and undo = 1
     order by seq desc, n desc limit ?`,
   settle: "delete from sluice_part where run = ? and seq = ? and n = ?",

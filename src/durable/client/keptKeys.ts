@@ -1,0 +1,137 @@
+/** Reads which keys the work of a run had, and which of it was undone, so that repeated work keeps its keys. */
+import { Effect, Result } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import type { NotesData } from "../../core/engine/run/checkpoint.ts"
+import { Generations } from "../../core/engine/run/idempotencyKeys.ts"
+import type { GraphWork } from "../../core/graph/Graph.ts"
+import {
+  type EarlierVisit,
+  type EarlierWork,
+  pieceOf,
+  pieces,
+  readEarlier,
+  repeatingFirst,
+  unclaimedWait,
+  writeEarlier
+} from "../encoding/earlierVisits.ts"
+import { RunNotReady } from "../journal/durableErrors.ts"
+import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
+import { carriedCell, handlersName } from "../journal/names.ts"
+import { carriedIn, type Entries } from "./earlierStore.ts"
+import { type Starter, wasStartedWith } from "./repeatedStart.ts"
+
+/** Returns the earlier visits for a retry that goes back to the visit `from`. It fails if work might be repeated under another key. */
+export const visitsOfRetry = (
+  client: Starter,
+  run: LoadedRun,
+  from: number
+): Effect.Effect<ReadonlyArray<EarlierVisit>, JournalUnavailable | RunNotReady> =>
+  Effect.flatMap(readVisits(client, run, from), ({ doubt, visits }) =>
+    doubt === undefined
+      ? Effect.succeed(visits)
+      : Effect.fail(
+          new RunNotReady({
+            workflow: run.workflow,
+            runId: run.id,
+            status: run.status,
+            needs: `\`retry\` might repeat work that was not undone under new keys, because ${doubt}. Use \`from\` to continue in a later state, or \`visit: ${from}\` to repeat all work since then`
+          })
+        )
+  )
+
+/** Returns the entries with which the new callee `id` repeats the first run of `ids` that exists; `undefined` if that had another input. */
+export const entriesOfCallee = (
+  client: Starter,
+  id: string,
+  input: string,
+  ids: ReadonlyArray<string>
+): Effect.Effect<Entries | undefined, JournalUnavailable> =>
+  Effect.gen(function* () {
+    for (const earlier of ids) {
+      const run = yield* client.journal.find(client.graph.name, earlier)
+      if (run === undefined) continue
+      if (!(yield* wasStartedWith(client, run, input))) return undefined
+      const { visits } = yield* readVisits(client, run, 0)
+      const [first] = visits
+      const isSameStart = first?.work.seq === 0 && placeOf(client, first) === client.graph.start
+      return { ...writeEarlier(id, visits), ...(isSameStart && { [carriedCell]: JSON.stringify(repeatingFirst(0)) }) }
+    }
+    return undefined
+  })
+
+/** Reads the visits of an ended run from the number `from` on. `doubt` says why some work may not keep its key. */
+const readVisits = (client: Starter, run: LoadedRun, from: number) =>
+  Effect.gen(function* () {
+    const { journal } = client
+    const { id, key, origin, visit: present } = run
+    const all = yield* journal.visits(key, from, present.seq + 1 - from)
+    const parts =
+      journal.over === undefined ? run.parts.filter(({ kind }) => kind === "over") : yield* journal.over(key)
+    const overs = new Map(parts.map(({ seq, value }): [number, Over] => [seq, JSON.parse(value)]))
+    const rollbacks = [...overs].filter(([seq, over]) => over.from < seq)
+    const handlers = new Map(
+      Object.entries<string>(JSON.parse((yield* journal.note(handlersName(run.workflow))) ?? "{}"))
+    )
+    const earlier = readEarlier(run, { carried: new Map(Object.entries(carriedIn(run.cells))) })
+    const last = overs.get(present.seq)
+    const visits: Array<EarlierVisit> = []
+    let doubt = all.length <= present.seq - from ? "some of its visits were deleted" : undefined
+    for (const [index, visit] of all.entries()) {
+      const { payload, place, seq, version } = visit
+      // An earlier retry has gone behind this visit already.
+      if (rollbacks.some(([end, over]) => end < present.seq && over.from <= seq && seq <= end)) continue
+      const handler: GraphWork | undefined = JSON.parse(handlers.get(placeOf(client, visit)) ?? "null") ?? undefined
+      const lives = overs.get(seq)?.lives
+      const compensated = compensatedOf(handler)
+      let undone = last?.undone?.[seq]
+      if (seq < present.seq && journal.over === undefined) undone = [...(undone ?? []), ...compensated]
+      else if (seq < present.seq && last !== undefined && last.undone === undefined && last.from <= seq) {
+        // An earlier release has rolled the run back. Only the compensations of the code say what it has undone.
+        undone = compensatedOf(handler, placeOf(client, all[index + 1]!))
+        const hasTimes = handler?.policies.some(({ kind }) => kind === "after") ?? seq > last.from
+        if (hasTimes && undone.includes(pieces.state))
+          doubt ??= `an earlier release has not stored what it has undone in state '${place}'`
+      }
+      const waits = handler ? handler.kind === "wait" && !!handler.signals?.length : client.graph.signals.length > 0
+      const signal = waits ? yield* signalOf(client, run, seq, last) : undefined
+      const work = { id, origin, seq, undone, signal, before: earlier?.workOf(seq) }
+      visits.push({ place, payload, version, work: { ...work, ...(lives && { lives, compensated }) } })
+    }
+    return { visits: [...visits, ...(earlier?.rest ?? [])], doubt }
+  })
+
+/** Returns the present name of the state of a visit. */
+const placeOf = ({ migrations }: Starter, visit: Pick<Visit, "place" | "payload" | "version">): string =>
+  Result.getOrElse(
+    Result.try(() => migrations.visit({ ...visit, seq: 0, at: 0 }).place),
+    () => visit.place
+  )
+
+/** Returns the pieces of a state that have a compensation, on any way or on that to `target`. Without a handler, all of them may have one. */
+const compensatedOf = (handler: GraphWork | undefined, target?: string): ReadonlyArray<string> => {
+  if (handler === undefined) return [pieces.state, pieces.times]
+  const { compensated = false, policies } = handler
+  const isWhole = policies.some(
+    (policy) => policy.kind === "compensate" && (target === undefined || policy.targets.includes(target))
+  )
+  if (isWhole) return [pieces.state, pieces.times]
+  if (typeof compensated === "boolean") return compensated ? [pieces.branches] : []
+  return compensated.map((name) => pieceOf({ branch: { name } }))
+}
+
+/** Returns the signal whose function had the key of a visit to a wait. */
+const signalOf = (
+  { journal }: Starter,
+  { key, notes, visit }: LoadedRun,
+  seq: number,
+  last: Over | undefined
+): Effect.Effect<EarlierWork["signal"], JournalUnavailable> => {
+  if (seq < visit.seq)
+    return Effect.map(journal.cellsAt(key, seq + 1), (cells) =>
+      carriedIn(cells)[unclaimedWait] === seq ? undefined : "taken"
+    )
+  const { firstCall, keyHolder = "time" }: Partial<NotesData> = JSON.parse(notes ?? "{}")
+  if (keyHolder !== "time") return Effect.succeed("taken")
+  const { state } = new Generations(last?.lives).now(undefined, undefined)
+  return Effect.succeed(firstCall?.life === state ? firstCall.signal : undefined)
+}

@@ -1,0 +1,238 @@
+/**
+ * Visits that a retry has gone behind, and the keys of their work. A later visit to the same state with the same payload repeats one of
+ * them. Its work has the keys that it had there, unless it was undone.
+ *
+ * The retry stores the visits once, in the entry `earlierCell`. Which later visit repeats which is among the numbers that the run carries.
+ */
+import { Record } from "effect"
+import type { CompletedStep, EarlierKeys } from "../../core/engine/model.ts"
+import {
+  calleeIdOf,
+  type EndedGenerations,
+  first,
+  type Generation,
+  Generations,
+  isCallOfSignal
+} from "../../core/engine/run/idempotencyKeys.ts"
+import { formatOf } from "../../core/engine/run/RunFormat.ts"
+import type { RepeatedCall } from "../../core/graph/Spec.ts"
+import type { Over, RunRecord, Visit } from "../journal/Journal.ts"
+import { earlierCell } from "../journal/names.ts"
+
+/** What decides the keys that the work of a visit had. `id` and `origin` are those of its run. */
+export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
+  readonly seq: number
+  /** Generations that had ended within the visit. */
+  readonly lives?: EndedGenerations | undefined
+  /** Pieces that were undone after the visit. */
+  readonly undone?: ReadonlyArray<string> | undefined
+  /** Pieces that have a compensation; only if generations have ended. */
+  readonly compensated?: ReadonlyArray<string> | undefined
+  /** Signal whose function had the key of the visit: its number if the run still has it, otherwise `taken`. */
+  readonly signal?: number | "taken" | undefined
+  /** Work that the visit has repeated itself. */
+  readonly before?: EarlierWork | undefined
+}
+
+export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version"> {
+  readonly work: EarlierWork
+}
+
+/** Names for several pieces of a visit at once. The work of the state includes that of its branches. */
+export const pieces = { state: "", branches: "branches", times: "times" } as const
+
+/** Returns the name of a piece of work, which is the same in each visit. */
+export const pieceOf = ({ branch, call }: Pick<Generation, "branch" | "call"> = first): string => {
+  if (call !== undefined) return call.slice(call.indexOf("/"))
+  return branch === undefined ? pieces.state : `.${branch.name}`
+}
+
+/** Returns the pieces that a rollback in the visit `seq` undoes in earlier visits. A callee stores itself what is undone in it. */
+export const undoneBefore = (
+  seq: number,
+  steps: ReadonlyArray<CompletedStep>,
+  over: Over | undefined
+): Over["undone"] => {
+  // The first write of a rollback has all its steps.
+  if (over !== undefined && over.from < seq) return over.undone
+  const undone: Record<number, Array<string>> = {}
+  for (const { generation, storedAs, undo } of steps) {
+    if (storedAs === undefined || storedAs.seq === seq) continue
+    undone[storedAs.seq] ??= []
+    if (undo.kind !== "run") undone[storedAs.seq]!.push(pieceOf(generation))
+  }
+  return Record.isEmptyRecord(undone) ? undefined : undone
+}
+
+/** Name of the carried number of the last visit that has waited for signals, and in which no signal had the key of the visit. */
+export const unclaimedWait = "keys/unclaimed"
+
+/** Name of the carried number that says that no further visit repeats an earlier one. */
+export const noMoreRepeats = "keys/closed"
+
+/** Name of the carried number of visits in a row, from `seq` on, that repeat the earlier visits from `index` on. */
+const rowName = (seq: number, index: number): string => `keys/${seq}/${index}`
+
+/** Whether a carried number is about the keys of visits. */
+export const isAboutKeys = (name: string): boolean => /^keys\/(unclaimed|closed|\d+\/\d+)$/.test(name)
+
+/** Returns the carried number that lets the visit `seq` repeat the first of the earlier visits. */
+export const repeatingFirst = (seq: number): Readonly<Record<string, number>> => ({ [rowName(seq, 0)]: 1 })
+
+/** Returns the entry with the earlier visits of the run whose keys begin with `origin`. */
+export const writeEarlier = (
+  origin: string,
+  visits: ReadonlyArray<EarlierVisit>
+): Readonly<Record<string, string>> => ({
+  [earlierCell]: JSON.stringify({ origin, visits })
+})
+
+/** Reads the earlier visits of a run; `undefined` if it has none. A fork by an earlier release has the entry of another run. */
+export const readEarlier = (
+  { cells, id, origin = id }: Pick<RunRecord, "id" | "origin"> & { readonly cells: Readonly<Record<string, string>> },
+  store: { readonly carried: Map<string, number> }
+): EarlierVisits | undefined => {
+  const text = cells[earlierCell]
+  if (text === undefined) return undefined
+  const stored: { readonly origin: string; readonly visits: ReadonlyArray<EarlierVisit> } = JSON.parse(text)
+  return stored.origin === origin ? new EarlierVisits(stored.visits, store.carried) : undefined
+}
+
+interface Row {
+  readonly seq: number
+  readonly index: number
+  count: number
+}
+
+/** A generation of earlier work. */
+interface Found {
+  readonly work: EarlierWork
+  readonly generation: Generation
+}
+
+export class EarlierVisits implements EarlierKeys {
+  private readonly visits: ReadonlyArray<EarlierVisit>
+  private readonly carried: Map<string, number>
+  /** Visits that repeat earlier ones, in the order of their numbers. */
+  private readonly rows: Array<Row>
+  private readonly repeated = new Set<number>()
+  private readonly generations = new Map<EarlierWork, Generations>()
+  private readonly sets = new Map<ReadonlyArray<string>, ReadonlySet<string>>()
+
+  constructor(visits: ReadonlyArray<EarlierVisit>, carried: Map<string, number>) {
+    this.visits = visits
+    this.carried = carried
+    this.rows = [...carried].flatMap(([name, count]) => {
+      const [, seq, index] = /^keys\/(\d+)\/(\d+)$/.exec(name) ?? []
+      return seq === undefined ? [] : { seq: Number(seq), index: Number(index), count }
+    })
+    for (const { count, index } of this.rows) for (let n = 0; n < count; n++) this.repeated.add(index + n)
+  }
+
+  /** Earlier visits that a later one may still repeat. */
+  get rest(): ReadonlyArray<EarlierVisit> {
+    return this.carried.has(noMoreRepeats) ? [] : this.visits.filter((_, index) => !this.repeated.has(index))
+  }
+
+  /** Returns the work that a visit repeats. */
+  workOf(seq: number): EarlierWork | undefined {
+    const row = this.rows.findLast((row) => row.seq <= seq)
+    return row && seq < row.seq + row.count ? this.visits[row.index + seq - row.seq]?.work : undefined
+  }
+
+  /** Lets the next visit, `seq`, repeat the first earlier one that is the same, and that no other visit repeats. */
+  repeat(seq: number, isSame: (visit: EarlierVisit) => boolean): void {
+    if (this.carried.has(noMoreRepeats) || this.repeated.size === this.visits.length) return
+    const index = this.visits.findIndex((visit, index) => !this.repeated.has(index) && isSame(visit))
+    if (index < 0) return
+    let row = this.rows.at(-1)
+    if (row === undefined || row.seq + row.count !== seq || row.index + row.count !== index) {
+      row = { seq, index, count: 0 }
+      this.rows.push(row)
+    }
+    this.repeated.add(index)
+    this.carried.set(rowName(row.seq, row.index), ++row.count)
+  }
+
+  /** Takes back `repeat`, if it was called for the next visit, `seq`. The transition to that visit was not written. */
+  takeBack(seq: number): void {
+    const row = this.rows.at(-1)
+    if (row === undefined || row.seq + row.count <= seq) return
+    this.repeated.delete(row.index + --row.count)
+    const name = rowName(row.seq, row.index)
+    if (row.count > 0) this.carried.set(name, row.count)
+    else {
+      this.carried.delete(name)
+      this.rows.pop()
+    }
+  }
+
+  keyAt(seq: number, generation: Generation = first): string | undefined {
+    const found = this.find(this.workFor(seq, generation), generation)
+    if (found === undefined) return undefined
+    const { id, origin, seq: at } = found.work
+    return formatOf(origin).workKey(origin ?? id, at, found.generation)
+  }
+
+  callAt(seq: number, generation: Generation = first): RepeatedCall | undefined {
+    const work = this.workFor(seq, generation)
+    const found = this.find(work, generation)
+    return found && { origin: calleeOf(found), ids: this.calleesOf(work, generation) }
+  }
+
+  mayClaimKey(seq: number, signal: number | undefined): boolean {
+    const work = this.workOf(seq)
+    return work === undefined || signalOf(work) === signal
+  }
+
+  /** Returns the work that a generation repeats. Later generations follow an undo, and the key for a signal has no visit in it. */
+  private workFor(seq: number, generation: Generation): EarlierWork | undefined {
+    const { call } = generation
+    return isFirst(generation) && (call === undefined || !isCallOfSignal(call)) ? this.workOf(seq) : undefined
+  }
+
+  /** Finds the generation whose key a piece had in earlier work; `undefined` if the piece needs a new key. */
+  private find(work: EarlierWork | undefined, piece: Generation): Found | undefined {
+    if (work === undefined || this.isAmong(work.undone, piece)) return undefined
+    if (work.signal === "taken" && piece.call === undefined) return undefined
+    const generation = this.lastOf(work, piece)
+    return (isFirst(generation) ? this.find(work.before, piece) : undefined) ?? { work, generation }
+  }
+
+  /** Returns the ids of the runs that a piece may have called, the latest first. */
+  private calleesOf(work: EarlierWork | undefined, piece: Generation): ReadonlyArray<string> {
+    if (work === undefined || this.isAmong(work.undone, piece)) return []
+    const generation = this.lastOf(work, piece)
+    const last = calleeOf({ work, generation })
+    if (isFirst(generation)) return [last, ...this.calleesOf(work.before, piece)]
+    // A compensation of the caller may have undone all that a callee has done. Otherwise, that callee knows what it has undone.
+    if (generation.number === 1 || this.isAmong(work.compensated, piece)) return [last]
+    const { branch, number, state } = generation
+    const ended = { state: branch === undefined ? state - 1 : state, branch, number: number - 1 }
+    return [last, calleeOf({ work, generation: ended }), ...this.calleesOf(work.before, piece)]
+  }
+
+  /** Returns the last generation of a piece in earlier work. */
+  private lastOf(work: EarlierWork, piece: Generation): Generation {
+    const generations = this.generations.get(work) ?? new Generations(work.lives)
+    this.generations.set(work, generations)
+    if (piece.call === undefined) return generations.now(piece.branch, undefined)
+    const call = `${work.seq}${pieceOf(piece)}`
+    return { state: 1, call, number: generations.numberOfCall(call) }
+  }
+
+  private isAmong(names: ReadonlyArray<string> | undefined, piece: Generation): boolean {
+    if (names === undefined) return false
+    const set = this.sets.get(names) ?? new Set(names)
+    this.sets.set(names, set)
+    if (set.has(pieceOf(piece))) return true
+    if (piece.call !== undefined) return set.has(pieces.times)
+    return set.has(pieces.state) || (piece.branch !== undefined && set.has(pieces.branches))
+  }
+}
+
+const isFirst = ({ number, state }: Generation): boolean => state === 1 && number === 1
+
+const calleeOf = ({ generation, work: { id, origin = id, seq } }: Found): string => calleeIdOf(origin, seq, generation)
+
+const signalOf = ({ before, signal }: EarlierWork): EarlierWork["signal"] => signal ?? (before && signalOf(before))

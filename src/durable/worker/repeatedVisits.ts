@@ -1,0 +1,48 @@
+/** Notes with each transition which earlier visit the next one repeats, and what a later retry has to know of the visit that ends. */
+import { Result } from "effect"
+import type { Run } from "../../core/engine/run/Run.ts"
+import { type EarlierVisit, type EarlierVisits, unclaimedWait } from "../encoding/earlierVisits.ts"
+import { sortedJson } from "../encoding/sortedJson.ts"
+import type { Change } from "../journal/Journal.ts"
+import type { WorkflowCode } from "./WorkflowCode.ts"
+
+type Next = NonNullable<Change["next"]>
+
+/** Prepares the carried numbers of a run for a write. `next` is absent if the write has no transition. */
+export const noteRepeats = (
+  code: WorkflowCode,
+  run: Run,
+  earlier: EarlierVisits | undefined,
+  next: Next | undefined
+): void => {
+  earlier?.takeBack(run.seq + 1)
+  if (next === undefined) return
+  if (isUnclaimedWait(code, run)) run.signals.carried.set(unclaimedWait, run.seq)
+  if (earlier === undefined) return
+  const text = textOf(next)
+  earlier.repeat(run.seq + 1, (visit) => presentTextOf(code, visit) === text)
+}
+
+const isUnclaimedWait = ({ graph }: WorkflowCode, run: Run): boolean => {
+  if (run.node.waitsFor.size === 0) return false
+  const { firstCall, keyHolder = "time" } = run.signals.waitNotes
+  if (firstCall?.signal !== undefined || keyHolder !== "time") return false
+  return graph.places.some(({ name, work }) => name === run.state && work?.kind === "wait")
+}
+
+const textOf = ({ payload, place }: Pick<Next, "place" | "payload">): string =>
+  sortedJson([place, JSON.parse(payload)], false)
+
+const texts = new WeakMap<EarlierVisit, string>()
+
+/** Returns the state and the payload of a visit as the present code would write them; an empty text if it cannot read them. */
+const presentTextOf = ({ codecs, migrations }: WorkflowCode, visit: EarlierVisit): string => {
+  const convert = () => {
+    const { payload, place } = migrations.visit({ ...visit, seq: visit.work.seq, at: 0 })
+    const codec = codecs.payload(place)
+    return textOf({ place, payload: codec.encode(codec.decode(payload)) })
+  }
+  const text = texts.get(visit) ?? Result.getOrElse(Result.try(convert), () => "")
+  texts.set(visit, text)
+  return text
+}

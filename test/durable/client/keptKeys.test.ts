@@ -1,0 +1,339 @@
+/** A retry that goes back repeats work under the key that it had, unless the work was undone. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { everywhere, keepUp, passing } from "../../support/processes.ts"
+import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
+
+interface Context {
+  readonly run: { readonly idempotencyKey: string }
+}
+
+/** A partner that acts once for each key. */
+class Bank {
+  private readonly pieces = new Map<string, string>()
+  private readonly refunded = new Set<string>()
+  readonly faults: Array<string> = []
+  isDown = true
+
+  pay(piece: string, { run: { idempotencyKey: key } }: Context) {
+    return Effect.sync(() => {
+      if (this.refunded.has(key)) this.faults.push(`'${piece}' has a key that was undone`)
+      if ((this.pieces.get(key) ?? piece) !== piece) this.faults.push(`'${piece}' has the key of another piece`)
+      this.pieces.set(key, piece)
+    })
+  }
+
+  readonly refund = ({ run: { workKey } }: { readonly run: { readonly workKey: string } }) =>
+    Effect.sync(() => {
+      if (!this.pieces.has(workKey)) this.faults.push(`the key '${workKey}' is unknown`)
+      this.refunded.add(workKey)
+    })
+
+  check(...kept: ReadonlyArray<string>): void {
+    const left = [...this.pieces].flatMap(([key, piece]) => (this.refunded.has(key) ? [] : piece))
+    assert.deepStrictEqual([this.faults, left.sort()], [[], [...kept].sort()])
+  }
+}
+
+const Failure = Schema.Union([CompensationFailed, Schema.String])
+const define = <const Name extends string>(name: Name) => Workflow.define(name).failure(Failure)
+
+class Transfer extends define("Transfer")
+  .state("Hold", Schema.Int, ["Send"])
+  .state("Send", Schema.Int, ["Sent"])
+  .exit("Sent")
+  .start("Hold") {}
+
+class Mail extends define("Mail").state("Post", Schema.Void, ["Posted"]).exit("Posted").start("Post") {}
+
+const defineOrder = <const Version extends 1 | 2>(version: Version) =>
+  Workflow.define("Order", { version })
+    .failure(Failure)
+    .signal("Card", Schema.String)
+    .state("Reserve", Schema.Void, ["Pay"])
+    .state("Pay", Schema.Int, ["Pay", "Ship"])
+    .state("Ship", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Reserve")
+
+const Order = defineOrder(1)
+const Order2 = defineOrder(2)
+
+const task = (bank: Bank) =>
+  Order.task("Pay", (context) => Effect.as(bank.pay(`payout ${context.payload}`, context), context.to.Ship()))
+
+const loop = (bank: Bank) =>
+  Order.task("Pay", (context) => {
+    const { payload, to } = context
+    return Effect.as(bank.pay(`payout ${payload}`, context), payload < 3 ? to.Pay(payload + 1) : to.Ship())
+  })
+
+const wait = (bank: Bank) =>
+  Order.wait("Pay", {
+    Card: (context) => Effect.as(bank.pay(context.signal, context), context.to.Ship())
+  }).after("1 hour", (context) => Effect.as(bank.pay("fee", context), context.to.Ship()))
+
+/** Handlers of `Pay`, with what the bank keeps of them in the end. */
+const places = {
+  "a task": [task, "payout 1"],
+  "a loop": [loop, ...["payout 1", "payout 2", "payout 3"]],
+  "a loop whose last visit has a compensation": [
+    (bank: Bank) => loop(bank).compensate({ Ship: bank.refund }),
+    ...["payout 1", "payout 2", "payout 3"]
+  ],
+  "a task whose first attempt was undone": [
+    (bank: Bank) =>
+      Order.task("Pay", (context) =>
+        Effect.andThen(
+          bank.pay("payout", context),
+          /\/1$/.test(context.run.idempotencyKey) ? Effect.fail("lost") : Effect.succeed(context.to.Ship())
+        )
+      )
+        .compensate({}, { unfinished: bank.refund })
+        .retry({ times: 1 }),
+    "payout"
+  ],
+  "a function of `.after`": [
+    (bank: Bank) =>
+      Order.task("Pay", ({ to }) => Effect.as(Effect.sleep("2 hours"), to.Ship()))
+        .compensate({ Ship: () => Effect.void })
+        .after("1 hour", (context) => Effect.as(bank.pay("fee", context), context.stay())),
+    "fee"
+  ],
+  "the deadline of a wait": [wait, "fee"],
+  "branches and their join": [
+    (bank: Bank) =>
+      Order.split("Pay", { room: (context) => bank.pay("room", context), fee: (context) => bank.pay("fee", context) })
+        .journal({ room: Schema.Void })
+        .compensate({ room: bank.refund })
+        .join(Join.all, (context) => Effect.as(bank.pay("join", context), context.to.Ship())),
+    ...["room", "fee", "join"]
+  ],
+  "a callee": [
+    (bank: Bank) =>
+      Order.call("Pay", Transfer, () => 1, {
+        Sent: (context) => Effect.as(bank.pay("receipt", context), context.to.Ship())
+      }),
+    ...["hold 1", "send 1", "receipt"]
+  ],
+  "items that call": [
+    () =>
+      Order.forEach(
+        "Pay",
+        () => [1, 2],
+        Workflow.call(Transfer, ({ item }) => item)
+      ).join(Join.all, ({ to }) => to.Ship()),
+    ...["hold 1", "send 1", "hold 2", "send 2"]
+  ],
+  "a callee that fails": [
+    () => Order.call("Pay", Transfer, () => 0, { Sent: ({ to }) => to.Ship() }),
+    ...["hold 0", "send 0"]
+  ],
+  "a callee in memory": [() => Order.call("Pay", Mail, () => undefined, { Posted: ({ to }) => to.Ship() }), "stamp"]
+} as const
+
+interface Options {
+  readonly amount?: () => number
+  readonly version?: number
+}
+
+const layerOf = (bank: Bank, Pay: unknown, { amount = () => 1, version = 1 }: Options = {}) => {
+  const unlessDown = Effect.suspend(() => (bank.isDown ? Effect.fail("down") : Effect.void))
+  const transfer = Transfer.implement({
+    Hold: Transfer.task("Hold", (context) =>
+      Effect.as(bank.pay(`hold ${context.payload}`, context), context.to.Send(context.payload))
+    ).compensate({ Send: bank.refund }),
+    Send: (context) =>
+      bank
+        .pay(`send ${context.payload}`, context)
+        .pipe(Effect.andThen(context.payload === 0 ? unlessDown : Effect.void), Effect.as(context.to.Sent()))
+  })
+  const mail = Mail.implement({ Post: (context) => Effect.as(bank.pay("stamp", context), context.to.Posted()) })
+  // The versions differ only in their numbers.
+  const Present = version === 1 ? Order : (Order2 as unknown as typeof Order)
+  const order = Present.implement({
+    Reserve: Present.task("Reserve", (context) =>
+      Effect.as(bank.pay("reserve", context), context.to.Pay(amount()))
+    ).compensate({ Pay: bank.refund }),
+    // The layer provides the callees of all handlers.
+    Pay: Pay as ReturnType<typeof loop>,
+    Ship: ({ to }) => Effect.as(unlessDown, to.Done())
+  })
+  const migrations =
+    version === 1
+      ? []
+      : [Durable.migrate(Order, Order2, { states: { Pay: ({ payload, to }) => to.Pay(payload * 100) } })]
+  return Durable.layer(order, { migrations: migrations as [] }).pipe(
+    Layer.provideMerge(Layer.merge(Durable.layer(transfer), Workflow.layer(mail)))
+  )
+}
+
+const id = "o-1"
+const ended = Effect.andThen(Effect.exit(Durable.wait(Order, id)), Durable.get(Order, id))
+const failed = Effect.andThen(Durable.start(Order, undefined, { id }), ended)
+const retried = Effect.andThen(Durable.retry(Order, id), ended)
+
+/** Lets a run fail twice, and then succeed. */
+const retriedTwice = (bank: Bank) =>
+  Effect.gen(function* () {
+    const statuses = [(yield* failed).status, (yield* retried).status]
+    bank.isDown = false
+    return [...statuses, (yield* retried).status]
+  })
+
+const inMemory = () => Layer.succeed(Journal, make(new Memory()))
+
+describe.each(Object.entries(places))("a retry that goes behind %s", (_, [Pay, ...kept]) => {
+  for (const [name, journal] of Object.entries({ memoryJournal, storedJournal, sqliteJournal }))
+    it.effect(`pays once in ${name}`, () =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const layer = Layer.provide(layerOf(bank, Pay(bank)), Layer.effect(Journal, yield* journal))
+        const fiber = yield* Effect.forkChild(Effect.provide(retriedTwice(bank), layer))
+        for (let hours = 0; hours < 2000 && fiber.pollUnsafe() === undefined; hours++)
+          yield* TestClock.adjust("1 minute")
+        assert.deepStrictEqual(yield* fiber.pollUnsafe() ?? Effect.undefined, ["failed", "failed", "done"])
+        bank.check("reserve", ...kept)
+      })
+    )
+
+  it.effect("pays once although processes die", () =>
+    Effect.gen(function* () {
+      const [bank, memory] = [new Bank(), new Memory()]
+      const client = Layer.provide(Durable.client(Order), Layer.succeed(Journal, make(memory)))
+      const statuses = yield* passing(
+        Effect.andThen(
+          keepUp(memory, layerOf(bank, Pay(bank)), undefined, everywhere()),
+          Effect.provide(retriedTwice(bank), client)
+        )
+      )
+      assert.deepStrictEqual(statuses, ["failed", "failed", "done"])
+      bank.check("reserve", ...kept)
+    })
+  )
+})
+
+describe("a retry that goes back", () => {
+  const play = <A, E>(
+    layer: ReturnType<typeof layerOf>,
+    effect: Effect.Effect<A, E, Layer.Success<typeof layer>>,
+    journal = inMemory()
+  ) =>
+    Effect.map(passing(Effect.provide(Effect.as(effect, true), Layer.provide(layer, journal))), (hasEnded) =>
+      assert.isTrue(hasEnded)
+    )
+
+  it.effect("gives another payload a new key, and remembers the key of the first one", () => {
+    const bank = new Bank()
+    const amounts = [1, 2, 1]
+    const layer = layerOf(bank, task(bank), { amount: () => amounts.shift()! })
+    return Effect.map(play(layer, retriedTwice(bank)), () => bank.check("reserve", "payout 1", "payout 2"))
+  })
+
+  it.effect("keeps equal visits of a loop apart", () => {
+    const bank = new Bank()
+    let count = 0
+    const Pay = Order.task("Pay", (context) =>
+      Effect.as(bank.pay(`payout ${count % 3}`, context), ++count % 3 === 0 ? context.to.Ship() : context.to.Pay(1))
+    )
+    return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () =>
+      bank.check("reserve", "payout 0", "payout 1", "payout 2")
+    )
+  })
+
+  it.effect.each([
+    ["visa", "amex", undefined],
+    [undefined, "visa", undefined],
+    ["visa", undefined, undefined]
+  ])("gives each function of a wait its own key: %j", (cards) => {
+    const bank = new Bank()
+    const rounds = Effect.forEach(cards, (payload, round) =>
+      Effect.gen(function* () {
+        yield* round === 0 ? Durable.start(Order, undefined, { id }) : Durable.retry(Order, id)
+        if (payload !== undefined) yield* Durable.signal(Order, id, { signal: "Card", payload })
+        yield* ended
+      })
+    )
+    return Effect.map(play(layerOf(bank, wait(bank)), rounds), () =>
+      bank.check(...new Set(cards.map((card) => card ?? "fee")))
+    )
+  })
+
+  it.effect("undoes repeated work by the key that it has kept", () => {
+    const bank = new Bank()
+    let count = 0
+    // The first answer is lost, after the bank has paid.
+    const Pay = Order.task("Pay", (context) =>
+      Effect.andThen(
+        bank.pay("payout", context),
+        count++ === 0 ? Effect.fail("lost") : Effect.succeed(context.to.Ship())
+      )
+    ).compensate({ Ship: bank.refund })
+    return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", "payout"))
+  })
+
+  it.effect("keeps keys through a migration after the retry", () =>
+    Effect.gen(function* () {
+      const [bank, journal] = [new Bank(), inMemory()]
+      const Pay = (context: Context & { readonly to: { Ship(): unknown } }) =>
+        Effect.as(bank.pay("payout", context), context.to.Ship())
+      yield* play(layerOf(bank, Pay), failed, journal)
+      yield* Effect.provide(Durable.retry(Order, id), Layer.provide(Durable.client(Order), journal))
+      bank.isDown = false
+      yield* play(layerOf(bank, Pay, { version: 2, amount: () => 100 }), Effect.sleep("1 day"), journal)
+      bank.check("reserve", "payout")
+    })
+  )
+
+  it.effect("leaves it to `visit` and `fork` to repeat work under new keys", () => {
+    const bank = new Bank()
+    const steered = Effect.gen(function* () {
+      yield* Effect.andThen(failed, retried)
+      yield* Effect.andThen(Durable.retry(Order, id, { visit: 3 }), ended)
+      yield* Effect.exit(Effect.flatMap(Durable.fork(Order, id, { from: 3 }), (id) => Durable.wait(Order, id)))
+    })
+    return Effect.map(play(layerOf(bank, task(bank)), steered), () => bank.check("payout 1", "payout 1", "payout 1"))
+  })
+
+  /** A journal as an earlier release leaves it. */
+  const withoutUndone = (journal: Journal): Journal => ({
+    ...journal,
+    over: (run) =>
+      Effect.map(journal.over!(run), (parts) =>
+        parts.map((part) => ({ ...part, value: JSON.stringify({ ...JSON.parse(part.value), undone: undefined }) }))
+      )
+  })
+  const withoutOver = ({ over: _, ...journal }: Journal): Journal => journal
+
+  for (const [name, change] of Object.entries({ withoutUndone, withoutOver }))
+    it.effect(`goes by the compensations of the code in a journal ${name}`, () => {
+      const bank = new Bank()
+      const [Pay, ...kept] = places["branches and their join"]
+      const journal = Layer.succeed(Journal, change(make(new Memory())))
+      return Effect.map(play(layerOf(bank, Pay(bank)), retriedTwice(bank), journal), () =>
+        bank.check("reserve", ...kept)
+      )
+    })
+
+  const withoutSecondVisit = (journal: Journal): Journal => ({
+    ...journal,
+    visits: (...given) => Effect.map(journal.visits(...given), (visits) => visits.filter(({ seq }) => seq !== 1))
+  })
+
+  it.effect.each([
+    { change: withoutUndone, why: "an earlier release has not stored what it has undone in state 'Pay'" },
+    { change: withoutSecondVisit, why: "some of its visits were deleted" }
+  ])("refuses if $why", ({ change, why }) => {
+    const bank = new Bank()
+    const refused = Effect.map(Effect.andThen(failed, Effect.flip(Durable.retry(Order, id))), ({ message }) =>
+      assert.include(message, `${why}. Use \`from\` to continue in a later state, or \`visit: 0\``)
+    )
+    const [Pay] = places["a function of `.after`"]
+    return play(layerOf(bank, Pay(bank)), refused, Layer.succeed(Journal, change(make(new Memory()))))
+  })
+})
