@@ -3,7 +3,7 @@ import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { NotesData } from "../../core/engine/run/checkpoint.ts"
 import { Generations } from "../../core/engine/run/idempotencyKeys.ts"
-import type { GraphWork } from "../../core/graph/Graph.ts"
+import { type GraphWork, targetsOf } from "../../core/graph/Graph.ts"
 import {
   type EarlierVisit,
   type EarlierWork,
@@ -75,12 +75,14 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
     const earlier = readEarlier(run, { carried: new Map(Object.entries(carriedIn(run.cells))) })
     const last = overs.get(present.seq)
     const visits: Array<EarlierVisit> = []
-    let doubt = all.length <= present.seq - from ? "some of its visits were deleted" : undefined
+    const handlerOf = (state: string): GraphWork | undefined => JSON.parse(handlers.get(state) ?? "null") ?? undefined
+    const isLost = deletedStates(client, all).some((state) => mayRepeatWork(handlerOf(state)))
+    let doubt = isLost ? "some of its visits were deleted" : undefined
     for (const [index, visit] of all.entries()) {
       const { payload, place, seq, version } = visit
       // An earlier retry has gone behind this visit already.
       if (rollbacks.some(([end, over]) => end < present.seq && over.from <= seq && seq <= end)) continue
-      const handler: GraphWork | undefined = JSON.parse(handlers.get(placeOf(client, visit)) ?? "null") ?? undefined
+      const handler = handlerOf(placeOf(client, visit))
       const lives = overs.get(seq)?.lives
       const compensated = compensatedOf(handler)
       let undone = last?.undone?.[seq]
@@ -99,6 +101,29 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
     }
     return { visits: [...visits, ...(earlier?.rest ?? [])], doubt }
   })
+
+/** Returns the states in which a run may have been between the visits that its journal still has. */
+const deletedStates = (client: Starter, visits: ReadonlyArray<Visit>): ReadonlyArray<string> => {
+  const { graph } = client
+  const targets = new Map(graph.places.map((place) => [place.name, targetsOf(graph, place)]))
+  const after = (state: string): ReadonlySet<string> => {
+    const reached = new Set(targets.get(state))
+    for (const next of reached) for (const target of targets.get(next) ?? []) reached.add(target)
+    return reached
+  }
+  return visits.flatMap((visit, index) => {
+    const next = visits[index + 1]
+    if (next === undefined || next.seq === visit.seq + 1) return []
+    return [...after(placeOf(client, visit))].filter((state) => after(state).has(placeOf(client, next)))
+  })
+}
+
+/** Whether a state may call a partner other than in the function for a signal, which no retry repeats. */
+const mayRepeatWork = (handler: GraphWork | undefined): boolean =>
+  handler === undefined ||
+  (handler.kind !== "route" && handler.kind !== "wait") ||
+  handler.limit !== undefined ||
+  handler.policies.some(({ kind }) => kind === "after" || kind === "catch")
 
 /** Returns the present name of the state of a visit. */
 const placeOf = ({ migrations }: Starter, visit: Pick<Visit, "place" | "payload" | "version">): string =>

@@ -51,8 +51,9 @@ class Transfer extends define("Transfer")
 
 class Mail extends define("Mail").state("Post", Schema.Void, ["Posted"]).exit("Posted").start("Post") {}
 
-const defineOrder = <const Version extends 1 | 2>(version: Version) =>
-  Workflow.define("Order", { version })
+const defineOrder = (version: number) =>
+  // The types need a literal. No code depends on its value.
+  Workflow.define("Order", { version: version as 1 })
     .failure(Failure)
     .signal("Card", Schema.String)
     .state("Reserve", Schema.Void, ["Pay"])
@@ -62,7 +63,6 @@ const defineOrder = <const Version extends 1 | 2>(version: Version) =>
     .start("Reserve")
 
 const Order = defineOrder(1)
-const Order2 = defineOrder(2)
 
 const task = (bank: Bank) =>
   Order.task("Pay", (context) => Effect.as(bank.pay(`payout ${context.payload}`, context), context.to.Ship()))
@@ -154,8 +154,7 @@ const layerOf = (bank: Bank, Pay: unknown, { amount = () => 1, version = 1 }: Op
         .pipe(Effect.andThen(context.payload === 0 ? unlessDown : Effect.void), Effect.as(context.to.Sent()))
   })
   const mail = Mail.implement({ Post: (context) => Effect.as(bank.pay("stamp", context), context.to.Posted()) })
-  // The versions differ only in their numbers.
-  const Present = version === 1 ? Order : (Order2 as unknown as typeof Order)
+  const Present = version === 1 ? Order : defineOrder(version)
   const order = Present.implement({
     Reserve: Present.task("Reserve", (context) =>
       Effect.as(bank.pay("reserve", context), context.to.Pay(amount()))
@@ -164,10 +163,9 @@ const layerOf = (bank: Bank, Pay: unknown, { amount = () => 1, version = 1 }: Op
     Pay: Pay as ReturnType<typeof loop>,
     Ship: ({ to }) => Effect.as(unlessDown, to.Done())
   })
-  const migrations =
-    version === 1
-      ? []
-      : [Durable.migrate(Order, Order2, { states: { Pay: ({ payload, to }) => to.Pay(payload * 100) } })]
+  const states = { Pay: ({ payload }: { readonly payload: number }) => ({ _tag: "Pay", payload: payload * 100 }) }
+  // The types of both versions say 1.
+  const migrations = version === 1 ? [] : [Durable.migrate(Order, Present as never, { states } as never)]
   return Durable.layer(order, { migrations: migrations as [] }).pipe(
     Layer.provideMerge(Layer.merge(Durable.layer(transfer), Workflow.layer(mail)))
   )
