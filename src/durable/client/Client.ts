@@ -54,7 +54,7 @@ import type { DecodedRun } from "../versions/Reader.ts"
 import { hasFinalSteps } from "../worker/Finality.ts"
 import { heardByWorkers } from "../worker/maintenance/waking.ts"
 import { isCompensationFailed } from "../worker/nextStatus.ts"
-import type { Worker } from "../worker/Worker.ts"
+import { type Worker, workersFor } from "../worker/Worker.ts"
 import type { Run, RunFilter } from "./DurableRun.ts"
 import { entriesOfCallee } from "./keptKeys.ts"
 import { wasStartedWith } from "./repeatedStart.ts"
@@ -235,7 +235,8 @@ export class Client {
 
   /** Creates a run that starts at an instant. */
   create(run: Omit<NewRun, "wakeAt">, at: number, given?: DecodedRun): Effect.Effect<Created, JournalUnavailable> {
-    return this.worker?.intake.create(run, at, given) ?? this.journal.create({ ...run, wakeAt: at })
+    if (this.worker !== undefined) return this.worker.intake.create(run, at, given)
+    return Effect.tap(this.journal.create({ ...run, wakeAt: at }), () => Effect.sync(() => this.wake(at)))
   }
 
   /** Adds an observer to a run. It receives only events from this process. Returns a function that removes the observer. */
@@ -243,9 +244,9 @@ export class Client {
     return this.worker?.observers.add(id, observe) ?? Function.constVoid
   }
 
-  /** Informs the worker of this process that a run is due at an instant. */
+  /** Informs the workers of this process that a run is due at an instant. A journal notifies only other processes. */
   wake(at: number): void {
-    this.worker?.wake(at)
+    for (const worker of workersFor(this.journal, this.graph.name)) worker.wake(at)
   }
 
   /** Reads a run from the journal. */
@@ -397,7 +398,12 @@ export class Client {
     const { name: workflow } = this.graph
     const sending = this.journal.send({ workflow, id }, message)
     return Effect.flatMap(sending, (delivery): Effect.Effect<void, InboxFull | RunNotFound> => {
-      if (delivery._tag === "Sent") return this.worker?.deliverOwn(delivery.message) ?? Effect.void
+      if (delivery._tag === "Sent") {
+        const { message } = delivery
+        const workers = workersFor(this.journal, workflow)
+        const owner = workers.find(({ active }) => active.all.has(message.run))
+        return Effect.forEach(owner ? [owner] : workers, (worker) => worker.deliverOwn(message), { discard: true })
+      }
       const gone = { workflow, runId: id }
       if (delivery._tag === "NotFound") return Effect.fail(new RunNotFound(gone))
       if (delivery._tag === "Full") {

@@ -34,9 +34,12 @@ import { compileCode, type WorkflowCode } from "./WorkflowCode.ts"
 
 const workersOf = new WeakMap<Journal, WorkerGroup<Worker>>()
 
-/** Returns the worker of this process that executes the runs of a workflow in a journal, if there is one. */
-export const workerOf = (journal: Journal, workflow: string): Worker | undefined =>
-  [...(workersOf.get(journal)?.all ?? [])].find((worker) => worker.code.graph.name === workflow)
+/** Returns the workers of this process that execute the runs of a workflow in a journal. Each version may have its own. */
+export const workersFor = (journal: Journal, workflow: string): ReadonlyArray<Worker> =>
+  [...(workersOf.get(journal)?.all ?? [])].filter((worker) => worker.code.graph.name === workflow)
+
+/** Returns the first of them, if there is one. */
+export const workerOf = (journal: Journal, workflow: string): Worker | undefined => workersFor(journal, workflow)[0]
 
 export class Worker implements Host {
   readonly journal: Journal
@@ -183,8 +186,7 @@ export class Worker implements Host {
   }
 
   get versionsHere(): ReadonlyArray<number> {
-    const { name } = this.code.graph
-    return [...this.workers.all].flatMap(({ code }) => (code.graph.name === name ? code.migrations.versions : []))
+    return workersFor(this.journal, this.code.graph.name).flatMap(({ code }) => code.migrations.versions)
   }
 
   /** Delivers a message that this process has sent, after those that its run was sent before. */
