@@ -43,7 +43,7 @@ export const compile = (graph: Graph, specs: ReadonlyMap<string, Spec>, shared: 
     const work = spec === undefined ? noWork : compileHandler(graph, place.name, spec, { ...shared, policies })
     const compiled = checks && graph.entries.includes(place.name) ? checks.entering(place.name, work) : work
     const to = makeTargets(graph, place.name, targetsOf(graph, place), checks)
-    nodes.set(place.name, makeNode(place, compiled, edges, to, spec?.work))
+    nodes.set(place.name, makeNode(place, compiled, edges, to, spec))
     links.push(() => {
       for (const target of targetsOf(graph, place)) {
         edges.set(target, { node: nodes.get(target)!, undo: compiled.undos?.get(target) })
@@ -73,6 +73,17 @@ const compensates = ({ policies, work }: Spec): boolean =>
     .exhaustive() ||
   calleesOf(work).length > 0
 
+/** Whether a handler undoes some work only if that work has finished. */
+const leavesUnfinished = ({ policies, work }: Spec): boolean => {
+  const own = policies.filter((policy) => policy._tag === "compensate")
+  if (own.some(({ unfinished }) => unfinished !== undefined)) return false
+  const ofBranches =
+    work._tag === "split" ? Object.values(work.compensations) : work._tag === "forEach" ? [work.compensation] : []
+  return [...own.flatMap(({ cases }) => Object.values(cases)), ...ofBranches].some(
+    (compensation) => compensation && !compensation.unfinished && !compensation.uninterruptible
+  )
+}
+
 /** Compiled handler. */
 interface Compiled extends Pick<Node, "perform" | "watched" | "layers" | "policySignals"> {
   /** Compensations by target, if the state loop registers them; otherwise `undefined`. */
@@ -93,8 +104,9 @@ const makeNode = (
   { policySignals, layers, perform, watched }: Compiled,
   edges: ReadonlyMap<string, Edge>,
   to: Targets,
-  work: Work | undefined
+  spec: Spec | undefined
 ): Node => {
+  const work = spec?.work
   const waitsFor = new Set(work && signalsOf(work))
   const early = work?._tag === "wait" && work.early === "drop" ? waitsFor : undefined
   return {
@@ -110,6 +122,8 @@ const makeNode = (
     needsSignals: early !== undefined || policySignals.size > 0 || (waitsFor.size > 0 && work?._tag !== "wait"),
     rollsBack: place.rollback === true,
     isFinal: place.final === true,
+    compensates: spec !== undefined && compensates(spec),
+    leavesUnfinished: spec !== undefined && leavesUnfinished(spec),
     calls: work !== undefined && calleesOf(work).length > 0,
     callees: (branch) => (work === undefined ? [] : calleesOf(work, branch?.name)),
     layers

@@ -94,6 +94,10 @@ export interface Node {
   readonly rollsBack: boolean
   /** Whether a run that enters the place forgets its completed steps. */
   readonly isFinal: boolean
+  /** Whether the state may have steps to undo, including steps of its callees. */
+  readonly compensates: boolean
+  /** Whether the state has a compensation that does not apply to interrupted work. */
+  readonly leavesUnfinished: boolean
   /** Whether the state or one of its branches calls a workflow. */
   readonly calls: boolean
   /** Returns the workflows that a branch calls, or without one, those of the whole state. */

@@ -12,7 +12,7 @@ import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { begunAround, type Frame, guardStartOf } from "./run/frame.ts"
 import { first, type Generation } from "./run/idempotencyKeys.ts"
 import { checkLimit, durationOf } from "./time.ts"
-import { inTurns } from "./work/concurrentStarts.ts"
+import { inTurns, warnOfSecondStart } from "./work/concurrentStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
 
 /**
@@ -212,19 +212,23 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     // Frames of starts that ended without a result, and that are not discarded yet.
     let cutOff: ReadonlyArray<readonly [frame: Frame, cause: Cause.Cause<unknown>]> = []
     let isOver = false
+    let open = 0
     const throwAwayCutOff = () => {
       const undone = cutOff.map(([frame, cause]) => run.discard(frame, cause) ?? Effect.void)
       cutOff = []
       return Effect.all(undone, { discard: true })
     }
     const once = Effect.suspend(() => {
-      // The guard may start the work several times at once. For other systems, each start is a different piece of work.
+      // The guard may start the work several times at once. If one start can be undone, the others need other keys.
       const start = run.keys.generations.openStart(guardStartOf(visit.frame))
+      if (!node.compensates) run.keys.generations.closeStart(start)
       const frame = { ...run.frame(all), start }
       // The compensation of unfinished work knows only one key, so a start with another key needs its own.
       const work = isOther(frame) ? finished(inner, visit.within(frame), begun!.undo) : inner(visit.within(frame))
       const started = Effect.map(work, (result) => new Started(result, frame))
-      return Effect.onExitPrimitive(started, (exit) => {
+      const warning = open++ > 0 ? warnOfSecondStart(visit) : undefined
+      return Effect.onExitPrimitive(warning === undefined ? started : Effect.andThen(warning, started), (exit) => {
+        open--
         if (Exit.isFailure(exit)) run.keys.generations.closeStart(start)
         if (isOver) return run.discard(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
         // The end of the guard shows why this start has ended. If the guard starts the work again, this start is undone first.

@@ -206,6 +206,8 @@ export class Execution implements RunJournal {
 
   writeTransition(transition: Transition): Effect.Effect<Transition | Parked> {
     const node = this.host.code.machine.nodes.get(transition._tag)!
+    // A stop has cut off compensations of this visit. Only a restart of the visit continues them.
+    if (this.stop.isSuspended && this.parts.undoRest !== undefined) return Effect.interrupt
     return Effect.uninterruptibleMask((restore) => {
       const first = this.parts.undoAbandoned() ?? (this.inbox.mayMiss(node) ? this.inbox.readSignals : undefined)
       if (first !== undefined) return restore(Effect.flatMap(first, () => this.writeTransition(transition)))

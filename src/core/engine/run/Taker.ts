@@ -71,6 +71,8 @@ export class Taker {
   private beside: Beside | undefined = undefined
   /** Whether the work has waited for signals or times since the receiver beside it was added. */
   hasWorkWaited = false
+  /** Whether the turn passes on right now because a receiver of the work has left. */
+  isWorkLeaving = false
   private readonly watchers = new Set<() => void>()
   /** Number of loads of signals in progress. */
   private loading = 0
@@ -95,8 +97,9 @@ export class Taker {
 
   leave(receiver: Receiver): void {
     if (receiver === this.beside) this.beside = undefined
-    this.work.delete(receiver)
+    this.isWorkLeaving = this.work.delete(receiver)
     this.notify()
+    this.isWorkLeaving = false
   }
 
   /** Whether there is a receiver beside the work. */

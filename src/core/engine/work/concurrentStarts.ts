@@ -4,7 +4,7 @@
  */
 import { Cause, Deferred, Effect, Exit } from "effect"
 import type { AnyEffect, Callee } from "../../graph/Spec.ts"
-import type { Visit } from "../model.ts"
+import type { Node, Visit } from "../model.ts"
 import { repeatedByRetry } from "./repeatedCalls.ts"
 
 type AnyExit = Exit.Exit<unknown, unknown>
@@ -51,4 +51,16 @@ export const inTurns = (visit: Visit, start: AnyEffect): AnyEffect => {
     })
   })
   return next
+}
+
+/** States for which the warning was logged. */
+const warned = new WeakSet<Node>()
+
+/** Returns the warning for work that a guard has started a second time, if nothing would undo the start that loses. */
+export const warnOfSecondStart = ({ node, runtime: run }: Visit): Effect.Effect<void> | undefined => {
+  if (!node.leavesUnfinished || warned.has(node)) return undefined
+  warned.add(node)
+  return Effect.logWarning(
+    `A guard starts the work of state '${node.name}' in workflow '${run.workflow}' twice at once. The state has a compensation, so each start has its own idempotency key, and nothing undoes a start that is interrupted: add \`unfinished\` to \`.compensate\``
+  )
 }

@@ -184,7 +184,11 @@ class Listener implements Beside {
         Effect.flatMap(this.call(turn, happening), (result) =>
           result instanceof StayResult ? this.listen() : Effect.succeed(result)
         ),
-      () => Effect.flatMap(taker.whenDue(this), () => this.listen())
+      // An interruption of the state reaches the work first. No function may start before it has come here, too.
+      () =>
+        Effect.flatMap(taker.whenDue(this), () =>
+          taker.isWorkLeaving ? Effect.andThen(Effect.yieldNow, this.listen()) : this.listen()
+        )
     )
   }
 

@@ -1,0 +1,42 @@
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Logger, Schema } from "effect"
+import { Workflow } from "sluice"
+import { passing } from "../../support/processes.ts"
+
+class Order extends Workflow.define("Order").state("Pay", Schema.Void, ["Paid"]).exit("Paid").start("Pay") {}
+
+const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
+
+const play = (undo: "nothing" | "completed work" | "unfinished work") =>
+  Effect.gen(function* () {
+    const charges = new Set<string>()
+    const warnings: Array<string> = []
+    const refund = ({ run }: { readonly run: { readonly workKey: string } }) =>
+      Effect.sync(() => void charges.delete(run.workKey))
+    const pay = Order.task("Pay", ({ run, to }) => {
+      charges.add(run.idempotencyKey)
+      return Effect.delay(Effect.succeed(to.Paid()), "5 seconds")
+    })
+    const order = {
+      nothing: Order.implement({ Pay: pay.guard(hedge) }),
+      "completed work": Order.implement({ Pay: pay.compensate({ Paid: refund }).guard(hedge) }),
+      "unfinished work": Order.implement({ Pay: pay.compensate({ Paid: refund }, { unfinished: refund }).guard(hedge) })
+    }[undo]
+    const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+    yield* passing(Effect.provide(Effect.all([order.run(undefined), order.run(undefined)]), Logger.layer([logger])))
+    return { charges: charges.size, warnings }
+  })
+
+describe("two runs with a hedged charge", () => {
+  it.effect.each(["nothing", "unfinished work"] as const)("pay once each if the state undoes %s", (undo) =>
+    Effect.map(play(undo), (played) => expect(played).toEqual({ charges: 2, warnings: [] }))
+  )
+
+  it.effect("are warned once if the state undoes only completed work", () =>
+    Effect.map(play("completed work"), ({ warnings }) =>
+      expect(warnings).toEqual([
+        expect.stringMatching(/state 'Pay' in workflow 'Order' twice at once.* add `unfinished`/)
+      ])
+    )
+  )
+})
