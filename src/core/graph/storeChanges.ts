@@ -103,6 +103,12 @@ export class Draft implements Values {
     else this.changed.set(key, Option.none())
   }
 
+  /** Returns what the changes so far make of another value of a key. */
+  repeatOn(key: string, value: Value): Value {
+    const change = this.own.changes.get(key)
+    return Array.isArray(change) ? repeat(change, value) : (this.changed?.get(key) ?? value)
+  }
+
   /** Drops the changes so far. */
   drop(): void {
     this.changed?.clear()

@@ -21,6 +21,9 @@ export const finalCell = "final visit"
 /** Entry with the visits that a retry has gone behind, and the keys of their work. */
 export const earlierCell = "earlier visits"
 
+/** Entry with the results of `Durable.once` in the last visit that has had any. */
+export const onceCell = "once results"
+
 /** Entry for a callee that has final steps, with the key of its caller. */
 export const finalCallCell = (id: string): string => `final call ${id}`
 

@@ -9,7 +9,7 @@ import { type Codecs, codecsOf, type TextCodec } from "../encoding/codecs.ts"
 import { isDone, readItem, textOf } from "../encoding/keptItems.ts"
 import type { SeparateStore } from "../encoding/runStore.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
-import { carriedCell, earlierCell, finalCell, separateCell } from "../journal/names.ts"
+import { carriedCell, earlierCell, finalCell, onceCell, separateCell } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */
@@ -276,7 +276,7 @@ class VersionStep {
   /** Values of the store keys that still exist. */
   cells(cells: Past["cells"]): Past["cells"] {
     const kept = Object.entries(cells).flatMap(([name, text]) => {
-      if (name === carriedCell || name === finalCell || name === earlierCell) return [[name, text]]
+      if ([carriedCell, finalCell, earlierCell, onceCell].includes(name)) return [[name, text]]
       return Object.hasOwn(this.migration.to.cells, name) ? [[name, this.cell(name, text)]] : []
     })
     return Object.fromEntries(kept)

@@ -10,15 +10,17 @@ import { cellOfMessage } from "../encoding/actions.ts"
 import { textCodec } from "../encoding/codecs.ts"
 import type { RunEncoder } from "../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
-import type { Change, Message, Part } from "../journal/Journal.ts"
+import type { Change, LoadedRun, Message, Part } from "../journal/Journal.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Host } from "./Host.ts"
 import { joined } from "./joined.ts"
+import { OnceResults } from "./OnceResults.ts"
 import type { Stop } from "./Stop.ts"
 import type { VisitParts } from "./VisitParts.ts"
 
 /** The execution that receives the messages. */
 interface Recipient {
+  readonly loaded: LoadedRun
   readonly key: number
   readonly seq: number
   readonly run: Run
@@ -168,6 +170,7 @@ export class Inbox implements JournalInbox {
       Option.isSome(value) ? encoder.value(name, value.value) : null
     ])
     const replies = signal === undefined ? [] : this.writeReply(signal, reply)
+    const ofOnce = call && OnceResults.of(this.owner).withFunction(call.draft, this.host.code.codecs)
     this.conflicts.push(...(call?.draft?.commit() ?? []))
     cells.keep(changed, call?.draft)
     if (changed.size > 0) cells.noteChanges(changed.keys(), signal !== undefined, visit.seq)
@@ -177,7 +180,7 @@ export class Inbox implements JournalInbox {
     Object.assign(this.settled.cells, Object.fromEntries(texts))
     if (call === undefined) return
     this.settled.hasCall = true
-    Object.assign(this.settled.cells, cells.takeCarried())
+    Object.assign(this.settled.cells, cells.takeCarried(), ofOnce)
     // The first call for a time is progress, as a completed part is. A time that comes again and again must not hide a poison run.
     if (visit.notes.heard?.times[visit.calling ?? ""]?.calls === 0) parts.finished.countAsProgress(parts.newKey())
     visit.calling = undefined

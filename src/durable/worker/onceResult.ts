@@ -18,7 +18,7 @@ export interface StoredResult {
   readonly cells: string
 }
 
-type Changes = Readonly<Record<string, string | null>>
+export type Changes = Readonly<Record<string, string | null>>
 
 /** `answered` is the name of the signal, if the function gives a reply to one. */
 export const writeResult = (

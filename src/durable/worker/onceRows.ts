@@ -23,7 +23,7 @@ export const onceTable: Effect.Effect<unknown, SqlError.SqlError, SqlClient.SqlC
 /** Length of the column `run`, in characters. */
 const longestName = 500
 
-/** Returns the name of the row of a run: its origin, or a hash if that does not fit. SQLite ignores the length of a column. */
+/** Returns the name of a row in the table: a hash if the name does not fit. SQLite ignores the length of a column. */
 export const rowNameOf = (sql: Pick<SqlClient.SqlClient, "onDialectOrElse">, origin: string): Effect.Effect<string> => {
   const fits = sql.onDialectOrElse({ sqlite: () => true, orElse: () => [...origin].length <= longestName })
   if (fits) return Effect.succeed(origin)
@@ -32,6 +32,24 @@ export const rowNameOf = (sql: Pick<SqlClient.SqlClient, "onDialectOrElse">, ori
     (hash) => `sha256:${[...new Uint8Array(hash)].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`
   )
 }
+
+/** Visit of a run, and the text with which the keys of that run begin. */
+interface VisitOfRun {
+  readonly origin: string
+  readonly seq: number
+}
+
+/**
+ * Returns the name under which a step writes its row, in place of the row of an earlier step. The functions of `.on` and `.after` execute
+ * beside the work, so they have another row. While a retry repeats visits, each visit has its own rows: the row of the visit in which the
+ * run had ended is still needed.
+ */
+export const slotOf = ({ origin, seq }: VisitOfRun, isBeside: boolean, isRepeating: boolean): string =>
+  `${origin}${isBeside ? " beside" : ""}${isRepeating ? ` ${seq}` : ""}`
+
+/** Returns all names that a row of a visit may have. */
+export const slotsOf = (visit: VisitOfRun): ReadonlyArray<string> =>
+  [false, true].flatMap((isBeside) => [slotOf(visit, isBeside, false), slotOf(visit, isBeside, true)])
 
 /** Row that this process has written or read, with the step that needs it. */
 interface UsedRow {

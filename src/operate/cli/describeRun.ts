@@ -11,7 +11,7 @@ import { causeCodec, eventIn } from "../../durable/encoding/codecs.ts"
 import { hidden } from "../../durable/encoding/redaction.ts"
 import { isEncoded } from "../../durable/journal/encodedJournal.ts"
 import type { Journal, LoadedRun, Visit } from "../../durable/journal/Journal.ts"
-import { carriedCell, earlierCell, finalCell, separateCell } from "../../durable/journal/names.ts"
+import { carriedCell, earlierCell, finalCell, onceCell, separateCell } from "../../durable/journal/names.ts"
 import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
 
 export const runJson = (run: LoadedRun, { queuedFor, stalled }: WhyStill = {}) => ({
@@ -106,6 +106,7 @@ export const readData = (
       [separateCell]: __,
       [finalCell]: ___,
       [earlierCell]: ____,
+      [onceCell]: _____,
       ...all
     } = withoutActions(cells)
     const [events, store] = Array.partition(Object.entries(all).sort(byName), ([cell, text]) => {

@@ -107,6 +107,11 @@ export class Taker {
     return this.beside !== undefined
   }
 
+  /** Whether a turn is that of a function beside the work. */
+  isBeside(turn: Turn): boolean {
+    return turn.receiver === this.beside
+  }
+
   /** Whether a signal or a time of a receiver has come, also if it has to wait for its turn. */
   hasCome(receiver: Receiver): boolean {
     return this.mailbox.has(receiver.names) || dueTimeOf(receiver) !== undefined
