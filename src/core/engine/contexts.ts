@@ -10,6 +10,7 @@ import type { AnyStore } from "../types/Store.ts"
 import type { Emit, Node, Run, Targets, Transition, Visit } from "./model.ts"
 import type { Frame } from "./run/frame.ts"
 import type { Named } from "./run/idempotencyKeys.ts"
+import type { KeyUse } from "./run/keyUses.ts"
 
 /** The context of a task or a route. */
 export class StateVisit implements Visit {
@@ -119,6 +120,40 @@ export class GivenVisit extends StateVisit {
   }
 }
 
+/** Visit whose function has the key of its work for another use. That is noted only if the function reads the key. */
+class UsingVisit extends GivenVisit {
+  private readonly use: KeyUse
+
+  constructor(visit: Visit, attempt: number, frame: Frame | undefined, given: object | undefined, use: KeyUse) {
+    super(visit, attempt, frame, visit.named, given)
+    this.use = use
+  }
+
+  override get run(): RunInfo {
+    const { frame, named, runtime, use } = this
+    const keyOf = runtime.keys.keyFor(use, named, frame)
+    return {
+      id: runtime.id,
+      get idempotencyKey() {
+        return keyOf()
+      },
+      get key() {
+        return keyOf()
+      }
+    }
+  }
+
+  override within(frame: Frame): Visit {
+    return new UsingVisit(this, this.attempt, frame, this.given, this.use)
+  }
+}
+
+/** Returns the same visit with additional context for a catch, a join, or the function for an outcome. */
+export const using = (visit: Visit, given: object, use: KeyUse, attempt = visit.attempt): GivenVisit =>
+  visit.runtime.journal === undefined
+    ? new GivenVisit(visit, attempt, visit.frame, visit.named, given)
+    : new UsingVisit(visit, attempt, visit.frame, given, use)
+
 /** Returns the store for a branch, or for other work. A journal has to know which changes belong to which branch. */
 export const storeOf = (run: Pick<Run, "journal" | "store" | "storeOver">, branch: Named | undefined): AnyStore =>
   branch === undefined || run.journal === undefined ? run.store : run.storeOver(run.journal.cells.ofBranch(branch))
@@ -133,7 +168,7 @@ export const inCall = (visit: Visit, frame: Frame): GivenVisit =>
 
 /** Returns the visit for a catch. Its attempt is the last one, or 1 if the failure came before the first attempt. */
 export const failed = (visit: Visit, error: unknown): GivenVisit =>
-  new GivenVisit(visit, Math.max(1, visit.runtime.attempt), visit.frame, visit.named, { error })
+  using(visit, { error }, "catch", Math.max(1, visit.runtime.attempt))
 
 /** Adds the input of a run to a context. If a single step has no input, reading `input` throws, but copying the context does not. */
 export const withInput = <C extends object>(run: Pick<Run, "hasInput" | "givenInput">, context: C): C =>

@@ -16,6 +16,7 @@ import type { Checkpoint, Layers, Leave, Park, Parked, WaitNotes } from "./run/c
 import type { FinalCalls } from "./run/FinalCalls.ts"
 import type { Frame, Undo } from "./run/frame.ts"
 import type { Generation, Generations, Named } from "./run/idempotencyKeys.ts"
+import type { KeyUse } from "./run/keyUses.ts"
 import type { Mailbox, Received } from "./run/mailbox.ts"
 import type { RunFormat } from "./run/RunFormat.ts"
 import type { Happening, Taker, Turn } from "./run/Taker.ts"
@@ -209,6 +210,10 @@ export interface Keys {
   generationOf(branch: Named | undefined, frame: Frame | undefined): Generation | undefined
   /** Returns the idempotency key of the present visit, or of one of its branches. */
   keyOf(branch: Named | undefined, frame: Frame | undefined): string
+  /** Returns a function that gives the key of the present visit, or of one of its branches, and notes its use. */
+  keyFor(use: KeyUse, branch: Named | undefined, frame: Frame | undefined): () => string
+  /** Returns a function that notes the input of a callee in memory, and gives the origin that it keeps; `undefined` without a journal. */
+  originFor(input: unknown, generation: Generation | undefined): (() => string | undefined) | undefined
   /** Returns the idempotency key of a generation in a visit. */
   keyAt(seq: number, generation: Generation | undefined): string
   /**
@@ -344,8 +349,10 @@ export interface RunJournal {
 export interface EarlierKeys {
   /** Returns the key that a generation keeps; `undefined` if it has its own. */
   keyAt(seq: number, generation: Generation | undefined): string | undefined
+  /** Returns the origin that a callee in memory keeps, if any. `input` is the fingerprint of its input. */
+  originAt(seq: number, generation: Generation | undefined, input: number): string | undefined
   /** Returns the call that a generation repeats, if any. */
-  callAt(seq: number, generation: Generation | undefined): RepeatedCall | undefined
+  callAt(seq: number, generation: Generation): RepeatedCall | undefined
   /** Whether the function for a signal, or for the deadline, may have the key of its wait. In a repeated wait, only the same one may. */
   mayClaimKey(seq: number, signal: number | undefined): boolean
 }

@@ -149,7 +149,9 @@ export interface CallOptions extends RunOptions {
   readonly caller: Caller
   /** Text with which all idempotency keys of the run begin. For a run in a journal, it is the id of the run. */
   readonly origin: string
-  /** Earlier call that this one repeats, after a retry of the caller has gone behind it. */
+  /** For a run in memory: returns the origin of an earlier callee whose keys it keeps, if any. */
+  readonly keptOrigin: (() => string | undefined) | undefined
+  /** For a run in a journal: the earlier callee of the same work, if there may be one. */
   readonly repeats: RepeatedCall | undefined
   /** Called before a run in memory starts to undo steps by itself. */
   readonly undoing: (cause: Cause.Cause<unknown>) => Effect.Effect<void> | undefined
@@ -165,12 +167,12 @@ export interface CallOptions extends RunOptions {
   readonly address: Address | undefined
 }
 
-/** Call whose work keeps its keys when it is repeated. */
+/** Call whose work keeps its keys when it is repeated, unless it was undone. */
 export interface RepeatedCall {
-  /** Text with which the keys began, if the callee was in memory. */
-  readonly origin: string
-  /** Ids that the callee may have had, if it was in a journal. The first one that exists counts. */
+  /** Ids that the callee may have had. The first one that exists counts. */
   readonly ids: ReadonlyArray<string>
+  /** Whether the state in which the callee has failed gets a new key. It does if the call is repeated within one visit. */
+  readonly renewsFailed: boolean
 }
 
 /** Journal of a durable run, and its key there. */

@@ -512,7 +512,7 @@ export class Client {
       repeats === undefined
         ? Effect.undefined
         : Effect.suspend(() =>
-            this.waitFor(entriesOfCallee(this, id, this.codecs.payload(start).encode(input), repeats.ids))
+            this.waitFor(entriesOfCallee(this, id, this.codecs.payload(start).encode(input), repeats))
           )
     const calling = Effect.flatMap(entries, (cells) => {
       const options = { id, origin: id, compensationTimeout, madeFinal, cells }

@@ -1,13 +1,15 @@
 /** Reads which keys the work of a run had, and which of it was undone, so that repeated work keeps its keys. */
 import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { isEnded } from "../../core/base/status.ts"
 import type { NotesData } from "../../core/engine/run/checkpoint.ts"
 import { Generations } from "../../core/engine/run/idempotencyKeys.ts"
+import { pieceOf, readUse } from "../../core/engine/run/keyUses.ts"
 import { type GraphWork, targetsOf } from "../../core/graph/Graph.ts"
+import type { RepeatedCall } from "../../core/graph/Spec.ts"
 import {
   type EarlierVisit,
   type EarlierWork,
-  pieceOf,
   pieces,
   readEarlier,
   repeatingFirst,
@@ -39,19 +41,19 @@ export const visitsOfRetry = (
         )
   )
 
-/** Returns the entries with which the new callee `id` repeats the first run of `ids` that exists; `undefined` if that had another input. */
+/** Returns the entries with which the new callee `id` repeats the first run of `ids` that exists; `undefined` if that had another input, or has not ended. */
 export const entriesOfCallee = (
   client: Starter,
   id: string,
   input: string,
-  ids: ReadonlyArray<string>
+  { ids, renewsFailed }: RepeatedCall
 ): Effect.Effect<Entries | undefined, JournalUnavailable> =>
   Effect.gen(function* () {
     for (const earlier of ids) {
       const run = yield* client.journal.find(client.graph.name, earlier)
       if (run === undefined) continue
-      if (!(yield* wasStartedWith(client, run, input))) return undefined
-      const { visits } = yield* readVisits(client, run, 0)
+      if (!isEnded(run.status) || !(yield* wasStartedWith(client, run, input))) return undefined
+      const { visits } = yield* readVisits(client, run, 0, renewsFailed && run.status === "failed")
       const [first] = visits
       const isSameStart = first?.work.seq === 0 && placeOf(client, first) === client.graph.start
       return { ...writeEarlier(id, visits), ...(isSameStart && { [carriedCell]: JSON.stringify(repeatingFirst(0)) }) }
@@ -60,7 +62,7 @@ export const entriesOfCallee = (
   })
 
 /** Reads the visits of an ended run from the number `from` on. `doubt` says why some work may not keep its key. */
-const readVisits = (client: Starter, run: LoadedRun, from: number) =>
+const readVisits = (client: Starter, run: LoadedRun, from: number, renewsLast = false) =>
   Effect.gen(function* () {
     const { journal } = client
     const { id, key, origin, visit: present } = run
@@ -82,7 +84,8 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
       const { payload, place, seq, version } = visit
       // An earlier retry has gone behind this visit already.
       if (rollbacks.some(([end, over]) => end < present.seq && over.from <= seq && seq <= end)) continue
-      const handler = handlerOf(placeOf(client, visit))
+      // After a deploy, the journal has the old handlers until a worker has stored the new ones.
+      const handler = handlerOf(placeOf(client, visit)) ?? handlerOf(place)
       const lives = overs.get(seq)?.lives
       const compensated = compensatedOf(handler)
       let undone = last?.undone?.[seq]
@@ -95,12 +98,46 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
           doubt ??= `an earlier release has not stored what it has undone in state '${place}'`
       }
       const waits = handler ? handler.kind === "wait" && !!handler.signals?.length : client.graph.signals.length > 0
-      const signal = waits ? yield* signalOf(client, run, seq, last) : undefined
-      const work = { id, origin, seq, undone, signal, before: earlier?.workOf(seq) }
-      visits.push({ place, payload, version, work: { ...work, ...(lives && { lives, compensated }) } })
+      const carried = carriedIn(seq < present.seq ? yield* journal.cellsAt(key, seq + 1) : run.cells)
+      const signal = waits ? signalOf(run, seq, carried, last) : undefined
+      const work = { id, origin, seq, undone, signal, uses: usesOf(seq, carried), before: earlier?.workOf(seq) }
+      visits.push({
+        place,
+        payload,
+        version,
+        work: shortened(
+          {
+            ...work,
+            ...(lives && { lives, compensated }),
+            ...(renewsLast && seq === present.seq && { isRenewed: true })
+          },
+          handler
+        )
+      })
     }
     return { visits: [...visits, ...(earlier?.rest ?? [])], doubt }
   })
+
+/** Returns the uses of the keys of a visit, from the numbers that the run has carried at its end. */
+const usesOf = (seq: number, carried: Readonly<Record<string, number>>): EarlierWork["uses"] => {
+  const uses = Object.entries(carried).flatMap(([name, value]) => {
+    const use = readUse(name)
+    return use?.seq === seq ? [[use.name, value] as const] : []
+  })
+  return uses.length === 0 ? undefined : Object.fromEntries(uses)
+}
+
+/** Leaves out what decides no key, so that the work of a task does not grow with each call of its workflow. */
+const shortened = (work: EarlierWork, handler: GraphWork | undefined): EarlierWork => {
+  const { before, ...own } = work
+  if (before === undefined || handler?.kind !== "task" || handler.policies.some(({ kind }) => kind === "after"))
+    return work
+  if (own.lives?.[pieces.state] !== undefined || own.undone?.includes(pieces.state)) return own
+  if (before.isRenewed && before.before === undefined) return own
+  return !before.isRenewed && before.uses === undefined && !before.undone?.length && before.signal === undefined
+    ? before
+    : work
+}
 
 /** Returns the states in which a run may have been between the visits that its journal still has. */
 const deletedStates = (client: Starter, visits: ReadonlyArray<Visit>): ReadonlyArray<string> => {
@@ -146,17 +183,14 @@ const compensatedOf = (handler: GraphWork | undefined, target?: string): Readonl
 
 /** Returns the signal whose function had the key of a visit to a wait. */
 const signalOf = (
-  { journal }: Starter,
-  { key, notes, visit }: LoadedRun,
+  { notes, visit }: LoadedRun,
   seq: number,
+  carried: Readonly<Record<string, number>>,
   last: Over | undefined
-): Effect.Effect<EarlierWork["signal"], JournalUnavailable> => {
-  if (seq < visit.seq)
-    return Effect.map(journal.cellsAt(key, seq + 1), (cells) =>
-      carriedIn(cells)[unclaimedWait] === seq ? undefined : "taken"
-    )
+): EarlierWork["signal"] => {
+  if (seq < visit.seq) return carried[unclaimedWait] === seq ? undefined : "taken"
   const { firstCall, keyHolder = "time" }: Partial<NotesData> = JSON.parse(notes ?? "{}")
-  if (keyHolder !== "time") return Effect.succeed("taken")
+  if (keyHolder !== "time") return "taken"
   const { state } = new Generations(last?.lives).now(undefined, undefined)
-  return Effect.succeed(firstCall?.life === state ? firstCall.signal : undefined)
+  return firstCall?.life === state ? firstCall.signal : undefined
 }

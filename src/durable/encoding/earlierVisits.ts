@@ -14,6 +14,7 @@ import {
   Generations,
   isCallOfSignal
 } from "../../core/engine/run/idempotencyKeys.ts"
+import { carriedUse, pieceOf, readUse, useName } from "../../core/engine/run/keyUses.ts"
 import { formatOf } from "../../core/engine/run/RunFormat.ts"
 import type { RepeatedCall } from "../../core/graph/Spec.ts"
 import type { Over, RunRecord, Visit } from "../journal/Journal.ts"
@@ -30,6 +31,10 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   readonly compensated?: ReadonlyArray<string> | undefined
   /** Signal whose function had the key of the visit: its number if the run still has it, otherwise `taken`. */
   readonly signal?: number | "taken" | undefined
+  /** What the visit has used its keys for, by the name of the use. */
+  readonly uses?: Readonly<Record<string, number>> | undefined
+  /** Present if a callee has failed in the visit, and the work of the state itself gets a new key. */
+  readonly isRenewed?: true
   /** Work that the visit has repeated itself. */
   readonly before?: EarlierWork | undefined
 }
@@ -40,12 +45,6 @@ export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version
 
 /** Names for several pieces of a visit at once. The work of the state includes that of its branches. */
 export const pieces = { state: "", branches: "branches", times: "times" } as const
-
-/** Returns the name of a piece of work, which is the same in each visit. */
-export const pieceOf = ({ branch, call }: Pick<Generation, "branch" | "call"> = first): string => {
-  if (call !== undefined) return call.slice(call.indexOf("/"))
-  return branch === undefined ? pieces.state : `.${branch.name}`
-}
 
 /** Returns the pieces that a rollback in the visit `seq` undoes in earlier visits. A callee stores itself what is undone in it. */
 export const undoneBefore = (
@@ -74,7 +73,8 @@ export const noMoreRepeats = "keys/closed"
 const rowName = (seq: number, index: number): string => `keys/${seq}/${index}`
 
 /** Whether a carried number is about the keys of visits. */
-export const isAboutKeys = (name: string): boolean => /^keys\/(unclaimed|closed|\d+\/\d+)$/.test(name)
+export const isAboutKeys = (name: string): boolean =>
+  /^keys\/(unclaimed|closed|\d+\/\d+)$/.test(name) || readUse(name) !== undefined
 
 /** Returns the carried number that lets the visit `seq` repeat the first of the earlier visits. */
 export const repeatingFirst = (seq: number): Readonly<Record<string, number>> => ({ [rowName(seq, 0)]: 1 })
@@ -168,16 +168,31 @@ export class EarlierVisits implements EarlierKeys {
   }
 
   keyAt(seq: number, generation: Generation = first): string | undefined {
-    const found = this.find(this.workFor(seq, generation), generation)
+    const isOfState = pieceOf(generation) === pieces.state
+    const input = isOfState ? this.carried.get(carriedUse(seq, useName("input"))) : undefined
+    const found = this.find(
+      this.workFor(seq, generation),
+      generation,
+      ({ generation: last, work: { isRenewed, uses } }) => {
+        if ((isOfState && isRenewed) || uses?.[useName("catch", last)] === last.number) return false
+        return input === undefined || (uses?.[useName("input")] ?? input) === input
+      }
+    )
     if (found === undefined) return undefined
     const { id, origin, seq: at } = found.work
     return formatOf(origin).workKey(origin ?? id, at, found.generation)
   }
 
-  callAt(seq: number, generation: Generation = first): RepeatedCall | undefined {
+  originAt(seq: number, generation: Generation | undefined, input: number): string | undefined {
+    const piece = generation ?? first
+    const fits = ({ work }: Found) => (work.uses?.[useName("call", piece)] ?? input) === input
+    const found = this.find(this.workFor(seq, piece), piece, fits)
+    return found && calleeOf(found)
+  }
+
+  callAt(seq: number, generation: Generation): RepeatedCall | undefined {
     const work = this.workFor(seq, generation)
-    const found = this.find(work, generation)
-    return found && { origin: calleeOf(found), ids: this.calleesOf(work, generation) }
+    return work && { ids: this.calleesOf(work, generation), renewsFailed: work.isRenewed === true }
   }
 
   mayClaimKey(seq: number, signal: number | undefined): boolean {
@@ -191,12 +206,13 @@ export class EarlierVisits implements EarlierKeys {
     return isFirst(generation) && (call === undefined || !isCallOfSignal(call)) ? this.workOf(seq) : undefined
   }
 
-  /** Finds the generation whose key a piece had in earlier work; `undefined` if the piece needs a new key. */
-  private find(work: EarlierWork | undefined, piece: Generation): Found | undefined {
+  /** Finds the generation whose key a piece had in earlier work; `undefined` if the piece needs a new key. `fits` says whether a key had the same use. */
+  private find(work: EarlierWork | undefined, piece: Generation, fits: (found: Found) => boolean): Found | undefined {
     if (work === undefined || this.isAmong(work.undone, piece)) return undefined
     if (work.signal === "taken" && piece.call === undefined) return undefined
     const generation = this.lastOf(work, piece)
-    return (isFirst(generation) ? this.find(work.before, piece) : undefined) ?? { work, generation }
+    const before = isFirst(generation) ? this.find(work.before, piece, fits) : undefined
+    return before ?? (fits({ work, generation }) ? { work, generation } : undefined)
   }
 
   /** Returns the ids of the runs that a piece may have called, the latest first. */

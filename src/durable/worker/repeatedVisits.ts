@@ -1,5 +1,6 @@
 /** Notes with each transition which earlier visit the next one repeats, and what a later retry has to know of the visit that ends. */
 import { Result } from "effect"
+import { readUse, useName } from "../../core/engine/run/keyUses.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
 import { type EarlierVisit, type EarlierVisits, unclaimedWait } from "../encoding/earlierVisits.ts"
 import { sortedJson } from "../encoding/sortedJson.ts"
@@ -17,10 +18,21 @@ export const noteRepeats = (
 ): void => {
   earlier?.takeBack(run.seq + 1)
   if (next === undefined) return
+  forgetUses(run, earlier)
   if (isUnclaimedWait(code, run)) run.signals.carried.set(unclaimedWait, run.seq)
   if (earlier === undefined) return
   const text = textOf(next)
   earlier.repeat(run.seq + 1, (visit) => presentTextOf(code, visit) === text)
+}
+
+/** Removes the uses of earlier visits, which the journal has with those. The input of a repeated visit stays: it decides `run.workKey`. */
+const forgetUses = ({ journal, seq }: Run, earlier: EarlierVisits | undefined): void => {
+  const { carried } = journal!.cells
+  for (const name of carried.keys()) {
+    const use = readUse(name)
+    if (use === undefined || use.seq === seq) continue
+    if (use.name !== useName("input") || earlier?.workOf(use.seq) === undefined) carried.delete(name)
+  }
 }
 
 const isUnclaimedWait = ({ graph }: WorkflowCode, run: Run): boolean => {

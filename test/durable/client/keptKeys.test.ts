@@ -6,6 +6,7 @@ import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { handlersName } from "../../../src/durable/journal/names.ts"
 import { everywhere, keepUp, passing } from "../../support/processes.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
 
@@ -45,11 +46,14 @@ const define = <const Name extends string>(name: Name) => Workflow.define(name).
 
 class Transfer extends define("Transfer")
   .state("Hold", Schema.Int, ["Send"])
-  .state("Send", Schema.Int, ["Sent"])
+  .state("Send", Schema.Int, ["Sent", "Try"])
+  .state("Try", Schema.Void, ["Sent"])
   .exit("Sent")
   .start("Hold") {}
 
 class Mail extends define("Mail").state("Post", Schema.Void, ["Posted"]).exit("Posted").start("Post") {}
+
+class Quote extends define("Quote").state("Ask", Schema.Int, ["Low", "High"]).exit("Low").exit("High").start("Ask") {}
 
 const defineOrder = (version: number) =>
   // The types need a literal. No code depends on its value.
@@ -151,9 +155,20 @@ const layerOf = (bank: Bank, Pay: unknown, { amount = () => 1, version = 1 }: Op
     Send: (context) =>
       bank
         .pay(`send ${context.payload}`, context)
-        .pipe(Effect.andThen(context.payload === 0 ? unlessDown : Effect.void), Effect.as(context.to.Sent()))
+        .pipe(
+          Effect.andThen(context.payload === 0 ? unlessDown : Effect.void),
+          Effect.as(context.payload < 0 ? context.to.Try() : context.to.Sent())
+        ),
+    Try: (context) => bank.pay("try", context).pipe(Effect.andThen(unlessDown), Effect.as(context.to.Sent()))
   })
   const mail = Mail.implement({ Post: (context) => Effect.as(bank.pay("stamp", context), context.to.Posted()) })
+  const quote = Quote.implement({
+    Ask: (context) =>
+      Effect.as(
+        bank.pay(`quote ${context.payload}`, context),
+        context.payload === 1 ? context.to.Low() : context.to.High()
+      )
+  })
   const Present = version === 1 ? Order : defineOrder(version)
   const order = Present.implement({
     Reserve: Present.task("Reserve", (context) =>
@@ -167,7 +182,7 @@ const layerOf = (bank: Bank, Pay: unknown, { amount = () => 1, version = 1 }: Op
   // The types of both versions say 1.
   const migrations = version === 1 ? [] : [Durable.migrate(Order, Present as never, { states } as never)]
   return Durable.layer(order, { migrations: migrations as [] }).pipe(
-    Layer.provideMerge(Layer.merge(Durable.layer(transfer), Workflow.layer(mail)))
+    Layer.provideMerge(Layer.mergeAll(Durable.layer(transfer), Workflow.layer(mail), Workflow.layer(quote)))
   )
 }
 
@@ -261,6 +276,137 @@ describe("a retry that goes back", () => {
       bank.check(...new Set(cards.map((card) => card ?? "fee")))
     )
   })
+
+  const afterInput = {
+    "a join": (bank: Bank, next: () => number) =>
+      Order.split("Pay", { price: () => Effect.sync(() => new Map([["cents", BigInt(next())]])) }).join(
+        Join.all,
+        (context) => Effect.as(bank.pay(`payout ${context.results.price.get("cents")}`, context), context.to.Ship())
+      ),
+    "the function for an outcome": (bank: Bank, next: () => number) =>
+      Order.call("Pay", Quote, next, {
+        Low: (context) => Effect.as(bank.pay("payout 1", context), context.to.Ship()),
+        High: (context) => Effect.as(bank.pay("payout 2", context), context.to.Ship())
+      })
+  }
+
+  for (const [name, Pay] of Object.entries(afterInput)) {
+    it.effect(`keeps the key of ${name}, and of a callee in memory, only for the same input`, () => {
+      const [bank, inputs] = [new Bank(), [1, 2, 1]]
+      const quotes = name === "a join" ? [] : ["quote 1", "quote 2"]
+      return Effect.map(
+        play(
+          layerOf(
+            bank,
+            Pay(bank, () => inputs.shift()!)
+          ),
+          retriedTwice(bank)
+        ),
+        () => bank.check("reserve", "payout 1", "payout 2", ...quotes)
+      )
+    })
+  }
+
+  it.effect("undoes a join with other results by its new key", () => {
+    const bank = new Bank()
+    let count = 0
+    const Pay = Order.split("Pay", { n: () => Effect.sync(() => ++count) })
+      .join(Join.all, (context) =>
+        Effect.andThen(
+          bank.pay(`payout ${context.results.n}`, context),
+          count === 1 ? Effect.fail("lost") : Effect.succeed(context.to.Ship())
+        )
+      )
+      .compensate({ Ship: bank.refund })
+    return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", "payout 1", "payout 3"))
+  })
+
+  it.effect.each(["state", "branch"])("gives work a new key after the catch of its %s has used the key", (place) => {
+    const bank = new Bank()
+    let count = 0
+    const work = (context: Context) => (count++ === 0 ? Effect.fail("declined") : bank.pay("payout", context))
+    const Pay =
+      place === "state"
+        ? Order.task("Pay", (context) => Effect.as(work(context), context.to.Ship())).catch((context) =>
+            Effect.as(bank.pay("voucher", context), context.to.Ship())
+          )
+        : Order.split("Pay", { card: work })
+            .policy({ card: (branch) => branch.catch((context) => bank.pay("voucher", context)) })
+            .join(Join.all, ({ to }) => to.Ship())
+    return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", "voucher", "payout"))
+  })
+
+  it.effect("keeps the key of work whose catch has not read it", () => {
+    const bank = new Bank()
+    const Pay = Order.task("Pay", (context) => Effect.andThen(bank.pay("payout", context), Effect.fail("lost"))).catch(
+      (context) => context.to.Ship()
+    )
+    return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", "payout"))
+  })
+
+  it.effect.each([false, true])(
+    "keeps the keys of a callee that is called again in one visit, with deaths: %s",
+    (dies) =>
+      Effect.gen(function* () {
+        const [bank, memory] = [new Bank(), new Memory()]
+        const Pay = Order.split("Pay", {
+          transfer: Workflow.call(Transfer, () => 1),
+          other: () =>
+            Effect.delay(
+              Effect.suspend(() => (bank.isDown ? Effect.fail("down") : Effect.void)),
+              "1 hour"
+            )
+        })
+          .join(Join.all, ({ to }) => to.Ship())
+          .retry({ times: 2 })
+        const client = Layer.provide(Durable.client(Order), Layer.succeed(Journal, make(memory)))
+        const up = keepUp(memory, layerOf(bank, Pay), undefined, everywhere([dies]))
+        const statuses = yield* passing(Effect.andThen(up, Effect.provide(retriedTwice(bank), client)))
+        assert.deepStrictEqual(statuses, ["failed", "failed", "done"])
+        bank.check("reserve", "hold 1", "send 1")
+      })
+  )
+
+  it.effect(
+    "gives a new key only to the state in which a callee has failed, if it is called again in one visit",
+    () => {
+      const bank = new Bank()
+      const Pay = Order.call("Pay", Transfer, () => -1, { Sent: ({ to }) => to.Ship() }).retry({ times: 2 })
+      return Effect.map(play(layerOf(bank, Pay), failed), () => bank.check("send -1", "try", "try", "try"))
+    }
+  )
+
+  it.effect("keeps the key of a state that was renamed before a worker has stored the new handlers", () =>
+    Effect.gen(function* () {
+      const [bank, journal] = [new Bank(), inMemory()]
+      yield* play(layerOf(bank, task(bank)), failed, journal)
+      const Renamed = Workflow.define("Order", { version: 2 })
+        .failure(Failure)
+        .signal("Card", Schema.String)
+        .state("Reserve", Schema.Void, ["Payout"])
+        .state("Payout", Schema.Int, ["Ship"])
+        .state("Ship", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Reserve")
+      const migrations = [
+        Durable.migrate(Order, Renamed, { states: { Pay: ({ payload, to }) => to.Payout(payload) } })
+      ] as const
+      const renamed = Renamed.implement({
+        Reserve: ({ to }) => to.Payout(1),
+        Payout: (context) => Effect.as(bank.pay("payout 1", context), context.to.Ship()),
+        Ship: ({ to }) => to.Done()
+      })
+      const stored = yield* Effect.provide(Journal, journal)
+      const withOldHandlers: Journal = {
+        ...stored,
+        note: (name, text) => (name === handlersName("Order") ? stored.note(name) : stored.note(name, text))
+      }
+      const layer = Layer.provide(Durable.layer(renamed, { migrations }), Layer.succeed(Journal, withOldHandlers))
+      const done = Effect.andThen(Durable.retry(Renamed, id), Durable.wait(Renamed, id))
+      assert.strictEqual((yield* passing(Effect.provide(done, layer)))?._tag, "Done")
+      bank.check("payout 1")
+    })
+  )
 
   it.effect("undoes repeated work by the key that it has kept", () => {
     const bank = new Bank()

@@ -1,6 +1,5 @@
 /** Identity of a run and of each piece of its work. A run creates this object when it first needs its id or a key. */
 import type { Cause, Effect } from "effect"
-import type { RepeatedCall } from "../../graph/Spec.ts"
 import type { CompletedStep, Keys, RunJournal, Signals } from "../model.ts"
 import { FinalCalls } from "./FinalCalls.ts"
 import { type Frame, guardStartOf } from "./frame.ts"
@@ -13,6 +12,7 @@ import {
   type Named,
   originOf
 } from "./idempotencyKeys.ts"
+import { carriedUse, fingerprintOf, type KeyUse, useName } from "./keyUses.ts"
 import { presentFormat, type RunFormat } from "./RunFormat.ts"
 import { makeRunId } from "./runId.ts"
 
@@ -32,7 +32,7 @@ interface Keyed {
 interface GivenIdentity {
   readonly id?: string | undefined
   readonly origin?: string | undefined
-  readonly repeats?: RepeatedCall | undefined
+  readonly keptOrigin?: (() => string | undefined) | undefined
   readonly format?: RunFormat | undefined
   readonly madeFinal?: (() => void) | undefined
 }
@@ -63,8 +63,7 @@ export class RunKeys implements Keys {
   get origin(): string {
     const { given } = this
     // A random id is unique by itself.
-    this.ownOrigin ??=
-      given?.repeats?.origin ?? given?.origin ?? (given?.id === undefined ? this.id : originOf(this.id))
+    this.ownOrigin ??= given?.keptOrigin?.() ?? given?.origin ?? (given?.id === undefined ? this.id : originOf(this.id))
     return this.ownOrigin
   }
 
@@ -100,6 +99,29 @@ export class RunKeys implements Keys {
     if (named === undefined && frame?.call === undefined && this.ownGenerations === undefined && journal === undefined)
       return `${this.origin}/${seq}`
     return this.keyAt(seq, this.generationOf(named, frame))
+  }
+
+  keyFor(use: KeyUse, named: Named | undefined, frame: Frame | undefined): () => string {
+    const { seq, signals } = this.run
+    const generation = this.generationOf(named, frame)
+    let key: string | undefined
+    return () => {
+      if (key !== undefined) return key
+      if (use === "catch") signals.carried.set(carriedUse(seq, useName(use, generation)), generation?.number ?? 1)
+      else signals.carried.set(carriedUse(seq, useName("input")), fingerprintOf(use.input))
+      key = this.keyAt(seq, generation)
+      return key
+    }
+  }
+
+  originFor(input: unknown, generation: Generation | undefined): (() => string | undefined) | undefined {
+    const { journal, seq } = this.run
+    if (journal === undefined) return undefined
+    return () => {
+      const fingerprint = fingerprintOf(input)
+      this.run.signals.carried.set(carriedUse(seq, useName("call", generation)), fingerprint)
+      return journal.earlier?.originAt(seq, generation, fingerprint)
+    }
   }
 
   keyAt(seq: number, generation: Generation | undefined): string {

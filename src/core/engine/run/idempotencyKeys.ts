@@ -148,6 +148,11 @@ export class Generations {
     return this.numberOf(`/${call}`, undefined)
   }
 
+  /** Whether a generation of a branch, or of the work of the state, has ended. */
+  hasEnded({ branch, number }: Generation): boolean {
+    return this.isOver(nameOf(branch), number)
+  }
+
   /** Ends a generation. Returns false if it was over before. */
   end({ branch, call, number }: Generation): boolean {
     const name = call === undefined ? nameOf(branch) : `/${call}`

@@ -5,7 +5,7 @@
 import { Effect } from "effect"
 import { BranchTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
-import { GivenVisit } from "../contexts.ts"
+import { GivenVisit, using } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import { type Around, type Placed, withPolicies } from "../policies.ts"
 import { tapEffect } from "../result.ts"
@@ -36,7 +36,7 @@ export const withinPolicies = (branch: Branch, visit: Visit, work: Around): AnyE
     timedOut: (duration) => new BranchTimeout({ state: node.name, branch: inEvents.branch, duration }),
     recover: (handle) => (visit, error) =>
       // The context has what its type promises.
-      tapEffect(handle(contextOf(visit, { ...label, error }).context as never), () =>
+      tapEffect(handle(using(contextOf(visit), { ...label, error }, "catch").context as never), () =>
         run.hooks?.branchRecovered(attempt, inEvents, error)
       )
   }

@@ -2,6 +2,7 @@
  * Sources of the branches of a visit: the names of a split, or the `items` of a forEach. Items are read only when another branch may start.
  */
 import { Effect, Formatter, Iterable, Option, Predicate, Stream } from "effect"
+import { hash } from "../../base/hash.ts"
 import type { AnyEffect, ForEachWork } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
 import { giving } from "../contexts.ts"
@@ -86,21 +87,6 @@ const contentOf = (item: unknown): string => {
  * pair.
  */
 const storable = (text: string): string => (/[\0\p{Surrogate}]/u.test(text) ? hash(text) : text)
-
-/**
- * Returns a 64-bit hash of a text, from two hashes with different factors. The hashes are part of stored keys and may never change. Effect
- * does not promise that for its `Hash`.
- */
-const hash = (text: string): string => {
-  let [one, other] = [0x811c9dc5, 0x9e3779b9]
-  for (let at = 0; at < text.length; at++) {
-    const code = text.charCodeAt(at)
-    one = Math.imul(one ^ code, 0x01000193)
-    other = Math.imul(other ^ code, 0x85ebca6b)
-    other ^= other >>> 13
-  }
-  return [one, other].map((part) => (part >>> 0).toString(36).padStart(7, "0")).join("")
-}
 
 /** Branches that are taken one by one. */
 export interface Branches {

@@ -1,0 +1,60 @@
+/**
+ * What a visit of a durable run has used its keys for, beside its payload. The run carries this as numbers until its next visit has
+ * written something. A retry that goes back reads them, so that no other request gets a key that a partner knows.
+ */
+import { Predicate, Redacted } from "effect"
+import { hash } from "../../base/hash.ts"
+import { first, type Generation } from "./idempotencyKeys.ts"
+
+/**
+ * `input` is the fingerprint of the results of a join, or of the outcome of a call. `call` is that of the input of a callee in memory.
+ * `catch` is the number of the generation whose key a catch has read.
+ */
+export type UseKind = "input" | "call" | "catch"
+
+/** Use of a key by a catch, or by a function that has more input than the payload. */
+export type KeyUse = "catch" | { readonly input: unknown }
+
+/** Returns the name of a piece of work, which is the same in each visit. */
+export const pieceOf = ({ branch, call }: Pick<Generation, "branch" | "call"> = first): string => {
+  if (call !== undefined) return call.slice(call.indexOf("/"))
+  return branch === undefined ? "" : `.${branch.name}`
+}
+
+/** Returns the name of a use within its visit. */
+export const useName = (kind: UseKind, generation?: Generation): string => `${kind}${pieceOf(generation)}`
+
+/** Returns the name of the carried number of a use. */
+export const carriedUse = (seq: number, name: string): string => `keys/use/${seq}/${name}`
+
+/** Reads the name of a carried number; `undefined` unless it is that of a use. */
+export const readUse = (carried: string): { readonly seq: number; readonly name: string } | undefined => {
+  const [, seq, name] = /^keys\/use\/(\d+)\/(.+)$/s.exec(carried) ?? []
+  return name === undefined ? undefined : { seq: Number(seq), name }
+}
+
+/** Returns a number that is the same for values with the same content, in every process. It is stored, and may never change. */
+export const fingerprintOf = (value: unknown): number => Number.parseInt(hash(textOf(value, new Map())).slice(-10), 36)
+
+/** These values have no schema, and may be anything. `seen` has the texts of objects, and an empty one for those that contain `value`. */
+const textOf = (value: unknown, seen: Map<object, string>): string => {
+  if (typeof value === "function") return "function"
+  if (typeof value !== "object" || value === null) return `${typeof value} ${JSON.stringify(String(value))}`
+  if (!seen.has(value)) {
+    seen.set(value, "")
+    seen.set(value, hash(`${contentOf(value, (inner) => textOf(inner, seen))}`))
+  }
+  return seen.get(value)!
+}
+
+const contentOf = (value: object, text: (inner: unknown) => string): ReadonlyArray<string> => {
+  if (Redacted.isRedacted(value)) return [text(Redacted.value(value))]
+  if (Array.isArray(value)) return value.map(text)
+  if (value instanceof Map || value instanceof Set) return Array.from<unknown, string>(value, text).sort()
+  // The stack of an error differs between processes.
+  if (value instanceof Error) return [text(value.name), text(value.message), text({ ...value, stack: undefined })]
+  if (Predicate.hasProperty(value, "toJSON") && Predicate.isFunction(value.toJSON)) return [text(value.toJSON())]
+  return Object.entries(value)
+    .map(([key, inner]) => `${text(key)}:${text(inner)}`)
+    .sort()
+}
