@@ -13,3 +13,10 @@ export const beside = <D, A, E>(
   const outside = Layer.provide(client, Layer.succeed(Durable.Journal, make(memory)))
   return passing(Effect.provide(scenario(keepUp(memory, layer), memory), [outside, Logger.layer([])]))
 }
+
+/** Starts a process that shuts down in order when its scope closes. That of `up` dies then. */
+export const upUntilStop = <D>(
+  layer: Layer.Layer<D, unknown, Durable.Journal>,
+  memory: Memory
+): Effect.Effect<unknown, unknown, Scope.Scope> =>
+  Layer.build(Layer.provide(Layer.fresh(layer), Layer.succeed(Durable.Journal, make(memory))))

@@ -5,7 +5,7 @@ import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { keepUp, passing } from "../../support/processes.ts"
-import { beside } from "./beside.ts"
+import { beside, upUntilStop } from "./beside.ts"
 
 class Bill extends Workflow.define("Bill")
   .failure(CompensationFailed)
@@ -34,16 +34,14 @@ const billed = (
   meanwhile: (id: string) => Effect.Effect<unknown, unknown, Bill>,
   ends: { how: string; at: number }
 ) =>
-  beside(Durable.client(Bill), layer, (up) =>
+  beside(Durable.client(Bill), layer, (up, memory) =>
     Effect.gen(function* () {
       const id = yield* Durable.start(Bill, undefined)
       yield* Effect.forkScoped(meanwhile(id))
       yield* Effect.scoped(
         Effect.gen(function* () {
-          const kill = yield* up
-          yield* seconds(ends.at)
-          if (ends.how === "death") kill()
-          if (ends.how !== "stop") yield* seconds(1000)
+          yield* ends.how === "stop" ? upUntilStop(layer, memory) : up
+          yield* seconds(ends.how === "none" ? 1000 : ends.at)
         })
       )
       yield* up

@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { beside } from "./beside.ts"
+import { beside, upUntilStop } from "./beside.ts"
 
 class Order extends Workflow.define("Order")
   .failure(CompensationFailed)
@@ -60,10 +60,12 @@ describe("compensations that a shutdown cuts off", () => {
     Effect.gen(function* () {
       const charges = new Set<string>()
       const layer = Durable.layer(handlers(charges)[name], { shutdownTimeout: 0 })
-      const ended = yield* beside(Durable.client(Order), layer, (up) =>
+      const ended = yield* beside(Durable.client(Order), layer, (up, memory) =>
         Effect.gen(function* () {
           const id = yield* Durable.start(Order, undefined)
-          yield* Effect.scoped(Effect.all([up, Effect.delay(Order.signal(id, "Leave"), 1000), Effect.sleep(4000)]))
+          yield* Effect.scoped(
+            Effect.all([upUntilStop(layer, memory), Effect.delay(Order.signal(id, "Leave"), 1000), Effect.sleep(4000)])
+          )
           expect(charges.size).toBeGreaterThan(0)
           yield* up
           return yield* Durable.wait(Order, id)
