@@ -436,6 +436,11 @@ export interface PartJournal {
   ): Effect.Effect<StepKey>
   /** Writes the completed steps of the visit before its transition, which has to wait. Returns `undefined` if there are none. */
   keepCompleted(): Effect.Effect<void> | undefined
+  /**
+   * Does the same if an earlier process has left steps. They are undone with the first discarded work, so a step that was completed again
+   * has to replace its earlier record before that. Both have one key.
+   */
+  keepRepeated(): Effect.Effect<void> | undefined
   /** Returns an unused key. It is for a step that is not written, because it is undone in its own visit. */
   newKey(): StepKey
   /** Writes that another run is about to be called, or that work is about to start that is undone unless it finishes. */

@@ -193,6 +193,10 @@ export class VisitParts implements PartJournal {
     return parts.length === 0 ? undefined : this.owner.write({ parts })
   }
 
+  keepRepeated(): Effect.Effect<void> | undefined {
+    return this.recovered === undefined || this.recovered.isEmpty ? undefined : this.keepCompleted()
+  }
+
   /** Returns the parts for the steps that have chosen a target. Another process undoes them, unless it completes the same work again. */
   writeCompleted(): ReadonlyArray<Part> {
     return (this.owner.run.rollback?.unwritten ?? none).flatMap((step) => {

@@ -3,7 +3,7 @@
  * back, all steps are undone.
  */
 import { Cause, type Duration, Effect, Exit } from "effect"
-import type { Machine } from "../model.ts"
+import type { Machine, RunJournal } from "../model.ts"
 import type { Frame } from "./frame.ts"
 import type { Rollback } from "./rollback.ts"
 
@@ -11,6 +11,7 @@ import type { Rollback } from "./rollback.ts"
 interface Unwound {
   readonly machine: Machine
   readonly state: string
+  readonly journal: RunJournal | undefined
   readonly compensationTimeout: Duration.Duration | undefined
 }
 
@@ -23,6 +24,8 @@ export const discard = (
   kept: Frame | undefined
 ): Effect.Effect<void> =>
   Effect.suspend(() => {
+    const written = run.journal?.parts.keepRepeated()
+    if (written !== undefined) return Effect.andThen(written, discard(run, rollback, frame, cause, kept))
     rollback.include(cause)
     // A failed compensation ends the run. The end of the run undoes the rest.
     const undone =
