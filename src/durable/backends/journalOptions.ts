@@ -18,9 +18,14 @@ export interface PostgresOptions {
   /**
    * Time for which a process keeps its runs without a heartbeat, because it is suspended, its event loop is blocked or
    * the network is cut. A finite duration of at least a millisecond. Default: 10 seconds. The runs of a process that
-   * has died are recovered at once.
+   * has died are recovered at once, unless it has no `sessions`.
    */
   readonly lease?: Duration.Input | undefined
+  /**
+   * Whether a connection keeps its session. Without sessions, the runs of a process that has died continue after its `lease`, and the
+   * process asks for the changes of others five times a second. Default: `false` if there is a pooler or a proxy in between, otherwise `true`.
+   */
+  readonly sessions?: boolean | undefined
   /**
    * Codec that encrypts or compresses the data of runs: payloads, inputs, store values, signals and failures. Without a codec, anyone who
    * can read the server can read this data. Names, ids and tags are never encoded, as runs are found by them. With a list of codecs, the

@@ -60,5 +60,8 @@ export const removedSignalsName = (workflow: string): string => `removed signals
 /** Name of the note that a workflow has if a signal to one of its runs was set aside. */
 export const setAsideName = (workflow: string): string => `signals set aside of ${workflow}`
 
+/** Name of the note with the last runs that have set a signal aside, for processes that get no notifications. */
+export const lastAsideName = "last signals set aside"
+
 /** Name of the note with the state of a scheduler's job. */
 export const jobName = (scheduler: string, id: string): string => `entry ${id} of scheduler ${scheduler}`

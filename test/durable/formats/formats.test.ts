@@ -184,7 +184,8 @@ const formats: ReadonlyArray<
   { name: "format-3", written: "2026-12-24T11:19:10Z", format: 2, goOn: [ordersGoOn, tripsGoOn] },
   { name: "format-3-files", written: "2026-12-24T14:29:03Z", format: 2, goOn: [ordersGoOn, tripsGoOn] },
   { name: "format-4", written: "2026-12-24T17:55:00Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] },
-  { name: "format-5", written: "2026-12-26T03:11:32Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] }
+  { name: "format-5", written: "2026-12-26T03:11:32Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] },
+  { name: "format-6", written: "2026-12-26T05:40:08Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] }
 ]
 
 /** After this time a pause of 20 days is over, and a timeout of 30 days is not. */

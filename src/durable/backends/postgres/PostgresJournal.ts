@@ -4,17 +4,15 @@
  * Any number of processes may use the journal. All of them execute runs, and each run has one owner. When a process dies, the others
  * continue its runs at once.
  *
- * The journal needs `@effect/sql-pg`, and connections that keep their session: configure a pooler in between accordingly. Beside the
- * connections of the program, the journal has up to four connections. It has two more while this process executes runs, and one more while
- * this process waits for the end of runs.
+ * The journal needs `@effect/sql-pg`. It works behind a pooler, and continues after a failover. Beside the connections of the program, the
+ * journal has up to eight connections.
  */
 
 import { PgClient } from "@effect/sql-pg/PgClient"
-import { Clock, Duration, Effect, Function, Latch, Layer, Queue, RcRef, Schedule, type Scope, Semaphore } from "effect"
+import { Clock, Duration, Effect, Function, Layer, RcRef, type Scope, Semaphore } from "effect"
 import { InvalidOptions } from "../../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../../core/base/numbersAndTimes.ts"
-import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { type Codecs, codecProblems, encoded } from "../../journal/encodedJournal.ts"
 import {
   type Change,
@@ -35,9 +33,12 @@ import type { PostgresOptions } from "../journalOptions.ts"
 import { announcing, aside } from "./aside.ts"
 import { Batches } from "./Batches.ts"
 import { ClockCheck } from "./ClockCheck.ts"
-import { ask, askOnce, askWithin, isTooLong, ownPool, type Pool } from "./connection.ts"
+import { ask, askOnce, askWithin, failure, isTooLong } from "./connection.ts"
+import { forEncoding } from "./encodings.ts"
+import { endsOfRuns } from "./ends.ts"
+import { LeaseOwner } from "./LeaseOwner.ts"
+import { replaced, type Stay } from "./Membership.ts"
 import { canBeKept, checkTexts, explainLong, schemaProblems } from "./names.ts"
-import { PostgresOwner } from "./Owner.ts"
 import { loadRuns, reading } from "./reading.ts"
 import {
   type CreatedRow,
@@ -51,7 +52,8 @@ import {
   toCreated,
   type WrittenRow
 } from "./rows.ts"
-import { keepSession, Session } from "./Session.ts"
+import { Server, type ServerOptions } from "./Server.ts"
+import { SessionOwner } from "./SessionOwner.ts"
 import { statementsOf } from "./statements.ts"
 import { newest, prepare } from "./tables.ts"
 
@@ -63,22 +65,21 @@ interface Writing {
   readonly change: Change
   readonly mark: string | undefined
   /**
-   * Runs of this process when the change was made. If the process has lost its runs since, this is not its present set, and the change is
-   * lost.
+   * Membership of this process when the change was made. If the process has lost its runs since, this is not the present one, and the change
+   * is lost.
    */
-  readonly held: Set<number> | undefined
+  readonly stay: Stay | undefined
 }
 
 const make = (
-  schema: string,
-  lease: number,
+  options: ServerOptions,
   codec: Codecs | undefined
 ): Effect.Effect<Journal, JournalUnavailable, PgClient | Scope.Scope> =>
   Effect.gen(function* () {
-    /** Client of the program, for statements within its transactions. */
-    const program = yield* PgClient
-    const client = yield* ownPool(program)
+    const { lease, schema } = options
+    const client = yield* Server.open(yield* PgClient, options)
     let format = yield* prepare(client, schema, false)
+    if (client.identity === undefined) yield* Effect.catch(client.identify, failure)
     let sql = statementsOf(schema, format)
     const ownTime = new ClockCheck(yield* Clock.Clock)
     const origin = crypto.randomUUID()
@@ -91,7 +92,12 @@ const make = (
     const stopOwners = () => {
       for (const { lost } of owners) lost()
     }
-    const member = new PostgresOwner(client, statementsOf(schema, newest), schema, lease, notifyOwners, stopOwners)
+    const log = Effect.runForkWith(yield* Effect.context<never>())
+    const member = new (client.hasSessions ? SessionOwner : LeaseOwner)({
+      ...{ server: client, sql: statementsOf(schema, newest), schema, lease },
+      listener: { changed: notifyOwners, lost: stopOwners, log }
+    })
+    client.whenReplaced = Effect.sync(() => void (member.isWanted || log(Effect.logInfo(replaced))))
     /** Reads the present format of the tables. A process that `works` on runs upgrades them to the format of this release. */
     const upgraded = (works: boolean) =>
       Effect.gen(function* () {
@@ -99,7 +105,7 @@ const make = (
         format = yield* prepare(client, schema, works)
         sql = statementsOf(schema, format)
       })
-    const membership = yield* RcRef.make({ acquire: Effect.andThen(upgraded(true), member.join) })
+    const membership = yield* RcRef.make({ acquire: Effect.andThen(upgraded(true), () => member.join) })
 
     /** Operations that change the runs of this process execute one at a time, so that `held` has the same runs as the server. */
     const oneAtATime = Semaphore.makeUnsafe(1).withPermits(1)
@@ -122,24 +128,30 @@ const make = (
       })
 
     /** Starts runs for a process with or without runs of its own. */
-    const start = (runs: ReadonlyArray<NewRun>, { held, n }: Pick<PostgresOwner, "held" | "n">) =>
+    const start = (
+      runs: ReadonlyArray<NewRun>,
+      stay: Stay | undefined
+    ): Effect.Effect<ReadonlyArray<Created>, JournalUnavailable> =>
       Effect.gen(function* () {
-        const given = runs.map((run) => fromNewRun(run, held !== undefined && run.wakeAt === undefined))
+        const given = runs.map((run) => fromNewRun(run, stay !== undefined && run.wakeAt === undefined))
         let isRepeated = false
         const repeated = () => {
           isRepeated = true
           doubt()
         }
-        const rows = yield* gives(askOnce<CreatedRow>(client, repeated, sql.create, n ?? noProcess, numbered(given)))
+        const creating = (receipt: string | null) =>
+          askOnce<CreatedRow>(client, repeated, sql.create, stay?.n ?? noProcess, numbered(given), receipt)
+        const rows = yield* gives(stay ? member.write(stay, creating, () => Effect.undefined) : creating(null))
+        if (rows === undefined) return yield* start(runs, undefined)
         if (rows.length === 0) return yield* Effect.die(isBeingStarted)
         const created = isRepeated ? yield* findOwn(runs, toCreated(rows)) : toCreated(rows)
         // This process may have been declared dead meanwhile.
-        const isPresent = held === member.held
-        for (const { isHeld, key } of created) if (isHeld) held?.add(key)
+        const isPresent = stay === member.stay
+        for (const { isHeld, key } of created) if (isHeld) stay?.held.add(key)
         return isPresent ? created : created.map((one) => ({ ...one, isHeld: false }))
       })
     const creations = new Batches<NewRun, Created>(
-      (runs) => oneAtATime(Effect.suspend(() => start(runs, member))),
+      (runs) => oneAtATime(Effect.suspend(() => start(runs, member.stay))),
       ({ id, workflow }) => JSON.stringify([workflow, id])
     )
     /** Creations that wait for the end of a transaction execute two at a time, so that other operations have connections. */
@@ -150,7 +162,7 @@ const make = (
     ): Effect.Effect<Created, JournalUnavailable> =>
       Effect.catchDefect(starting, (defect) => {
         if (defect !== isBeingStarted) return Effect.die(defect)
-        const alone = Effect.map(start([run], { held: undefined, n: null }), ([created]) => created!)
+        const alone = Effect.map(start([run], undefined), ([created]) => created!)
         return create(run, twoAtATime(alone))
       })
 
@@ -173,18 +185,24 @@ const make = (
     const changes = new Batches<Writing, Committed>(
       (batch) =>
         Effect.gen(function* (): Effect.fn.Return<ReadonlyArray<Committed>, JournalUnavailable> {
-          const { held, n } = member
-          const present = batch.filter((writing) => writing.held === held && held?.has(writing.change.run))
-          if (present.length === 0) return batch.map(() => "Lost")
+          const { stay } = member
+          const present = batch.filter((writing) => writing.stay === stay && stay?.held.has(writing.change.run))
+          if (stay === undefined || present.length === 0) return batch.map(() => "Lost")
           const given = present.map(({ change, mark }) => fromChange(change, mark))
           const write = present.some(({ change }) => isLeftDue(change)) ? sql.revise : sql.write
-          const written = toCommitted(yield* ask<WrittenRow>(client, write, n, numbered(given)))
+          const writing = (receipt: string) => ask<WrittenRow>(client, write, stay.n, numbered(given), receipt)
+          const written = toCommitted(yield* member.write(stay, writing, () => Effect.succeed([])))
           const committed = new Map(present.map((writing, i) => [writing, written.get(i)]))
           return batch.map((writing) => {
             const { change } = writing
             const what = committed.get(writing) ?? "Lost"
             if (what !== "Lost" && what !== "Told" && change.standing !== undefined && !isWorkedOn(change.standing))
-              held?.delete(change.run)
+              stay.held.delete(change.run)
+            // The execution stops. If the server still has the run as one of this process, nobody else would continue it.
+            if (what === "Lost" && committed.has(writing) && (change.next ?? change.standing) !== undefined) {
+              stay.abandoned.add(change.run)
+              doubt()
+            } else if (what !== "Lost") stay.abandoned.delete(change.run)
             return what
           })
         }).pipe(oneAtATime),
@@ -221,35 +239,7 @@ const make = (
         )
       })
 
-    const ends = new EndWaiters()
-    /** Opened when this journal closes. This ends a query for ended runs whose answer the network may have lost. */
-    const closing = Latch.makeUnsafe()
-    yield* Effect.addFinalizer(() => closing.open)
-    const endChecks = new Batches<number, boolean>(
-      (runs) =>
-        Effect.raceFirst(
-          Effect.as(
-            closing.await,
-            runs.map(() => false)
-          ),
-          Effect.map(ask<{ n: number }>(client, sql.awaitRuns, runs), (rows) => {
-            const open = new Set(rows.map(({ n }) => n))
-            return runs.map((run) => !open.has(run))
-          })
-        ),
-      Function.constUndefined
-    )
-    const lookForEnds = Effect.suspend(() =>
-      Effect.forEach(ends.runs, (run) => Effect.map(endChecks.add(run), (hasEnded) => hasEnded && ends.notify(run)), {
-        concurrency: "unbounded",
-        discard: true
-      })
-    )
-    /** This process receives notifications of ended runs as long as one of its callers waits for the end of a run. */
-    const listening = yield* RcRef.make({
-      acquire: hearEnds(client, schema, ends, lookForEnds),
-      idleTimeToLive: "10 seconds"
-    })
+    const awaitEnd = yield* endsOfRuns(client, schema, () => sql)
 
     const journal: Journal = makeJournal({
       ...reading(client, schema, () => sql),
@@ -260,7 +250,7 @@ const make = (
         return Effect.gen(function* () {
           checkTexts("a run", texts)
           const given = numbered([fromNewRun(run, false)])
-          const created = yield* askWithin<CreatedRow>(program, sql.create, null, given)
+          const created = yield* askWithin<CreatedRow>(client, sql.create, null, given, null)
           if (created !== undefined) return toCreated(created)[0]!
           if (run.latest === true) yield* upgraded(false)
           return yield* run.latest === true && format >= 4 ? startLatest(run) : create(run)
@@ -268,20 +258,29 @@ const make = (
       },
 
       commit: (change) => {
-        const { held, n } = member
-        const writing = { change, held, mark: isAddition(change) ? undefined : newMark() }
+        const { n, stay } = member
+        const writing = { change, stay, mark: isAddition(change) ? undefined : newMark() }
         return announcing(client, sql, schema, n, change, changes.add(writing, sizeOfChange(change)))
       },
 
       take: (served, now, limit) =>
         Effect.gen(function* () {
-          const { held, n } = member
-          if (held === undefined) return []
+          const { stay } = member
+          if (stay === undefined) return []
+          const { held, n } = stay
+          member.serve(served)
           if (isUnsure) {
-            yield* ask(client, sql.release, n, [...held])
+            for (const key of stay.abandoned) held.delete(key)
+            stay.abandoned.clear()
+            yield* member.write(
+              stay,
+              (receipt) => ask(client, sql.release, n, [...held], receipt),
+              () => Effect.void
+            )
             isUnsure = false
           }
-          const taken = yield* gives(
+          const hasOwnTime = ownTime.has(yield* Clock.Clock)
+          const taking = (receipt: string) =>
             ask<{ n: number; priority: number; wake_at: number }>(
               client,
               sql.take,
@@ -289,22 +288,28 @@ const make = (
               ...pairs(served),
               now,
               limit,
-              ownTime.has(yield* Clock.Clock)
+              hasOwnTime,
+              receipt
             )
-          )
+          const taken = yield* gives(member.write(stay, taking, () => Effect.succeed([])))
           const keys = taken
             .toSorted((one, other) => one.priority - other.priority || one.wake_at - other.wake_at || one.n - other.n)
             .map(({ n }) => n)
           const runs = yield* gives(Effect.flatMap(load(keys, true), inPresentQueues))
           for (const key of keys) held.add(key)
-          return held === member.held ? runs : []
+          return stay === member.stay ? runs : []
         }).pipe(oneAtATime, Effect.uninterruptible),
 
       putOff: (keys, until) =>
         Effect.gen(function* () {
-          const { held, n } = member
-          yield* ask(client, sql.putOff, n, keys, until)
-          for (const key of keys) held?.delete(key)
+          const { stay } = member
+          if (stay === undefined) return
+          yield* member.write(
+            stay,
+            (receipt) => ask(client, sql.putOff, stay.n, keys, until, receipt),
+            () => Effect.void
+          )
+          for (const key of keys) stay.held.delete(key)
         }).pipe(oneAtATime, Effect.uninterruptible),
 
       bringForward: (key, at) => Effect.asVoid(ask(client, sql.bringForward, key, at)),
@@ -336,7 +341,7 @@ const make = (
           checkTexts("a signal", texts)
           if (!canBeKept(id)) return { _tag: "NotFound" }
           const sending = Effect.gen(function* () {
-            const within = yield* askWithin<SentRow>(program, send, null, ...given)
+            const within = yield* askWithin<SentRow>(client, send, null, ...given)
             // This process receives notifications of the messages that others send. If it does not know the number of its own message, it
             // has to ask for it.
             const [sent] = within ?? (yield* askOnce<SentRow>(client, notifyOwners, send, member.n, ...given))
@@ -363,11 +368,12 @@ const make = (
       // A transaction gets the number of a message before it ends, so a later message may have a lower number. Messages are found by their
       // runs, and this backend has no `lastMessage`.
       messagesSince: (n) =>
-        Effect.suspend(() =>
-          member.n === null
-            ? Effect.succeed([])
-            : ask<Message>(client, sql.messagesSince, member.n, n, [...member.late])
-        ),
+        Effect.gen(function* () {
+          if (member.n === null) return []
+          const messages = yield* ask<Message>(client, sql.messagesSince, member.n, n, [...member.late])
+          for (const { n } of messages) member.late.delete(n)
+          return messages
+        }),
 
       hasWorkers: Effect.suspend(() =>
         member.n === null
@@ -375,13 +381,14 @@ const make = (
           : Effect.succeed(true)
       ),
 
-      awaitEnd: (run) => Effect.scoped(Effect.andThen(RcRef.get(listening), ends.wait(run, endChecks.add(run)))),
+      awaitEnd,
 
       revise: (change, expected) => {
         const given = numbered([{ ...fromChange(change, newMark()), expected }])
         return Effect.gen(function* () {
-          const within = yield* askWithin<WrittenRow>(program, sql.revise, null, given)
-          const written = within ?? (yield* askOnce<WrittenRow>(client, notifyOwners, sql.revise, member.n, given))
+          const within = yield* askWithin<WrittenRow>(client, sql.revise, null, given, null)
+          const written =
+            within ?? (yield* askOnce<WrittenRow>(client, notifyOwners, sql.revise, member.n, given, null))
           return toCommitted(written).size > 0
         })
       },
@@ -413,7 +420,8 @@ const make = (
           yield* Effect.addFinalizer(() => Effect.sync(() => owners.delete(owner)))
         })
     })
-    return codec === undefined ? journal : encoded(journal, codec)
+    const storing = forEncoding(journal, client.encoding)
+    return codec === undefined ? storing : encoded(storing, codec)
   })
 
 /** Defect of a batch that starts a run whose id belongs to a run in another open transaction. */
@@ -423,31 +431,6 @@ const isBeingStarted = Symbol("isBeingStarted")
  * Number that belongs to no process. A start with `null` waits for open transactions of the program, and a start with this number does not.
  */
 const noProcess = 0
-
-/** Time between two checks for ended runs without a notification. */
-const lookEvery = "30 seconds"
-
-/** Receives the notifications of ended runs until the scope closes. */
-const hearEnds = (
-  client: Pool,
-  schema: string,
-  ends: EndWaiters,
-  look: Effect.Effect<void, JournalUnavailable>
-): Effect.Effect<void, JournalUnavailable, Scope.Scope> =>
-  keepSession((begun) =>
-    Effect.gen(function* () {
-      const session = yield* Session.open(client)
-      const notifications = yield* session.listen(schema)
-      yield* begun
-      const hear = Effect.map(Queue.take(notifications), ({ payload }) => {
-        const [what, run] = payload.split(" ")
-        if (what === "ended") ends.notify(Number(run))
-      })
-      // This process got no notifications of the runs that have ended since the last session.
-      const looking = Effect.repeat(Effect.ignore(look), Schedule.spaced(lookEvery))
-      yield* Effect.raceFirst(Effect.forever(hear), looking)
-    }).pipe(Effect.scoped)
-  )
 
 /** Whether a run is due as soon as the change is written. Its process is about to stop, and another one has to take the run. */
 const isLeftDue = ({ standing }: Change): boolean => standing?.wakeAt !== undefined && standing.wakeAt <= standing.since
@@ -490,9 +473,13 @@ const pairs = (served: Served): readonly [ReadonlyArray<string>, ReadonlyArray<n
 export const layer = ({
   codec,
   lease = "10 seconds",
-  schema = "sluice"
+  schema = "sluice",
+  sessions
 }: PostgresOptions = {}): Layer.Layer<Journal, JournalUnavailable, PgClient> => {
   const problems = [...schemaProblems(schema), ...periodProblems("lease", lease), ...codecProblems(codec)]
   if (problems.length > 0) throw new InvalidOptions({ of: "PostgresJournal.layer", problems })
-  return Layer.effect(Journal, make(schema, Duration.toMillis(Duration.fromInputUnsafe(lease)), codec))
+  return Layer.effect(
+    Journal,
+    make({ schema, lease: Duration.toMillis(Duration.fromInputUnsafe(lease)), sessions }, codec)
+  )
 }

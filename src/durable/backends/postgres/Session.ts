@@ -1,9 +1,11 @@
 /** Connections beside those of the pool. They hold locks or receive notifications, and each of their statements has a time limit. */
+
 import * as PgConnection from "@effect/sql-pg/PgConnection"
 import { Clock, Deferred, Effect, Exit, Fiber, type Queue, Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import { answered, despiteLimits, failure, longestAnswer, type Pool, pause, withoutLimits } from "./connection.ts"
+import { answered, failure, longestAnswer, pause } from "./connection.ts"
+import type { Server } from "./Server.ts"
 
 export class Session {
   private readonly connection: PgConnection.PgConnection
@@ -14,8 +16,17 @@ export class Session {
     this.connection = connection
   }
 
-  /** Opens a session until the scope closes. The time limits of the role do not apply to it. */
-  static open(client: Pool): Effect.Effect<Session, SqlError, Scope.Scope> {
+  /** Uses a session with the settings of the journal. Fails as soon as the address leads to another server. */
+  static use(server: Server, use: (session: Session) => Effect.Effect<void, SqlError>): Effect.Effect<void, SqlError> {
+    return Effect.suspend(() => {
+      const { connections } = server
+      return Effect.scoped(
+        Effect.flatMap(Session.open(server), (session) => connections.whileUsed(Effect.suspend(() => use(session))))
+      )
+    })
+  }
+
+  private static open(server: Server): Effect.Effect<Session, SqlError, Scope.Scope> {
     return Effect.gen(function* () {
       let session: Session | undefined
       const scope = yield* Effect.acquireRelease(Scope.make(), (scope, exit) => {
@@ -23,9 +34,10 @@ export class Session {
         // The client takes 5 seconds to give up a statement without an answer. The next session must start before the lease ends.
         return Exit.hasFails(exit) ? Effect.forkDetach(close, { startImmediately: true }) : close
       })
-      const { pin } = yield* Scope.provide(PgConnection.make(client.config), scope)
-      session = new Session(yield* endingWithConnection(pin))
-      yield* despiteLimits(session.query(withoutLimits("session"), [], { prepare: false }))
+      const { pin } = yield* Scope.provide(PgConnection.make(server.program.config), scope)
+      const pinned = yield* endingWithConnection(pin)
+      session = new Session(pinned)
+      yield* session.execute(server.greet(pinned), longestAnswer)
       return session
     })
   }

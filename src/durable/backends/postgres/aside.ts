@@ -3,11 +3,11 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Change, Committed, Journal, Part } from "../../journal/Journal.ts"
 import { keysOf } from "../../journal/setAside.ts"
-import { ask, type Pool } from "./connection.ts"
+import { ask, type Executor } from "./connection.ts"
 import { type PartRow, toPart } from "./rows.ts"
 import type { Statements } from "./statements.ts"
 
-export const aside = (client: Pool, sql: () => Statements): NonNullable<Journal["aside"]> => ({
+export const aside = (client: Executor, sql: () => Statements): NonNullable<Journal["aside"]> => ({
   parts: (run) => Effect.map(ask<PartRow<Part>>(client, sql().aside, run), (rows) => rows.map(toPart)),
 
   giveBack: (run, signals) => {
@@ -21,7 +21,7 @@ export const aside = (client: Pool, sql: () => Statements): NonNullable<Journal[
 
 /** Notifies the other processes after the write of a change that sets a signal aside. They may have the code to read it. */
 export const announcing = (
-  client: Pool,
+  client: Executor,
   sql: Statements,
   schema: string,
   writer: number | null,

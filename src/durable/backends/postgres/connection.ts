@@ -1,19 +1,42 @@
 /**
- * Pool of connections to a PostgreSQL server, statements on it, and the meaning of their errors.
+ * Statements for a PostgreSQL server, and the meaning of their errors.
  */
 import type { PgClient } from "@effect/sql-pg/PgClient"
-import type { PgConnection } from "@effect/sql-pg/PgConnection"
-import * as PgPool from "@effect/sql-pg/PgPool"
-import { Clock, Effect, Option, type Scope } from "effect"
+import { Clock, Effect, Option, Predicate, type Scope } from "effect"
 import type { Connection } from "effect/sql/SqlConnection"
 import { ConnectionError, SqlError } from "effect/sql/SqlError"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { newerTables } from "../../journal/oldestWriter.ts"
 
-/** Source of connections: the pool of a journal, or the client of the program. */
-export interface Pool extends Pick<PgClient, "config"> {
+/** Source of connections for several statements: the pool of a journal, or the client of the program. */
+export interface Pool {
   readonly reserve: Effect.Effect<Pick<Connection, "execute">, SqlError, Scope.Scope>
 }
+
+/** Executes single statements, each in its own transaction. `sent` is called as soon as the statement may reach the server. */
+export interface Executor {
+  execute(
+    sql: string,
+    parameters: ReadonlyArray<unknown>,
+    options?: { readonly longest?: number; readonly sent?: () => void }
+  ): Effect.Effect<ReadonlyArray<object>, SqlError>
+}
+
+/** Error code and reason for a process that has made writes which the server does not have. */
+export const wentBack = { code: "P0S01", reason: "The server has lost writes of this process" }
+
+/** Returns the error code of the server; an empty text if the error has none. */
+export const codeOf = ({ reason: { cause } }: SqlError): string =>
+  Predicate.hasProperty(cause, "code") ? String(cause.code) : ""
+
+export const isBehind = (error: SqlError): boolean => codeOf(error) === wentBack.code
+
+/** Error code for a write to a server that only reads. */
+export const readOnly = "25006"
+
+/** Returns the error for a connection that cannot be used any more. */
+export const connectionLost = (message: string): SqlError =>
+  new SqlError({ reason: new ConnectionError({ cause: new Error(message), message }) })
 
 /** Error codes for mistakes in a statement: in its data (22), by constraints (23), or too long for an index (54). */
 const mistakes = /^(22|23|54)/
@@ -34,13 +57,19 @@ export const failure = (error: unknown): Effect.Effect<never, JournalUnavailable
   if (error instanceof JournalUnavailable) return Effect.fail(error)
   if (!(error instanceof SqlError)) return Effect.die(error)
   const { cause } = error.reason
-  if (!(cause instanceof Error)) return Effect.fail(new JournalUnavailable({ reason: error.message }))
-  const code = "code" in cause ? String(cause.code) : ""
-  const formats = refusedFormats.exec(cause.message)
+  if (!Predicate.hasProperty(cause, "message")) return Effect.fail(new JournalUnavailable({ reason: error.message }))
+  const [code, message] = [codeOf(error), String(cause.message)]
+  const formats = refusedFormats.exec(message)
   if (formats !== null) return Effect.fail(newerTables(Number(formats[1]), Number(formats[2])))
   if (mistakes.test(code)) return Effect.die(cause)
-  const remedy = ". If a newer release of Sluice has upgraded the tables, upgrade Sluice in this process, too"
-  return Effect.fail(new JournalUnavailable({ reason: cause.message + (changes.test(code) ? remedy : "") }))
+  return Effect.fail(new JournalUnavailable({ reason: message + remedyOf(code) }))
+}
+
+const remedyOf = (code: string): string => {
+  if (code === readOnly) return ". The address has to lead to a primary server that accepts writes"
+  return changes.test(code)
+    ? ". If a newer release of Sluice has upgraded the tables, upgrade Sluice in this process, too"
+    : ""
 }
 
 /** Whether the role lacks a right. */
@@ -52,17 +81,7 @@ export const isLocked = (error: unknown): boolean =>
   error instanceof SqlError && error.reason._tag === "LockTimeoutError"
 
 /** Whether a defect says that a text is too long for the server. */
-export const isTooLong = (defect: unknown): boolean =>
-  defect instanceof Error && "code" in defect && defect.code === "54000"
-
-/**
- * Removes the time limits that a role or a database may set for a session, or for its present transaction. The journal waits longer than
- * most programs for locks and notifications. This is a statement, as a pooler may refuse such settings at the start of a connection.
- */
-export const withoutLimits = (scope: "session" | "transaction"): string =>
-  `select set_config(name, '0', ${scope === "transaction"}) from unnest(array[
-    'statement_timeout', 'lock_timeout', 'transaction_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout'
-  ]) as name where current_setting(name, true) <> '0'`
+export const isTooLong = (defect: unknown): boolean => Predicate.hasProperty(defect, "code") && defect.code === "54000"
 
 /** Repeats the removal of the time limits while these limits end it. On a busy server, they can end the shortest statement. */
 export const despiteLimits = <A>(removal: Effect.Effect<A, SqlError>): Effect.Effect<A, SqlError> =>
@@ -70,41 +89,6 @@ export const despiteLimits = <A>(removal: Effect.Effect<A, SqlError>): Effect.Ef
     while: (error) => error.reason._tag === "StatementTimeoutError" || isLocked(error),
     times: 100
   })
-
-/** Largest number of connections in the pool of a journal. */
-const mostConnections = 4
-
-/**
- * Makes a pool for the journal alone, without the time limits of the role. All connections of the program may belong to transactions that
- * wait for the journal. If the server accepts no further connections, the journal uses those of the program, and keeps their settings.
- */
-export const ownPool = (program: PgClient): Effect.Effect<Pool, JournalUnavailable, Scope.Scope> =>
-  PgPool.make({ ...program.config, minConnections: 0, maxConnections: mostConnections }).pipe(
-    Effect.map((pool): Pool => ({ config: program.config, reserve: Effect.flatMap(pool.get, reserveUnlimited) })),
-    Effect.tap(({ reserve }) => Effect.scoped(reserve)),
-    Effect.catch(({ message }) =>
-      Effect.scoped(program.reserve).pipe(Effect.andThen(Effect.logWarning(noOwnPool(message))), Effect.as(program))
-    ),
-    Effect.catch(failure)
-  )
-
-/** Connections of pools whose time limits are removed. */
-const unlimited = new WeakSet<PgConnection>()
-
-/** Reserves a connection until the scope closes. Removes its time limits before its first use. */
-const reserveUnlimited = (connection: PgConnection): Pool["reserve"] =>
-  Effect.gen(function* () {
-    const pinned = yield* connection.pin
-    if (!unlimited.has(connection)) {
-      const removal = answered(pinned.query(withoutLimits("session"), [], false), longestStatement)
-      yield* Effect.provideService(despiteLimits(removal), Clock.Clock, Clock.Clock.defaultValue())
-      unlimited.add(connection)
-    }
-    return { execute: (sql, parameters) => Effect.map(pinned.query(sql, parameters), ({ rows }) => rows) }
-  })
-
-const noOwnPool = (reason: string): string =>
-  `The journal could not open its own connections (${reason}). It shares those of the \`PgClient\`, and runs wait while your transactions use all of them: allow more connections in PostgreSQL`
 
 /** Longest time for which a process waits for the answer to a short query, in milliseconds. */
 export const longestAnswer = 5000
@@ -116,10 +100,7 @@ export const longestStatement = 30_000
 export const answered = <A>(query: Effect.Effect<A, SqlError>, longest: number): Effect.Effect<A, SqlError> =>
   Effect.timeoutOrElse(query, {
     duration: longest,
-    orElse: () => {
-      const cause = new Error(`The server did not answer within ${longest} ms`)
-      return Effect.fail(new SqlError({ reason: new ConnectionError({ cause, message: cause.message }) }))
-    }
+    orElse: () => Effect.fail(connectionLost(`The server did not answer within ${longest} ms`))
   })
 
 /** Delay before a process tries again to reach the server, in milliseconds. */
@@ -130,13 +111,11 @@ export const pause = 100
  * returns. `Row` describes the columns, and the statement has to return them.
  */
 export const ask = <Row>(
-  client: Pool,
+  client: Executor,
   sql: string,
   ...parameters: ReadonlyArray<unknown>
 ): Effect.Effect<ReadonlyArray<Row>, JournalUnavailable> =>
-  Effect.flatMap(client.reserve, (connection) =>
-    answered(connection.execute(sql, parameters, undefined), longestStatement)
-  ).pipe(Effect.scoped, Effect.provideService(Clock.Clock, Clock.Clock.defaultValue()), Effect.catch(failure))
+  Effect.catch(client.execute(sql, parameters) as Effect.Effect<ReadonlyArray<Row>, SqlError>, failure)
 
 /** Longest time for which a statement is repeated whose answer was lost, in milliseconds. */
 const longestRepeat = 10_000
@@ -144,16 +123,16 @@ const longestRepeat = 10_000
 /** Error codes of the server itself. Errors of a connection have other codes. */
 const stateOfServer = /^([0-9]|F0|HV|P0|XX)[0-9A-Z]+$/
 
-/** Whether a connection failed before the server could answer. */
-export const isUnanswered = ({ reason: { cause } }: SqlError): boolean =>
-  !(cause instanceof Error && "code" in cause && stateOfServer.test(String(cause.code)))
+/** Whether a connection failed before the server could answer. A pooler reports that by a code of the class 08. */
+export const isUnanswered = (error: SqlError): boolean =>
+  !stateOfServer.test(codeOf(error)) || codeOf(error).startsWith("08")
 
 /**
  * Executes a statement that has no further effect when it is repeated, and repeats it if its answer was lost. `repeated` is called when a
  * repeated statement has succeeded. A statement that could not be sent fails at once.
  */
 export const askOnce = <Row>(
-  client: Pool,
+  client: Executor,
   repeated: () => void,
   sql: string,
   ...parameters: ReadonlyArray<unknown>
@@ -161,11 +140,12 @@ export const askOnce = <Row>(
   let lostAt: number | undefined
   const attempt: Effect.Effect<ReadonlyArray<Row>, SqlError> = Effect.suspend(() => {
     let isSent = false
-    const asked = Effect.flatMap(client.reserve, (connection) => {
+    const sent = () => {
       isSent = true
-      return answered(connection.execute(sql, parameters, undefined), longestStatement)
-    })
-    return Effect.catch(Effect.scoped(asked), (error) => {
+    }
+    // As for `ask`, the statement has to return the columns.
+    const asked = client.execute(sql, parameters, { sent }) as typeof attempt
+    return Effect.catch(asked, (error) => {
       if (isSent && isUnanswered(error)) lostAt ??= performance.now()
       if (lostAt === undefined || performance.now() - lostAt > longestRepeat) return Effect.fail(error)
       return Effect.delay(attempt, pause)
@@ -181,14 +161,20 @@ export const askOnce = <Row>(
   )
 }
 
-/** Executes a statement in the transaction of the caller. Returns `undefined` if the caller is in no transaction of this client. */
+/**
+ * Executes a statement in the transaction of the caller. Returns `undefined` if the caller is in no transaction of this client. It
+ * leaves no prepared statement in the session, which a pooler may give to another program.
+ */
 export const askWithin = <Row>(
-  client: PgClient,
+  { hasSessions, program }: { readonly program: PgClient; readonly hasSessions: boolean },
   sql: string,
   ...parameters: ReadonlyArray<unknown>
 ): Effect.Effect<ReadonlyArray<Row> | undefined, JournalUnavailable> =>
-  Effect.flatMap(Effect.serviceOption(client.transactionService), (transaction) =>
+  Effect.flatMap(Effect.serviceOption(program.transactionService), (transaction) =>
     Option.isNone(transaction)
       ? Effect.undefined
-      : Effect.catch(transaction.value[0].execute(sql, parameters, undefined), failure)
+      : Effect.catch(
+          transaction.value[0][hasSessions ? "execute" : "executeUnprepared"](sql, parameters, undefined),
+          failure
+        )
   )

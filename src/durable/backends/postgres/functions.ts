@@ -6,8 +6,11 @@
  * `sluice_todo`. A process that executes runs does this work as soon as the transaction is committed. No transaction of the program
  * therefore keeps a run locked for long.
  */
+
 import { priorities, runStatuses } from "../../../core/base/status.ts"
 import { lastInstant } from "../../journal/tagLimits.ts"
+import { wentBack } from "./connection.ts"
+import { identityOf } from "./Server.ts"
 
 /**
  * Settings of the functions that write. Planning a statement takes longer than executing it, so each session keeps one plan. The plan has
@@ -38,6 +41,61 @@ const cells = `create or replace function sluice_cells(of_run bigint, before int
         select value from sluice_cell where run = of_run and name = known.name and seq < before order by seq desc limit 1
       ) as cell
     $$`
+
+/**
+ * Lets the numbers of runs, messages and processes jump ahead if the server or its tables are others than before, or if a process has
+ * found that it `is_behind`. The server may have lost rows, whose numbers processes and partners still have. The length of a jump is random,
+ * as one backup may be restored twice. Jumps are short, because processes of earlier releases need numbers of 32 bits.
+ */
+const renumber = `create or replace function sluice_renumber(is_behind boolean) returns boolean language plpgsql security definer ${settings} as $$
+    declare
+      present bigint := hashtextextended(${identityOf("current_schema()")}, 0);
+      numbered record;
+    begin
+      if is_behind or present is distinct from pg_sequence_last_value('sluice_server') then
+        begin
+          perform pg_advisory_xact_lock(hashtextextended(concat_ws(' ', current_schema(), 'renumber'), 0));
+          if is_behind or present <> pg_sequence_last_value('sluice_server') then
+            for numbered in
+              select pg_get_serial_sequence(name, 'n') as numbers, jump
+              from (values ('sluice_run', 100000), ('sluice_message', 100000), ('sluice_process', 100)) as each (name, jump)
+            loop
+              perform setval(numbered.numbers, nextval(numbered.numbers) + (numbered.jump * (1 + random()))::bigint);
+            end loop;
+          end if;
+          perform setval('sluice_server', present);
+          -- This frees the lock, and keeps the sequences.
+          raise exception using errcode = 'P0S00';
+        exception when sqlstate 'P0S00' then
+        end;
+      end if;
+      return true;
+    end $$`
+
+/**
+ * Fails unless the server has all confirmed writes of a process, and stores the receipt of the next one: see `Membership`. The text has
+ * the token of the process, and the number of its last confirmed write. For a write, its number follows, and the first one whose receipt
+ * may be left. Each receipt is a new row, as the versions of one row would pile up beside a long transaction. A process that was declared dead
+ * owns no runs, and needs no check.
+ */
+const confirm = `create or replace function sluice_confirm(writer integer, receipt text) returns boolean language plpgsql security definer ${settings} as $$
+    declare
+      given text[] := string_to_array(receipt, ' ');
+      last bigint := given[2];
+    begin
+      perform from sluice_process where n = writer and receipt is not null for key share;
+      if not found then
+        return true;
+      end if;
+      if last >= 0 and not exists (select from sluice_receipt where process = writer and count >= last and token = given[1]) then
+        raise exception '${wentBack.reason}' using errcode = '${wentBack.code}';
+      end if;
+      if given[3] is not null then
+        insert into sluice_receipt values (writer, given[3]::bigint, given[1]) on conflict do nothing;
+        delete from sluice_receipt where process = writer and count >= given[4]::bigint and count < last;
+      end if;
+      return true;
+    end $$`
 
 /** Whether a message makes a run with this status due. */
 const wakes = `create or replace function sluice_wakes(status text, waits_for text[], kind text, name text) returns boolean
@@ -73,6 +131,7 @@ const send = `create or replace function sluice_send(
     declare
       present text;
     begin
+      perform sluice_renumber(false);
       if sender is null then
         -- This keeps the run from being deleted, and from nothing else.
         select n, status into run, present from sluice_run where workflow = of_workflow and id = run_id for key share;
@@ -232,7 +291,9 @@ const create = `create or replace function sluice_create(creator integer, runs j
       created bigint[];
       works boolean := creator is not null;
       format integer;
+      patience text := current_setting('lock_timeout');
     begin
+      perform sluice_renumber(false);
       select n into creator from sluice_process where n = creator for key share;
       select coalesce(max(knows), 2) into format from sluice_process;
       begin
@@ -257,6 +318,7 @@ const create = `create or replace function sluice_create(creator integer, runs j
         end if;
         raise;
       end;
+      perform set_config('lock_timeout', patience, true);
 
       insert into sluice_step (run, seq, place, payload, at, version)
         select n, 0, given.place, given.payload, started_at, run.version
@@ -472,6 +534,7 @@ const write = `create or replace function sluice_write(writer integer, given jso
         where change.status in ('done', 'undone', 'failed', 'cancelled')
         order by caller.n
       loop
+        perform sluice_renumber(false);
         perform from sluice_run
           where n = ended.n and status not in ('done', 'undone', 'failed', 'cancelled') for no key update skip locked;
         if found then
@@ -528,6 +591,8 @@ const takeOfFormat1 = `create or replace function sluice_take(taker integer, wor
 /** Statements that install all functions. `takeOfFormat1` follows `take`: the server checks a body in plain SQL when it creates it. */
 export const functions: ReadonlyArray<string> = [
   cells,
+  renumber,
+  confirm,
   wakes,
   deliver,
   send,

@@ -17,7 +17,7 @@ import {
   waysTo,
   workflowsQuery
 } from "../list.ts"
-import { ask, type Pool } from "./connection.ts"
+import { ask, type Executor } from "./connection.ts"
 import { constant } from "./names.ts"
 
 /** Query with its parameters. */
@@ -35,7 +35,7 @@ const tablesIn = (schema: string): Tables => ({
 
 /** Returns the keys of the runs that match a filter, the newest `limit` before the key `before`. */
 export const listKeys = (
-  client: Pool,
+  client: Executor,
   schema: string,
   filter: RunFilter,
   before = Number.MAX_SAFE_INTEGER,

@@ -13,7 +13,7 @@ import type {
   Visit
 } from "../../journal/Journal.ts"
 import { afterVisits } from "../../journal/replies.ts"
-import { ask, type Pool } from "./connection.ts"
+import { ask, type Executor } from "./connection.ts"
 import { countQuery, listKeys } from "./list.ts"
 import { canBeKept, identifier } from "./names.ts"
 import { type PartRow, type RunRow, toPart, toRun } from "./rows.ts"
@@ -38,7 +38,7 @@ type Reading = Pick<
 
 /** Returns the runs with these keys, in the order of the keys. */
 export const loadRuns = (
-  client: Pool,
+  client: Executor,
   sql: Statements,
   keys: ReadonlyArray<number>,
   withInbox = false
@@ -49,7 +49,7 @@ export const loadRuns = (
   })
 
 /** Returns the members that read. `sql` returns the statements for the present format, which an upgrade changes. */
-export const reading = (client: Pool, schema: string, sql: () => Statements): Reading => {
+export const reading = (client: Executor, schema: string, sql: () => Statements): Reading => {
   const tables = identifier(schema)
   return {
     find: (workflow, id) =>

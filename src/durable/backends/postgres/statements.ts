@@ -5,10 +5,16 @@
 
 import { priorities } from "../../../core/base/status.ts"
 import { elsewhere, firstSignals, maxBacklog, maxSignals } from "../../journal/Journal.ts"
+import { lastAsideName } from "../../journal/names.ts"
 import { firstReplySeq, repliesPerSeq } from "../../journal/replies.ts"
 import { firstAsideSeq } from "../../journal/setAside.ts"
 import { constant, identifier } from "./names.ts"
+import { identityOf } from "./Server.ts"
+import { onDisk } from "./settings.ts"
 import { mayWrite } from "./tables.ts"
+
+/** Number of heartbeats within a lease. */
+export const beats = 10
 
 /** Format of runs that this release supports. */
 const known = 2
@@ -36,9 +42,36 @@ const message = "n::float8 as n, run::float8 as run, kind, name, payload, at"
 /** Milliseconds since the epoch, by the clock of the server. */
 const serverTime = "extract(epoch from clock_timestamp())::float8 * 1000"
 
-/** Columns of a part and of a run that format 1 does not have. */
-const later = (format: number) =>
-  format === 1 ? { life: "null::text as life", origin: "null::text as origin" } : { life: "life", origin: "origin" }
+/**
+ * What earlier formats do not have: columns of a part and of a run, and the condition that checks the receipts of the process `$1`. Only
+ * processes that execute no runs use tables of an earlier format, and they pass no receipt.
+ */
+const later = (schema: string, format: number) => ({
+  ...(format === 1
+    ? { life: "null::text as life", origin: "null::text as origin" }
+    : { life: "life", origin: "origin" }),
+  confirmed: (receipt: string) =>
+    format < 6 ? `${receipt}::text is null` : `(select ${schema}.sluice_confirm($1, ${receipt}))`,
+  hasLeases: format >= 6
+})
+
+/** Whether the lease of a process has passed since the time in its row. After a restart of the server, each process has a whole lease. */
+const isOver = `(is_leased and server <> pg_postmaster_start_time()
+      and greatest(server, pg_postmaster_start_time()) + beats_every * interval '${beats} ms' < clock_timestamp())`
+
+/** Whether a process with sessions has lost its locks, and has no time in its row yet. */
+const isUnlocked = (schema: string) => `case when not is_leased or server = pg_postmaster_start_time() then
+      pg_try_advisory_xact_lock_shared(${lock(schema, "n")}) and pg_try_advisory_xact_lock_shared(${lock(schema, "-n")})
+    end`
+
+/** Returns the start of the statements that add this process. Its number is new even if the server has lost earlier ones. */
+const joining = (schema: string, channel: string, isLeased: boolean) => `with me as (
+      insert into ${schema}.sluice_process (beats, beats_every, server, knows, is_leased)
+        select 0, $1, ${isLeased ? "clock_timestamp()" : "pg_postmaster_start_time()"}, ${known}, ${isLeased}
+        where (select ${schema}.sluice_renumber(false)) and ${onDisk}
+        returning n
+    )
+    select n, ${identityOf(channel)} as server, ${schema}.sluice_confirm(n, concat($2::text, ' -1 0 0'))`
 
 /** Number of the visit that a part belongs to. */
 const visitOfPart = `case when seq < ${firstReplySeq} then seq else life::integer end`
@@ -75,13 +108,17 @@ const withIds = (
     ) as message`
 
 /** Returns the statements for the tables in a schema. Processes are notified of changes on a channel with the name of the schema. */
-const statementsIn = (schema: string, channel: string, { life, origin }: ReturnType<typeof later>) => ({
-  create: `select * from ${schema}.sluice_create($1, $2) where ${mayWrite(schema)}`,
+const statementsIn = (
+  schema: string,
+  channel: string,
+  { confirmed, hasLeases, life, origin }: ReturnType<typeof later>
+) => ({
+  create: `select * from ${schema}.sluice_create($1, $2) where ${mayWrite(schema)} and ${confirmed("$3")}`,
   startLatest: `select key, is_new, replaced from ${schema}.sluice_start_latest($1, $2) where ${mayWrite(schema)}`,
-  write: `select written, woken from ${schema}.sluice_write($1, $2) where ${mayWrite(schema)}`,
+  write: `select written, woken from ${schema}.sluice_write($1, $2) where ${mayWrite(schema)} and ${confirmed("$3")}`,
   // The processes are notified, as one of them may have to take the run now.
   revise: `select written, woken, (select pg_notify(${channel}, concat($1::integer)) where cardinality(written) > 0)
-    from ${schema}.sluice_write($1, $2) where ${mayWrite(schema)}`,
+    from ${schema}.sluice_write($1, $2) where ${mayWrite(schema)} and ${confirmed("$3")}`,
   // The function is called only if the inbox is not full. Processes of earlier releases do not know a full inbox, so the function itself
   // cannot return this result. If another signal has the same id, this one is stored with its name before the id.
   send: `select sent->>'tag' as tag, (sent->>'message')::float8 as n, (sent->>'run')::float8 as run from (
@@ -109,7 +146,7 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
   // The clocks of two machines differ. A wait for a time may therefore end late, but never early.
   take: `select run as n, level as priority, due as wake_at
     from ${schema}.sluice_take($1, $2, $3, case when $6 then $4::float8 else least($4, ${serverTime}) end, $5, ${known})
-    where ${mayWrite(schema)}`,
+    where ${mayWrite(schema)} and ${confirmed("$7")}`,
   nextDue: `select min(run.wake_at) as wake_at, ${serverTime} as server_time
     from unnest($1::text[], $2::integer[]) as served (workflow, version)
     cross join unnest(${levels}) as level (priority) cross join lateral (
@@ -134,11 +171,11 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
     ) as due`,
   release: `update ${schema}.sluice_run as run set owner = null, wake_at = since,
       place = (select place from ${schema}.sluice_step as visit where visit.run = run.n and visit.seq = run.seq)
-    where owner = $1 and n <> all ($2::bigint[]) and ${mayWrite(schema)}`,
+    where owner = $1 and n <> all ($2::bigint[]) and ${mayWrite(schema)} and ${confirmed("$3")}`,
 
   putOff: `update ${schema}.sluice_run as run set owner = null, wake_at = $3,
       place = (select place from ${schema}.sluice_step as visit where visit.run = run.n and visit.seq = run.seq)
-    where n = any ($2::bigint[]) and owner = $1 and ${mayWrite(schema)}`,
+    where n = any ($2::bigint[]) and owner = $1 and ${mayWrite(schema)} and ${confirmed("$4")}`,
   bringForward: `update ${schema}.sluice_run set wake_at = $2
     where n = $1 and owner is null and wake_at is not null and recoveries > 0 and ${mayWrite(schema)}`,
 
@@ -228,7 +265,12 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
       where run.owner is null and ${schema}.sluice_wakes(run.status, run.waits_for, back.kind, back.name)
     )) from locked where run.n = locked.n`,
   // Other processes treat this as the news of a blocked run: they check whether their code can do better.
-  announceAside: "select pg_notify($1, concat_ws(' ', 'blocked', $2::bigint, $3::integer))",
+  // Processes without sessions read the last announcements in a note.
+  announceAside: `with noted as (
+      insert into ${schema}.sluice_note as note (name, text) values (${constant(lastAsideName)}, concat($2::bigint, ' ', random()))
+      on conflict (name) do update set text = array_to_string((excluded.text || string_to_array(note.text, ','))[:50], ',')
+    )
+    select pg_notify($1, concat_ws(' ', 'blocked', $2::bigint, $3::integer))`,
   messagesSince: `select message.n::float8 as n, run::float8 as run, kind, name, payload, at
     from ${schema}.sluice_run as run join ${schema}.sluice_message as message on message.run = run.n
     where run.owner = $1 and not taken and (message.n > $2 or message.n = any ($3::bigint[])) order by message.n`,
@@ -289,25 +331,24 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
   replaceNote: `insert into ${schema}.sluice_note as note (name, text) select $1, $2 where ${mayWrite(schema)}
     on conflict (name) do update set text = excluded.text where note.text = $3 returning 1`,
 
-  join: `with me as (
-      insert into ${schema}.sluice_process (beats, beats_every, server, knows)
-        values (0, $1, pg_postmaster_start_time(), ${known}) returning n
-    )
-    select n, pg_advisory_lock(${lock(schema, "n")}) from me`,
+  join: `${joining(schema, channel, false)}, pg_advisory_lock(${lock(schema, "n")}) from me`,
   appear: `select pg_notify(${channel}, $1::integer::text)`,
   rejoin: `with me as (
-      update ${schema}.sluice_process set beats = beats + 1, server = pg_postmaster_start_time() where n = $1 returning n
+      update ${schema}.sluice_process set beats = beats + 1, server = pg_postmaster_start_time(), is_leased = false
+      where n = $1 and ${confirmed("$2")} returning n
     )
     select pg_try_advisory_lock(${lock(schema, "n")}) as is_held from me`,
-  beat: `update ${schema}.sluice_process set beats = beats + 1 where n = $1`,
+  beat: `with me as (update ${schema}.sluice_process set beats = beats + 1 where n = $1 and ${confirmed("$2")} returning n)
+    select exists (select from me) as is_member, ${identityOf(channel)} as server, pg_backend_pid() as pid`,
   // A process of the previous release has only one lock.
   peer: `with peer as materialized (
-      select n, beats, beats_every, server = pg_postmaster_start_time() as is_known
+      select n, beats, beats_every, server = pg_postmaster_start_time() as is_known, ${isOver} as is_over
       from ${schema}.sluice_process
       where n <> $1 order by n < $1 desc, n desc limit 1
     )
     select *, not pg_try_advisory_xact_lock_shared(${lock(schema, "-n")}) as has_two from peer`,
-  hasWorkers: `select exists (select from ${schema}.sluice_process join ${held(schema)} on abs(objid::integer) = n) as found`,
+  hasWorkers: `select exists (select from ${schema}.sluice_process join ${held(schema)} on abs(objid::integer) = n)
+    ${hasLeases ? `or exists (select from ${schema}.sluice_process where is_leased and not ${isOver})` : ""} as found`,
 
   // Without this setting, a session that waits for a lock does not notice that its process has died.
   noticeEnd: `select set_config(name, '20', false) from pg_settings where name = 'client_connection_check_interval'`,
@@ -324,7 +365,42 @@ const statementsIn = (schema: string, channel: string, { life, origin }: ReturnT
   locks: `select not pg_try_advisory_xact_lock_shared(${lock(schema, "$1")}) as listens,
     not pg_try_advisory_xact_lock_shared(${lock(schema, "-$1::integer")}) as watches`,
   look: `select ${schema}.sluice_look() as is_left where ${mayWrite(schema)}`,
-  leave: `select ${schema}.sluice_leave($1)`
+  leave: `select ${schema}.sluice_leave($1)`,
+  // Tables that were restored row by row have the identity that they had before.
+  leaveOutdated: `select ${schema}.sluice_renumber(true), ${schema}.sluice_leave($1)`,
+
+  lease: `${joining(schema, channel, true)} from me`,
+  renew: `with me as (
+      update ${schema}.sluice_process set beats = beats + 1, server = clock_timestamp() where n = $1 and ${confirmed("$2")} returning n
+    )
+    select exists (select from me) as is_member, ${identityOf(channel)} as server,
+      (select coalesce(json_agg(other), '[]') from (
+        select n, beats, beats_every from ${schema}.sluice_process where server = pg_postmaster_start_time()
+      ) as other) as others,
+      array(
+        select concat(n, ' ', since) from ${schema}.sluice_run
+        where status = 'blocked' and workflow = any ($3::text[]) and since > extract(epoch from now())::float8 * 1000 - $4
+      ) || (select string_to_array(text, ',') from ${schema}.sluice_note where name = ${constant(lastAsideName)}) as news`,
+  bury: `with unlocked as (
+      update ${schema}.sluice_process set is_leased = true, server = clock_timestamp() where ${isUnlocked(schema)}
+    ),
+    dead as materialized (select n from ${schema}.sluice_process where n <> $1 and ${isOver} for update skip locked)
+    select ${schema}.sluice_leave(n) from dead`,
+  poll: `select exists (select from ${schema}.sluice_todo) as has_todo,
+    exists (select from ${schema}.sluice_process where n <> $1 and (${isOver} or ${isUnlocked(schema)})) as has_dead,
+    exists (
+      select from unnest($2::text[], $3::integer[]) as served (workflow, version)
+      cross join unnest(${levels}) as level (priority) cross join lateral (
+        select from ${schema}.sluice_run
+        where workflow = served.workflow and version = served.version and priority = level.priority
+          and wake_at <= extract(epoch from now())::float8 * 1000
+        order by wake_at limit 1
+      ) as run
+    ) as is_due,
+    array(
+      select message.n::float8 from ${schema}.sluice_run as run join ${schema}.sluice_message as message on message.run = run.n
+      where run.owner = $1 and not taken
+    ) as messages`
 })
 
 /**
@@ -342,6 +418,6 @@ const withSender = (schema: string, statements: ReturnType<typeof statementsIn>)
 })
 
 export const statementsOf = (schema: string, format: number) =>
-  withSender(identifier(schema), statementsIn(identifier(schema), constant(schema), later(format)))
+  withSender(identifier(schema), statementsIn(identifier(schema), constant(schema), later(identifier(schema), format)))
 
 export type Statements = ReturnType<typeof statementsOf>

@@ -7,13 +7,15 @@
  * The `owner` of a run is the process that executes it. Only the row of a run without an owner has the place of the run. Otherwise, each
  * transition would have to change the indexes, and the present visit has the place, too.
  */
+
 import { Clock, Effect, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { oldestWriter, oldestWriterName, refusalOf } from "../../journal/oldestWriter.ts"
-import { despiteLimits, failure, isForbidden, isLocked, type Pool, refused, withoutLimits } from "./connection.ts"
+import { despiteLimits, failure, isForbidden, isLocked, type Pool, refused } from "./connection.ts"
 import { functions } from "./functions.ts"
 import { constant, identifier } from "./names.ts"
+import { onDisk, setAll } from "./settings.ts"
 import { upgrades } from "./upgrades.ts"
 
 /** Format of the tables in this release. */
@@ -54,7 +56,7 @@ export const prepare = (client: Pool, schema: string, works: boolean): Effect.Ef
     const query = yield* reserve(client)
     const rollback = Effect.ignore(despiteLimits(query("rollback")))
     // Each statement has to read the changes that others have committed before it.
-    const begin = Effect.andThen(query("begin isolation level read committed"), query(withoutLimits("transaction")))
+    const begin = Effect.andThen(query("begin isolation level read committed"), query(setAll("transaction")))
     yield* despiteLimits(Effect.onError(begin, () => rollback))
     return yield* Effect.gen(function* () {
       yield* query(`set local idle_in_transaction_session_timeout = ${longestTurn}`)
@@ -82,7 +84,8 @@ const upgrade = (query: Query, schema: string, works: boolean): Effect.Effect<nu
     if (format >= newest || (format > 0 && !works)) return Math.min(format, newest)
     const [found] = yield* query("select from pg_namespace where nspname = $1", schema)
     if (found === undefined) yield* query(`create schema ${identifier(schema)}`)
-    yield* query(`set local search_path = ${identifier(schema)}`)
+    // A function with the rights of its owner must not find the temporary tables of its caller first.
+    yield* query(`set local search_path = ${identifier(schema)}, pg_temp`)
     if (format === 0)
       yield* query(`create table ${made} (
         migration_id integer primary key, created_at timestamptz not null default now(), name text not null
@@ -132,13 +135,14 @@ const checkNewer = (query: Query, schema: string, format: number): Effect.Effect
 /**
  * Returns the same check as a condition for statements that write. It is true, or it fails the statement. Plain SQL cannot raise an error,
  * so the condition casts a text that `failure` recognises. An upgrade can wait for all checked writes by locking `sluice_migration`.
+ * The write is on disk when it is confirmed, whatever the settings are.
  */
 export const mayWrite = (tables: string): string => `(
       select case
         when format <= ${newest} then true
         when (${oldestIn(tables)})::integer <= ${newest} then true
         else concat_ws(' ', '${refused}', format, ${newest})::boolean
-      end
+      end and ${onDisk}
       from (select max(migration_id) as format from ${tables}.${made}) as present
     )`
 

@@ -161,8 +161,21 @@ const format5: ReadonlyArray<string> = [
       where queue is not null and not is_first and wake_at is not null`
 ]
 
+/** Format 6: processes without sessions, the receipts of their writes, and the server that has given out the last numbers. */
+const format6: ReadonlyArray<string> = [
+  "alter table sluice_process add column is_leased boolean not null default false",
+  `create table sluice_receipt (
+      process integer not null references sluice_process on delete cascade,
+      count bigint not null,
+      token text not null,
+      primary key (process, count)
+    )`,
+  // A sequence changes at once, also within a transaction of the program that stays open or is rolled back.
+  "create sequence sluice_server minvalue -9223372036854775808"
+]
+
 /**
  * Statements for each format that upgrade the tables of the format before it. Published statements never change: a change is a further
  * format. If only functions change, that format has no statements here.
  */
-export const upgrades: ReadonlyArray<ReadonlyArray<string>> = [format1, format2, format3, format4, format5]
+export const upgrades: ReadonlyArray<ReadonlyArray<string>> = [format1, format2, format3, format4, format5, format6]

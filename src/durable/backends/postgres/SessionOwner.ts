@@ -1,5 +1,5 @@
 /**
- * Membership of this process among the owners of the runs on a server.
+ * Membership of a process whose connections keep their sessions.
  *
  * Each process has a row, and two connections that hold one lock each. The first connection listens, and the second one watches another
  * process. The server frees a lock when it loses the connection. A process is dead if both locks are free, and are still free a moment
@@ -11,15 +11,15 @@
  *
  * All these times are those of the machine, and not of the clock that the program provides.
  */
+
+import type { Result } from "@effect/sql-pg/PgConnection"
 import { Clock, Effect, Latch, Predicate, Queue, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import { ask, isForbidden, isUnanswered, longestAnswer, longestStatement, type Pool, pause } from "./connection.ts"
+import { ask, isBehind, isForbidden, isUnanswered, longestStatement, pause } from "./connection.ts"
+import { type Joined, Membership, Stay } from "./Membership.ts"
 import { keepSession, Session } from "./Session.ts"
-import type { Statements } from "./statements.ts"
-
-/** Number of heartbeats within a lease. */
-const beats = 10
+import { beats } from "./statements.ts"
 
 /** Time that a process has to reconnect after the server has lost its connections, in milliseconds. */
 const grace = 50
@@ -33,15 +33,11 @@ const graceOfOne = 3000
 /** Longest wait for a lock, in milliseconds. The server may log those that last for a second. */
 const longestWait = 900
 
+/** Longest time between two checks of a process that holds no lock, in milliseconds. */
+const longestPause = 400
+
 /** Largest number of remembered messages whose notification came after that of a later message. */
 const mostLate = 100
-
-/** Membership among the owners. */
-interface Stay {
-  readonly n: number
-  /** Keys of the runs that this process owns. */
-  readonly held: Set<number>
-}
 
 /** Row of another process on the server. */
 interface Peer {
@@ -53,6 +49,8 @@ interface Peer {
   readonly is_known: boolean
   /** Whether the process has two locks. */
   readonly has_two: boolean
+  /** Whether the process has no sessions, and its last heartbeat is older than its lease. */
+  readonly is_over: boolean
 }
 
 /** Process that this one watches. */
@@ -77,87 +75,85 @@ const lookAgain = (peer: Peer, last: Watched | undefined): Watched => {
   }
 }
 
-export class PostgresOwner {
-  private readonly client: Pool
-  private readonly sql: Statements
-  private readonly schema: string
-  private readonly interval: number
-  private readonly changed: (blocked?: number) => void
-  private readonly lost: () => void
-  private stay: Stay | undefined
+export class SessionOwner extends Membership {
   /** Open when there may be another process. */
   private readonly company = Latch.makeUnsafe()
+  /** Open when the membership has ended. */
+  private readonly over = Latch.makeUnsafe()
   /** Number of notifications about tasks since this process started to execute them. */
   private todos = 0
-  /** Highest message number in a notification so far. `late` has the messages whose notifications came after a higher one. */
+  /** Highest message number in a notification so far. */
   private lastMessage = 0
-  readonly late = new Set<number>()
+  private hasWarned = false
 
-  /**
-   * `lease` is the time without a heartbeat after which a process is declared dead, in milliseconds. `changed` is called when another process
-   * has written something. `lost` is called when this process was declared dead.
-   */
-  constructor(
-    client: Pool,
-    sql: Statements,
-    schema: string,
-    lease: number,
-    changed: PostgresOwner["changed"],
-    lost: () => void
-  ) {
-    this.client = client
-    this.sql = sql
-    this.schema = schema
-    this.interval = Math.ceil(lease / beats)
-    this.changed = changed
-    this.lost = lost
+  protected get keep(): Effect.Effect<void, JournalUnavailable, Scope.Scope> {
+    const watch = (watching: Effect.Effect<unknown>) =>
+      Effect.suspend(() => {
+        const { n } = this
+        return n === null
+          ? Effect.sleep(pause)
+          : Session.use(this.server, (session) => this.watch(session, n, watching))
+      })
+    return Effect.andThen(
+      keepSession((joined) => Session.use(this.server, (session) => this.listen(session, joined))),
+      keepSession(watch)
+    )
   }
 
-  /** Number of this process; `null` while it does not execute runs. */
-  get n(): number | null {
-    return this.stay?.n ?? null
+  protected ended(): void {
+    this.over.openUnsafe()
+    // The second lock belongs to the old row: `watch` has to take a new one.
+    this.company.openUnsafe()
   }
-
-  /** Keys of the runs that this process owns; `undefined` while it does not execute runs. */
-  get held(): Set<number> | undefined {
-    return this.stay?.held
-  }
-
-  /** Joins the other processes until the scope closes. Joins them again whenever the connection to the server was lost. */
-  readonly join: Effect.Effect<void, JournalUnavailable, Scope.Scope> = Effect.addFinalizer(() => this.leave).pipe(
-    Effect.andThen(keepSession((joined) => this.listen(joined))),
-    Effect.andThen(keepSession((watching) => this.watch(watching)))
-  )
 
   /** Holds the first lock, and receives notifications, as long as the connection lasts. */
-  private listen(joined: Effect.Effect<unknown>): Effect.Effect<void, SqlError> {
+  private listen(session: Session, joined: Effect.Effect<unknown>): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
-      const session = yield* Session.open(this.client)
       // The lock comes first: without it, others declare this process dead.
       yield* this.begin(session)
       const notifications = yield* session.listen(this.schema)
       yield* joined
       // This process got no notifications since the last session, neither of changes nor of new processes.
-      this.changed()
+      this.listener.changed()
       this.company.openUnsafe()
       const hear = Effect.map(Queue.take(notifications), ({ payload }) => this.hear(payload))
       return yield* Effect.raceFirst(Effect.forever(hear), this.beat(session))
-    }).pipe(Effect.scoped)
+    })
   }
 
-  /** Takes the first lock, for the present row of this process. If the process was declared dead, it gets a new row. */
+  /** Takes the first lock, for the present row of this process. If its membership has ended, it gets a new row. */
   private begin(session: Session): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
-      if (this.stay !== undefined) {
-        const { n } = this.stay
-        const { rows } = yield* session.query(this.sql.rejoin, [n])
-        if (rows[0]?.is_held === true || (rows.length > 0 && (yield* this.hold(session, n)))) return
-        yield* session.query(this.sql.leave, [n], { longest: longestStatement })
+      const { stay } = this
+      if (stay !== undefined) {
+        const rows = yield* this.unlessBehind(stay, session.query(this.sql.rejoin, [stay.n, stay.lastReceipt]))
+        const isHeld = rows[0]?.is_held === true || (rows.length > 0 && (yield* this.hold(session, stay.n)))
+        if (rows.length > 0 && !isHeld) yield* session.query(this.sql.leave, [stay.n], { longest: longestStatement })
+        if (rows.length > 0) this.conclude(stay, "all")
+        if (isHeld) return
+        this.conclude(stay, "nothing")
       }
-      this.lose()
-      const { rows } = yield* session.query(this.sql.join, [this.interval])
-      this.stay = { n: Number(rows[0]!.n), held: new Set() }
+      if (this.outdated !== undefined)
+        yield* session.query(this.sql.leaveOutdated, [this.outdated], { longest: longestStatement })
+      this.outdated = undefined
+      const token = crypto.randomUUID()
+      const { rows } = yield* session.query(this.sql.join, [this.interval, token])
+      // The statement returns these columns.
+      this.stay = new Stay(rows[0] as unknown as Joined, token)
+      yield* this.server.notice(this.stay.server)
     })
+  }
+
+  /** Returns the rows of a statement that checks the last receipt. There are none if the server does not have it. */
+  private unlessBehind(stay: Stay, checking: Effect.Effect<Result, SqlError>): Effect.Effect<Result["rows"], SqlError> {
+    return Effect.catchIf(
+      Effect.map(checking, ({ rows }) => rows),
+      isBehind,
+      () => {
+        this.conclude(stay, "behind")
+        return Effect.succeed([])
+      }
+    )
   }
 
   /**
@@ -181,29 +177,32 @@ export class PostgresOwner {
     )
   }
 
-  /** Writes the heartbeats of this process, until it was declared dead. */
+  /** Writes the heartbeats of this process, until its membership has ended. */
   private beat(session: Session): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
-      do yield* Effect.sleep(this.interval)
-      while ((yield* session.query(this.sql.beat, [this.n])).rowCount === 1)
-      this.lose()
+      const { stay } = this
+      let first: unknown
+      this.over.closeUnsafe()
+      while (stay !== undefined) {
+        yield* Effect.timeoutOption(this.over.await, this.interval)
+        if (this.stay !== stay) return
+        const [row] = yield* this.unlessBehind(stay, session.query(this.sql.beat, [stay.n, stay.lastReceipt]))
+        if (row === undefined) return
+        // The statement returns the identity as a text.
+        yield* this.server.notice(row.server as Joined["server"])
+        first ??= row.pid
+        if (row.pid !== first && !this.hasWarned) this.listener.log(Effect.logWarning(noSessions))
+        this.hasWarned ||= row.pid !== first
+        this.conclude(stay, row.is_member === true ? "all" : "nothing")
+      }
     })
-  }
-
-  /** Gives up the runs of this process, which other processes own now. */
-  private lose(): void {
-    if (this.stay === undefined) return
-    this.stay = undefined
-    // The second lock belongs to the old row: `watch` has to take a new one.
-    this.company.openUnsafe()
-    this.lost()
   }
 
   /** Executes the tasks that transactions of the program have left. Repeats this while some of their runs are locked. */
   private readonly look: Effect.Effect<void> = Effect.gen({ self: this }, function* () {
     for (let seen = 0, wait = 5; this.n !== null && seen !== this.todos; ) {
       seen = this.todos
-      const looking = ask<{ is_left: boolean }>(this.client, this.sql.look)
+      const looking = ask<{ is_left: boolean }>(this.server, this.sql.look)
       const [found] = yield* Effect.catch(looking, () => Effect.succeed([{ is_left: true }]))
       if (found?.is_left === false) continue
       wait = Math.min(2 * wait, longestWait)
@@ -223,7 +222,7 @@ export class PostgresOwner {
     }
     if (sender === "blocked") {
       const [, run, writer] = payload.split(" ")
-      if (writer !== String(this.n)) this.changed(Number(run))
+      if (writer !== String(this.n)) this.listener.changed(Number(run))
       return
     }
     const n = Number(message ?? this.lastMessage)
@@ -234,15 +233,12 @@ export class PostgresOwner {
     // By then, the workers have read the first of these messages.
     if (this.late.size > mostLate) this.late.delete(Math.min(...this.late))
     this.company.openUnsafe()
-    this.changed()
+    this.listener.changed()
   }
 
   /** Holds the second lock, and watches one other process at a time, until this process was declared dead. */
-  private watch(watching: Effect.Effect<unknown>): Effect.Effect<void, SqlError> {
+  private watch(session: Session, n: number, watching: Effect.Effect<unknown>): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
-      const { n } = this
-      if (n === null) return yield* Effect.sleep(pause)
-      const session = yield* Session.open(this.client)
       // Servers on Windows refuse this setting, and notice the end of this process later.
       yield* Effect.catchIf(session.query(this.sql.noticeEnd), Predicate.not(isUnanswered), () => Effect.void)
       yield* this.hold(session, -n)
@@ -261,10 +257,12 @@ export class PostgresOwner {
         peer = lookAgain(rows[0] as unknown as Peer, peer)
         const wait = Math.min(peer.beats_every, longestWait)
         yield* session.query(this.sql.awaitEnd(peer.n, wait), [], { prepare: false })
-        if (peer.silent >= beats * peer.beats_every || (yield* this.hasDied(session, peer)))
+        // After an outage, all leases are over. Living processes renew theirs within a few heartbeats.
+        const isOver = peer.silent >= (peer.is_over ? beats / 2 : beats) * peer.beats_every
+        if (isOver || (yield* this.hasDied(session, peer)))
           yield* session.query(this.sql.leave, [peer.n], { longest: longestStatement })
       }
-    }).pipe(Effect.scoped)
+    })
   }
 
   /** Whether a process is dead. A process that has lost its connections gets some time to reconnect. */
@@ -274,7 +272,7 @@ export class PostgresOwner {
       const { listens, watches } = yield* look
       if (listens) return false
       if (watches || !peer.is_known) {
-        yield* Effect.sleep(peer.is_known ? grace / 2 : Math.min(peer.beats_every, longestWait))
+        yield* Effect.sleep(peer.is_known ? grace / 2 : Math.min(peer.beats_every, longestPause))
         return false
       }
       yield* Effect.sleep(peer.has_two ? grace : graceOfOne)
@@ -282,11 +280,7 @@ export class PostgresOwner {
       return !later.listens && !later.watches
     })
   }
-
-  /** Leaves the runs of this process to the others. If the server cannot be reached, they notice the end of this process themselves. */
-  private readonly leave = Effect.suspend(() => {
-    const { n } = this
-    this.stay = undefined
-    return Effect.ignore(Effect.timeoutOption(ask(this.client, this.sql.leave, n), longestAnswer))
-  })
 }
+
+const noSessions =
+  "The connections of the journal do not keep their sessions, so living processes may lose their runs: remove `sessions: true` from `PostgresJournal.layer`"

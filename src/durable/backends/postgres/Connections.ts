@@ -1,0 +1,115 @@
+/** Connections of a journal to one server. If the address leads to another server, all of them are given up at once. */
+import type { PgClient } from "@effect/sql-pg/PgClient"
+import type { PgConnection } from "@effect/sql-pg/PgConnection"
+import * as PgPool from "@effect/sql-pg/PgPool"
+import { Effect, Exit, Fiber, Scope } from "effect"
+import type { SqlError } from "effect/sql/SqlError"
+import { connectionLost } from "./connection.ts"
+
+/** A reserved connection. */
+export interface Link {
+  /** Whether no statement has used the connection before. */
+  readonly isNew: boolean
+  query(sql: string, parameters: ReadonlyArray<unknown>): Effect.Effect<ReadonlyArray<object>, SqlError>
+  /** Closes the connection when its reservation ends. */
+  readonly discard: Effect.Effect<void>
+}
+
+/** Preparation of each new connection. */
+export interface Greeting {
+  /** Whether a connection keeps its session, so that statements may stay prepared. */
+  readonly hasSessions: boolean
+  greet(connection: PgConnection): Effect.Effect<void, SqlError>
+}
+
+/** Largest number of connections in the pool of a journal. */
+const mostConnections = 4
+
+export class Connections {
+  readonly reserve: Effect.Effect<Link, SqlError, Scope.Scope>
+  private readonly scope: Scope.Closeable
+  /** Functions that end the waits for answers. */
+  private readonly waiting = new Set<() => void>()
+  isGivenUp = false
+
+  private constructor(reserve: Connections["reserve"], scope: Scope.Closeable) {
+    this.reserve = reserve
+    this.scope = scope
+  }
+
+  /** Makes a pool for the journal alone. All connections of the program may belong to transactions that wait for the journal. */
+  static own({ config }: PgClient, greeting: Greeting): Effect.Effect<Connections, SqlError> {
+    return Effect.gen(function* () {
+      const scope = Scope.makeUnsafe()
+      const pool = yield* Scope.provide(
+        PgPool.make({ ...config, minConnections: 0, maxConnections: mostConnections }),
+        scope
+      )
+      const greeted = new WeakSet<PgConnection>()
+      const reserve = Effect.gen(function* () {
+        const connection = yield* pool.get
+        const pinned = yield* connection.pin
+        const isNew = !greeted.has(connection)
+        const discard = pool.invalidate(connection)
+        if (isNew) yield* Effect.tapError(greeting.greet(pinned), () => discard)
+        greeted.add(connection)
+        const query: Link["query"] = (sql, parameters) =>
+          Effect.map(pinned.query(sql, parameters.map(ofOneType), greeting.hasSessions), ({ rows }) => rows)
+        return { isNew, query, discard }
+      })
+      return new Connections(reserve, scope)
+    })
+  }
+
+  /** Uses the connections of the program, and leaves nothing in their sessions. */
+  static shared(program: PgClient): Connections {
+    const reserve = Effect.map(
+      program.reserve,
+      (connection): Link => ({
+        isNew: true,
+        query: (sql, parameters) => connection.executeUnprepared(sql, parameters.map(ofOneType), undefined),
+        discard: Effect.void
+      })
+    )
+    return new Connections(reserve, Scope.makeUnsafe())
+  }
+
+  /** Fails as soon as the connections are given up. It does not wait for the end of `effect` then, as the old server may never answer. */
+  whileUsed<A>(effect: Effect.Effect<A, SqlError>): Effect.Effect<A, SqlError> {
+    return Effect.withFiber(({ context }) =>
+      Effect.callback((resume) => {
+        const fail = () => resume(Effect.fail(connectionLost("The address leads to another server now")))
+        if (this.isGivenUp) return fail()
+        const fiber = Effect.runForkWith(context)(effect)
+        const giveUp = () => {
+          fail()
+          fiber.interruptUnsafe()
+        }
+        this.waiting.add(giveUp)
+        fiber.addObserver((exit) => {
+          this.waiting.delete(giveUp)
+          resume(exit)
+        })
+        return Fiber.interrupt(fiber)
+      })
+    )
+  }
+
+  get close(): Effect.Effect<void> {
+    return Scope.close(this.scope, Exit.void)
+  }
+
+  get giveUp(): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      this.isGivenUp = true
+      for (const giveUp of this.waiting) giveUp()
+      return Effect.asVoid(Effect.forkDetach(this.close))
+    })
+  }
+}
+
+/** The client refuses a list that has numbers both within and beyond 32 bits. */
+const ofOneType = (parameter: unknown): unknown =>
+  Array.isArray(parameter) && parameter.some((item) => typeof item === "number" && item >= 2 ** 31)
+    ? parameter.map(BigInt)
+    : parameter

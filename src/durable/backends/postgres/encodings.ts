@@ -1,0 +1,62 @@
+/** Databases whose encoding lacks some characters, such as LATIN1. */
+import { Effect, Predicate, Record } from "effect"
+import { InvalidOptions } from "../../../core/base/Errors.ts"
+import { isEncoded } from "../../journal/encodedJournal.ts"
+import type { Change, Journal } from "../../journal/Journal.ts"
+
+/** Encodings that store any text. The second one stores bytes, whatever they mean. */
+const whole = ["UTF8", "SQL_ASCII"]
+
+/** Error code for a character that the encoding does not have. */
+const untranslatable = "22P05"
+
+/** Returns JSON that means the same, and has only ASCII. The text of a codec may be no JSON, and stays as it is. */
+const inAscii = (text: string): string =>
+  isEncoded(text)
+    ? text
+    : text.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`)
+
+const changeInAscii = <C extends Change>(change: C): C => {
+  const { cells, input, next, parts, standing } = change
+  return {
+    ...change,
+    next: next && { ...next, payload: inAscii(next.payload) },
+    input: input && inAscii(input),
+    cells: cells && Record.map(cells, (text) => text && inAscii(text)),
+    parts: parts?.map((part) => ({ ...part, value: inAscii(part.value) })),
+    standing: standing && {
+      ...standing,
+      notes: standing.notes && inAscii(standing.notes),
+      reason: standing.reason && inAscii(standing.reason)
+    }
+  }
+}
+
+/** Returns a journal that stores the data of runs in any encoding. Names, ids and tags need characters that the encoding has. */
+export const forEncoding = (journal: Journal, encoding: string): Journal => {
+  if (whole.includes(encoding)) return journal
+  const explained = <A, E>(of: string, writing: Effect.Effect<A, E>): Effect.Effect<A, E> =>
+    Effect.catchDefect(writing, (defect) => {
+      if (!Predicate.hasProperty(defect, "code") || defect.code !== untranslatable) return Effect.die(defect)
+      const problem = `an id, a tag or a name has a character that the encoding ${encoding} of the database lacks: remove it, or use a database in UTF8`
+      return Effect.die(new InvalidOptions({ of, problems: [problem] }))
+    })
+  return {
+    ...journal,
+    create: ({ cells, input, payload, ...run }) =>
+      explained(
+        "a run",
+        journal.create({
+          ...run,
+          input: inAscii(input),
+          payload: inAscii(payload),
+          cells: cells && Record.map(cells, inAscii)
+        })
+      ),
+    commit: (change) => explained("a step", journal.commit(changeInAscii(change))),
+    revise: (change, from) => explained("a step", journal.revise(changeInAscii(change), from)),
+    send: (run, { by, payload, ...message }) =>
+      explained("a signal", journal.send(run, { ...message, payload: inAscii(payload), by: by && inAscii(by) })),
+    note: (name, text) => explained("a workflow", journal.note(name, text))
+  }
+}

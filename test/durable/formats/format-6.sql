@@ -1,0 +1,1172 @@
+SET check_function_bodies = false
+--
+CREATE SCHEMA sluice
+--
+CREATE TYPE sluice.sluice_change AS (
+	i integer,
+	run bigint,
+	seq integer,
+	expected text[],
+	mark text,
+	place text,
+	payload text,
+	at double precision,
+	version integer,
+	input text,
+	deadline double precision,
+	cells jsonb,
+	parts jsonb,
+	settled jsonb,
+	taken bigint[],
+	status text,
+	since double precision,
+	wake_at double precision,
+	waits_for text[],
+	notes text,
+	reason text,
+	parks boolean,
+	obeys boolean
+)
+--
+CREATE FUNCTION sluice.sluice_admit(of_workflow text, of_queue text, at double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      limits jsonb;
+      free numeric := 1;
+      most numeric;
+      reach bigint;
+      span float8;
+      holding text[] := array['queued', 'running'];
+      due bigint[];
+      first bigint;
+      present text;
+      room bigint;
+      begins float8;
+      wakes boolean := false;
+    begin
+      perform pg_advisory_xact_lock(hashtextextended(concat_ws(' ', current_schema(), of_workflow, of_queue), 0));
+      select note.text::jsonb into limits from sluice_note as note where name = concat('limits of ', of_workflow);
+      if found then
+        free := (limits->'concurrency')::numeric;
+        most := (limits->'rate'->'limit')::numeric;
+        span := (limits->'rate'->'window')::float8;
+        if limits->'keepsOrder' is not null then
+          holding := array['queued', 'running', 'paused'];
+        end if;
+      end if;
+      select 2 * max(n) into reach from sluice_run;
+      if free <= reach then
+        free := free - (select count(*) from sluice_run where workflow = of_workflow and queue = of_queue and is_first);
+      end if;
+      loop
+        exit when free <= 0;
+        select min(run.n) into first from unnest(holding) as stands (status) cross join lateral (
+          select n from sluice_run as run
+          where workflow = of_workflow and queue = of_queue and not is_first and run.status = stands.status
+          order by n limit 1
+        ) as run;
+        exit when first is null;
+        select status into present from sluice_run where n = first for no key update skip locked;
+        if not found then
+          insert into sluice_todo (run) values (first);
+          perform pg_notify(current_schema(), 'todo');
+          exit;
+        end if;
+        exit when present <> 'queued';
+        if most <= reach then
+          -- In this order: a run that is taken meanwhile counts twice, and not never.
+          select most - count(*) into room from sluice_run
+            where workflow = of_workflow and queue = of_queue and is_first and status = 'queued';
+          begins := case when room <= 0 then at else (
+            select began from sluice_run where workflow = of_workflow and queue = of_queue and began > at - span
+            order by began desc limit 1 offset room - 1
+          ) end + span;
+          if begins > at then
+            begins := least(begins, 8640000000000000);
+            update sluice_run set wake_at = least(begins, deadline) where n = first and wake_at is distinct from least(begins, deadline);
+            wakes := wakes or found;
+            free := 0;
+            exit;
+          end if;
+        end if;
+        update sluice_run set status = case when span is null then 'running' else 'queued' end, since = at, wake_at = at, is_first = true
+          where n = first;
+        wakes := true;
+        free := free - 1;
+      end loop;
+      if free <= 0 then
+        -- The runs are locked first, so that the second statement finds all messages that have woken them.
+        due := array(
+          select n from sluice_run
+          where workflow = of_workflow and queue = of_queue and not is_first and wake_at <= at
+            -- In this form, the planner does not use the index of statuses, which has all runs that wait for their start.
+            and array_position(array['running', 'waiting'], status) is not null and (deadline > at) is not false
+            and (substring(notes from '"limits":[{]"-1":([0-9.]+)')::float8 <= at) is not false
+          order by wake_at for no key update skip locked
+        );
+        update sluice_run as run set status = 'queued', since = at, wake_at = deadline, waits_for = '{}', reason = null, recoveries = 0
+          where n = any (due) and not exists (
+            select from sluice_message as message
+            where message.run = run.n and not taken and kind in ('cancel', 'terminate', 'pause')
+          );
+      end if;
+      if wakes then
+        perform pg_notify(current_schema(), '');
+      end if;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_cells(of_run bigint, before integer) RETURNS jsonb
+    LANGUAGE sql STABLE
+    SET search_path TO 'sluice', 'pg_temp'
+    AS $$
+      with recursive known (name) as (
+        select min(name) from sluice_cell where run = of_run
+        union all
+        select (select min(cell.name) from sluice_cell as cell where cell.run = of_run and cell.name > known.name)
+        from known where name is not null
+      )
+      select coalesce(jsonb_object_agg(known.name, cell.value) filter (where cell.value is not null), '{}')
+      from known cross join lateral (
+        select value from sluice_cell where run = of_run and name = known.name and seq < before order by seq desc limit 1
+      ) as cell
+    $$
+--
+CREATE FUNCTION sluice.sluice_confirm(writer integer, receipt text) RETURNS boolean
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      given text[] := string_to_array(receipt, ' ');
+      last bigint := given[2];
+    begin
+      perform from sluice_process where n = writer and receipt is not null for key share;
+      if not found then
+        return true;
+      end if;
+      if last >= 0 and not exists (select from sluice_receipt where process = writer and count >= last and token = given[1]) then
+        raise exception 'The server has lost writes of this process' using errcode = 'P0S01';
+      end if;
+      if given[3] is not null then
+        insert into sluice_receipt values (writer, given[3]::bigint, given[1]) on conflict do nothing;
+        delete from sluice_receipt where process = writer and count >= given[4]::bigint and count < last;
+      end if;
+      return true;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_create(creator integer, runs jsonb) RETURNS TABLE(i integer, key double precision, is_new boolean, is_held boolean)
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      created bigint[];
+      works boolean := creator is not null;
+      format integer;
+      patience text := current_setting('lock_timeout');
+    begin
+      perform sluice_renumber(false);
+      select n into creator from sluice_process where n = creator for key share;
+      select coalesce(max(knows), 2) into format from sluice_process;
+      begin
+      if works then
+        perform set_config('lock_timeout', '100ms', true);
+      end if;
+      with made as (
+        insert into sluice_run (workflow, id, version, input, started_at, deadline, compensation_timeout, caller, tags, queue,
+          priority, trace, status, since, wake_at, waits_for, notes, owner, seq, place, recoveries, origin, needs)
+        select workflow, id, version, input, started_at, deadline, compensation_timeout, caller, tags, queue, priority, trace,
+          status, since, case when creator is null then coalesce(wake_at, since) else wake_at end, '{}', notes,
+          case when wake_at is null then creator end, 0, case when creator is null or wake_at is not null then place end, 0,
+          case when format > 1 then origin end, case when format > 1 and origin is not null then 2 else 1 end
+        from jsonb_populate_recordset(null::sluice_run, runs)
+        on conflict do nothing
+        returning n
+      )
+      select coalesce(array_agg(n), '{}') into created from made;
+      exception when lock_not_available then
+        if works then
+          return;
+        end if;
+        raise;
+      end;
+      perform set_config('lock_timeout', patience, true);
+
+      insert into sluice_step (run, seq, place, payload, at, version)
+        select n, 0, given.place, given.payload, started_at, run.version
+        from jsonb_to_recordset(runs) as given (workflow text, id text, place text, payload text)
+        cross join lateral (
+          select n, started_at, version, owner from sluice_run where workflow = given.workflow and id = given.id limit 1
+        ) as run where n = any (created);
+      insert into sluice_tag (name, value, run)
+        select tag.key, tag.value, n from sluice_run, jsonb_each_text(tags) as tag where n = any (created);
+      insert into sluice_cell (run, name, seq, value)
+        select n, cell.key, -1, cell.value
+        from jsonb_to_recordset(runs) as given (workflow text, id text, cells jsonb)
+        cross join lateral (
+          select n, started_at, version, owner from sluice_run where workflow = given.workflow and id = given.id limit 1
+        ) as run, jsonb_each_text(cells) as cell where n = any (created);
+      if exists (select from sluice_run where n = any (created) and owner is null) then
+        perform pg_notify(current_schema(), concat(creator));
+      end if;
+      return query select given.i, n::float8, n = any (created), n = any (created) and owner is not null
+        from jsonb_to_recordset(runs) as given (i integer, workflow text, id text)
+        cross join lateral (
+          select n, started_at, version, owner from sluice_run where workflow = given.workflow and id = given.id limit 1
+        ) as run;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_deliver(sender integer, to_run bigint, message_id text, kind text, name text, payload text, sent_at double precision) RETURNS bigint
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      message bigint;
+    begin
+      insert into sluice_message (run, id, kind, name, payload, at)
+        values (to_run, message_id, kind, name, payload, sent_at) returning n into message;
+      update sluice_run as run set wake_at = least(wake_at, sent_at)
+        where n = to_run and owner is null and sluice_wakes(run.status, run.waits_for, sluice_deliver.kind, sluice_deliver.name);
+      perform pg_notify(current_schema(), concat(sender, ' ', message));
+      return message;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_leave(process integer) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    begin
+      perform from sluice_process where n = process for update;
+      update sluice_run as run set owner = null, wake_at = since, recoveries = recoveries + 1,
+          place = (select place from sluice_step as visit where visit.run = run.n and visit.seq = run.seq)
+        where owner = process;
+      delete from sluice_process where n = process;
+      perform pg_notify(current_schema(), '');
+    end $$
+--
+CREATE FUNCTION sluice.sluice_look() RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      todo record;
+      present record;
+    begin
+      for todo in select * from sluice_todo order by n limit 256 for update skip locked loop
+        select workflow, queue, since into present from sluice_run where n = todo.run for no key update skip locked;
+        if found then
+          if todo.message is null then
+            perform sluice_admit(present.workflow, present.queue, present.since);
+          else
+            update sluice_run as run set wake_at = least(wake_at, message.at) from sluice_message as message
+              where message.n = todo.message and not taken and run.n = todo.run and owner is null
+                and sluice_wakes(run.status, run.waits_for, message.kind, message.name);
+            perform pg_notify(current_schema(), concat(' ', todo.message));
+          end if;
+          delete from sluice_todo where n = todo.n;
+        elsif not exists (select from sluice_run where n = todo.run) then
+          delete from sluice_todo where n = todo.n;
+        end if;
+      end loop;
+      return exists (select from sluice_todo);
+    end $$
+--
+CREATE FUNCTION sluice.sluice_renumber(is_behind boolean) RETURNS boolean
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      present bigint := hashtextextended((
+    select concat_ws(' ', extract(epoch from pg_postmaster_start_time()), base.oid, relfilenode)
+    from pg_class join pg_namespace as home on home.oid = relnamespace, pg_database as base
+    where relname = 'sluice_run' and nspname = current_schema() and datname = current_database()
+  ), 0);
+      numbered record;
+    begin
+      if is_behind or present is distinct from pg_sequence_last_value('sluice_server') then
+        begin
+          perform pg_advisory_xact_lock(hashtextextended(concat_ws(' ', current_schema(), 'renumber'), 0));
+          if is_behind or present <> pg_sequence_last_value('sluice_server') then
+            for numbered in
+              select pg_get_serial_sequence(name, 'n') as numbers, jump
+              from (values ('sluice_run', 100000), ('sluice_message', 100000), ('sluice_process', 100)) as each (name, jump)
+            loop
+              perform setval(numbered.numbers, nextval(numbered.numbers) + (numbered.jump * (1 + random()))::bigint);
+            end loop;
+          end if;
+          perform setval('sluice_server', present);
+          -- This frees the lock, and keeps the sequences.
+          raise exception using errcode = 'P0S00';
+        exception when sqlstate 'P0S00' then
+        end;
+      end if;
+      return true;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_send(sender integer, of_workflow text, run_id text, message_id text, kind text, name text, payload text, sent_at double precision, OUT tag text, OUT message bigint, OUT run bigint) RETURNS record
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      present text;
+    begin
+      perform sluice_renumber(false);
+      if sender is null then
+        -- This keeps the run from being deleted, and from nothing else.
+        select n, status into run, present from sluice_run where workflow = of_workflow and id = run_id for key share;
+      else
+        select n, status into run, present from sluice_run where workflow = of_workflow and id = run_id for no key update;
+      end if;
+      if not found then
+        tag := 'NotFound';
+      elsif exists (select from sluice_message as known where known.run = sluice_send.run and known.id = message_id) then
+        tag := 'Known';
+      elsif present in ('done', 'undone', 'failed', 'cancelled') then
+        tag := 'Ended';
+      elsif sender is null then
+        insert into sluice_message (run, id, kind, name, payload, at)
+          values (run, message_id, kind, name, payload, sent_at) on conflict do nothing returning n into message;
+        tag := case when message is null then 'Known' else 'Sent' end;
+        if message is not null then
+          insert into sluice_todo (run, message) values (run, message);
+          perform pg_notify(current_schema(), 'todo');
+        end if;
+      else
+        tag := 'Sent';
+        message := sluice_deliver(sender, run, message_id, kind, name, payload, sent_at);
+      end if;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_start_latest(creator integer, given jsonb, OUT key double precision, OUT is_new boolean, OUT replaced text) RETURNS record
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      started sluice_run := jsonb_populate_record(null::sluice_run, given);
+      waiting bigint;
+    begin
+      perform pg_advisory_xact_lock(hashtextextended(concat_ws(' ', current_schema(), 'latest', started.workflow, started.queue), 0));
+      select n, false into key, is_new from sluice_run where workflow = started.workflow and id = started.id;
+      if found then
+        return;
+      end if;
+      select n, id into waiting, replaced from sluice_run as run
+        where workflow = started.workflow and queue = started.queue and not is_first and status in ('running', 'queued', 'waiting') and latest
+          and seq = 0 and case when owner is null then (deadline > started.started_at) is not false else deadline is null end
+          and not exists (select from sluice_cell where run = run.n)
+          and not exists (select from sluice_message as message where message.run = run.n and not taken and kind not in ('signal', 'ask'))
+        order by n desc limit 1 for no key update;
+      if not found or (
+        select max(newest.n)
+        from unnest(array[false, true]) as slots (has_slot)
+        cross join unnest(array['running','waiting','queued','undoing','paused','blocked','done','undone','failed','cancelled']) as stands (status) cross join lateral (
+          select n from sluice_run as run
+          where workflow = started.workflow and queue = started.queue and is_first = has_slot and run.status = stands.status
+          order by n desc limit 1
+        ) as newest
+      ) > waiting then
+        replaced := null;
+        select created.key, created.is_new into key, is_new from sluice_create(creator, jsonb_build_array(given)) as created;
+        update sluice_run set latest = true where n = key;
+        return;
+      end if;
+      key := waiting;
+      is_new := false;
+      delete from sluice_tag where (name, value, run) in (
+        select tag.key, tag.value, n from sluice_run, jsonb_each_text(tags) as tag where n = waiting
+      );
+      update sluice_run as run
+        set version = started.version, input = started.input, deadline = started.deadline, compensation_timeout = started.compensation_timeout,
+          tags = started.tags, priority = started.priority, trace = started.trace, place = case when run.place is not null then started.place end,
+          wake_at = case when status = 'queued' then least(wake_at, started.deadline) else wake_at end
+        where n = waiting;
+      insert into sluice_tag (name, value, run) select tag.key, tag.value, waiting from jsonb_each_text(started.tags) as tag;
+      update sluice_step set version = started.version, place = started.place, payload = given->>'payload' where run = waiting and seq = 0;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_take(taker integer, workflows text[], versions integer[], until double precision, most integer) RETURNS TABLE(run double precision, level integer, due double precision)
+    LANGUAGE sql
+    SET search_path TO 'sluice', 'pg_temp'
+    AS $$
+      select * from sluice_take(taker, workflows, versions, until, most, 1)
+    $$
+--
+CREATE FUNCTION sluice.sluice_take(taker integer, workflows text[], versions integer[], until double precision, most integer, knows integer) RETURNS TABLE(run double precision, level integer, due double precision)
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      rest integer := most;
+      taken integer;
+    begin
+      perform from sluice_process where n = taker for key share;
+      if not found then
+        return;
+      end if;
+      perform sluice_look();
+      foreach level in array array[1,2,3,4,5] loop
+        return query with due as (
+          select next.n, next.wake_at
+          from unnest(workflows, versions) as served (workflow, version) cross join lateral (
+            select n, wake_at from sluice_run as run
+            where run.workflow = served.workflow and run.version = served.version and priority = level and wake_at <= until and needs <= knows
+            order by wake_at, n limit rest for no key update skip locked
+          ) as next
+          order by next.wake_at, next.n limit rest
+        )
+        update sluice_run as run
+          set status = case when status in ('waiting', 'queued') then 'running' else status end,
+            since = case when status in ('waiting', 'queued') then until else since end,
+            began = case when is_first and status = 'queued' then until else began end,
+            wake_at = null, waits_for = '{}', owner = taker, place = null
+          from due where run.n = due.n
+          returning run.n::float8, level, due.wake_at;
+        get diagnostics taken = row_count;
+        rest := rest - taken;
+        exit when rest = 0;
+      end loop;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_wakes(status text, waits_for text[], kind text, name text) RETURNS boolean
+    LANGUAGE sql IMMUTABLE
+    AS $$
+      select case
+        when status in ('done', 'undone', 'failed', 'cancelled') then false
+        when status in ('paused', 'blocked') then kind in ('cancel', 'terminate')
+        when status = 'queued' and kind = 'ask' then false
+        else kind not in ('signal', 'ended') or name = any (waits_for)
+      end
+    $$
+--
+CREATE FUNCTION sluice.sluice_write(writer integer, given jsonb, OUT written integer[], OUT woken integer[]) RETURNS record
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      changes sluice_change[];
+      has_parked boolean;
+      has_others boolean;
+      ended record;
+      freed record;
+    begin
+      perform from sluice_run
+        where n = any (array(select run from jsonb_to_recordset(given) as change (run bigint))) order by n for no key update;
+      select array_agg(change) filter (where (change.mark = run.mark) is not true and not is_told),
+          array_agg(i) filter (where change.mark = run.mark),
+          array_agg(i) filter (where change.mark = run.mark and parks or is_told),
+          bool_or(parks and change.status not in ('done', 'undone', 'failed', 'cancelled')),
+          bool_or(queue is not null or is_awaited)
+        into changes, written, woken, has_parked, has_others
+        from jsonb_populate_recordset(null::sluice_change, given) as change join sluice_run as run on run.n = change.run
+        cross join lateral (
+          select coalesce(obeys, false) and (change.mark = run.mark) is not true and exists (
+            select from sluice_message as message
+            where message.run = run.n and not taken and message.kind in ('cancel', 'terminate')
+          ) as is_told
+        ) as told
+        where change.mark = run.mark or run.seq = change.seq and case
+          when expected is null then run.owner = writer
+          else run.owner is null and run.status = any (expected)
+        end;
+
+      insert into sluice_step (run, seq, place, payload, at, version)
+        select run, seq + 1, place, payload, at, version from unnest(changes) where place is not null;
+      insert into sluice_cell (run, name, seq, value)
+        select run, cell.key, seq, cell.value from unnest(changes), jsonb_each_text(cells) as cell
+        on conflict (run, name, seq) do update set value = excluded.value;
+      insert into sluice_part (run, seq, n, state, kind, name, value, undo, life)
+        select run, part.* from unnest(changes),
+          jsonb_to_recordset(parts) as part (seq integer, n integer, state text, kind text, name text, value text, undo boolean, life text)
+        on conflict do nothing;
+      -- Parts and messages are found one by one. For a join, a server may read all that a run has.
+      delete from sluice_part where ctid = any (array(
+        select part.ctid from unnest(changes) as change, jsonb_to_recordset(settled) as gone (seq integer, n integer)
+        cross join lateral (select ctid from sluice_part where run = change.run and seq = gone.seq and n = gone.n limit 1) as part
+      ));
+      -- A visit that gets on with its parts is not what its processes have died of.
+      update sluice_run set recoveries = 0 where recoveries > 0 and n = any (array(
+        select run from unnest(changes) where jsonb_array_length(parts) > 0 or jsonb_array_length(settled) > 0
+      ));
+      update sluice_run set needs = 2 where needs < 2 and n = any (array(
+        select run from unnest(changes) where parts @> '[{"kind": "over"}]'
+      ));
+      update sluice_message set taken = true where n = any (array(
+        select given.n from unnest(changes) as change, unnest(change.taken) as given (n)
+        cross join lateral (select run from sluice_message where n = given.n limit 1) as message where message.run = change.run
+      ));
+
+      update sluice_run as run set
+          seq = run.seq + (change.place is not null)::integer,
+          version = coalesce(change.version, run.version),
+          input = coalesce(change.input, run.input),
+          deadline = coalesce(change.deadline, run.deadline),
+          status = coalesce(change.status, run.status),
+          since = coalesce(change.since, run.since),
+          waits_for = coalesce(change.waits_for, run.waits_for),
+          notes = case when change.status is not null then change.notes when change.place is null then run.notes end,
+          reason = case when change.status is null then run.reason else change.reason end,
+          recoveries = case
+            when change.place is null and (parks is not true or change.status = 'blocked') then run.recoveries else 0
+          end,
+          mark = change.mark,
+          is_first = run.is_first and (change.status in ('done', 'undone', 'failed', 'cancelled')) is not true,
+          latest = run.latest and (change.status in ('done', 'undone', 'failed', 'cancelled')) is not true
+            and (expected is null or run.status in ('running', 'queued', 'waiting')),
+          owner = case when parks is not true then run.owner end,
+          place = case
+            when run.owner is null or parks then coalesce(
+              change.place, run.place, (select place from sluice_step as visit where visit.run = run.n and visit.seq = change.seq)
+            )
+          end,
+          wake_at = case
+            when change.status is null or run.owner is not null and not parks then run.wake_at
+            when not parks then change.since
+            else least(change.wake_at, (
+              select message.at from sluice_message as message
+              where message.run = run.n and not taken and change.status <> 'blocked'
+                and sluice_wakes(change.status, change.waits_for, message.kind, message.name)
+              order by message.n limit 1
+            ))
+          end
+        from unnest(changes) as change where run.n = change.run and change.mark is not null;
+      if has_parked then
+        select woken || array_agg(i) into woken from unnest(changes) as change join sluice_run as run on run.n = change.run
+          where parks and run.wake_at is distinct from change.wake_at;
+      end if;
+
+      for ended in
+        select caller.n, run.id, run.since
+        from unnest(changes) as change
+        join sluice_run as run on run.n = change.run
+        join sluice_run as caller on caller.n = run.caller
+        where change.status in ('done', 'undone', 'failed', 'cancelled')
+        order by caller.n
+      loop
+        perform sluice_renumber(false);
+        perform from sluice_run
+          where n = ended.n and status not in ('done', 'undone', 'failed', 'cancelled') for no key update skip locked;
+        if found then
+          perform sluice_deliver(writer, ended.n, null, 'ended', ended.id, 'null', ended.since);
+        elsif exists (select from sluice_run where n = ended.n and status not in ('done', 'undone', 'failed', 'cancelled')) then
+          with message as (
+            insert into sluice_message (run, kind, name, payload, at)
+              values (ended.n, 'ended', ended.id, 'null', ended.since) returning n
+          )
+          insert into sluice_todo (run, message) select ended.n, n from message;
+          perform pg_notify(current_schema(), 'todo');
+        end if;
+      end loop;
+      if has_others then
+        perform pg_notify(current_schema(), concat('ended ', run.n))
+          from unnest(changes) as change join sluice_run as run on run.n = change.run
+          where is_awaited and change.status in ('done', 'undone', 'failed', 'cancelled');
+        for freed in
+          select run.workflow, run.queue, max(run.since) as at, max(run.n) as run
+          from unnest(changes) as change join sluice_run as run on run.n = change.run
+          where queue is not null and change.status not in ('running', 'undoing') and not (change.status = 'waiting' and is_first)
+          group by run.workflow, run.queue order by run.workflow, run.queue
+        loop
+          if writer is null then
+            insert into sluice_todo (run) values (freed.run);
+            perform pg_notify(current_schema(), 'todo');
+          else
+            perform sluice_admit(freed.workflow, freed.queue, freed.at);
+          end if;
+        end loop;
+      end if;
+      -- Another process may have the code for it.
+      perform pg_notify(current_schema(), concat_ws(' ', 'blocked', run, writer)) from unnest(changes) where status = 'blocked';
+      written := array(select i from unnest(changes)) || written;
+    end $$
+--
+CREATE TABLE public.booked (
+    what text
+)
+--
+CREATE TABLE public.sluice_once (
+    run character varying(500) NOT NULL,
+    visit text NOT NULL,
+    target text NOT NULL,
+    payload text NOT NULL,
+    later double precision,
+    cells text NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_cell (
+    run bigint NOT NULL,
+    name text NOT NULL,
+    seq integer NOT NULL,
+    value text
+)
+--
+CREATE TABLE sluice.sluice_message (
+    n bigint NOT NULL,
+    run bigint NOT NULL,
+    id text,
+    kind text NOT NULL,
+    name text NOT NULL,
+    payload text NOT NULL,
+    at double precision NOT NULL,
+    taken boolean DEFAULT false NOT NULL
+)
+--
+ALTER TABLE sluice.sluice_message ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME sluice.sluice_message_n_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+)
+--
+CREATE TABLE sluice.sluice_migration (
+    migration_id integer NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    name text NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_note (
+    name text NOT NULL,
+    text text NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_part (
+    run bigint NOT NULL,
+    seq integer NOT NULL,
+    n integer NOT NULL,
+    state text NOT NULL,
+    kind text NOT NULL,
+    name text NOT NULL,
+    value text NOT NULL,
+    undo boolean NOT NULL,
+    life text
+)
+--
+CREATE TABLE sluice.sluice_process (
+    n integer NOT NULL,
+    beats integer NOT NULL,
+    beats_every integer NOT NULL,
+    server timestamp with time zone NOT NULL,
+    knows integer DEFAULT 1 NOT NULL,
+    is_leased boolean DEFAULT false NOT NULL
+)
+--
+ALTER TABLE sluice.sluice_process ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME sluice.sluice_process_n_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+)
+--
+CREATE TABLE sluice.sluice_receipt (
+    process integer NOT NULL,
+    count bigint NOT NULL,
+    token text NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_run (
+    n bigint NOT NULL,
+    workflow text NOT NULL,
+    id text NOT NULL COLLATE pg_catalog."C",
+    version integer NOT NULL,
+    input text NOT NULL,
+    started_at double precision NOT NULL,
+    deadline double precision,
+    compensation_timeout double precision,
+    caller bigint,
+    tags jsonb NOT NULL,
+    queue text,
+    is_first boolean DEFAULT false NOT NULL,
+    is_awaited boolean DEFAULT false NOT NULL,
+    priority integer NOT NULL,
+    trace text,
+    status text NOT NULL,
+    since double precision NOT NULL,
+    wake_at double precision,
+    waits_for text[] NOT NULL,
+    notes text,
+    reason text,
+    owner integer,
+    seq integer NOT NULL,
+    place text,
+    recoveries integer NOT NULL,
+    mark text,
+    origin text,
+    needs integer DEFAULT 1 NOT NULL,
+    latest boolean DEFAULT false NOT NULL,
+    began double precision
+)
+WITH (fillfactor='80')
+--
+ALTER TABLE sluice.sluice_run ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME sluice.sluice_run_n_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+)
+--
+CREATE SEQUENCE sluice.sluice_server
+    START WITH -9223372036854775808
+    INCREMENT BY 1
+    MINVALUE -9223372036854775808
+    NO MAXVALUE
+    CACHE 1
+--
+CREATE TABLE sluice.sluice_step (
+    run bigint NOT NULL,
+    seq integer NOT NULL,
+    place text NOT NULL,
+    payload text NOT NULL,
+    at double precision NOT NULL,
+    version integer NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_tag (
+    name text NOT NULL,
+    value text NOT NULL,
+    run bigint NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_todo (
+    n bigint NOT NULL,
+    run bigint NOT NULL,
+    message bigint
+)
+--
+ALTER TABLE sluice.sluice_todo ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME sluice.sluice_todo_n_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+)
+--
+INSERT INTO public.booked VALUES ('Put')
+--
+INSERT INTO public.sluice_once VALUES ('o-Put/rgjeddty', 'o-Put/rgjeddty/1', 'Last', '"Put"', NULL, '{}')
+--
+INSERT INTO sluice.sluice_cell VALUES (8, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (9, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (10, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (11, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (12, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (13, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (14, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (15, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (16, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (20, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (21, '', 1, '{"store/first/asked":1,"store/last/asked":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (21, 'asked', 1, '5')
+--
+INSERT INTO sluice.sluice_cell VALUES (22, '', 1, '{"store/first/asked":1,"store/last/asked":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (22, 'asked', 1, '7')
+--
+INSERT INTO sluice.sluice_cell VALUES (21, 'event Progress', 1, '50')
+--
+INSERT INTO sluice.sluice_cell VALUES (24, 'reminded', 1, '1')
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 1, 'mail-1', 'signal', 'Approval', '{"by":"Ada"}', 1798263607604, false)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 12, 'mail-1', 'ask', 'Question', '"when?"', 1798263607923, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 21, 'ask-1', 'ask', 'Ask', '5', 1798263608533, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 22, 'ask-1', 'ask', 'Ask', '7', 1798263608549, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 23, '6796677b-293d-40a4-8f4d-d0162c36e37d', 'signal', 'Signed', '"Ada"', 1798263608565, true)
+--
+INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-26 05:40:07.476925+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-26 05:40:07.476925+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-26 05:40:07.476925+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-26 05:40:07.476925+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-26 05:40:07.476925+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (6, '2026-12-26 05:40:07.476925+00', 'sluice')
+--
+INSERT INTO sluice.sluice_note VALUES ('oldest format that may write', '1')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Ship', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Order', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Approval', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Visa', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Trip', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Ship', '{"name":"Ship","version":1,"start":"Pick","places":{"Pick":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Shipped"],"redacted":false},"Shipped":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Picked":{"schema":{"definitions":{},"schema":{"type":"null"}}}},"cells":{},"tags":{},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('limits of Order', '{"tags":["customer"],"concurrency":1}')
+--
+INSERT INTO sluice.sluice_note VALUES ('limits of Approval', '{"tags":["team"],"concurrency":4}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Visa', '{"name":"Visa","version":1,"start":"Apply","places":{"Apply":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Granted"],"redacted":false},"Granted":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Ship', '{"Pick":"{\"kind\":\"wait\",\"signals\":[\"Picked\"],\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Trip', '{"name":"Trip","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive","Ask","Decline","Fail","Later","Pack","Pay","Poll","Retry","Visas"],"redacted":false},"Pack":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}}}}},"Retry":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Later":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Poll":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Ask":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Visas":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Pay":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Decline":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Fail":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Arrive":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Home"],"redacted":false},"Home":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"with":{"type":"string"},"steps":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"required":["steps","with"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Question":{"schema":{"definitions":{},"schema":{"type":"string"}},"reply":{"redacted":false}}},"cells":{"steps":{"schema":{"definitions":{},"schema":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Visa', '{"Apply":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Trip', '{"Plan":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Pay\",\"Decline\",\"Fail\"],\"unfinished\":false}]}","Pack":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Retry":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Later":"{\"kind\":\"task\",\"policies\":[]}","Poll":"{\"kind\":\"poll\",\"failures\":0,\"policies\":[{\"kind\":\"catch\"}]}","Ask":"{\"kind\":\"wait\",\"signals\":[\"Question\"],\"policies\":[]}","Visas":"{\"kind\":\"forEach\",\"callee\":\"Visa\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":false,\"policies\":[]}","Pay":"{\"kind\":\"task\",\"policies\":[]}","Decline":"{\"kind\":\"task\",\"policies\":[]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Arrive":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('queues of Approval', 'present')
+--
+INSERT INTO sluice.sluice_note VALUES ('queues of Order', 'present')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Approval', '{"name":"Approval","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Work","Try","Sign","Late","Queue"]},"team":{"type":"string"}},"required":["team","way"],"additionalProperties":true}},"targets":["Late","Queue","Sign","Try","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Try":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Sign":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}}}}},"Late":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Queue":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Check":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Approved"],"redacted":false},"Approved":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"},"asked":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991},"reminded":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["asked","by","reminded"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Ask":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"reply":{"redacted":false}},"Signed":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"cells":{"asked":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false},"reminded":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Progress":{"redacted":false}},"tags":{"team":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Order', '{"name":"Order","version":1,"start":"Choose","places":{"Choose":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"how":{"type":"string"},"customer":{"type":"string"}},"required":["customer","how"],"additionalProperties":true}},"targets":["Approve","Book","Call","Charge","Put","Sleep"],"redacted":false},"Charge":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Approve":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge","Done"],"redacted":false},"Call":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Book":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false,"kept":{"flight":{"schema":{"definitions":{},"schema":{"type":"string"}}}}},"Sleep":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge"],"redacted":false},"Put":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Last"],"redacted":false},"Last":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Approval":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"}},"required":["by"],"additionalProperties":true}}}},"cells":{},"tags":{"customer":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Approval', '{"Plan":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Work":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Try":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000}},{\"kind\":\"catch\"}],\"hears\":[\"Ask\"]}","Sign":"{\"kind\":\"forEach\",\"signals\":[\"Signed\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[],\"hears\":[\"Signed\",\"Ask\"]}","Late":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1000}}],\"hears\":[\"Ask\"]}","Queue":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Check":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Order', '{"Choose":"{\"kind\":\"task\",\"policies\":[]}","Charge":"{\"kind\":\"task\",\"policies\":[]}","Approve":"{\"kind\":\"wait\",\"signals\":[\"Approval\"],\"policies\":[{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}},{\"kind\":\"catch\"}]}","Call":"{\"kind\":\"call\",\"callee\":\"Ship\",\"policies\":[]}","Book":"{\"kind\":\"split\",\"branches\":[\"flight\",\"hotel\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[\"flight\"],\"policies\":[]}","Sleep":"{\"kind\":\"wait\",\"signals\":[],\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1728000000},\"policies\":[]}","Put":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Last":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_part VALUES (8, 1, 0, 'Pack', 'item', 'map', '{"index":0,"item":"map","value":"\"map\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (14, 0, 0, 'Plan', 'target', 'Pay', '"Pay"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (13, 1, 0, 'Visas', 'run', 't-Visas/bw76hddw/1/1.Chad', '"Visa"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Visas', 'run', 't-Visas/bw76hddw/1/1.Mali', '"Visa"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (3, 1, 0, 'Call', 'run', 'o-Call/mwz4p023/1/1', '"Ship"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (4, 1, 0, 'Book', 'branch', 'flight', '"LH 1"', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (15, 0, 0, 'Plan', 'target', 'Decline', '"Decline"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (15, 1, 0, 'Decline', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"declined\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (16, 1, 0, 'Fail', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"no money\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (12, 2139095040, 2, 'Ask', 'reply', '2', '"when? is unknown"', false, '1')
+--
+INSERT INTO sluice.sluice_part VALUES (21, 2139095040, 3, 'Work', 'reply', '3', '5', false, '1')
+--
+INSERT INTO sluice.sluice_part VALUES (22, 2139095040, 4, 'Try', 'reply', '4', '7', false, '1')
+--
+INSERT INTO sluice.sluice_part VALUES (23, 1, 0, 'Sign', 'item', 'Ada', '{"index":0,"item":"Ada","value":"\"Ada\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (1, 39, 100, '2026-12-26 05:40:01.793667+00', 2, false)
+--
+INSERT INTO sluice.sluice_receipt VALUES (1, 68, 'c16225c5-b1ee-4850-ac3c-c069495e5574')
+--
+INSERT INTO sluice.sluice_receipt VALUES (1, 69, 'c16225c5-b1ee-4850-ac3c-c069495e5574')
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Trip', 't-Pack', 1, '"Pack"', 1798263607640, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798263607640, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 1', 't-Pack/qnh8bgzp', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Trip', 't-Retry', 1, '"Retry"', 1798263607699, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798263607796, 1799991607794, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1799991607794},"tries":{"1":{"count":1,"since":1798263607794,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Retry', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 4', 't-Retry/whlxswko', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Order', 'o-second', 1, '{"how":"Charge","customer":"Charge"}', 1798263607593, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', false, false, 3, NULL, 'queued', 1798263607809, NULL, '{}', NULL, NULL, NULL, 0, 'Choose', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 11', 'o-second/jp201ck4', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Trip', 't-Pay', 1, '"Pay"', 1798263607847, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798263607847, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 24', 't-Pay/xs9puepm', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Trip', 't-Later', 1, '"Later"', 1798263607751, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798263607824, 1799991607824, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1799991607824},"tries":{}}', NULL, NULL, 2, 'Arrive', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 13', 't-Later/s115rmvz', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Visa', 't-Visas/bw76hddw/1/1.Chad', 1, '"Chad"', 1798263607899, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798263607899, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/bw76hddw/1/1.Chad', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Trip', 't-Poll', 1, '"Poll"', 1798263607790, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798263607842, 1799991607841, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"-1":1799991607841},"tries":{"0":{"count":1,"since":1798263607841,"failed":0}}}', NULL, NULL, 1, 'Poll', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 15', 't-Poll/0hxun7jv', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Trip', 't-Arrive', 1, '"Arrive"', 1798263607904, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'done', 1798263607943, NULL, '{}', NULL, NULL, NULL, 2, 'Home', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 34', 't-Arrive/cdnzyy3f', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Order', 'o-Book', 1, '{"how":"Book","customer":"Book"}', 1798263607583, NULL, NULL, NULL, '{"customer": "\"Book\""}', '["\"Book\""]', true, false, 3, NULL, 'running', 1798263607808, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 19', 'o-Book/vmi2chs4', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Trip', 't-Ask', 1, '"Ask"', 1798263607815, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798263607968, NULL, '{Question}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":2,"hasStayed":true}}', NULL, NULL, 1, 'Ask', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 35', 't-Ask/ca07lqo9', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Order', 'o-Put', 1, '{"how":"Put","customer":"Put"}', 1798263607591, NULL, NULL, NULL, '{"customer": "\"Put\""}', '["\"Put\""]', true, false, 3, NULL, 'running', 1798263607808, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 21', 'o-Put/rgjeddty', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Order', 'o-Charge', 1, '{"how":"Charge","customer":"Charge"}', 1798263607554, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', true, false, 3, NULL, 'running', 1798263607809, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 22', 'o-Charge/up77ff43', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Order', 'o-Approve', 1, '{"how":"Approve","customer":"Approve"}', 1798263607572, NULL, NULL, NULL, '{"customer": "\"Approve\""}', '["\"Approve\""]', true, false, 3, NULL, 'waiting', 1798263607879, 1800855607879, '{Approval}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"1":1800855607879},"tries":{},"layers":{"timeout 2592000000":1}}', NULL, NULL, 1, 'Approve', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 25', 'o-Approve/ljv94x48', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Order', 'o-Sleep', 1, '{"how":"Sleep","customer":"Sleep"}', 1798263607587, NULL, NULL, NULL, '{"customer": "\"Sleep\""}', '["\"Sleep\""]', true, false, 3, NULL, 'waiting', 1798263607881, 1799991607881, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1799991607881},"tries":{},"durations":["wait"]}', NULL, NULL, 1, 'Sleep', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 26', 'o-Sleep/z3jw2odu', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Visa', 't-Visas/bw76hddw/1/1.Mali', 1, '"Mali"', 1798263607899, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798263607899, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/bw76hddw/1/1.Mali', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Ship', 'o-Call/mwz4p023/1/1', 1, '"Call"', 1798263607899, NULL, NULL, 3, '{}', NULL, false, false, 3, NULL, 'waiting', 1798263607922, NULL, '{Picked}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 0, 'Pick', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 30', 'o-Call/mwz4p023/1/1', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Order', 'o-Call', 1, '{"how":"Call","customer":"Call"}', 1798263607578, NULL, NULL, NULL, '{"customer": "\"Call\""}', '["\"Call\""]', true, false, 3, NULL, 'waiting', 1798263607930, NULL, '{o-Call/mwz4p023/1/1}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Call', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 32', 'o-Call/mwz4p023', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Trip', 't-Visas', 1, '"Visas"', 1798263607829, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798263607829, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 16', 't-Visas/bw76hddw', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Trip', 't-Decline', 1, '"Decline"', 1798263607867, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798263607918, NULL, '{}', NULL, '[{"_tag":"Fail","error":"declined"}]', 1, 1, NULL, 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 29', 't-Decline/fc4dm6yd', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Trip', 't-Fail', 1, '"Fail"', 1798263607893, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798263607979, NULL, '{}', NULL, '[{"_tag":"Fail","error":"no money"}]', NULL, 1, 'Fail', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 36', 't-Fail/diod9ytg', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Approval', 'a-Try', 1, '{"way":"Try","team":"blue"}', 1798263607989, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798263608563, 1799127608039, '{Ask}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1799991608046},"tries":{"1":{"count":1,"since":1798263608046,"failed":0}},"heard":{"since":1798263608039,"times":{"864000000":{"at":1799127608039,"calls":0}}},"durations":["864000000"],"layers":{"retry":1}}', NULL, NULL, 1, 'Try', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 50', 'a-Try/xtuuncn7', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Approval', 'a-Queue', 1, '{"way":"Queue","team":"blue"}', 1798263608029, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', false, false, 3, NULL, 'queued', 1798263608039, NULL, '{}', NULL, NULL, NULL, 0, 'Plan', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 43', 'a-Queue/8zdcm4pb', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Approval', 'a-Sign', 1, '{"way":"Sign","team":"blue"}', 1798263608000, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798263608572, NULL, '{Signed,Ask}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Sign', 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 51', 'a-Sign/oe5z599u', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Approval', 'a-Work', 1, '{"way":"Work","team":"blue"}', 1798263607986, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798263607994, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{}}', NULL, 1, 1, NULL, 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 52', 'a-Work/fn1r64v9', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Approval', 'a-Late', 1, '{"way":"Late","team":"blue"}', 1798263608018, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798263608039, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"heard":{"since":1798263608052,"times":{"1000":{"at":1799991609057,"calls":1}}},"durations":["1000"]}', NULL, 1, 1, NULL, 0, '3f63bb54-7a9a-462b-a283-b20254cc16d5 54', 'a-Late/yk0d227c', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798263607554, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 0, 'Choose', '{"how":"Approve","customer":"Approve"}', 1798263607572, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 0, 'Choose', '{"how":"Call","customer":"Call"}', 1798263607578, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 0, 'Choose', '{"how":"Book","customer":"Book"}', 1798263607583, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (5, 0, 'Choose', '{"how":"Sleep","customer":"Sleep"}', 1798263607587, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (6, 0, 'Choose', '{"how":"Put","customer":"Put"}', 1798263607591, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (7, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798263607593, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"Pack"', 1798263607640, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Retry"', 1798263607699, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (8, 1, 'Pack', '"Pack"', 1798263607695, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Later"', 1798263607751, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (9, 1, 'Retry', '"Retry"', 1798263607751, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Poll"', 1798263607790, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (10, 1, 'Later', '"Later"', 1798263607789, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Ask"', 1798263607815, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (11, 1, 'Poll', '"Poll"', 1798263607815, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (10, 2, 'Arrive', '"Later"', 1798263607824, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Visas"', 1798263607829, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (12, 1, 'Ask', '"Ask"', 1798263607828, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (14, 0, 'Plan', '"Pay"', 1798263607847, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (13, 1, 'Visas', '"Visas"', 1798263607847, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 1, 'Approve', '"Approve"', 1798263607855, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 1, 'Call', '"Call"', 1798263607855, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 1, 'Book', '"Book"', 1798263607856, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (5, 1, 'Sleep', '"Sleep"', 1798263607857, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (6, 1, 'Put', '"Put"', 1798263607857, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 1, 'Charge', '"Charge"', 1798263607858, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Decline"', 1798263607867, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (14, 1, 'Pay', '"Pay"', 1798263607867, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (16, 0, 'Plan', '"Fail"', 1798263607893, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (15, 1, 'Decline', '"Decline"', 1798263607892, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (17, 0, 'Apply', '"Chad"', 1798263607899, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (18, 0, 'Apply', '"Mali"', 1798263607899, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (19, 0, 'Pick', '"Call"', 1798263607899, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (20, 0, 'Plan', '"Arrive"', 1798263607904, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (16, 1, 'Fail', '"Fail"', 1798263607904, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (20, 1, 'Arrive', '"Arrive"', 1798263607923, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (20, 2, 'Home', '{"with":"Arrive","steps":1}', 1798263607943, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '{"way":"Work","team":"blue"}', 1798263607986, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '{"way":"Try","team":"blue"}', 1798263607989, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '{"way":"Sign","team":"blue"}', 1798263608000, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (21, 1, 'Work', 'null', 1798263608015, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '{"way":"Late","team":"blue"}', 1798263608018, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '{"way":"Queue","team":"blue"}', 1798263608029, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (22, 1, 'Try', 'null', 1798263608039, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (23, 1, 'Sign', 'null', 1798263608051, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (24, 1, 'Late', 'null', 1798263608052, 1)
+--
+INSERT INTO sluice.sluice_tag VALUES ('customer', '"Charge"', 1)
+--
+INSERT INTO sluice.sluice_tag VALUES ('customer', '"Approve"', 2)
+--
+INSERT INTO sluice.sluice_tag VALUES ('customer', '"Call"', 3)
+--
+INSERT INTO sluice.sluice_tag VALUES ('customer', '"Book"', 4)
+--
+INSERT INTO sluice.sluice_tag VALUES ('customer', '"Sleep"', 5)
+--
+INSERT INTO sluice.sluice_tag VALUES ('customer', '"Put"', 6)
+--
+INSERT INTO sluice.sluice_tag VALUES ('customer', '"Charge"', 7)
+--
+INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 21)
+--
+INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 22)
+--
+INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 23)
+--
+INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 24)
+--
+INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 25)
+--
+SELECT pg_catalog.setval('sluice.sluice_message_n_seq', 5, true)
+--
+SELECT pg_catalog.setval('sluice.sluice_process_n_seq', 1, true)
+--
+SELECT pg_catalog.setval('sluice.sluice_run_n_seq', 25, true)
+--
+SELECT pg_catalog.setval('sluice.sluice_server', 8690688924299072659, true)
+--
+SELECT pg_catalog.setval('sluice.sluice_todo_n_seq', 1, false)
+--
+ALTER TABLE ONLY public.sluice_once
+    ADD CONSTRAINT sluice_once_pkey PRIMARY KEY (run)
+--
+ALTER TABLE ONLY sluice.sluice_cell
+    ADD CONSTRAINT sluice_cell_pkey PRIMARY KEY (run, name, seq)
+--
+ALTER TABLE ONLY sluice.sluice_message
+    ADD CONSTRAINT sluice_message_pkey PRIMARY KEY (n)
+--
+ALTER TABLE ONLY sluice.sluice_migration
+    ADD CONSTRAINT sluice_migration_pkey PRIMARY KEY (migration_id)
+--
+ALTER TABLE ONLY sluice.sluice_note
+    ADD CONSTRAINT sluice_note_pkey PRIMARY KEY (name)
+--
+ALTER TABLE ONLY sluice.sluice_part
+    ADD CONSTRAINT sluice_part_pkey PRIMARY KEY (run, seq, n)
+--
+ALTER TABLE ONLY sluice.sluice_process
+    ADD CONSTRAINT sluice_process_pkey PRIMARY KEY (n)
+--
+ALTER TABLE ONLY sluice.sluice_receipt
+    ADD CONSTRAINT sluice_receipt_pkey PRIMARY KEY (process, count)
+--
+ALTER TABLE ONLY sluice.sluice_run
+    ADD CONSTRAINT sluice_run_pkey PRIMARY KEY (n)
+--
+ALTER TABLE ONLY sluice.sluice_run
+    ADD CONSTRAINT sluice_run_workflow_id_key UNIQUE (workflow, id)
+--
+ALTER TABLE ONLY sluice.sluice_step
+    ADD CONSTRAINT sluice_step_pkey PRIMARY KEY (run, seq)
+--
+ALTER TABLE ONLY sluice.sluice_tag
+    ADD CONSTRAINT sluice_tag_pkey PRIMARY KEY (name, value, run)
+--
+ALTER TABLE ONLY sluice.sluice_todo
+    ADD CONSTRAINT sluice_todo_pkey PRIMARY KEY (n)
+--
+CREATE UNIQUE INDEX sluice_message_id ON sluice.sluice_message USING btree (run, id)
+--
+CREATE INDEX sluice_message_inbox ON sluice.sluice_message USING btree (run, n) WHERE (NOT taken)
+--
+CREATE INDEX sluice_run_arriving ON sluice.sluice_run USING btree (workflow, queue, wake_at) WHERE ((queue IS NOT NULL) AND (NOT is_first) AND (wake_at IS NOT NULL))
+--
+CREATE INDEX sluice_run_began ON sluice.sluice_run USING btree (workflow, queue, began) WHERE (began IS NOT NULL)
+--
+CREATE INDEX sluice_run_due ON sluice.sluice_run USING btree (workflow, version, priority, wake_at, n) WHERE (wake_at IS NOT NULL)
+--
+CREATE INDEX sluice_run_ended ON sluice.sluice_run USING btree (workflow, status, since, n) WHERE (status = ANY (ARRAY['done'::text, 'undone'::text, 'failed'::text, 'cancelled'::text]))
+--
+CREATE INDEX sluice_run_owner ON sluice.sluice_run USING btree (owner) WHERE (owner IS NOT NULL)
+--
+CREATE INDEX sluice_run_place ON sluice.sluice_run USING btree (workflow, status, place, n) WHERE (place IS NOT NULL)
+--
+CREATE INDEX sluice_run_queue ON sluice.sluice_run USING btree (workflow, queue, is_first, status, n) WHERE (queue IS NOT NULL)
+--
+CREATE INDEX sluice_run_status ON sluice.sluice_run USING btree (status, workflow, n)
+--
+ALTER TABLE ONLY sluice.sluice_receipt
+    ADD CONSTRAINT sluice_receipt_process_fkey FOREIGN KEY (process) REFERENCES sluice.sluice_process(n) ON DELETE CASCADE
