@@ -10,7 +10,9 @@ import { formatOf, newest, prepare, statementsFrom } from "../../durable/backend
 import { Journal } from "../../durable/journal/Journal.ts"
 import { refusal } from "./userErrors.ts"
 
-const connect = (url: string) => Effect.catch(Layer.build(PgClient.layer({ url: Redacted.make(url) })), failure)
+/** Connects without prepared statements, which would stay in the sessions of a pooler. */
+const connect = (url: string) =>
+  Effect.catch(Layer.build(PgClient.layer({ url: Redacted.make(url), prepare: false })), failure)
 
 /** Upgrades the tables of a schema to the format of this release. A dry run only returns the statements. */
 export const upgrade = (url: string, schema: string, isDry: boolean) =>

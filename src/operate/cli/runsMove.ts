@@ -75,7 +75,10 @@ export const moveRuns = (
     )
     if (Option.isNone(turn)) return yield* refusal.stillWorkedOn(filename)
     const db = yield* connect(filename)
-    const server = yield* Effect.catch(Layer.build(PgClient.layer({ url: Redacted.make(url) })), failure)
+    const server = yield* Effect.catch(
+      Layer.build(PgClient.layer({ url: Redacted.make(url), prepare: false })),
+      failure
+    )
     const sql = Context.get(server, PgClient.PgClient)
     yield* prepare(sql, schema, true)
     const hasOnce = db.prepare("select 1 from sqlite_schema where name = 'sluice_once'").get() !== undefined

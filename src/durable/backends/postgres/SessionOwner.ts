@@ -84,6 +84,8 @@ export class SessionOwner extends Membership {
   private todos = 0
   /** Highest message number in a notification so far. */
   private lastMessage = 0
+  /** Time of the last check of another process. */
+  private watchedAt: number | undefined
   private hasWarned = false
 
   protected get keep(): Effect.Effect<void, JournalUnavailable, Scope.Scope> {
@@ -246,6 +248,8 @@ export class SessionOwner extends Membership {
       yield* session.query(this.sql.appear, [n])
       yield* watching
       let peer: Watched | undefined
+      let isAgain = this.watchedAt !== undefined
+      let steadySince = Number.NEGATIVE_INFINITY
       while (this.n === n) {
         this.company.closeUnsafe()
         const { rows } = yield* session.query(this.sql.peer, [n])
@@ -258,7 +262,11 @@ export class SessionOwner extends Membership {
         const wait = Math.min(peer.beats_every, longestWait)
         yield* session.query(this.sql.awaitEnd(peer.n, wait), [], { prepare: false })
         // After an outage, all leases are over. Living processes renew theirs within a few heartbeats.
-        const isOver = peer.silent >= (peer.is_over ? beats / 2 : beats) * peer.beats_every
+        const patience = (beats / 2) * peer.beats_every
+        if (peer.seen - (this.watchedAt ?? peer.seen) > patience + longestWait || isAgain) steadySince = peer.seen
+        this.watchedAt = peer.seen
+        isAgain = false
+        const isOver = peer.silent >= beats * peer.beats_every || (peer.is_over && peer.seen - steadySince >= patience)
         if (isOver || (yield* this.hasDied(session, peer)))
           yield* session.query(this.sql.leave, [peer.n], { longest: longestStatement })
       }
