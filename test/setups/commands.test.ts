@@ -1,0 +1,28 @@
+/** Commands that are executed on the machines of users. */
+import { readdirSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it } from "vitest"
+import manifest from "../../package.json" with { type: "json" }
+
+const root = join(import.meta.dirname, "../..")
+const scripts: Readonly<Record<string, string>> = manifest.scripts
+
+const commandsOf = (script: string): ReadonlyArray<string> =>
+  scripts[script]!.split(" && ").flatMap((command) => {
+    const called = /^npm run --silent (\S+)$/.exec(command)?.[1]
+    return called === undefined ? [command] : commandsOf(called)
+  })
+
+it.each(["prepare", "build"])("`%s` has only commands that `cmd.exe` reads as a POSIX shell does", (script) => {
+  for (const command of commandsOf(script)) expect(command).toMatch(/^(node|tsc)( [\w./-]+| "[^"$`%\\]*")+$/)
+})
+
+it("no page and no message lets npx download the package with our name", () => {
+  const files = ["docs", "examples", "src"]
+    .flatMap((folder) =>
+      readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file))
+    )
+    .filter((file) => /\.(md|ts)$/.test(file))
+  const downloads = (file: string) => /npx\s+((-y|--yes)\s+)?sluice/.test(readFileSync(join(root, file), "utf8"))
+  expect(["README.md", ...files].filter(downloads)).toEqual([])
+})
