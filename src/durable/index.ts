@@ -48,7 +48,8 @@ import {
 import { type RunIdInUse, type RunNotFound, WorkflowDefinitionError } from "../core/base/Errors.ts"
 import type { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
 import { runStatuses } from "../core/base/status.ts"
-import { type AnyWorkflow, CalleeKey, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
+import { warnOfCopies } from "../core/builder/copies.ts"
+import { type AnyWorkflow, CalleeKey, calleesOf, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
 import { serviceOf } from "../core/builder/service.ts"
 import { makeRunId } from "../core/engine/run/runId.ts"
 import { watchOf } from "../core/engine/watch/Observation.ts"
@@ -102,6 +103,7 @@ import type {
 } from "./worker/DurableOptions.ts"
 import { measureRuns } from "./worker/measureRuns.ts"
 import { optionProblems, settingsOf } from "./worker/options.ts"
+import { warnOfTwins } from "./worker/twins.ts"
 import { Worker } from "./worker/Worker.ts"
 
 export { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
@@ -170,6 +172,8 @@ export const layer = <D extends AnyDefinition, E, R, const M extends ReadonlyArr
     const self = makeService(client, (asked) => Effect.provideContext(callee.callsFinal(asked), outer))
     // The handlers receive the service of their own workflow, as a workflow can call itself.
     yield* worker.start(Context.add(outer, serviceOf(definition), self))
+    yield* warnOfCopies([definition, ...calleesOf(parts)])
+    yield* warnOfTwins(journal, parts)
     return self
   })
   return provide(definition, service)

@@ -64,14 +64,14 @@ import type {
   WithPayload
 } from "../types/Table.ts"
 import { Callable } from "./call.ts"
+import { markAsOwn } from "./copies.ts"
 import { type DeprecatedMethods, deprecatedMethods } from "./deprecatedMethods.ts"
 import { beginningElsewhere } from "./deprecatedRuns.ts"
 import type { JournalUnavailableOf } from "./Implementation.ts"
 import { CalleeKey, makeWorkflow, type Workflow, type WorkflowOptions } from "./Implementation.ts"
 import { type HandlerConstructors, makeConstructors } from "./makeHandlers.ts"
 import type { RunHandle } from "./RunHandle.ts"
-
-import { type Service, ServiceKey, serviceOf, workflowLayer } from "./service.ts"
+import { type Service, ServiceKey, serviceOf, serviceUser, workflowLayer } from "./service.ts"
 
 export type { OptionsArguments }
 
@@ -350,6 +350,7 @@ export const makeDefinition = (graph: Graph): object => {
   if (problems.length > 0) throw new WorkflowDefinitionError({ workflow: graph.name, problems })
 
   const service = serviceOf(graph)
+  const use = serviceUser(graph)
   // The graph is made once for each `.start()`, and subclasses inherit it: it is the identity of the definition.
   const identify = (self: object): unknown => (self as { readonly graph?: Graph }).graph
   const implement = (...args: Implement) => makeWorkflow(graph, ...args)
@@ -363,12 +364,14 @@ export const makeDefinition = (graph: Graph): object => {
       Effect.flatMap(Effect.serviceOption(service), (workflow) =>
         workflow._tag === "Some" ? workflow.value[CalleeKey].callsFinal(asked) : Effect.succeed(false)
       ),
-    run: (input, options) => service.use((workflow) => workflow[CalleeKey].run(input, options)),
-    within: (effect) => service.use((workflow) => workflow[CalleeKey].within(effect)),
-    undo: (...given) => service.use((workflow) => workflow[CalleeKey].undo(...given)),
-    failAgain: (runId) => service.use((workflow) => workflow[CalleeKey].failAgain(runId)),
-    terminate: (runId) => service.use((workflow) => workflow[CalleeKey].terminate(runId))
+    run: (input, options) => use((workflow) => workflow[CalleeKey].run(input, options)),
+    within: (effect) => use((workflow) => workflow[CalleeKey].within(effect)),
+    undo: (...given) => use((workflow) => workflow[CalleeKey].undo(...given)),
+    failAgain: (runId) => use((workflow) => workflow[CalleeKey].failAgain(runId)),
+    terminate: (runId) => use((workflow) => workflow[CalleeKey].terminate(runId))
   }
+  markAsOwn(graph)
+  markAsOwn(callee)
 
   const statics = {
     graph,
@@ -378,9 +381,9 @@ export const makeDefinition = (graph: Graph): object => {
     [Callable]: callee,
     [ServiceKey]: service,
     layer: (...args: Implement) => workflowLayer(service, implement(...args)),
-    run: (...args: Parameters<Service["run"]>) => service.use((workflow) => workflow.run(...args)),
-    fork: (...args: Parameters<Service["fork"]>) => service.use((workflow) => workflow.fork(...args)),
-    signal: (...args: Parameters<Service["signal"]>) => service.use((workflow) => workflow.signal(...args)),
+    run: (...args: Parameters<Service["run"]>) => use((workflow) => workflow.run(...args)),
+    fork: (...args: Parameters<Service["fork"]>) => use((workflow) => workflow.fork(...args)),
+    signal: (...args: Parameters<Service["signal"]>) => use((workflow) => workflow.signal(...args)),
     decodeInput: (input: unknown) => decodeInput(graph, input),
     decodeSignal: (signal: string, payload: unknown) => decodeSignal(graph, signal, payload),
     payload: (place: string) => graph.places.find(({ name }) => name === place)?.payload,

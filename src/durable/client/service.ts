@@ -7,7 +7,7 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
 import { CalleeKey } from "../../core/builder/Implementation.ts"
 import type { RunHandle } from "../../core/builder/RunHandle.ts"
-import { type Service, serviceOf } from "../../core/builder/service.ts"
+import { type Service, serviceUser } from "../../core/builder/service.ts"
 import { isUnchanged } from "../../core/builder/snapshot.ts"
 import { type From, startingPoint } from "../../core/builder/startingPoint.ts"
 import { pathLength } from "../../core/engine/run/failurePosition.ts"
@@ -75,7 +75,7 @@ export const using = <D extends AnyDefinition, A, E>(
   { graph }: D & { readonly graph: Graph },
   use: (client: Client) => Effect.Effect<A, E>
 ): Effect.Effect<A, E, ServiceOf<D>> =>
-  serviceOf(graph).use((service) => {
+  serviceUser(graph)((service) => {
     const { [ClientKey]: client } = service as Partial<DurableService>
     if (client !== undefined) return use(client)
     throw new NotDurable({ workflow: graph.name })

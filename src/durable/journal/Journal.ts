@@ -437,6 +437,9 @@ export interface Journal {
 
   // Metadata
 
+  /** Text that is the same for all journals of a process that have the same runs, such as those of one file. */
+  readonly address?: string | undefined
+
   /** Returns the text that is stored under a name. If a `text` is given, stores it in place of that one. */
   readonly note: (name: string, text?: string) => Effect.Effect<string | undefined, JournalUnavailable>
 

@@ -1,8 +1,8 @@
 /**
  * Runs wait while their journal is not available. They do not fail for that reason.
  */
-import { Effect, Exit, Metric, Schedule } from "effect"
-import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { Effect, Exit, Metric, Predicate, Schedule } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Hooks } from "../../core/engine/model.ts"
 import { attribute } from "../../core/engine/watch/attributeNames.ts"
 import type { Journal } from "./Journal.ts"
@@ -48,12 +48,12 @@ export const untilAvailable = <A, E, R>(
   const { isClosed = () => false, watching } = options
   const end = (error: E | JournalUnavailable) =>
     // TypeScript does not narrow `E` here.
-    error instanceof JournalUnavailable ? Effect.interrupt : Effect.fail(error as Exclude<E, JournalUnavailable>)
-  if (!(error instanceof JournalUnavailable)) return end(error)
+    isUnavailable(error) ? Effect.interrupt : Effect.fail(error as Exclude<E, JournalUnavailable>)
+  if (!isUnavailable(error)) return end(error)
   const stalled = Metric.withAttributes(journalStalled, { [attribute.workflow]: workflow })
   const again = Effect.retry(effect, {
     schedule: backoff,
-    while: (error) => error instanceof JournalUnavailable && !isClosed()
+    while: (error) => isUnavailable(error) && !isClosed()
   })
   const begin = Effect.suspend(() => {
     watching?.stalled(error.reason)
@@ -78,3 +78,6 @@ export const untilAvailable = <A, E, R>(
 
 /** Schedule of operations that are retried until they succeed. */
 export const backoff = Schedule.min([Schedule.exponential("10 millis"), Schedule.spaced("1 second")])
+
+/** Reads the tag, as the journal may belong to another copy of this package, which has its own class. */
+const isUnavailable = (error: unknown): error is JournalUnavailable => Predicate.isTagged(error, "JournalUnavailable")

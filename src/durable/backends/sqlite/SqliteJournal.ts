@@ -1,5 +1,5 @@
 /**
- * Journal in a file, for the runs of one machine. It needs Node 24 or later, and uses Node's own SQLite.
+ * Journal in a file, for the runs of one machine. It uses `node:sqlite`, and needs Node 22.22, Bun 1.5, Deno 2.9 or a later one.
  *
  * Any number of processes may use the file to start runs, to send signals and to read runs. One process at a time executes the runs. When
  * it dies, another one continues them at once.
@@ -109,6 +109,7 @@ const make = (
 
     const journal: Journal = {
       ...reading(database, runs),
+      address: filename,
 
       create: (run) =>
         join(

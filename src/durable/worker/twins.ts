@@ -1,0 +1,33 @@
+/** Notices that a process executes one version of a workflow with two sets of handlers, as it does after a hot reload. */
+import { Effect, type Scope } from "effect"
+import { processWide } from "../../core/base/processWide.ts"
+import type { WorkflowParts } from "../../core/builder/Implementation.ts"
+import type { Journal } from "../journal/Journal.ts"
+
+interface OpenLayer {
+  readonly storage: Journal | string
+  readonly name: string
+  readonly version: number
+  readonly handlers: object
+}
+
+/** Logs a warning if an open Layer has other handlers for the same runs. This Layer counts as open until the scope closes. */
+export const warnOfTwins = (
+  journal: Journal,
+  { definition, specs }: WorkflowParts
+): Effect.Effect<void, never, Scope.Scope> =>
+  Effect.gen(function* () {
+    const open = processWide("openLayers", () => new Set<OpenLayer>())
+    const { name, version } = definition
+    const own: OpenLayer = { storage: journal.address ?? journal, name, version, handlers: specs }
+    yield* Effect.acquireRelease(
+      Effect.sync(() => open.add(own)),
+      () => Effect.sync(() => open.delete(own))
+    )
+    const isTwin = (other: OpenLayer): boolean =>
+      other.storage === own.storage && other.name === name && other.version === version && other.handlers !== specs
+    if ([...open].some(isTwin))
+      yield* Effect.logWarning(
+        `Workflow '${name}' has a second Layer for version ${version} on the same journal in this process. The old handlers still run, also for new runs. After a hot reload, close the old Layer with \`dispose\` of its runtime, or restart the process`
+      )
+  })
