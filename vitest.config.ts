@@ -11,6 +11,9 @@ const packaged = [
   "test/operate/cli/**/*.test.ts"
 ]
 
+/** Tests whose programs only `npm run test:long` installs. */
+const downloading = process.env.SLUICE_LONG === "true" ? [] : ["test/setups/runtimes.test.ts"]
+
 /** Short files whose tests take long, most of it because they start other programs or wait for them. */
 const long = /\/(torture|crashes|postgres-dropped|proxy|browser|onboarding|explorer|laws|property)\.test\.ts$/
 
@@ -44,7 +47,10 @@ export default defineConfig({
     // Some tests wait for other programs, and leave their core to others.
     maxWorkers: availableParallelism() + 2,
     projects: [
-      { extends: true, test: { name: "library", include: ["test/**/*.test.ts"], exclude: packaged } },
+      {
+        extends: true,
+        test: { name: "library", include: ["test/**/*.test.ts"], exclude: [...packaged, ...downloading] }
+      },
       { extends: true, test: { name: "package", include: packaged, globalSetup: "test/support/packed.ts" } }
     ],
     coverage: { provider: "v8", include: ["src/**/*.ts"], reporter: ["text", "json-summary"] }

@@ -1,7 +1,7 @@
 /** Comparison and display of payloads, errors, causes and events of a run. */
 import { Cause, Equal, Exit, Formatter, Predicate } from "effect"
 import { match } from "ts-pattern"
-import { errorLine } from "../core/base/errorLine.ts"
+import { errorLine, isError } from "../core/base/errorLine.ts"
 import type { RunEvent } from "../core/types/Event.ts"
 
 /**
@@ -33,7 +33,7 @@ const isSameReason = (a: Cause.Reason<unknown>, b: Cause.Reason<unknown>): boole
     .with([{ _tag: "Die" }, { _tag: "Die" }], ([a, b]) => isSame(a.defect, b.defect))
     .otherwise(([a, b]) => a._tag === b._tag)
 
-const isPlainError = (value: unknown): value is Error => value instanceof Error && !Equal.isEqual(value)
+const isPlainError = (value: unknown): value is Error => isError(value) && !Equal.isEqual(value)
 
 /** Returns a value as text, in one line if `space` is 0. If the value throws when it is read, the text says so. */
 export const show = (value: unknown, space = 2): string => {
@@ -47,7 +47,7 @@ export const show = (value: unknown, space = 2): string => {
 const showReadable = (value: unknown, space: number): string => {
   if (Exit.isExit(value)) return Exit.isSuccess(value) ? show(value.value, space) : showCause(value.cause, space)
   if (Cause.isCause(value)) return showCause(value, space)
-  if (!(value instanceof Error)) return Formatter.format(value, { space })
+  if (!isError(value)) return Formatter.format(value, { space })
   const { _tag, name: _name, ...properties } = { ...value } as Readonly<Record<string, unknown>>
   const name = Predicate.isString(_tag) ? _tag : `${value.name}: ${value.message}`
   return Object.keys(properties).length === 0 ? name : `${name} ${Formatter.format(properties, { space })}`

@@ -2,6 +2,7 @@
 import { Arbitrary, Effect, Option, Record, Schema } from "effect"
 import * as fc from "fast-check"
 import { WorkflowDefinitionError } from "../core/base/Errors.ts"
+import { isError } from "../core/base/errorLine.ts"
 import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
 import type { Graph, GraphPlace } from "../core/graph/Graph.ts"
 import type { SignalKeys, StateKeys, TargetKeys } from "../core/types/Keys.ts"
@@ -286,7 +287,7 @@ class Drawing {
       // A smaller size gives smaller values. A smaller seed only gives different values.
       return fc.tuple(fc.nat(10), fc.noBias(fc.nat())).map(([size, seed]) => sample(values, { seed, size }))
     } catch (error) {
-      this.problems.push(problem(`cannot be made from its schema (${error instanceof Error ? error.message : error})`))
+      this.problems.push(problem(`cannot be made from its schema (${isError(error) ? error.message : error})`))
       return fc.constant(undefined)
     }
   }

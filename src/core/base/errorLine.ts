@@ -22,6 +22,15 @@ export const isInstance = <T>(value: unknown, type: abstract new (...args: never
   }
 }
 
+/** Returns whether a value is an `Error` of any realm. Under Jest, the errors of Node's own modules are no instances of `Error`. */
+export const isError = (value: unknown): value is Error => {
+  try {
+    return value instanceof Error || Object.prototype.toString.call(value) === "[object Error]"
+  } catch {
+    return false
+  }
+}
+
 export const nameOf = (error: unknown): string | undefined =>
   [readProperty(error, "_tag"), readProperty(error, "name")].find(isText)
 

@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url"
 import { inspect } from "node:util"
 import { Duration, Effect, Option } from "effect"
 import { Argument, Flag } from "effect/cli"
+import { isError } from "../../core/base/errorLine.ts"
 import { visible } from "../../core/base/visible.ts"
 import { refusal } from "./userErrors.ts"
 
@@ -62,7 +63,7 @@ const reportExit = (file: string) => {
 }
 
 const issueOf = (file: string, cause: unknown): string => {
-  if (!(cause instanceof Error)) return `it threw ${inspect(cause)}`
+  if (!isError(cause)) return `it threw ${inspect(cause)}`
   const place = placeOf(cause)
   return [
     `${cause.name}: ${cause.message}`,

@@ -3,7 +3,7 @@
  * generates the parts of such runs from the published schemas, and reads them as a Layer reads stored ones.
  */
 import { Arbitrary, Effect, Option, Result, Schema, type SchemaAST } from "effect"
-import { errorLine, messageOf } from "../../core/base/errorLine.ts"
+import { errorLine, isError, messageOf } from "../../core/base/errorLine.ts"
 import { findUndo } from "../../core/engine/compensations.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Policy, Spec } from "../../core/graph/Spec.ts"
@@ -97,7 +97,7 @@ const textsOf =
 
 /** Returns an error as one line, without the name of the unreadable part. The report already contains this name. */
 const lineOf = (error: unknown): string => {
-  const reason = error instanceof Error && error.cause !== undefined ? error.cause : error
+  const reason = isError(error) && error.cause !== undefined ? error.cause : error
   return (messageOf(reason) ?? errorLine(reason)).replace(/\s*\n\s*/g, " ")
 }
 

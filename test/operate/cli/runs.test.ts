@@ -325,11 +325,13 @@ it("asks for the place of the runs, and makes none", async () => {
   expect(await list("--url", "orders")).toMatchObject({ code: 2, stderr: expect.stringContaining("Expected a URL") })
 })
 
-it.skipIf(Number(ask(own, "process.versions.node").split(".")[0]) >= 24)(
+it.skipIf(Number(ask(own, "process.versions.node").split(".")[0]) >= 22)(
   "says that it needs a later Node",
   async () => {
     expect(await run(own, project, "sluice", ["runs", "list", "--db", "orders.db"])).toEqual(
-      failure(`The journal is not available: SQLite needs Node 24 or later, and this is ${ask(own, "process.version")}`)
+      failure(
+        `The journal is not available: SQLite needs Node 22.22, Bun 1.5, Deno 2.9 or a later one, and this is Node ${ask(own, "process.versions.node")}. Upgrade it, or use the journal for PostgreSQL`
+      )
     )
   }
 )

@@ -3,6 +3,7 @@
  * written something. A retry that goes back reads them, so that no other request gets a key that a partner knows.
  */
 import { Predicate, Redacted } from "effect"
+import { isError } from "../../base/errorLine.ts"
 import { hash } from "../../base/hash.ts"
 import { first, type Generation } from "./idempotencyKeys.ts"
 
@@ -52,7 +53,7 @@ const contentOf = (value: object, text: (inner: unknown) => string): ReadonlyArr
   if (Array.isArray(value)) return value.map(text)
   if (value instanceof Map || value instanceof Set) return Array.from<unknown, string>(value, text).sort()
   // The stack of an error differs between processes.
-  if (value instanceof Error) return [text(value.name), text(value.message), text({ ...value, stack: undefined })]
+  if (isError(value)) return [text(value.name), text(value.message), text({ ...value, stack: undefined })]
   if (Predicate.hasProperty(value, "toJSON") && Predicate.isFunction(value.toJSON)) return [text(value.toJSON())]
   return Object.entries(value)
     .map(([key, inner]) => `${text(key)}:${text(inner)}`)

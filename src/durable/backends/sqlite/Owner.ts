@@ -22,6 +22,9 @@ const lookEvery = 100
 /** Number of heartbeats of an owner within its lease. */
 const touches = 5
 
+/** Longest time of a timer, in milliseconds. With a longer one, it fires every millisecond. */
+const longestTimer = 2 ** 31 - 1
+
 interface Turn {
   readonly epoch: number
   readonly file: OwnerFile
@@ -141,11 +144,14 @@ export class SqliteOwner {
   }
 
   private start(epoch: number, file: OwnerFile): void {
-    const timer = setInterval(() => {
-      file.touch()
-      // Without this check, a process that was suspended for too long would only notice it at its next write.
-      Effect.runFork(Effect.ignore(this.database.read(() => this.check())))
-    }, this.lease / touches)
+    const timer = setInterval(
+      () => {
+        file.touch()
+        // Without this check, a process that was suspended for too long would only notice it at its next write.
+        Effect.runFork(Effect.ignore(this.database.read(() => this.check())))
+      },
+      Math.min(this.lease / touches, longestTimer)
+    )
     file.touch()
     this.turn = { epoch, file, held: new Set(), timer: timer.unref() }
     this.over.closeUnsafe()

@@ -3,6 +3,7 @@
  */
 import type { DatabaseSync } from "node:sqlite"
 import { Clock, Effect, Function, Schedule, type Scope } from "effect"
+import { isError } from "../../../core/base/errorLine.ts"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { whyRefused } from "./fileProblems.ts"
 
@@ -13,13 +14,21 @@ export const open = (filename: string): DatabaseSync => {
   const db = sqlite && new sqlite.DatabaseSync(filename)
   // The first versions of this module do not have `isTransaction`.
   if (db?.isTransaction === undefined)
-    throw new JournalUnavailable({ reason: `SQLite needs Node 24 or later, and this is ${process.version}` })
+    throw new JournalUnavailable({
+      reason: `SQLite needs Node 22.22, Bun 1.5, Deno 2.9 or a later one, and this is ${runtime()}. Upgrade it, or use the journal for PostgreSQL`
+    })
   return db
+}
+
+/** Name and version of the runtime. Bun and Deno also report a version of Node. */
+const runtime = (): string => {
+  const { bun, deno, node } = process.versions
+  return bun !== undefined ? `Bun ${bun}` : deno !== undefined ? `Deno ${deno}` : `Node ${node}`
 }
 
 /** Error code of SQLite without the details that it adds to some codes; `undefined` for other errors. */
 const codeOf = (error: unknown): number | undefined =>
-  error instanceof Error && "errcode" in error && typeof error.errcode === "number" ? error.errcode & 0xff : undefined
+  isError(error) && "errcode" in error && typeof error.errcode === "number" ? error.errcode & 0xff : undefined
 
 /** Whether an error says that another program has locked the file. */
 export const isLocked = (error: unknown): boolean => codeOf(error) === 5
@@ -73,7 +82,7 @@ export const connect = (
 /** Returns the error for a file that could not be read or written; `undefined` for any other error. */
 export const unavailable = (filename: string, error: unknown): JournalUnavailable | undefined => {
   if (error instanceof JournalUnavailable) return error
-  if (!(error instanceof Error)) return undefined
+  if (!isError(error)) return undefined
   // Errors of the system have the name of the system call.
   const isOutside = "syscall" in error || outside.has(codeOf(error))
   return isOutside ? new JournalUnavailable({ reason: reasonOf(filename, error) }) : undefined

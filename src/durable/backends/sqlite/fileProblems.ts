@@ -4,6 +4,7 @@
 import { readlinkSync, realpathSync, statSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
 import { Formatter } from "effect"
+import { isError } from "../../../core/base/errorLine.ts"
 
 /**
  * Returns the problems of a filename that is not the path of a file. SQLite itself would use a database in memory for some of these names.
@@ -67,4 +68,4 @@ const kindOf = (path: string): string | undefined => {
 
 /** Returns the code that the system has for an error. */
 const codeOf = (error: unknown): string | undefined =>
-  error instanceof Error && "code" in error ? String(error.code) : undefined
+  isError(error) && "code" in error ? String(error.code) : undefined

@@ -1,11 +1,12 @@
 /**
  * Effect's `SqlClient` on the file of a journal. A program can have its own tables beside the runs, and write both in one transaction.
  */
-import type { DatabaseSync } from "node:sqlite"
+import type { DatabaseSync, SQLInputValue, StatementSync } from "node:sqlite"
 import { Context, Effect, Function, Layer, Option, Semaphore, Stream } from "effect"
 import * as Reactivity from "effect/reactivity/Reactivity"
 import { SqlClient, type SqlConnection, SqlError, Statement } from "effect/sql"
 import { InvalidOptions } from "../../../core/base/Errors.ts"
+import { isError } from "../../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { connect, whileLocked } from "./connection.ts"
 import { filenameProblems, realPath } from "./fileProblems.ts"
@@ -46,7 +47,9 @@ export class Connection implements SqlConnection.Connection {
   }
 
   executeRaw(sql: string, params: ReadonlyArray<unknown>) {
-    return this.all(sql, params, false)
+    return this.prepared(sql, params, (statement, values) =>
+      statement.columns().length > 0 ? statement.all(...values) : { ...statement.run(...values) }
+    )
   }
 
   executeStream(sql: string, params: ReadonlyArray<unknown>, transformRows: Parameters<Connection["execute"]>[2]) {
@@ -76,15 +79,25 @@ export class Connection implements SqlConnection.Connection {
     params: ReadonlyArray<unknown>,
     asArrays: boolean
   ): Effect.Effect<ReadonlyArray<Row>, SqlError.SqlError> {
+    return this.prepared(sql, params, (statement, values) => {
+      statement.setReturnArrays(asArrays)
+      // Only the program knows the type of the rows.
+      return statement.all(...values) as ReadonlyArray<unknown> as ReadonlyArray<Row>
+    })
+  }
+
+  private prepared<A>(
+    sql: string,
+    params: ReadonlyArray<unknown>,
+    execute: (statement: StatementSync, values: ReadonlyArray<SQLInputValue>) => A
+  ): Effect.Effect<A, SqlError.SqlError> {
     return Effect.withFiber((fiber) => {
       const readsBigInts = fiber.getRef(SqlClient.SafeIntegers)
       const result = whileLocked(() => {
         const values = valuesOf(sql, params)
         const statement = this.db.prepare(sql)
-        statement.setReturnArrays(asArrays)
         statement.setReadBigInts(readsBigInts)
-        // Only the program knows the type of the rows.
-        return statement.all(...values) as ReadonlyArray<unknown> as ReadonlyArray<Row>
+        return execute(statement, values)
       })
       return Effect.mapError(result, sqlError)
     })
@@ -93,8 +106,8 @@ export class Connection implements SqlConnection.Connection {
 
 const sqlError = (cause: unknown): SqlError.SqlError => {
   // Effect expects the error code of SQLite under the name that other drivers use.
-  const error = cause instanceof Error && "errcode" in cause ? Object.assign(cause, { errno: cause.errcode }) : cause
-  const message = cause instanceof Error ? cause.message : "The statement failed"
+  const error = isError(cause) && "errcode" in cause ? Object.assign(cause, { errno: cause.errcode }) : cause
+  const message = isError(cause) ? cause.message : "The statement failed"
   return new SqlError.SqlError({ reason: SqlError.classifySqliteError(error, { message, operation: "execute" }) })
 }
 
@@ -116,7 +129,7 @@ export const transactionIn = (context: Context.Context<never>, filename: string)
  * While a transaction is open, all runs in the file wait for its end. Use it for SQL only, and not for calls to other systems.
  *
  * A statement accepts text, numbers, bytes and `null`. A `Date` is written as text in ISO 8601, `true` as 1, `false` as 0 and `undefined`
- * as `null`. Any other value fails with `SqlError`.
+ * as `null`. Any other value fails with `SqlError`. For a statement without result columns, `.raw` returns `changes` and `lastInsertRowid`.
  */
 export const sqlClient = ({
   filename

@@ -2,6 +2,7 @@
  * Conversion of the values of an SQL statement to types that SQLite accepts.
  */
 import type { SQLInputValue } from "node:sqlite"
+import { types } from "node:util"
 
 type Named = Record<string, SQLInputValue>
 
@@ -31,7 +32,7 @@ const valueOf = (value: unknown, which: number | string): SQLInputValue => {
   if (value === undefined || value === null) return null
   if (typeof value === "string" || typeof value === "number" || typeof value === "bigint") return value
   if (typeof value === "boolean") return value ? 1 : 0
-  if (value instanceof Date && !Number.isNaN(value.getTime())) return value.toISOString()
+  if (types.isDate(value) && !Number.isNaN(value.getTime())) return value.toISOString()
   // The type lists all views of a buffer that exist.
   if (ArrayBuffer.isView(value)) return value as NodeJS.ArrayBufferView
   // The error does not show the value, which may be secret.
@@ -41,4 +42,4 @@ const valueOf = (value: unknown, which: number | string): SQLInputValue => {
 }
 
 const typeOf = (value: NonNullable<unknown>): string =>
-  value instanceof Date ? "invalid Date" : (value.constructor?.name ?? typeof value)
+  types.isDate(value) ? "invalid Date" : (value.constructor?.name ?? typeof value)

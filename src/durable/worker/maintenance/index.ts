@@ -4,11 +4,12 @@ import { openStatuses } from "../../../core/base/status.ts"
 import type { Host } from "../Host.ts"
 import { warnOfOlder } from "./olderVersions.ts"
 import { type OldVisits, purge } from "./retention.ts"
-import { report, unblock } from "./unblocking.ts"
+import { countsBefore, report, unblock } from "./unblocking.ts"
 import { compare, wakeChanged } from "./waking.ts"
 
 /** A worker, as far as its jobs need it. */
-interface Maintained extends Pick<Host, "journal" | "code" | "options" | "waitFor" | "intake"> {
+interface Maintained extends Pick<Host, "journal" | "code" | "options" | "waitFor"> {
+  readonly intake: Host["intake"] & { readonly firstCreated: number | undefined }
   /** Visits to delete; `undefined` if runs keep all of them. */
   readonly oldVisits: OldVisits | undefined
   /** Versions of the workflow whose runs this process takes. Other versions may have workers of their own in this process. */
@@ -32,7 +33,11 @@ const unblocking: Job = Effect.fnUntraced(function* (worker) {
   yield* worker.waitFor(unblock(journal, name, code.migrations.versions, options.maxRecoveries))
   const counts = yield* worker.waitFor(journal.counts(name, openStatuses))
   worker.wake()
-  yield* report(name, counts)
+  const { firstCreated } = worker.intake
+  yield* report(
+    name,
+    firstCreated === undefined ? counts : yield* worker.waitFor(countsBefore(journal, name, firstCreated, counts))
+  )
 })
 
 const givingBack: Job = (worker) => worker.waitFor(worker.intake.unreadable.checkAll)

@@ -1,6 +1,7 @@
 /** Continues the blocked runs that a new process can, and logs the open runs that it has found. */
 import { Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { openStatuses } from "../../../core/base/status.ts"
 import { forEachPage } from "../../journal/forEachPage.ts"
 import type { Counts, Journal } from "../../journal/Journal.ts"
 import { unblocked } from "../../journal/runStatus.ts"
@@ -24,6 +25,24 @@ export const unblock = (
       )
     })
   )
+
+/** Returns the numbers of open runs without the runs from the key `first` on, which were started after the worker. */
+export const countsBefore = Effect.fnUntraced(function* (
+  journal: Journal,
+  workflow: string,
+  first: number,
+  all: Counts
+): Effect.fn.Return<Counts, JournalUnavailable> {
+  // A new run may change its status between two counts. That must not make a journal without older runs report one.
+  if ((yield* journal.list({ workflow, statuses: openStatuses }, first, 1)).length === 0) return {}
+  const counts = { ...all }
+  for (const status of openStatuses) {
+    const total = all[status] ?? 0
+    const newer = total === 0 ? [] : yield* journal.versions(workflow, status, first - 1, total)
+    counts[status] = newer.reduce((left, { count }) => left - count, total)
+  }
+  return counts
+})
 
 /** Logs the numbers of open runs, by status. */
 export const report = (
