@@ -1,4 +1,4 @@
-// Definitions whose runs may be in progress. `npx sluice publish` writes this file, and `npx sluice check --against` reads it.
+// Definitions whose runs may be in progress. `npx --no sluice publish` writes this file, and `npx --no sluice check --against` reads it.
 
 import { Schema } from "effect"
 import { Workflow } from "sluice"

@@ -116,7 +116,7 @@ export const refusal = {
       `The payload alone does not make state '${visible(state)}' fail: run '${visible(id)}' failed in an Effect, or by a signal or a time, which this command does not repeat`
     ),
   publishedOutdated: (file: string, module: string): UserError =>
-    refuse(`'${visible(file)}' is out of date: run \`npx sluice publish ${visible(module)}\`, and commit it`),
+    refuse(`'${visible(file)}' is out of date: run \`npx --no sluice publish ${visible(module)}\`, and commit it`),
   runsWouldStop: (file: string, workflows: ReadonlyArray<string>): UserError =>
     refuse(`'${visible(file)}' could not continue runs of ${listOf(workflows)}`)
 }

@@ -60,7 +60,7 @@ export const writeDefinitions = (definitions: ReadonlyArray<Published>, isTyped:
 }
 
 const introduction =
-  "// Definitions whose runs may be in progress. `npx sluice publish` writes this file, and `npx sluice check --against` reads it."
+  "// Definitions whose runs may be in progress. `npx --no sluice publish` writes this file, and `npx --no sluice check --against` reads it."
 
 const schemasIn = ({ graph: { cells, places, signals }, kept }: Published): ReadonlyArray<PayloadSchema> => [
   ...signals.map(({ payload }) => payload),

@@ -67,7 +67,7 @@ describe("a published table", () => {
   it("has a line for each place, with its schema written out", () => {
     expect(
       publishedIn(shop)
-    ).toBe(`// Definitions whose runs may be in progress. \`npx sluice publish\` writes this file, and \`npx sluice check --against\` reads it.
+    ).toBe(`// Definitions whose runs may be in progress. \`npx --no sluice publish\` writes this file, and \`npx --no sluice check --against\` reads it.
 
 import { Schema } from "effect"
 import { Workflow } from "sluice"
@@ -171,7 +171,7 @@ describe("a change", () => {
     expect(stdout).toContain("Order, version 1 of HEAD: all its runs can continue")
     expect({ code, stderr }).toEqual({
       code: 1,
-      stderr: `\nERROR\n  '${changed.file.replace(/ts$/, "published.ts")}' is out of date: run \`npx sluice publish ${changed.file}\`, and commit it\n`
+      stderr: `\nERROR\n  '${changed.file.replace(/ts$/, "published.ts")}' is out of date: run \`npx --no sluice publish ${changed.file}\`, and commit it\n`
     })
 
     expect(await changed.sluice("publish", "order.ts")).toEqual({ code: 0, stdout: "", stderr: "" })
