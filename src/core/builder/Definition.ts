@@ -71,7 +71,8 @@ import type { JournalUnavailableOf } from "./Implementation.ts"
 import { CalleeKey, makeWorkflow, type Workflow, type WorkflowOptions } from "./Implementation.ts"
 import { type HandlerConstructors, makeConstructors } from "./makeHandlers.ts"
 import type { RunHandle } from "./RunHandle.ts"
-import { type Service, ServiceKey, serviceOf, serviceUser, workflowLayer } from "./service.ts"
+import { type Service, ServiceKey, serviceOf, workflowLayer } from "./service.ts"
+import { serviceUser } from "./serviceUser.ts"
 
 export type { OptionsArguments }
 

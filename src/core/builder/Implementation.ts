@@ -183,10 +183,6 @@ export interface WorkflowParts {
   readonly shared: SharedPolicy
 }
 
-/** Returns the workflows that the handlers call. */
-export const calleesOf = ({ definition, shared, specs }: WorkflowParts): ReadonlyArray<Callee> =>
-  [...compile(definition, specs, shared).nodes.values()].flatMap((node) => node.callees(undefined))
-
 /** Workflow as the definition sees it, without knowledge of its type parameters. */
 export interface AnyWorkflow extends Workflow<AnyDefinition, unknown, never> {
   readonly [CalleeKey]: Pick<Callee, "run" | "within" | "undo" | "failAgain" | "terminate" | "callsFinal">

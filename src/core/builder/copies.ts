@@ -1,8 +1,10 @@
 /** Notices definitions of another copy of this package. Each copy has its own classes and service keys, so they do not work together. */
 import { Effect } from "effect"
 import { processWide } from "../base/processWide.ts"
+import { compile } from "../engine/compile.ts"
 import type { Graph } from "../graph/Graph.ts"
 import type { Callee } from "../graph/Spec.ts"
+import type { WorkflowParts } from "./Implementation.ts"
 
 const thisCopy = Symbol("this copy")
 
@@ -24,3 +26,7 @@ export const warnOfCopies = (used: ReadonlyArray<Graph | Callee>): Effect.Effect
       ),
     { discard: true }
   )
+
+/** Returns the workflows that the handlers call. */
+export const calleesOf = ({ definition, shared, specs }: WorkflowParts): ReadonlyArray<Callee> =>
+  [...compile(definition, specs, shared).nodes.values()].flatMap((node) => node.callees(undefined))

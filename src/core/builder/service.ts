@@ -4,8 +4,8 @@
 import { Clock, Context, Effect, Layer, References, Scope, Tracer } from "effect"
 import { uniqueKey } from "../base/uniqueKey.ts"
 import { type Graph, isLimited } from "../graph/Graph.ts"
-import { oneCopy, warnOfCopies } from "./copies.ts"
-import { type AnyWorkflow, CalleeKey, calleesOf, PartsKey } from "./Implementation.ts"
+import { calleesOf, warnOfCopies } from "./copies.ts"
+import { type AnyWorkflow, CalleeKey, PartsKey } from "./Implementation.ts"
 
 /** The service that the Layer of a definition provides: its workflow, with the services of its handlers. */
 export type Service = Pick<AnyWorkflow, "run" | "fork" | "signal" | typeof CalleeKey>
@@ -16,34 +16,13 @@ export type ServiceTag = Context.Service<never, Service>
 // Services by graph, which is the identity of a definition.
 const services = new WeakMap<Graph, ServiceTag>()
 
-const labelOf = ({ name }: Graph): string => `sluice/Workflow/${name}`
-
 /** Returns the key of the service of a definition. Code that has only the graph can use it, too. */
 export const serviceOf = (graph: Graph): ServiceTag => {
   const known = services.get(graph)
   if (known !== undefined) return known
-  const service: ServiceTag = Context.Service(uniqueKey(labelOf(graph)))
+  const service: ServiceTag = Context.Service(uniqueKey(`sluice/Workflow/${graph.name}`))
   services.set(graph, service)
   return service
-}
-
-/** Returns a function that uses the service of a definition. If only a namesake is provided, its defect says how that happens. */
-export const serviceUser = (
-  graph: Graph
-): (<A, E, R>(use: (service: Service) => Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>) => {
-  const tag = serviceOf(graph)
-  return (use) =>
-    Effect.withFiber(({ context }) => {
-      const service = Context.getOrUndefined(context, tag)
-      if (
-        service === undefined &&
-        [...context.mapUnsafe.keys()].some((key) => key.replace(/#\d+$/, "") === labelOf(graph))
-      )
-        throw new Error(
-          `Service not found: ${tag.key}. The Layer of '${graph.name}' belongs to another definition with this name, or to another copy of Sluice. After a hot reload, build the Layer again. With two bundles, let both import one module with the definition. ${oneCopy}`
-        )
-      return use(service ?? Context.getUnsafe(context, tag))
-    })
 }
 
 /** Key under which a definition stores the key of its service. */
