@@ -1,19 +1,25 @@
 /** Chromium as the tests of the page use it. */
+import { fileURLToPath } from "node:url"
 import { Context, Effect, Layer } from "effect"
 import { type Browser, chromium } from "playwright-core"
+import { rolldown } from "rolldown"
 import { findProgram } from "./programs.ts"
 
 /** Whatever Chromium would look for on the network, this machine is all that it finds. */
 const offline = "--host-resolver-rules=MAP * 127.0.0.1"
 
-export class Chrome extends Context.Service<Chrome, Browser>()("Chrome") {
-  static readonly layer = Layer.effect(
-    Chrome,
-    Effect.acquireRelease(
-      Effect.promise(() => chromium.launch({ args: [offline], executablePath: findProgram("chromium"), timeout })),
-      (browser) => Effect.promise(() => browser.close())
-    )
+const launch = (ignoreDefaultArgs: Array<string>) =>
+  Effect.acquireRelease(
+    Effect.promise(() =>
+      chromium.launch({ args: [offline], ignoreDefaultArgs, executablePath: findProgram("chromium"), timeout })
+    ),
+    (browser) => Effect.promise(() => browser.close())
   )
+
+export class Chrome extends Context.Service<Chrome, Browser>()("Chrome") {
+  static readonly layer = Layer.effect(Chrome, launch([]))
+  /** Chromium with its back/forward cache, which Playwright turns off. */
+  static readonly withPageCache = Layer.effect(Chrome, launch(["--disable-back-forward-cache"]))
 }
 
 /** Limit for what hangs, in milliseconds: a busy machine takes long, too. */
@@ -30,3 +36,15 @@ export const open = (baseURL: string, { javaScriptEnabled = true } = {}) =>
     context.setDefaultTimeout(timeout)
     return yield* Effect.promise(() => context.newPage())
   })
+
+/** Bundles a script with the sources of the package. */
+export const bundleForBrowser = async (input: string) => {
+  const source = (path: string) => fileURLToPath(new URL(`../../src/${path}`, import.meta.url))
+  const alias = {
+    "sluice/durable/memory": source("durable/backends/memory/index.ts"),
+    "sluice/durable": source("durable/index.ts"),
+    sluice: source("index.ts")
+  }
+  const bundle = await rolldown({ input, platform: "browser", resolve: { alias } })
+  return (await bundle.generate({ format: "esm" })).output[0]
+}

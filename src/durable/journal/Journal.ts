@@ -524,6 +524,12 @@ export interface Journal {
   readonly trim: (run: number, before: number, limit: number) => Effect.Effect<number, JournalUnavailable>
 
   /**
+   * Tells the journal how many visits the runs of a workflow keep. It deletes older ones at once, and whenever it lacks room. For journals
+   * whose processes may end before they call `trim`.
+   */
+  readonly keepVisits?: (workflow: string, visits: number) => Effect.Effect<void, JournalUnavailable>
+
+  /**
    * Returns the signals to a run that have the name of their operator, the oldest first. Signals from before the first stored visit are
    * missing. A journal without this feature returns no signals.
    */

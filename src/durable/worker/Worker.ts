@@ -164,6 +164,9 @@ export class Worker implements Host {
         )
       )
       const owning = Effect.gen({ self: this }, function* () {
+        const { visits } = this.options
+        // This comes first, because a full journal may have no room for a new owner.
+        if (visits !== undefined) yield* Effect.ignore(this.journal.keepVisits?.(graph.name, visits) ?? Effect.void)
         yield* this.waitFor(
           Scope.provide(
             this.journal.own(

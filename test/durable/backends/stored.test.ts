@@ -4,11 +4,11 @@ import { fileURLToPath } from "node:url"
 import { assert, describe, it, layer } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
-import { rolldown } from "rolldown"
-import { Workflow } from "sluice"
+import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
-import { Chrome, open } from "../../support/chrome.ts"
+import { bundleForBrowser, Chrome, open } from "../../support/chrome.ts"
+import { Counter, counter, Job, jobWith } from "./counter.ts"
 import { Form, formWith } from "./form.ts"
 
 /** The storage of a browser, which outlives its pages. */
@@ -210,24 +210,165 @@ describe("an item of a storage", () => {
   )
 })
 
+/** A storage without events and locks, whose pages all stay alive. */
+class Shared {
+  text: string | null = null
+  room = Number.POSITIVE_INFINITY
+
+  load(options: { keep?: { visits: number } } = {}, work: Effect.Effect<void> = Effect.void) {
+    const storage: MemoryJournal.TextStorage = {
+      getItem: () => this.text,
+      setItem: (_, text) => {
+        if (text.length > this.room) throw new Error("QuotaExceededError")
+        this.text = text
+      }
+    }
+    const live = Layer.merge(Durable.layer(counter, options), Durable.layer(jobWith(() => work)))
+    return Effect.gen(function* () {
+      const journal = MemoryJournal.inStorage(storage, "runs")
+      const services = yield* Layer.buildWithScope(Layer.provide(live, journal), yield* Scope.make())
+      yield* TestClock.adjust(1)
+      return <A, E>(program: Effect.Effect<A, E, Counter | Job>) =>
+        Effect.tap(Effect.provideContext(program, services), () => TestClock.adjust(10))
+    })
+  }
+}
+
+const count = (id = "c") => Durable.start(Counter, { total: 0, ballast: "x".repeat(10_000) }, { id })
+const add = Counter.signal("c", "Add", 1)
+const total = Effect.map(Durable.get(Counter, "c"), (run) => run.state === "Count" && run.payload.total)
+const statusOfCounter = Effect.map(Durable.get(Counter, "c"), ({ status }) => status)
+
+describe("pages without Web Locks", () => {
+  it.effect("see the changes of each other, and the one that is used executes", () =>
+    Effect.gen(function* () {
+      const shared = new Shared()
+      const [first, second] = [yield* shared.load(), yield* shared.load()]
+      yield* first(count())
+      yield* second(count("other"))
+      for (const page of [first, second, second, first]) yield* page(add)
+      assert.deepStrictEqual([yield* first(total), yield* second(total)], [4, 4])
+      assert.lengthOf(yield* first(Durable.list(Counter)), 2)
+    })
+  )
+
+  it.effect("write no step after they have lost their turn", () =>
+    Effect.gen(function* () {
+      const shared = new Shared()
+      const first = yield* shared.load({}, Effect.sleep("1 second"))
+      yield* first(Durable.start(Job, undefined, { id: "j" }))
+      yield* shared.load({}, Effect.never)
+      yield* TestClock.adjust("1 minute")
+      assert.strictEqual((yield* first(Durable.get(Job, "j"))).status, "running")
+    })
+  )
+
+  it.effect("do not bring back an item that was removed", () =>
+    Effect.gen(function* () {
+      const shared = new Shared()
+      const page = yield* shared.load()
+      yield* page(count("old"))
+      shared.text = null
+      yield* page(count())
+      yield* page(add)
+      assert.strictEqual(yield* page(total), 1)
+      assert.lengthOf(yield* page(Durable.list(Counter)), 1)
+    })
+  )
+})
+
+describe("a full storage", () => {
+  it.effect("does not stop a run with `keep`", () =>
+    Effect.gen(function* () {
+      const shared = new Shared()
+      shared.room = 70_000
+      const page = yield* shared.load({ keep: { visits: 3 } })
+      yield* page(count())
+      for (let n = 0; n < 20; n++) yield* page(add)
+      assert.strictEqual(yield* page(total), 20)
+    })
+  )
+
+  it.effect("is not reached with `keep` on pages that live for two seconds", () =>
+    Effect.gen(function* () {
+      const shared = new Shared()
+      for (let n = 0; n < 5; n++) {
+        const page = yield* shared.load({ keep: { visits: 3 } })
+        yield* page(count())
+        yield* page(add)
+        yield* page(add)
+        yield* TestClock.adjust("2 seconds")
+        assert.isAtMost(JSON.parse(shared.text!).runs[0].visits.length, 5)
+      }
+    })
+  )
+
+  it.effect.each([0, 4])("is freed by the cancellation of a run with %i earlier steps and one without room", (steps) =>
+    Effect.gen(function* () {
+      const shared = new Shared()
+      const page = yield* shared.load()
+      yield* page(count())
+      for (let n = 0; n < steps; n++) yield* page(add)
+      shared.room = shared.text!.length + 300
+      yield* page(add)
+      assert.strictEqual(yield* page(total), steps)
+      yield* page(Durable.cancel(Counter, "c"))
+      yield* TestClock.adjust("2 seconds")
+      assert.strictEqual(yield* page(statusOfCounter), "cancelled")
+      yield* page(count("next"))
+      assert.strictEqual((yield* page(Durable.get(Counter, "next"))).status, "waiting")
+    })
+  )
+
+  it.effect.each(["room", "no compensation"])("keeps a rollback waiting for the result of its step, until %s", (way) =>
+    Effect.gen(function* () {
+      class Booking extends Workflow.define("Booking")
+        .failure(CompensationFailed)
+        .state("Book", Schema.Void, ["Hold"])
+        .exit("Held", Schema.Void)
+        .state("Hold", Schema.String, ["Held"])
+        .start("Book") {}
+      const browser = new Browser()
+      browser.room = 10_000
+      const booking = Booking.implement({
+        Book: Booking.task("Book", ({ to }) => to.Hold("x".repeat(20_000))).compensate({
+          Hold: ({ run }) => void browser.released.push(run.id)
+        }),
+        Hold: ({ to }) => Effect.as(Effect.never, to.Held())
+      })
+      const live = Layer.provide(Durable.layer(booking), browser.journal())
+      const services = yield* Layer.buildWithScope(live, yield* Scope.make())
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Booking, undefined, { id: "b" })
+        yield* TestClock.adjust("1 second")
+        yield* Durable.cancel(Booking, "b")
+        yield* TestClock.adjust("3 seconds")
+        if (way === "room") browser.room = Number.POSITIVE_INFINITY
+        else yield* Durable.cancel(Booking, "b", { compensate: false })
+        yield* TestClock.adjust("3 seconds")
+        assert.strictEqual((yield* Durable.get(Booking, "b")).status, "cancelled")
+        assert.deepStrictEqual(browser.released, way === "room" ? ["b"] : [])
+      }).pipe(Effect.provideContext(services))
+    })
+  )
+
+  it.effect("has room for a cancellation after it has refused the smallest signal", () =>
+    Effect.gen(function* () {
+      const shared = new Shared()
+      const page = yield* shared.load()
+      yield* page(count())
+      shared.room = shared.text!.length
+      assert.match(String(yield* page(Effect.exit(add))), /may be full/)
+      yield* page(Durable.cancel(Counter, "c"))
+      assert.strictEqual(yield* page(statusOfCounter), "cancelled")
+    })
+  )
+})
+
 layer(Chrome.layer, { excludeTestServices: true })("in a real browser", (it) => {
   it.effect("a form is where it was after a reload", () =>
     Effect.gen(function* () {
-      const source = (path: string) => fileURLToPath(new URL(`../../../src/${path}`, import.meta.url))
-      const script = yield* Effect.promise(async () => {
-        const bundle = await rolldown({
-          input: fileURLToPath(new URL("tab.ts", import.meta.url)),
-          platform: "browser",
-          resolve: {
-            alias: {
-              "sluice/durable/memory": source("durable/backends/memory/index.ts"),
-              "sluice/durable": source("durable/index.ts"),
-              sluice: source("index.ts")
-            }
-          }
-        })
-        return (await bundle.generate({ format: "esm" })).output[0]
-      })
+      const script = yield* Effect.promise(() => bundleForBrowser(fileURLToPath(new URL("tab.ts", import.meta.url))))
       assert.deepStrictEqual(script.imports, [])
       const page = yield* open("http://form.test")
       yield* Effect.promise(async () => {

@@ -95,7 +95,18 @@ export class Memory {
   turn: Turn | undefined
   /** Open when there is no owner. */
   readonly isFree = Latch.makeUnsafe(true)
+  /** Whether this page has to leave the runs to another one that has the same storage. */
+  isPassive = false
+  /** Identity of the item in a storage. A copy of the item has the same one. */
+  id: string | undefined
+  /** Page that executes the runs of the item. */
+  owner: string | undefined
   private count = 0
+
+  /** Takes all runs from their owners. */
+  recoverAll(): void {
+    for (const run of this.runs.values()) if (run.holder !== undefined) recover(run)
+  }
 
   /** Returns a number above all earlier ones. */
   next(): number {
@@ -109,8 +120,9 @@ export class Memory {
       isHeld: holder !== undefined,
       known: [...known]
     }))
+    const { count, id, owner } = this
     // Infinity is left out, as JSON has no such number.
-    return JSON.stringify({ format, count: this.count, notes: [...this.notes], runs }, (_, value) =>
+    return JSON.stringify({ format, id, owner, count, notes: [...this.notes], runs }, (_, value) =>
       value === Number.POSITIVE_INFINITY ? undefined : value
     )
   }
@@ -119,7 +131,10 @@ export class Memory {
   read(text: string): void {
     const written: Written = JSON.parse(text)
     if (written.format !== format) throw new Error(`its format is ${written.format}, and this release reads ${format}`)
-    this.count = written.count
+    // The item may have been removed. Workers rely on numbers that never fall.
+    this.count = Math.max(this.count, written.count || 0)
+    this.id = written.id
+    this.owner = written.owner
     this.notes.clear()
     this.runs.clear()
     this.keys.clear()
@@ -139,6 +154,9 @@ const format = 1
 /** Content of the text of a memory. */
 interface Written {
   readonly format: number
+  /** Earlier releases ignore `id` and `owner`, and do not write them. */
+  readonly id?: string
+  readonly owner?: string
   readonly count: number
   readonly notes: ReadonlyArray<readonly [name: string, text: string]>
   readonly runs: ReadonlyArray<
@@ -158,13 +176,16 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
 
   const find = (workflow: string, id: string): Kept | undefined => runs.get(keys.get(nameOf(workflow, id)) ?? 0)
 
+  /** Returns the turn in which this journal may execute runs now. */
+  const active = (): Turn | undefined => (memory.isPassive ? undefined : own)
+
   /** Notifies the process that executes the runs that this one has written something, unless they are the same. */
   const ring = () => {
     if (memory.turn !== own) for (const { changed } of memory.turn ?? []) changed()
   }
 
   const begin = () => {
-    for (const run of runs.values()) if (run.holder !== undefined) recover(run)
+    if (!memory.isPassive) memory.recoverAll()
     own = memory.turn = new Set()
     memory.isFree.closeUnsafe()
   }
@@ -242,18 +263,6 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
     return replaced
   }
 
-  /** Whether a run may be deleted: it has ended, and its caller, if any, is deleted. */
-  const isOver = ({ record, standing }: Kept): boolean =>
-    isEnded(standing.status) && record.caller !== elsewhere && !runs.has(record.caller ?? 0)
-
-  const remove = (some: ReadonlyArray<Kept>): number => {
-    for (const { key, record } of some) {
-      runs.delete(key)
-      keys.delete(nameOf(record.workflow, record.id))
-    }
-    return some.length
-  }
-
   /** Writes the standing of a run. Returns whether a message in its inbox makes the parked run due. */
   const stand = (run: Kept, standing: StatusRecord): boolean => {
     run.standing = standing
@@ -304,7 +313,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
         const replaced = replace(run)
         if (replaced !== undefined)
           return { key: replaced.key, isNew: false, isHeld: false, replaced: replaced.record.id }
-        const created = keep(memory.next(), run, own)
+        const created = keep(memory.next(), run, active())
         runs.set(created.key, created)
         keys.set(nameOf(run.workflow, run.id), created.key)
         // Another process may take the run as soon as `ring` wakes it.
@@ -316,13 +325,14 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
     commit: (change) =>
       Effect.sync((): Committed => {
         const run = runs.get(change.run)
-        if (run === undefined || own === undefined || run.holder !== own || seqOf(run) !== change.seq) return "Lost"
+        if (run === undefined || active() === undefined || run.holder !== own || seqOf(run) !== change.seq)
+          return "Lost"
         return write(run, change)
       }),
 
     take: (served, now, limit) =>
       Effect.sync(() => {
-        if (own === undefined) return []
+        if (active() === undefined) return []
         const due = dueRuns(runs, served)
           .filter(({ standing }) => standing.wakeAt! <= now)
           .sort((one, other) => one.record.priority - other.record.priority)
@@ -342,7 +352,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
     putOff: (keys, until) =>
       Effect.sync(() => {
         for (const run of keys.flatMap((key) => runs.get(key) ?? [])) {
-          if (own === undefined || run.holder !== own) continue
+          if (active() === undefined || run.holder !== own) continue
           run.holder = undefined
           run.standing = { ...run.standing, wakeAt: until }
         }
@@ -417,7 +427,7 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
     messagesSince: (last) =>
       Effect.sync(() =>
         [...runs.values()]
-          .filter(({ holder }) => holder !== undefined && holder === own)
+          .filter(({ holder }) => holder !== undefined && holder === active())
           .flatMap(({ inbox }) => inbox.filter(({ n }) => n > last))
           .sort((one, other) => one.n - other.n)
       ),
@@ -454,9 +464,9 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
             run.record.workflow === workflow &&
             run.standing.status === status &&
             run.standing.since < endedBefore &&
-            isOver(run)
+            isOver(memory, run)
         )
-        return remove(old.sort((one, other) => one.standing.since - other.standing.since).slice(0, limit))
+        return remove(memory, old.sort((one, other) => one.standing.since - other.standing.since).slice(0, limit))
       }),
 
     trim: (key, before, limit) =>
@@ -465,7 +475,13 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
         return run !== undefined && mayBeTrimmed(run.standing) ? trim(run, before, limit) : 0
       }),
 
-    remove: (some) => Effect.sync(() => remove(some.flatMap((key) => runs.get(key) ?? []).filter(isOver))),
+    remove: (some) =>
+      Effect.sync(() =>
+        remove(
+          memory,
+          some.flatMap((key) => runs.get(key) ?? []).filter((run) => isOver(memory, run))
+        )
+      ),
 
     note: (name, text) =>
       Effect.sync(() => {
@@ -572,6 +588,18 @@ const aside = ({ runs }: Memory): NonNullable<Journal["aside"]> => ({
     })
 })
 
+/** Whether a run may be deleted: it has ended, and its caller, if any, is deleted. */
+export const isOver = ({ runs }: Memory, { record, standing }: Kept): boolean =>
+  isEnded(standing.status) && record.caller !== elsewhere && !runs.has(record.caller ?? 0)
+
+export const remove = ({ keys, runs }: Memory, some: ReadonlyArray<Kept>): number => {
+  for (const { key, record } of some) {
+    runs.delete(key)
+    keys.delete(nameOf(record.workflow, record.id))
+  }
+  return some.length
+}
+
 /** Returns the message with this name and id that a run was sent; `undefined` if there is none. */
 const knownOf = ({ known }: Kept, name: string, id: string): Known | undefined =>
   [known.get(id), known.get(`${name}/${id}`)].find((message) => message && (message.name ?? name) === name)
@@ -658,7 +686,7 @@ const leave = (run: Kept): void => {
 }
 
 /** Deletes old visits of a run, with their parts, values and messages. */
-const trim = (run: Kept, before: number, limit: number): number => {
+export const trim = (run: Kept, before: number, limit: number): number => {
   const undone = run.parts.visitsToUndo
   const old = run.visits.filter(({ seq }) => seq < before && !undone.has(seq)).slice(0, limit)
   const last = old.at(-1)

@@ -5,10 +5,11 @@
 import { Layer } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { Journal } from "../../journal/Journal.ts"
-import { openStored, type TextStorage } from "./browserStorage.ts"
+import { openStored } from "./browserStorage.ts"
 import { make } from "./MemoryJournal.ts"
+import type { TextStorage } from "./TextStorage.ts"
 
-export type { TextStorage } from "./browserStorage.ts"
+export type { TextStorage } from "./TextStorage.ts"
 
 /**
  * Journal in memory. It is empty each time that the Layer is built.
@@ -34,11 +35,11 @@ export const layer: Layer.Layer<Journal> = Layer.sync(Journal, () => make())
  * Journal for a browser. It stores its runs as one item of `localStorage` or `sessionStorage`. After a reload, the runs continue with the
  * same state, payload, store, deadlines and compensations. A state in progress is restarted, as after a crash.
  *
- * Each change writes the whole item. The journal is therefore for few runs, and for one tab at a time. Each tab has its own
- * `sessionStorage`.
+ * Each change writes the whole item. The journal is therefore for few runs. All tabs share the runs in `localStorage`: one tab executes
+ * them, and each tab can start, signal and read them. Each tab has its own `sessionStorage`.
  *
  * Fails with `JournalUnavailable` if the item cannot be read as runs, and leaves the item unchanged. If the storage is full, runs wait
- * until it has room again. A call that starts a run or sends a signal then fails with the same error.
+ * until `keep` or a cancellation makes room. A call that starts a run or sends a signal then fails with the same error.
  *
  * ```ts
  * import { Layer, Schema } from "effect"

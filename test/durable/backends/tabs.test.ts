@@ -1,0 +1,174 @@
+/** Several tabs of Chromium on one storage. */
+import { createServer } from "node:http"
+import type { AddressInfo } from "node:net"
+import { fileURLToPath } from "node:url"
+import { expect, layer } from "@effect/vitest"
+import { Effect } from "effect"
+import type { Page } from "playwright-core"
+import { bundleForBrowser, Chrome, open } from "../../support/chrome.ts"
+
+const script = bundleForBrowser(fileURLToPath(new URL("sharedTab.ts", import.meta.url)))
+
+const serve = Effect.acquireRelease(
+  Effect.promise(async () => {
+    const { code } = await script
+    const server = createServer(({ url }, response) => {
+      response.setHeader("content-type", "text/html; charset=utf-8")
+      response.end(url === "/elsewhere" ? "Elsewhere" : `<script type="module">${code}</script>`)
+    })
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve))
+    return server
+  }),
+  (server) => Effect.sync(() => server.close().closeAllConnections())
+)
+
+/** Controls a page through the protocol of Chromium: Playwright does not follow a page into the back/forward cache. */
+const control = async (page: Page) => {
+  const session = await page.context().newCDPSession(page)
+  const run = async (expression: string): Promise<unknown> => {
+    const options = { expression, awaitPromise: true, returnByValue: true, userGesture: true }
+    const { exceptionDetails, result } = await session.send("Runtime.evaluate", options)
+    if (exceptionDetails !== undefined) throw new Error(exceptionDetails.exception?.description)
+    return result.value
+  }
+  const shows = (expression: string, value: unknown) =>
+    expect.poll(() => run(expression), { timeout: 60_000 }).toEqual(value)
+  await shows("typeof tab", "object")
+  return { page, run, session, shows }
+}
+
+type Tab = Awaited<ReturnType<typeof control>>
+
+/** Runs a test that opens tabs. `localhost` is a secure context, and other hosts are not. */
+const withTabs = (test: (newTab: () => Promise<Tab>) => Promise<void>, { host = "localhost", query = "" } = {}) =>
+  Effect.gen(function* () {
+    const { port } = (yield* serve).address() as AddressInfo
+    const context = (yield* open(`http://${host}:${port}`)).context()
+    yield* Effect.promise(() =>
+      test(async () => {
+        const page = await context.newPage()
+        await page.goto(`/${query}`)
+        return control(page)
+      })
+    )
+  })
+
+const beginJob = async (tab: Tab) => {
+  await tab.run("tab.start('a')")
+  await tab.shows("tab.begun", ["a"])
+}
+
+const goElsewhere = async (tab: Tab) => {
+  await tab.run("location.href = '/elsewhere'")
+  await tab.shows("document.body.textContent", "Elsewhere")
+}
+
+const addSideBySide = (tabs: number, times: number) =>
+  withTabs(async (newTab) => {
+    const all: Array<Tab> = []
+    while (all.length < tabs) all.push(await newTab())
+    await Promise.all(all.map(({ run }) => run(`tab.count().then(() => tab.add(${times}))`)))
+    for (const tab of all) await tab.shows("tab.total()", tabs * times)
+  })
+
+const takeOver = (leave: (tab: Tab) => Promise<unknown>, host = "localhost") =>
+  withTabs(
+    async (newTab) => {
+      const first = await newTab()
+      await beginJob(first)
+      const second = await newTab()
+      await second.run("tab.start('b')")
+      await first.shows("tab.begun", ["a", "b"])
+      expect(await second.run("tab.begun")).toEqual([])
+      await leave(first)
+      await second.shows("tab.begun.toSorted()", ["a", "b"])
+      await second.run("tab.finish()")
+      await second.shows("Promise.all(['a', 'b'].map(tab.status))", ["done", "done"])
+      expect(String(await second.run("tab.logged")).includes("no Web Locks")).toBe(host !== "localhost")
+    },
+    { host }
+  )
+
+const goBack = (options: { host?: string; query?: string }, isCached = true) =>
+  withTabs(async (newTab) => {
+    const tab = await newTab()
+    await tab.run("tab.count().then(() => tab.add(1))")
+    // A page that holds a lock is not cached.
+    if (!isCached) await tab.run("new Promise((held) => navigator.locks.request('x', () => new Promise(() => held())))")
+    await tab.run("location.search += '&next'")
+    await tab.shows("location.search.includes('next') && typeof tab", "object")
+    await tab.run("tab.add(2).then(() => tab.start('a'))")
+    await tab.shows("tab.total()", 3)
+    await tab.run("history.back()")
+    await tab.shows("[location.search.includes('next'), tab.isRestored]", [false, isCached])
+    await tab.run("tab.finish(), tab.add(4)")
+    await tab.shows("Promise.all([tab.total(), tab.status('a')])", [7, "done"])
+  }, options)
+
+const openWindow = (host: string, opening: string) =>
+  withTabs(
+    async (newTab) => {
+      const first = await newTab()
+      await first.run("tab.count()")
+      await beginJob(first)
+      const [page] = await Promise.all([first.page.context().waitForEvent("page"), first.run(opening)])
+      const copy = await control(page)
+      await copy.run("tab.start('a').then(() => tab.start('b')).then(() => tab.add(1))")
+      await copy.shows("Promise.all([tab.begun, tab.status('a'), tab.total()])", [["b"], "paused", 1])
+      await first.run("tab.finish()")
+      await first.shows("Promise.all([tab.begun, tab.status('a'), tab.total()])", [["a"], "done", 0])
+    },
+    { host, query: "?session" }
+  )
+
+layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) => {
+  it.effect("two tabs that signal at the same time lose no signal", () => addSideBySide(2, 30))
+  it.effect("one tab executes the starts of all, and the next one when it closes", () =>
+    takeOver(({ page }) => page.close())
+  )
+  it.effect("a page that returns from the cache continues with what the next page has written", () => goBack({}))
+  it.effect("a window with a copy of sessionStorage repeats no step", () =>
+    openWindow("localhost", "void window.open(location.href)")
+  )
+  it.effect("tabs without Web Locks warn, and take turns", () => takeOver(({ page }) => page.close(), "tabs.test"))
+
+  if (process.env.SLUICE_LONG !== "true") return
+  it.effect("four tabs that signal at the same time lose no signal", () => addSideBySide(4, 150))
+  it.effect("the next tab executes when the first one goes into the cache", () => takeOver(goElsewhere))
+  it.effect("the next tab executes when the first one receives `freeze`", () =>
+    takeOver(({ run }) => run("document.dispatchEvent(new Event('freeze'))"))
+  )
+  it.effect("the next tab executes when the first one crashes", () =>
+    takeOver(({ page, session }) => Promise.any([page.waitForEvent("crash"), session.send("Page.crash")]))
+  )
+  it.effect("the Back button works with sessionStorage", () => goBack({ query: "?session" }))
+  it.effect("the Back button works without Web Locks", () => goBack({ host: "tabs.test" }))
+  it.effect("the Back button works if the page is loaded again", () => goBack({}, false))
+  it.effect("a copy without an opener repeats no step", () =>
+    openWindow("localhost", "window.open(location.href).opener = null")
+  )
+  it.effect("a copy without Web Locks repeats no step", () =>
+    openWindow("tabs.test", "void window.open(location.href)")
+  )
+  it.effect("a reload is not taken for a copy", () =>
+    withTabs(
+      async (newTab) => {
+        const tab = await newTab()
+        await beginJob(tab)
+        await tab.page.reload()
+        await tab.shows("tab.begun", ["a"])
+      },
+      { query: "?session" }
+    )
+  )
+  it.effect("a cancellation frees a full storage", () =>
+    withTabs(async (newTab) => {
+      const tab = await newTab()
+      await tab.run("tab.count(1_000_000).then(() => tab.add(8))")
+      await tab.shows("tab.logged.some((line) => line.includes('may be full'))", true)
+      await tab.run("tab.cancel()")
+      await tab.shows("tab.counterStatus()", "cancelled")
+      expect(await tab.run("localStorage.runs.length")).toBeLessThan(3_100_000)
+    })
+  )
+})
