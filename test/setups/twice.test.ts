@@ -7,12 +7,15 @@ import { Cause, Effect, Exit, Layer, Schema, Scope } from "effect"
 import * as MemoryJournal from "sluice/durable/memory"
 import { make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { newFile, newFolder } from "../durable/files.ts"
+import { openIn, serverOfTests } from "../durable/postgres.ts"
 import { causeOf } from "../support/runs.ts"
 import { bundle } from "./bundle.ts"
 import * as own from "./library.ts"
 import { logsOf } from "./logs.ts"
 
 const { Durable, SqliteJournal, Workflow } = own
+
+const server = serverOfTests()
 
 let other: typeof own
 beforeAll(() =>
@@ -58,6 +61,17 @@ describe("a second Layer of a workflow", () => {
       const file = yield* newFile
       expect(yield* warningsOf(inFile(file), inFile(file))).toEqual(oldHandlers)
       expect(yield* warningsOf(inFile(file), inFile(file, evaluate("new", other), other))).toEqual(oldHandlers)
+    })
+  )
+
+  it.live("warns on the same schema of a server, and not on another one", () =>
+    Effect.gen(function* () {
+      const inSchema = (schema: string) =>
+        Layer.provide(
+          Durable.layer(evaluate("new").mail),
+          Layer.effect(Durable.Journal, openIn(server().url, { schema }))
+        )
+      expect(yield* warningsOf(inSchema("one"), inSchema("other"), inSchema("one"))).toEqual(oldHandlers)
     })
   )
 

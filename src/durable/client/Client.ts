@@ -71,7 +71,7 @@ export interface StartOptions extends RunOptions {
   /** Text with which all idempotency keys of the run begin. Default: its id and 8 random characters. */
   readonly origin?: string | undefined
   /** Entries with which the run begins, beside its store. */
-  readonly cells?: NewRun["cells"]
+  readonly cells?: NewRun["cells"] | undefined
   /** Whether the run may replace a run of its queue that waits to start. */
   readonly latest?: boolean | undefined
 }

@@ -280,7 +280,7 @@ it("upgrades the tables when it is asked to, and not when it only looks", async 
   const old = (...args: ReadonlyArray<string>) => runHere(project, ["runs", ...args, "--db", "old.db"], command)
   expect((await old("list")).stdout).toContain("o-Charge")
   expect((await old("upgrade", "--dry-run")).stdout).toMatch(/^alter table sluice_run add column/)
-  expect(await old("upgrade")).toEqual(success("Upgraded the tables from format 1 to 5\n"))
+  expect(await old("upgrade")).toEqual(success("Upgraded the tables from format 1 to 6\n"))
   expect(await old("upgrade")).toEqual(success("The tables have format 6 already\n"))
   const inServer = (...args: ReadonlyArray<string>) =>
     runHere(project, ["runs", ...args, "--url", `${server().url}?schema=made`], command)

@@ -107,6 +107,7 @@ export const openStored = (
   Effect.map(open(storage, name), ({ item, turn }): Journal => {
     const { memory } = item
     const journal = make(memory)
+    const kind = kindOf(storage)
     const reading =
       <Args extends ReadonlyArray<unknown>, A>(method: Method<Args, A>): Method<Args, A> =>
       (...args) =>
@@ -119,6 +120,7 @@ export const openStored = (
       Effect.tap(item.write(change, purpose), () => Effect.sync(() => turn.use()))
     // Each method is listed here. A new method does not compile until it is decided whether it writes.
     return {
+      address: kind && `${kind}Storage ${name}`,
       create: (run) => steering(journal.create(run), "growth"),
       send: (run, message) => steering(journal.send(run, message), isSignal(message) ? "growth" : "upkeep"),
       revise: (change, from) => steering(journal.revise(change, from), "upkeep"),

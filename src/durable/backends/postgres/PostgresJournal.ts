@@ -420,7 +420,7 @@ const make = (
           yield* Effect.addFinalizer(() => Effect.sync(() => owners.delete(owner)))
         })
     })
-    const storing = forEncoding(journal, client.encoding)
+    const storing = forEncoding({ ...journal, address: client.identity }, client.encoding)
     return codec === undefined ? storing : encoded(storing, codec)
   })
 

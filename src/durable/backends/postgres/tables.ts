@@ -10,6 +10,7 @@
 
 import { Clock, Effect, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
+import { isError } from "../../../core/base/errorLine.ts"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { oldestWriter, oldestWriterName, refusalOf } from "../../journal/oldestWriter.ts"
 import { despiteLimits, failure, isForbidden, isLocked, type Pool, refused } from "./connection.ts"
@@ -161,5 +162,5 @@ const readFormat = (query: Query, schema: string): Effect.Effect<number, SqlErro
 
 const whatIsMissing = (schema: string, { cause }: SqlError["reason"]): string =>
   `The role needs the right to use the tables in schema '${schema}', and to create them if they are missing or of an older version: ${
-    cause instanceof Error ? cause.message : cause
+    isError(cause) ? cause.message : cause
   }`
