@@ -3,5 +3,5 @@ import { join } from "node:path"
 import { executeSync } from "./children.ts"
 
 /** Where a program is; throws when it is missing. */
-export const findProgram = (name: "postgresql" | "chromium" | "nginx"): string =>
+export const findProgram = (name: "postgresql" | "chromium" | "nginx" | "pgbouncer"): string =>
   executeSync(join(import.meta.dirname, "../../.ci/programs"), [name]).trim()

@@ -1,0 +1,204 @@
+/** Running programs whose server is replaced by its replica, or by a backup. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Fiber } from "effect"
+import * as Durable from "sluice/durable"
+import { startAddress } from "../address.ts"
+import { startPooler } from "../pooler.ts"
+import { until } from "../postgres.ts"
+import { type Server, startServer } from "../server.ts"
+import {
+  client,
+  eventually,
+  go,
+  idsOf,
+  insist,
+  isLong,
+  outcome,
+  outcomeOf,
+  Parcel,
+  Partner,
+  parked,
+  query,
+  start,
+  started,
+  worker
+} from "./shop.ts"
+
+/** The load of the machine alone must not end it. */
+const lease = "5 seconds"
+
+const [lost, later] = [idsOf("lost", 10), idsOf("later", 20)]
+
+/** Two workers and a client, with runs at all kinds of places. */
+const openShop = Effect.fnUntraced(function* (url: string) {
+  const partner = new Partner()
+  const workers = [yield* worker(partner, url, { lease }), yield* worker(partner, url, { lease })] as const
+  const front = yield* client(url, { lease })
+  /** The workers take turns, so each owns some of the runs. */
+  const startAll = (ids: ReadonlyArray<string>) =>
+    Effect.forEach(ids, (id, n) => workers[n % 2]!.run(insist(start(id))))
+  const awaiting = (id: string) => Effect.forkScoped(front.run(insist(outcome(id))))
+
+  const early = ["moved", "branched", "signalled", "parked"]
+  partner.hold("pack moved", "label moved", "box branched", "label branched", "send signalled")
+  partner.hold(...[...lost, ...later].map((id) => `pack ${id}`))
+  yield* startAll(early)
+  yield* partner.begun("pack moved", "box branched", "label branched")
+  yield* front.run(Effect.forEach(["signalled", "parked"], parked))
+  const waits = [yield* awaiting("parked")]
+
+  /** Writes a transition, the result of a branch, a signal and starts. */
+  const lastMoment = Effect.gen(function* () {
+    partner.release("pack moved", "box branched")
+    yield* front.run(go("signalled"))
+    yield* startAll(lost)
+    yield* partner.begun("label moved", "send signalled", ...lost.map((id) => `pack ${id}`))
+    yield* until(
+      query(url, "select from sluice.sluice_part where value like '%box of branched%'"),
+      (rows) => rows.length > 0
+    )
+    waits.push(yield* awaiting(lost[0]!))
+  })
+
+  const linesOf = ({ log }: typeof front) => log.filter((line) => /PostgreSQL server (was|has)/.test(line))
+
+  /** Checks that all runs end with their own data, and that only what the server lacks is forgotten or repeated. */
+  const expectRecovery = Effect.fnUntraced(function* (hasLost: boolean) {
+    yield* eventually(() => workers.every((one) => linesOf(one).length > 0))
+    // The new runs are under way while the steps of the lost ones end.
+    yield* startAll(later)
+    yield* partner.begun(...later.map((id) => `pack ${id}`))
+    yield* until(front.run(Effect.option(Durable.get(Parcel, later[0]!))), ({ _tag }) => _tag === "Some")
+    partner.releaseAll()
+
+    const kept = [...early, ...later, ...(hasLost ? [] : lost)]
+    if (hasLost) yield* front.run(insist(parked("signalled")))
+    for (const id of kept) if (hasLost || id !== "signalled") yield* front.run(insist(go(id)))
+    expect(yield* front.run(Effect.forEach(kept, (id) => insist(outcome(id))))).toEqual(kept.map(outcomeOf))
+    const listed = yield* front.run(Durable.list(Parcel, { limit: 100 }))
+    expect(listed.map(({ id }) => id).sort()).toEqual(kept.toSorted())
+    expect(yield* Fiber.join(waits[0]!)).toBe(outcomeOf("parked"))
+    expect(yield* Effect.catch(Fiber.join(waits[1]!), ({ _tag }) => Effect.succeed(_tag))).toBe(
+      hasLost ? "RunNotFound" : outcomeOf(lost[0]!)
+    )
+
+    expect(partner.withWrongKeys).toEqual([])
+    expect(kept.filter((id) => partner.count(`send ${id}`) === 0)).toEqual([])
+    const repeated = ["box branched", "box moved", "label branched", "label moved", "pack moved", "send signalled"]
+    expect(partner.repeated).toEqual(hasLost ? repeated : [])
+    const line = hasLost ? /^Warn: .*failover or a restored backup/ : /^Info: .*restarted or replaced/
+    for (const one of workers) expect(linesOf(one)).toEqual([expect.stringMatching(line)])
+  })
+
+  return { lastMoment, expectRecovery }
+})
+
+type Address = Awaited<ReturnType<typeof startAddress>>
+
+/** What becomes of the old primary. */
+const fates = {
+  "is dead": (old) => Effect.promise(old.crash),
+  "only reads": (old) =>
+    query(old.url, "alter system set default_transaction_read_only = on", "select pg_reload_conf()"),
+  "is silent": (_, address) => Effect.sync(address.silence),
+  "still writes": () => Effect.void
+} satisfies Record<string, (old: Server, address: Address) => Effect.Effect<unknown, unknown>>
+
+type Route = "directly" | "through a pooler on each server" | "through one pooler"
+
+const failOver = Effect.fnUntraced(function* (route: Route, fate: keyof typeof fates, isBehind: boolean) {
+  const primary = yield* started(() => startServer())
+  const replica = yield* started(() => startServer({ follows: primary.url }))
+  const entrance = (server: { readonly url: string }, isPooled: boolean) =>
+    isPooled ? started(() => startPooler(server.url)) : Effect.succeed(server)
+  const before = yield* entrance(primary, route === "through a pooler on each server")
+  const after = yield* entrance(replica, route === "through a pooler on each server")
+  const address = yield* started(() => startAddress(before.url))
+  const shop = yield* openShop((yield* entrance(address, route === "through one pooler")).url)
+  const promote = Effect.promise(replica.promote)
+
+  if (isBehind) {
+    const [written] = yield* query<{ lsn: string }>(primary.url, "select pg_current_wal_lsn()::text as lsn")
+    const replayed = query(replica.url, `select where pg_last_wal_replay_lsn() >= '${written!.lsn}'`)
+    yield* until(replayed, (rows) => rows.length > 0)
+    // From here on, the replica gets nothing.
+    yield* promote
+  } else {
+    yield* query(primary.url, "alter system set synchronous_standby_names = '*'", "select pg_reload_conf()")
+    yield* until(
+      query(primary.url, "select from pg_stat_replication where sync_state = 'sync'"),
+      (rows) => rows.length > 0
+    )
+  }
+  yield* shop.lastMoment
+  yield* fates[fate](primary, address)
+  // The address may change before the replica accepts writes.
+  address.pointTo(after.url)
+  if (!isBehind) yield* promote
+  yield* shop.expectRecovery(isBehind)
+})
+
+describe("after a failover, all runs end with their own data and keys", () => {
+  const everyFate = ["is dead", "only reads", "is silent", "still writes"] as const
+  const all = [true, false].flatMap((isBehind) => [
+    ...everyFate.map((fate) => ["directly", fate, isBehind] as const),
+    ...everyFate.map((fate) => ["through a pooler on each server", fate, isBehind] as const),
+    // One pooler keeps its connections to an old primary that stays up, whatever its clients do.
+    ["through one pooler", "is dead", isBehind] as const
+  ])
+  for (const [route, fate, isBehind] of isLong ? all : all.slice(0, 1))
+    it.live(`${route}, if the replica ${isBehind ? "was behind" : "has everything"} and the old primary ${fate}`, () =>
+      failOver(route, fate, isBehind)
+    )
+})
+
+describe("a program that does nothing but wait leaves an old primary that still writes", () => {
+  for (const isPooled of isLong ? [false, true] : [])
+    it.live(isPooled ? "through a pooler" : "directly", () =>
+      Effect.gen(function* () {
+        const primary = yield* started(() => startServer())
+        yield* Effect.scoped(
+          Effect.flatMap(client(primary.url), ({ run }) => run(Effect.andThen(start("order"), go("order"))))
+        )
+        const replica = yield* started(() => startServer({ follows: primary.url }))
+        const entrance = (server: Server) =>
+          isPooled ? started(() => startPooler(server.url)) : Effect.succeed(server)
+        const [before, after] = [yield* entrance(primary), yield* entrance(replica)]
+        const address = yield* started(() => startAddress(before.url))
+        const front = yield* client(address.url, { lease: "1 second" })
+        const waiting = yield* Effect.forkScoped(front.run(outcome("order")))
+        yield* until(query(primary.url, "select from sluice.sluice_run where is_awaited"), ({ length }) => length > 0)
+        yield* Effect.promise(replica.promote)
+        address.pointTo(after.url)
+        yield* worker(new Partner(), address.url)
+        // Without a notification, it checks for ended runs only after 30 seconds.
+        expect(yield* Effect.timeout(Fiber.join(waiting), "25 seconds")).toBe(outcomeOf("order"))
+      })
+    )
+})
+
+/** Each makes a backup, and returns a function that restores it. */
+const backups = {
+  "a dump": async ({ tool, url }) => {
+    await tool("pg_dump", "--format=custom", "--file=dump", url)
+    return () => tool("pg_restore", "--clean", "--single-transaction", "--dbname", url, "dump")
+  },
+  "a copy of the files": (server) => server.backUp()
+} satisfies Record<string, (server: Server) => Promise<() => Promise<unknown>>>
+
+describe("after a backup is restored, all runs end with their own data and keys", () => {
+  const all = [true, false].flatMap((isPooled) =>
+    (["a copy of the files", "a dump"] as const).map((kind) => [kind, isPooled] as const)
+  )
+  for (const [kind, isPooled] of isLong ? all : all.slice(0, 1))
+    it.live(`${kind}, ${isPooled ? "through a pooler" : "directly"}`, () =>
+      Effect.gen(function* () {
+        const server = yield* started(() => startServer())
+        const shop = yield* openShop((isPooled ? yield* started(() => startPooler(server.url)) : server).url)
+        const restore = yield* Effect.promise<() => Promise<unknown>>(() => backups[kind](server))
+        yield* shop.lastMoment
+        yield* Effect.promise(restore)
+        yield* shop.expectRecovery(true)
+      })
+    )
+})
