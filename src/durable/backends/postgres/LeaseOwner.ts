@@ -149,7 +149,8 @@ export class LeaseOwner extends Membership {
       this.messages = new Set(messages)
       for (const n of this.late) if (!this.messages.has(n)) this.late.delete(n)
       for (const n of fresh) this.late.add(n)
-      if (is_due || fresh.length > 0) this.listener.changed()
+      // Before the first search, any run may be one for this process.
+      if (is_due || fresh.length > 0 || served.length === 0) this.listener.changed()
       const isPatient =
         this.hadOutage || performance.now() < this.patientUntil || this.stay?.server !== this.server.identity
       const buries = has_dead && !isPatient

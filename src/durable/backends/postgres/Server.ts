@@ -177,6 +177,13 @@ export class Server implements Executor, Greeting, Pool {
     })
   }
 
+  /** Follows the address for a process that waits, and executes no statements. */
+  get watch(): Effect.Effect<never> {
+    const isDue = () => performance.now() - this.lookedAt > this.lookEvery / 2
+    const look = Effect.suspend(() => (isDue() ? this.look : Effect.void))
+    return inMachineTime(Effect.forever(Effect.delay(look, this.lookEvery)))
+  }
+
   private get lookIfDue(): Effect.Effect<unknown> | undefined {
     const age = performance.now() - this.lookedAt
     if (age < 2 * this.lookEvery) return undefined

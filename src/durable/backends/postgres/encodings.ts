@@ -10,6 +10,13 @@ const whole = ["UTF8", "SQL_ASCII"]
 /** Error code for a character that the encoding does not have. */
 const untranslatable = "22P05"
 
+const isUntranslatable = (defect: unknown): boolean =>
+  Predicate.hasProperty(defect, "code") && defect.code === untranslatable
+
+/** No run has an id or a tag that cannot be stored, so a search for one finds `nothing`. */
+const orNothing = <A, E>(search: Effect.Effect<A, E>, nothing: A): Effect.Effect<A, E> =>
+  Effect.catchDefect(search, (defect) => (isUntranslatable(defect) ? Effect.succeed(nothing) : Effect.die(defect)))
+
 /** Returns JSON that means the same, and has only ASCII. The text of a codec may be no JSON, and stays as it is. */
 const inAscii = (text: string): string =>
   isEncoded(text)
@@ -37,12 +44,14 @@ export const forEncoding = (journal: Journal, encoding: string): Journal => {
   if (whole.includes(encoding)) return journal
   const explained = <A, E>(of: string, writing: Effect.Effect<A, E>): Effect.Effect<A, E> =>
     Effect.catchDefect(writing, (defect) => {
-      if (!Predicate.hasProperty(defect, "code") || defect.code !== untranslatable) return Effect.die(defect)
+      if (!isUntranslatable(defect)) return Effect.die(defect)
       const problem = `an id, a tag or a name has a character that the encoding ${encoding} of the database lacks: remove it, or use a database in UTF8`
       return Effect.die(new InvalidOptions({ of, problems: [problem] }))
     })
   return {
     ...journal,
+    find: (workflow, id) => orNothing(journal.find(workflow, id), undefined),
+    list: (filter, before, limit) => orNothing(journal.list(filter, before, limit), []),
     create: ({ cells, input, payload, ...run }) =>
       explained(
         "a run",

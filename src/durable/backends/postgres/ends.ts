@@ -70,7 +70,7 @@ const hearEnds = (
         })
         // This process got no notifications of the runs that have ended since the last session.
         const looking = Effect.repeat(Effect.ignore(look), Schedule.spaced(lookEvery))
-        yield* Effect.raceFirst(Effect.forever(hear), looking)
+        yield* Effect.raceAllFirst([Effect.forever(hear), looking, client.watch])
       })
     )
   )
