@@ -1,6 +1,6 @@
 /**
  * Cost of durable runs in PostgreSQL with 1, 2 and 4 processes, beside the same rows written by hand and beside other engines. It also
- * measures the time until runs continue, after their process has ended and after an outage of the server.
+ * measures the time until runs continue, after their process has ended, an outage of the server, or a failover; and the cost of a pooler.
  *
  * `npm run bench:cluster` prints a table for each measurement. Words after the command choose the tables. The server and the processes
  * share one machine. Figures are medians, with the worst figure in brackets.
@@ -11,12 +11,17 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { PgClient } from "@effect/sql-pg"
-import { Effect, Redacted } from "effect"
+import { Effect, Layer, Redacted } from "effect"
+import * as Durable from "sluice/durable"
+import * as PostgresJournal from "sluice/durable/postgres"
+import { startAddress } from "../test/durable/address.ts"
+import { startPooler } from "../test/durable/pooler.ts"
 import { startServer } from "../test/durable/server.ts"
 import type { Load } from "./byHand.ts"
 import { now, type Said, type Settings, type Task } from "./clusterProcess.ts"
 import { spread } from "./cost.ts"
 import type { peers } from "./peers.ts"
+import { Walk } from "./workflows.ts"
 
 const rounds = Number(process.env.BENCH_ROUNDS ?? 3)
 
@@ -76,14 +81,14 @@ let schemas = 0
 
 /** Calls `use` with `count` processes that share a new schema. Ends the processes afterwards. */
 const withWorkers = async <A>(
-  { count, lease = 10_000 }: { readonly count: number; readonly lease?: number },
+  { count, lease = 10_000, url = postgres.url }: { readonly count: number } & Partial<Pick<Settings, "lease" | "url">>,
   use: (workers: ReadonlyArray<Worker>, schema: string) => Promise<A>
 ): Promise<A> => {
   const schema = `bench_${++schemas}`
   const workers: Array<Worker> = []
   try {
     for (let n = 0; n < count; n++) {
-      const worker = new Worker({ url: postgres.url, schema, lease, name: `${schema}-${n}` })
+      const worker = new Worker({ url, schema, lease, name: `${schema}-${n}` })
       workers.push(worker)
       await worker.hear("ready")
     }
@@ -98,10 +103,10 @@ const withWorkers = async <A>(
 type Table = ReadonlyArray<Readonly<Record<string, string | number>>>
 
 /** Executes a statement in the server. */
-const query = (statement: string) =>
+const query = (statement: string, url = postgres.url) =>
   Effect.runPromise(
     PgClient.PgClient.use((client) => client.unsafe<{ readonly pid: number }>(statement)).pipe(
-      Effect.provide(PgClient.layer({ url: Redacted.make(postgres.url) }))
+      Effect.provide(PgClient.layer({ url: Redacted.make(url) }))
     )
   )
 
@@ -324,7 +329,95 @@ const away = async (): Promise<Table> => {
   return rows
 }
 
-const tables = { transitions, "five states": fiveStates, peers: besidePeers, parked, growth, takeover, away }
+/** Measures the time from a start by a process without handlers until a worker has executed the first step. */
+const startDelays = (url: string): Promise<Array<number>> =>
+  withWorkers({ count: 1, url }, async ([worker], schema) => {
+    const client = Durable.client(Walk).pipe(
+      Layer.provide(PostgresJournal.layer({ schema })),
+      Layer.provide(PgClient.layer({ url: Redacted.make(url) }))
+    )
+    const delay = Effect.gen(function* () {
+      yield* Effect.sleep(100 + 200 * Math.random())
+      const began = now()
+      yield* Durable.start(Walk, 0)
+      return (yield* Effect.promise(() => worker!.hear("stepped"))).at - began
+    })
+    return Effect.runPromise(Effect.provide(Effect.replicateEffect(delay, 10 * rounds), client))
+  })
+
+/** Holds processes behind PgBouncer in transaction mode against their bars. */
+const pooled = async (): Promise<Table> => {
+  const { end, url } = await startPooler(postgres.url, { default_pool_size: 10 })
+  const row = (what: string, figures: ReadonlyArray<number>, bar: number, digits = 0) => ({
+    what,
+    measured: spread(figures, "highest", digits),
+    "bar, at most": bar
+  })
+  const rows = [row("ms until a start is taken up", await startDelays(url), 500)]
+
+  const lease = 3000
+  for (const signal of ["SIGKILL", "SIGSTOP"] as const) {
+    const delays: Array<number> = []
+    for (let round = 0; round < rounds; round++)
+      await withWorkers({ count: 2, lease, url }, async ([first, second]) => {
+        await first!.perform({ do: "stay" })
+        await first!.hear("arrived")
+        const struck = first!.strike(signal)
+        delays.push((await second!.hear("arrived")).at - struck)
+      })
+    rows.push(row(`ms until another one continues after ${signal}, with a lease of ${lease}`, delays, lease + 1000))
+  }
+
+  const load = { runs: 100, states: 100, payload: "x" }
+  const ratios: Array<number> = []
+  await withWorkers({ count: 1 }, (direct) =>
+    withWorkers({ count: 1, url }, async (behind) => {
+      for (let round = -1; round < 3 * rounds; round++) {
+        const [one, other] = [await measure(direct, { do: "count", load }, 1), await measure(behind, { do: "count", load }, 1)]
+        if (round >= 0) ratios.push(one.perSecond / other.perSecond)
+      }
+    })
+  )
+  await end()
+  return [...rows, row("time of a transition among 100 runs, as a multiple of the direct one", ratios, 1.2, 2)]
+}
+
+/** Measures the time until all runs continue on a promoted replica that lacks their last steps. */
+const failover = async (): Promise<Table> => {
+  const rows: Array<Table[number]> = []
+  const lease = 2000
+  for (const isPooled of [false, true])
+    for (const fate of ["is dead", "is silent", "still writes"] as const) {
+      const primary = await startServer()
+      const replica = await startServer({ follows: primary.url })
+      const poolers = isPooled ? [await startPooler(primary.url), await startPooler(replica.url)] : []
+      const [before = primary, after = replica] = poolers
+      const address = await startAddress(before.url)
+      await withWorkers({ count: 2, lease, url: address.url }, async (workers, schema) => {
+        await Promise.all(workers.map((worker) => worker.perform({ do: "walk", steps: 100_000 })))
+        await sleep(500)
+        await replica.promote()
+        await query(`create table promoted as select n, seq from ${schema}.sluice_run`, replica.url)
+        await sleep(500)
+        if (fate === "is dead") await primary.crash()
+        if (fate === "is silent") address.silence()
+        address.pointTo(after.url)
+        const moved = now()
+        const still = `select from ${schema}.sluice_run join promoted using (n, seq)`
+        while ((await query(still, replica.url)).length > 0 && now() - moved < 60_000) await sleep(50)
+        rows.push({
+          route: isPooled ? "pooler" : "direct",
+          "the old primary": fate,
+          "ms until all runs continue": (now() - moved).toFixed(0),
+          "bar, at most": 2 * lease
+        })
+      })
+      for (const { end } of [address, ...poolers, replica, primary]) await end()
+    }
+  return rows
+}
+
+const tables = { transitions, "five states": fiveStates, peers: besidePeers, parked, growth, takeover, away, pooled, failover }
 
 await query("create table bench_step (run text, seq integer, payload text, primary key (run, seq))")
 const words = process.argv.length > 2 ? process.argv.slice(2) : [""]

@@ -9,7 +9,8 @@ import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { PgClient } from "@effect/sql-pg"
 import { Effect, Redacted } from "effect"
-import { startServer } from "../server.ts"
+import { startPooler } from "../pooler.ts"
+import { type Server, startServer } from "../server.ts"
 import { check, type Findings } from "./check.ts"
 import { filesOf, type Share } from "./orders.ts"
 import { nameOf } from "./storage.ts"
@@ -34,6 +35,8 @@ interface Options {
   readonly lease?: number
   /** Program of an earlier release. */
   readonly earlier?: string | undefined
+  /** Whether the programs reach the server through PgBouncer in transaction mode. */
+  readonly isPooled?: boolean
   readonly signal?: AbortSignal
 }
 
@@ -62,15 +65,16 @@ const tell = (url: string, statement: string) =>
  */
 const deliver = async (
   program: string,
-  server: Awaited<ReturnType<typeof startServer>>,
+  server: Server,
+  url: string,
   database: string,
   parcels: number,
   times: number,
-  { earlier, lease = shortLease, signal }: Options
+  { earlier, isPooled = false, lease = shortLease, signal }: Options
 ): Promise<Report> => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-torture-"))
   await tell(server.url, `create database ${database}`)
-  const shared = { url: server.url.replace(/postgres$/, database), lease, of: size }
+  const shared = { url: url.replace(/postgres$/, database), isPooled, lease, of: size }
   const counts = { killed: 0, stopped: 0, frozen: 0, "cut off": 0, "without server": 0 }
   const { ledger } = filesOf(folder)
   const started: Array<Program> = []
@@ -178,11 +182,13 @@ export async function* tortureCluster(
 ): AsyncGenerator<Report> {
   const end = Date.now() + duration
   const server = await startServer()
+  const pooler = options.isPooled ? await startPooler(server.url, { default_pool_size: 20, server_lifetime: 5 }) : undefined
   try {
     let round = 0
-    do yield await deliver(program, server, `round_${++round}`, parcels, times, options)
+    do yield await deliver(program, server, (pooler ?? server).url, `round_${++round}`, parcels, times, options)
     while (Date.now() < end)
   } finally {
+    await pooler?.end()
     await server.end()
   }
 }

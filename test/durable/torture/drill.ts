@@ -9,6 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { PgClient } from "@effect/sql-pg"
 import { Effect, Redacted } from "effect"
 import { executeSync } from "../../support/children.ts"
+import { startAddress } from "../address.ts"
 import { startServer } from "../server.ts"
 import { check, type Fault } from "./check.ts"
 import { shortLease as lease, type Report, size } from "./cluster.ts"
@@ -34,8 +35,10 @@ export async function* drill(
 ): AsyncGenerator<Omit<Report, "strikes"> & { readonly strikes: Readonly<Record<string, number>> }> {
   const folder = mkdtempSync(join(tmpdir(), "sluice-torture-"))
   const { ledger } = filesOf(folder)
-  const server = await startServer()
-  const share = { url: server.url, lease, of: size }
+  let server = await startServer()
+  const servers = [server]
+  const address = await startAddress(server.url)
+  const share = { url: address.url, lease, of: size }
   const begun = Array.from({ length: size }, (_, life) => {
     const orders = { folder, parcels, life, share: { ...share, first: life, isWorker: life < size - 1 } }
     return start(program, orders)
@@ -80,6 +83,23 @@ export async function* drill(
       cutOff()
       await server.stop()
       await server.start()
+    },
+    "a replica is promoted": async () => {
+      const replica = await startServer({ follows: server.url })
+      servers.push(replica)
+      // The check of the ledger excuses no forgotten start or signal, so the replica confirms each commit.
+      await ask("alter system set synchronous_standby_names = '*'")
+      await ask("select pg_reload_conf()")
+      const hasCaughtUp = async () => (await ask("select from pg_stat_replication where sync_state = 'sync'")).length > 0
+      for (const end = Date.now() + 60_000; !(await hasCaughtUp()); await sleep(100))
+        if (Date.now() > end) throw new Error(`The replica does not catch up: ${replica.log.join("\n")}`)
+      // A replica is synchronous before it has the commits that did not wait for it. This commit waits for all of them.
+      await ask("create table caught_up ()")
+      cutOff()
+      await server.crash()
+      await replica.promote()
+      server = replica
+      address.pointTo(replica.url)
     },
     "the disk is full": async () => {
       // Four of them fill a page, and leave no room for others.
@@ -133,7 +153,7 @@ export async function* drill(
     yield { ...found, faults: [...found.faults, ...late], strikes }
   } finally {
     await killAll(begun)
-    await server.end()
+    for (const { end } of [address, ...servers]) await end()
     rmSync(folder, { recursive: true })
   }
 }

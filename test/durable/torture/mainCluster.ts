@@ -1,7 +1,7 @@
 /**
  * `npm run torture:cluster -- --minutes 10`: disturbs programs that share a server for so long, and prints what has come of their runs. With
- * `--beside 447b08d`, the programs of that commit begin, and are replaced one after the other. With `--drill`, it prints how soon they are as
- * fast as before, and fails if that takes more than two leases.
+ * `--beside 447b08d`, the programs of that commit begin, and are replaced one after the other. With `--pooler`, they work through PgBouncer.
+ * With `--drill`, it prints how soon they are as fast as before, and fails if that takes more than two leases.
  */
 import { parseArgs } from "node:util"
 import { tortureCluster } from "./cluster.ts"
@@ -14,6 +14,7 @@ const { beside, minutes, parcels, strikes, ...options } = parseArgs({
     drill: { type: "boolean", default: false },
     minutes: { type: "string", default: "10" },
     parcels: { type: "string" },
+    pooler: { type: "boolean", default: false },
     strikes: { type: "string", default: "10" }
   }
 }).values
@@ -24,7 +25,8 @@ const rows: Array<Readonly<Record<string, number>>> = []
 const reports = options.drill
   ? drill(program, Number(parcels ?? 3000))
   : tortureCluster(program, Number(minutes) * 60_000, Number(parcels ?? 400), Number(strikes), {
-      earlier: earlier?.program
+      earlier: earlier?.program,
+      isPooled: options.pooler
     })
 for await (const report of reports) {
   const { faults, strikes, ...counts } = report

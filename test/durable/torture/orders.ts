@@ -30,6 +30,8 @@ export interface Orders {
 export interface Share {
   /** The database, in a server. */
   readonly url: string
+  /** Whether the URL is that of a pooler. */
+  readonly isPooled?: boolean
   /** Time without a heartbeat after which others continue its runs, in milliseconds. */
   readonly lease: number
   /** The first of the parcels that it sends off; the others follow at a distance of `of`. */
