@@ -373,7 +373,10 @@ const pooled = async (): Promise<Table> => {
   await withWorkers({ count: 1 }, (direct) =>
     withWorkers({ count: 1, url }, async (behind) => {
       for (let round = -1; round < 3 * rounds; round++) {
-        const [one, other] = [await measure(direct, { do: "count", load }, 1), await measure(behind, { do: "count", load }, 1)]
+        const [one, other] = [
+          await measure(direct, { do: "count", load }, 1),
+          await measure(behind, { do: "count", load }, 1)
+        ]
         if (round >= 0) ratios.push(one.perSecond / other.perSecond)
       }
     })
@@ -417,7 +420,17 @@ const failover = async (): Promise<Table> => {
   return rows
 }
 
-const tables = { transitions, "five states": fiveStates, peers: besidePeers, parked, growth, takeover, away, pooled, failover }
+const tables = {
+  transitions,
+  "five states": fiveStates,
+  peers: besidePeers,
+  parked,
+  growth,
+  takeover,
+  away,
+  pooled,
+  failover
+}
 
 await query("create table bench_step (run text, seq integer, payload text, primary key (run, seq))")
 const words = process.argv.length > 2 ? process.argv.slice(2) : [""]

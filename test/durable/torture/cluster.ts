@@ -182,7 +182,9 @@ export async function* tortureCluster(
 ): AsyncGenerator<Report> {
   const end = Date.now() + duration
   const server = await startServer()
-  const pooler = options.isPooled ? await startPooler(server.url, { default_pool_size: 20, server_lifetime: 5 }) : undefined
+  const pooler = options.isPooled
+    ? await startPooler(server.url, { default_pool_size: 20, server_lifetime: 5 })
+    : undefined
   try {
     let round = 0
     do yield await deliver(program, server, (pooler ?? server).url, `round_${++round}`, parcels, times, options)

@@ -90,7 +90,8 @@ export async function* drill(
       // The check of the ledger excuses no forgotten start or signal, so the replica confirms each commit.
       await ask("alter system set synchronous_standby_names = '*'")
       await ask("select pg_reload_conf()")
-      const hasCaughtUp = async () => (await ask("select from pg_stat_replication where sync_state = 'sync'")).length > 0
+      const hasCaughtUp = async () =>
+        (await ask("select from pg_stat_replication where sync_state = 'sync'")).length > 0
       for (const end = Date.now() + 60_000; !(await hasCaughtUp()); await sleep(100))
         if (Date.now() > end) throw new Error(`The replica does not catch up: ${replica.log.join("\n")}`)
       // A replica is synchronous before it has the commits that did not wait for it. This commit waits for all of them.
