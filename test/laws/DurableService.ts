@@ -8,7 +8,8 @@ import { beginningOf, type Circumstance, circumstances, isRequest, type Sending 
 import type { Order } from "./definitions.ts"
 import { type Disturbance, disturbances } from "./disturbances.ts"
 import { implement } from "./implement.ts"
-import type { Journal } from "./journals.ts"
+import { type Journal, memories } from "./journals.ts"
+import { Replica } from "./Replica.ts"
 import { SharedJournal } from "./SharedJournal.ts"
 import type { Service } from "./services.ts"
 import type { World } from "./World.ts"
@@ -38,7 +39,9 @@ export class DurableService implements Service {
     this.world = world
     this.scenario = scenario
     this.circumstance = circumstances[scenario.circumstance]
-    this.journal = new SharedJournal(journal, world)
+    const { needsReplica }: Disturbance = disturbances[scenario.disturbance]
+    const replica = needsReplica && new Replica(memories.get(journal)!, world.time)
+    this.journal = new SharedJournal(journal, world, replica)
     this.catalog = catalogFor(journal)
     this.Order = this.catalog.order(1, this.circumstance.isQueued === true)
   }
@@ -84,6 +87,8 @@ export class DurableService implements Service {
   }).pipe(Effect.orDie)
 
   readonly cancel = Effect.suspend(() => this.operate(Effect.ignore(Durable.cancel(this.Order, this.id))))
+
+  readonly failOver = Effect.suspend(() => this.journal.failOver)
 
   pause(seconds: number) {
     const { Order, id, world } = this

@@ -5,6 +5,7 @@
 import { Effect, Exit, Fiber, Latch, Record, Scope } from "effect"
 import type { Change, Created, NewRun } from "../../src/durable/journal/Journal.ts"
 import type { Journal } from "./journals.ts"
+import type { Replica } from "./Replica.ts"
 import type { World } from "./World.ts"
 
 type Method = (...args: ReadonlyArray<unknown>) => Effect.Effect<unknown, unknown>
@@ -25,10 +26,19 @@ export class SharedJournal {
   private readonly workflows = new Map<number, string>()
   /** Answers to the polls since the last other query. Nothing else changes the journal. */
   private answers = new Map<string, unknown>()
-  private readonly owners = new Set<{ readonly process: Journal; readonly changed: () => void }>()
+  private readonly owners = new Set<{
+    readonly process: Journal
+    readonly changed: () => void
+    readonly lost?: (() => void) | undefined
+  }>()
   private ownership = Scope.makeUnsafe()
 
-  constructor(real: Journal, world: World) {
+  private readonly replica: Replica | undefined
+  /** Number of failovers that have lost writes. */
+  private losses = 0
+
+  constructor(real: Journal, world: World, replica?: Replica) {
+    this.replica = replica
     this.real = real
     this.world = world
   }
@@ -42,24 +52,34 @@ export class SharedJournal {
       if (Effect.isEffect(member)) return world.time.query(member as Effect.Effect<unknown>)
       return (...args: ReadonlyArray<unknown>) => {
         // The members of a journal are Effects without services, or functions that return one.
-        const call = Effect.suspend(() => (member as Method)(...args))
+        const { losses } = this
+        const isByWorker = isWorker && name !== "send"
+        const call = Effect.suspend(() => {
+          if (name === "commit" && losses !== this.losses) return Effect.succeed("Lost")
+          if (writes.has(name)) this.replica?.beforeWrite(isByWorker)
+          return (member as Method)(...args)
+        })
         if (polls.has(name)) return this.poll(`${name} ${JSON.stringify(args)}`, call)
         const query = this.query(call)
-        if (isWorker && name === "take") return Effect.tap(query, (runs) => this.taken(runs))
+        if (isWorker && name === "take")
+          return Effect.map(
+            Effect.tap(query, (runs) => this.taken(runs)),
+            (runs) => (losses === this.losses ? runs : [])
+          )
         if (!writes.has(name)) return query
         const write = Effect.tap(query, () => Effect.sync(() => this.notify(process, mayEndRun(name, args[0]))))
-        return isWorker && name !== "send" ? this.betweenMoments(write) : write
+        return isByWorker ? this.betweenMoments(write) : write
       }
     })
     const process: Journal = {
       // Each member has the arguments and the result of the real one.
       ...(members as unknown as Journal),
       awaitEnd: (run) => this.awaitEnd(run),
-      own: (changed) =>
+      own: (changed, lost) =>
         Effect.gen({ self: this }, function* () {
           const owning = real.own(() => {})
           yield* this.query(Scope.provide(owning, this.ownership))
-          const owner = { process, changed }
+          const owner = { process, changed, lost }
           this.owners.add(owner)
           yield* Effect.addFinalizer(() => Effect.sync(() => this.owners.delete(owner)))
         })
@@ -73,6 +93,23 @@ export class SharedJournal {
     this.owners.clear()
     this.ownership = Scope.makeUnsafe()
     return this.query(Scope.close(ownership, Exit.void))
+  })
+
+  /** Promotes the replica. If that lacks a write, the worker drops its runs and joins again, as it does in PostgreSQL. */
+  readonly failOver = Effect.suspend(() => {
+    if (!this.replica?.promote()) return Effect.void
+    this.losses++
+    const { ownership } = this
+    this.ownership = Scope.makeUnsafe()
+    const join = Scope.provide(
+      this.real.own(() => {}),
+      this.ownership
+    )
+    const tell = Effect.sync(() => {
+      for (const { lost } of this.owners) lost?.()
+      for (const { changed } of this.owners) changed()
+    })
+    return Effect.orDie(this.query(Effect.all([Scope.close(ownership, Exit.void), join, tell], { discard: true })))
   })
 
   /** Executes a query that may change the journal. */

@@ -34,9 +34,12 @@ export const nameOf = (cell: Cell): string => Object.values(cell).join(" / ")
 export const whyImpossible = (cell: Cell): string | undefined => {
   const { isWait }: Place = places[cell.place]
   const { isQueued }: Circumstance = circumstances[cell.circumstance]
-  const { needsJournal }: Disturbance = disturbances[cell.disturbance]
+  const { needsJournal, needsReplica }: Disturbance = disturbances[cell.disturbance]
   if (cell.journal === "none" && needsJournal)
     return "only a durable run is paused, is retried, or outlives its process"
+  if (cell.journal === "SQLite" && needsReplica) return "a file has no replica"
+  if (cell.journal === "PostgreSQL" && needsReplica)
+    return "a real replica cannot follow in virtual time: postgres-failover.test.ts promotes real ones"
   if (cell.journal === "none" && isQueued) return "only durable runs have queues"
   if (isWait && cell.circumstance === "works") return "a wait has no work beside its functions"
   if (!isWait && cell.circumstance === "has a backlog for a wait and .on")

@@ -9,6 +9,7 @@ export interface Disturbance {
   /** Executed in the fiber that has reached the moment. */
   readonly strike: (service: Service) => Effect.Effect<void, Down>
   readonly needsJournal?: boolean
+  readonly needsReplica?: true
   readonly policy?: "retry" | "timeout" | "catch"
   /** Whether an operator retries the run when it has failed. */
   readonly isRetried?: boolean
@@ -42,5 +43,6 @@ export const disturbances = {
   "death and outage": { ...everywhere, strike: (service) => service.kill(long) },
   "death and cancel": { ...everywhere, cancels: true, strike: (service) => service.kill(1, service.cancel) },
   shutdown: { ...everywhere, strike: (service) => service.replace(1) },
-  deploy: { ...everywhere, strike: (service) => service.replace(2) }
+  deploy: { ...everywhere, strike: (service) => service.replace(2) },
+  failover: { ...everywhere, needsReplica: true, strike: (service) => service.failOver }
 } satisfies Record<string, Disturbance>

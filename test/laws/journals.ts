@@ -5,9 +5,9 @@ import { join } from "node:path"
 import { PgClient } from "@effect/sql-pg"
 import { Context, Effect, Layer, Redacted, type Scope } from "effect"
 import * as Durable from "sluice/durable"
-import * as MemoryJournal from "sluice/durable/memory"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
+import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { startServer } from "../durable/server.ts"
 
 export type Journal = Context.Service.Shape<typeof Durable.Journal>
@@ -37,9 +37,19 @@ const server = Effect.acquireRelease(
   ({ end }) => Effect.promise(end)
 )
 
+/** Memories of the journals that have one. */
+export const memories = new WeakMap<Journal, Memory>()
+
+const inMemory = Effect.sync((): Journal => {
+  const memory = new Memory()
+  const journal = make(memory)
+  memories.set(journal, memory)
+  return journal
+})
+
 export const journals = {
   none: Effect.succeed(Effect.undefined),
-  memory: Effect.succeed(Effect.scoped(open(MemoryJournal.layer))),
+  memory: Effect.succeed(inMemory),
   SQLite: Effect.flatMap(folder, (folder) =>
     Effect.map(open(SqliteJournal.layer({ filename: join(folder, "runs.db") })), Effect.succeed)
   ),

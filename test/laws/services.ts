@@ -26,6 +26,8 @@ export interface Service {
   readonly kill: (seconds: number, meanwhile?: Effect.Effect<void>) => Effect.Effect<void>
   /** Shuts the process down, and starts one with this version of the workflow. */
   readonly replace: (version: number) => Effect.Effect<void>
+  /** Lets the journal forget the last writes of the worker, which lives on. */
+  readonly failOver: Effect.Effect<void>
 }
 
 export const startInMemory = (world: World, scenario: Scenario): Effect.Effect<Service, never, Scope.Scope> =>
@@ -46,6 +48,6 @@ export const startInMemory = (world: World, scenario: Scenario): Effect.Effect<S
         return { result, reason: String(Cause.squash(exit.cause)), booked }
       }),
       cancel: Effect.asVoid(Effect.forkDetach(run.interrupt)),
-      ...{ pause: impossible, kill: impossible, replace: impossible }
+      ...{ pause: impossible, kill: impossible, replace: impossible, failOver: impossible() }
     }
   })

@@ -1,0 +1,38 @@
+/**
+ * Replica of a journal in memory. It lacks the worker's writes of the last seconds. It has all that senders and operators have written, as
+ * no law says what becomes of a start or a signal that is forgotten.
+ */
+import type { Memory } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import type { Simulation } from "./Simulation.ts"
+
+/** Seconds by which it is behind. A request to the partner and the writes around it fit into them. */
+export const lag = 2.5
+
+export class Replica {
+  private readonly memory: Memory
+  private readonly time: Simulation
+  /** Content of the journal before each write that the replica may lack. */
+  private missing: ReadonlyArray<{ readonly at: number; readonly text: string }> = []
+
+  constructor(memory: Memory, time: Simulation) {
+    this.memory = memory
+    this.time = time
+  }
+
+  private get recent() {
+    return this.missing.filter(({ at }) => at >= this.time.now - lag)
+  }
+
+  beforeWrite(isByWorker: boolean): void {
+    this.missing = isByWorker ? [...this.recent, { at: this.time.now, text: this.memory.text }] : []
+  }
+
+  /** Lets the journal go back, and returns whether it has lost something. No number is used again. */
+  promote(): boolean {
+    const [first] = this.recent
+    if (first === undefined) return false
+    this.memory.read(JSON.stringify({ ...JSON.parse(first.text), count: this.memory.next() }))
+    this.missing = []
+    return true
+  }
+}
