@@ -6,7 +6,7 @@ import type { Memory } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Simulation } from "./Simulation.ts"
 
 /** Seconds by which it is behind. A request to the partner and the writes around it fit into them. */
-export const lag = 2.5
+const lag = 2.5
 
 export class Replica {
   private readonly memory: Memory
@@ -27,12 +27,12 @@ export class Replica {
     this.missing = isByWorker ? [...this.recent, { at: this.time.now, text: this.memory.text }] : []
   }
 
-  /** Lets the journal go back, and returns whether it has lost something. No number is used again. */
-  promote(): boolean {
+  /** Lets the journal go back, and returns the time of the first write that it has lost. No number is used again. */
+  promote(): number | undefined {
     const [first] = this.recent
-    if (first === undefined) return false
+    if (first === undefined) return undefined
     this.memory.read(JSON.stringify({ ...JSON.parse(first.text), count: this.memory.next() }))
     this.missing = []
-    return true
+    return first.at
   }
 }

@@ -34,8 +34,8 @@ export class SharedJournal {
   private ownership = Scope.makeUnsafe()
 
   private readonly replica: Replica | undefined
-  /** Number of failovers that have lost writes. */
-  private losses = 0
+  /** Whether the journal has lost writes of the worker, which has not joined again. */
+  private isBehind = false
 
   constructor(real: Journal, world: World, replica?: Replica) {
     this.replica = replica
@@ -52,20 +52,16 @@ export class SharedJournal {
       if (Effect.isEffect(member)) return world.time.query(member as Effect.Effect<unknown>)
       return (...args: ReadonlyArray<unknown>) => {
         // The members of a journal are Effects without services, or functions that return one.
-        const { losses } = this
         const isByWorker = isWorker && name !== "send"
         const call = Effect.suspend(() => {
-          if (name === "commit" && losses !== this.losses) return Effect.succeed("Lost")
+          if (this.isBehind && name === "commit") return Effect.succeed("Lost")
+          if (this.isBehind && name === "take") return Effect.succeed([])
           if (writes.has(name)) this.replica?.beforeWrite(isByWorker)
           return (member as Method)(...args)
         })
         if (polls.has(name)) return this.poll(`${name} ${JSON.stringify(args)}`, call)
         const query = this.query(call)
-        if (isWorker && name === "take")
-          return Effect.map(
-            Effect.tap(query, (runs) => this.taken(runs)),
-            (runs) => (losses === this.losses ? runs : [])
-          )
+        if (isWorker && name === "take") return Effect.tap(query, (runs) => this.taken(runs))
         if (!writes.has(name)) return query
         const write = Effect.tap(query, () => Effect.sync(() => this.notify(process, mayEndRun(name, args[0]))))
         return isByWorker ? this.betweenMoments(write) : write
@@ -95,21 +91,24 @@ export class SharedJournal {
     return this.query(Scope.close(ownership, Exit.void))
   })
 
-  /** Promotes the replica. If that lacks a write, the worker drops its runs and joins again, as it does in PostgreSQL. */
-  readonly failOver = Effect.suspend(() => {
-    if (!this.replica?.promote()) return Effect.void
-    this.losses++
+  /** Promotes the replica. If that lacks a write, the worker soon drops its runs and joins again, as it does in PostgreSQL. */
+  readonly failOver = Effect.sync(() => {
+    const since = this.replica?.promote()
+    if (since === undefined) return
+    this.world.facts.forgotten = { from: since, to: this.world.time.now }
+    this.isBehind = true
+    this.world.time.fork(Effect.delay(this.rejoin, 20))
+  })
+
+  private readonly rejoin = Effect.gen({ self: this }, function* () {
+    for (const { lost } of this.owners) lost?.()
+    yield* Effect.sleep(20)
     const { ownership } = this
     this.ownership = Scope.makeUnsafe()
-    const join = Scope.provide(
-      this.real.own(() => {}),
-      this.ownership
-    )
-    const tell = Effect.sync(() => {
-      for (const { lost } of this.owners) lost?.()
-      for (const { changed } of this.owners) changed()
-    })
-    return Effect.orDie(this.query(Effect.all([Scope.close(ownership, Exit.void), join, tell], { discard: true })))
+    const owning = this.real.own(() => {})
+    yield* this.query(Effect.andThen(Scope.close(ownership, Exit.void), Scope.provide(owning, this.ownership)))
+    this.isBehind = false
+    for (const { changed } of this.owners) changed()
   })
 
   /** Executes a query that may change the journal. */

@@ -56,6 +56,8 @@ export class World {
     /** Time of the disturbance. */
     struck?: number
     gap?: Gap
+    /** Period whose writes a failover has lost. */
+    forgotten?: Gap
     /** Time of `Durable.retry`, whether the run went back to an earlier visit, and whether the operator had to name it. */
     retried?: { readonly at: number; readonly isRewound: boolean; namesVisit?: boolean }
     /** Whether a later start has replaced the input of the run. */

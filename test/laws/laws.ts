@@ -50,7 +50,11 @@ const study = (play: Play) => {
   const ledger = world.ledger.filter(
     ({ isAnswered, kind }) => isAnswered || kind !== "charge" || !disturbance.isCertain
   )
+  const { forgotten } = world.facts
+  /** Whether the journal has forgotten what happened at a time. */
+  const isForgotten = (time: number) => forgotten !== undefined && forgotten.from <= time && time <= forgotten.to
   return {
+    isForgotten,
     ...{ ...play, place, circumstance, disturbance, earliest, latest },
     ...{ calledAt, expiredAt, owed, isBookable, hasPaid, vote, ledger }
   }
@@ -67,12 +71,14 @@ type Law = (play: ReturnType<typeof study>) => Iterable<string>
 const isRefunded = (ledger: ReadonlyArray<Entry>, key: string) =>
   ledger.some(({ kind, piece }) => kind === "refund" && piece === key)
 
-const once: Law = function* ({ ledger, world: { facts } }) {
+const once: Law = function* ({ isForgotten, ledger, world: { facts } }) {
   for (const [n, { key, kind, piece }] of ledger.entries()) {
     const before = ledger.slice(0, n)
     const other = before.find((entry) => entry.key === key && entry.piece !== piece)
     if (other !== undefined) yield `two pieces of work share a key: '${other.piece}' and '${piece}'`
-    if (kind === "charge" && isRefunded(before, key)) yield `a charge has a key that was undone: '${piece}'`
+    // Nothing tells a journal of a refund that it has forgotten.
+    const known = before.filter(({ at }) => !isForgotten(at))
+    if (kind === "charge" && isRefunded(known, key)) yield `a charge has a key that was undone: '${piece}'`
     const last = before.findLast((entry) => entry.piece === piece)
     if (last === undefined || last.key === key || kind === "refund") continue
     // An operator who names a visit repeats its work on purpose.
@@ -133,14 +139,14 @@ const oneWrite: Law = function* (play) {
   if (count === 0 && hasPaid && place.endedBy === "work") yield "the change by the work is lost"
 }
 
-const truth: Law = function* ({ disturbance, end, isBookable, place, vote, world }) {
+const truth: Law = function* ({ disturbance, end, isBookable, isForgotten, place, vote, world }) {
   for (const sent of world.sent) {
     const { id, told } = sent
     const count = end.booked.filter((entry) => entry === id).length
     if (told === undefined) {
       if (hasEnded(end.result)) yield `a sender is never answered: '${id}'`
     } else if (told.what === "NotWaiting" || told.what === "RunNotFound") {
-      if (count > 0) yield `a sender that got ${told.what} was obeyed: '${id}'`
+      if (count > 0 && !isForgotten(told.at)) yield `a sender that got ${told.what} was obeyed: '${id}'`
     } else if (isRequest(sent)) {
       if (told.what !== `reply ${id}`) yield `a sender gets the reply of another: '${id}'`
       if (count !== 1 && isBookable(sent)) yield `a sender that got a reply was obeyed ${count} times: '${id}'`
@@ -154,10 +160,10 @@ const truth: Law = function* ({ disturbance, end, isBookable, place, vote, world
     yield "a branch has lost its signal, and the run expires"
 }
 
-const limits: Law = function* ({ circumstance, disturbance, earliest, expiredAt, latest, world }) {
+const limits: Law = function* ({ circumstance, disturbance, earliest, expiredAt, isForgotten, latest, world }) {
   const { gap, opened = never } = world.facts
   const first = Math.min(world.work[0] ?? never, world.calls[0]?.began ?? never, world.ledger[0]?.at ?? never)
-  if (circumstance.isQueued && first < opened) yield "the run works before the run ahead of it has ended"
+  if (circumstance.isQueued && first < opened && !isForgotten(first)) yield "the run works before the run ahead of it has ended"
   else if (expiredAt < earliest) yield `the deadline is early: by ${Math.round(earliest - expiredAt)} seconds`
   if (expiredAt === never || disturbance.policy === "timeout") return
   // The deadline waits for a process, and for the functions before it.

@@ -1,10 +1,11 @@
 /**
  * `npm run torture:cluster -- --minutes 10`: disturbs programs that share a server for so long, and prints what has come of their runs. With
  * `--beside 447b08d`, the programs of that commit begin, and are replaced one after the other. With `--pooler`, they work through PgBouncer.
+ * On a busy machine, give a longer `--lease`, in milliseconds: the check excuses repeated work only after a strike.
  * With `--drill`, it prints how soon they are as fast as before, and fails if that takes more than two leases.
  */
 import { parseArgs } from "node:util"
-import { tortureCluster } from "./cluster.ts"
+import { shortLease, tortureCluster } from "./cluster.ts"
 import { drill } from "./drill.ts"
 import { bundle } from "./torture.ts"
 
@@ -12,6 +13,7 @@ const { beside, minutes, parcels, strikes, ...options } = parseArgs({
   options: {
     beside: { type: "string" },
     drill: { type: "boolean", default: false },
+    lease: { type: "string", default: String(shortLease) },
     minutes: { type: "string", default: "10" },
     parcels: { type: "string" },
     pooler: { type: "boolean", default: false },
@@ -26,6 +28,7 @@ const reports = options.drill
   ? drill(program, Number(parcels ?? 3000))
   : tortureCluster(program, Number(minutes) * 60_000, Number(parcels ?? 400), Number(strikes), {
       earlier: earlier?.program,
+      lease: Number(options.lease),
       isPooled: options.pooler
     })
 for await (const report of reports) {
