@@ -3,8 +3,9 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import * as Durable from "sluice/durable"
 import { startAddress } from "../address.ts"
+import { newRun, standing } from "../journal/journal.ts"
 import { startPooler } from "../pooler.ts"
-import { until } from "../postgres.ts"
+import { openIn, until } from "../postgres.ts"
 import { type Server, startServer } from "../server.ts"
 import {
   client,
@@ -175,6 +176,33 @@ describe("a program that does nothing but wait leaves an old primary that still 
         expect(yield* Effect.timeout(Fiber.join(waiting), "25 seconds")).toBe(outcomeOf("order"))
       })
     )
+})
+
+describe("a worker whose writes are lost, and that has not noticed it,", () => {
+  it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])("does not %s a callee", (how) =>
+    Effect.gen(function* () {
+      const primary = yield* started(() => startServer())
+      // No heartbeat of this process comes first.
+      const journal = yield* openIn(primary.url, { lease: "1 hour" })
+      yield* journal.own(() => {})
+      const caller = yield* journal.create(newRun("caller"))
+      const { key } = yield* journal.create(newRun("callee"))
+      const status = how === "cancel" ? "waiting" : "done"
+      yield* journal.commit({ run: key, seq: 0, standing: standing(status) })
+      const undo: Effect.Effect<unknown, Durable.JournalUnavailable> =
+        how === "cancel"
+          ? journal.send({ workflow: "Order", id: "callee" }, { kind: "cancel", name: "", payload: "null", at: 3000 })
+          : journal.revise({ run: key, seq: 0, standing: standing("undoing") }, ["done"])
+      yield* journal.commit({ run: caller.key, seq: 0, standing: standing("undoing") })
+      // This is all that the process could see of a server that has gone back.
+      yield* query(primary.url, "delete from sluice.sluice_receipt")
+      expect(yield* Effect.flip(undo)).toMatchObject({ reason: "The server has lost writes of this process" })
+      expect(yield* journal.find("Order", "callee")).toMatchObject({ status })
+      expect(yield* journal.inbox([key])).toEqual([])
+      // Afterwards, an operator can do the same in this process.
+      yield* undo
+    })
+  )
 })
 
 /** Each makes a backup, and returns a function that restores it. */

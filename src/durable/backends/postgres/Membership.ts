@@ -140,6 +140,22 @@ export abstract class Membership {
     )
   }
 
+  /**
+   * Executes a write to a run that this process need not own. It fails if the server has lost earlier writes: a caller must not undo its
+   * callee for a rollback that the server does not know.
+   */
+  checked<A>(
+    write: (receipt: string | null) => Effect.Effect<A, JournalUnavailable>
+  ): Effect.Effect<A, JournalUnavailable> {
+    return Effect.suspend(() => {
+      const { stay } = this
+      if (stay === undefined) return write(null)
+      return Effect.tapError(write(stay.lastReceipt), ({ reason }) =>
+        Effect.sync(() => reason === wentBack.reason && this.conclude(stay, "behind"))
+      )
+    })
+  }
+
   /** Draws the conclusion from what the present server has of a membership. */
   protected conclude(stay: Stay, found: "all" | "behind" | "nothing"): void {
     if (this.stay !== stay) return

@@ -336,6 +336,11 @@ const make = (
         const { at, kind, name, payload } = message
         const given = [workflow, id, messageId, kind, name, payload, at, ...(by === undefined ? [] : [by])]
         const send = by === undefined ? sql.send : sql.sendNamed
+        const alone = (receipt: string | null) =>
+          receipt === null
+            ? askOnce<SentRow>(client, notifyOwners, send, member.n, ...given)
+            : askOnce<SentRow>(client, notifyOwners, sql.sendChecked, member.n, ...given, receipt)
+        const mayBeByCaller = kind === "cancel" && by === undefined
         return Effect.gen(function* () {
           const texts = [["id", messageId]] as const
           checkTexts("a signal", texts)
@@ -344,7 +349,7 @@ const make = (
             const within = yield* askWithin<SentRow>(client, send, null, ...given)
             // This process receives notifications of the messages that others send. If it does not know the number of its own message, it
             // has to ask for it.
-            const [sent] = within ?? (yield* askOnce<SentRow>(client, notifyOwners, send, member.n, ...given))
+            const [sent] = within ?? (yield* mayBeByCaller ? member.checked(alone) : alone(null))
             return { ...sent!, isWithin: within !== undefined }
           }).pipe(explainLong("a signal", texts))
           const first = yield* sending
@@ -387,8 +392,9 @@ const make = (
         const given = numbered([{ ...fromChange(change, newMark()), expected }])
         return Effect.gen(function* () {
           const within = yield* askWithin<WrittenRow>(client, sql.revise, null, given, null)
-          const written =
-            within ?? (yield* askOnce<WrittenRow>(client, notifyOwners, sql.revise, member.n, given, null))
+          const alone = (receipt: string | null) =>
+            askOnce<WrittenRow>(client, notifyOwners, sql.revise, member.n, given, receipt)
+          const written = within ?? (yield* member.checked(alone))
           return toCommitted(written).size > 0
         })
       },

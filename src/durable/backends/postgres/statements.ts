@@ -409,6 +409,8 @@ const statementsIn = (
  */
 const withSender = (schema: string, statements: ReturnType<typeof statementsIn>) => ({
   ...statements,
+  // Only an owner has receipts, and its tables have the newest format.
+  sendChecked: `select * from (${statements.send}) as checked where (select ${schema}.sluice_confirm($1, $9))`,
   sendNamed: `with sent as materialized (${statements.send}),
     sender as (
       insert into ${schema}.sluice_message (run, kind, name, payload, at, taken)
