@@ -3,7 +3,8 @@
  * simulated, because real ones take real time.
  */
 import { Effect, Exit, Fiber, Latch, Record, Scope } from "effect"
-import type { Change, Created, NewRun } from "../../src/durable/journal/Journal.ts"
+import { JournalUnavailable } from "sluice/durable"
+import type { Change, Created, NewMessage, NewRun } from "../../src/durable/journal/Journal.ts"
 import type { Journal } from "./journals.ts"
 import type { Replica } from "./Replica.ts"
 import type { World } from "./World.ts"
@@ -18,6 +19,10 @@ const polls = new Set(["find", "asked"])
 const mayEndRun = (write: string, change: unknown) =>
   // The first argument of `commit` is a change.
   write === "commit" ? ends.has((change as Change).standing?.status ?? "") : write !== "send"
+
+/** Whether a write may undo a callee. The second argument of `send` is a message. */
+const isUndoing = (write: string, message: unknown) =>
+  write === "revise" || (write === "send" && (message as NewMessage).kind === "cancel")
 
 export class SharedJournal {
   private readonly real: Journal
@@ -55,6 +60,7 @@ export class SharedJournal {
         const isByWorker = isWorker && name !== "send"
         const call = Effect.suspend(() => {
           if (this.isBehind && name === "commit") return Effect.succeed("Lost")
+          if (this.isBehind && isWorker && isUndoing(name, args[1])) return this.refuse
           if (this.isBehind && name === "take") return Effect.succeed([])
           if (writes.has(name)) this.replica?.beforeWrite(isByWorker)
           return (member as Method)(...args)
@@ -98,6 +104,11 @@ export class SharedJournal {
     this.world.facts.forgotten = { from: since, to: this.world.time.now }
     this.isBehind = true
     this.world.time.fork(Effect.delay(this.rejoin, 20))
+  })
+
+  private readonly refuse = Effect.suspend(() => {
+    for (const { lost } of this.owners) lost?.()
+    return new JournalUnavailable({ reason: "The server has lost writes of this process" })
   })
 
   private readonly rejoin = Effect.gen({ self: this }, function* () {

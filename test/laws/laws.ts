@@ -163,7 +163,8 @@ const truth: Law = function* ({ disturbance, end, isBookable, isForgotten, place
 const limits: Law = function* ({ circumstance, disturbance, earliest, expiredAt, isForgotten, latest, world }) {
   const { gap, opened = never } = world.facts
   const first = Math.min(world.work[0] ?? never, world.calls[0]?.began ?? never, world.ledger[0]?.at ?? never)
-  if (circumstance.isQueued && first < opened && !isForgotten(first)) yield "the run works before the run ahead of it has ended"
+  if (circumstance.isQueued && first < opened && !isForgotten(first))
+    yield "the run works before the run ahead of it has ended"
   else if (expiredAt < earliest) yield `the deadline is early: by ${Math.round(earliest - expiredAt)} seconds`
   if (expiredAt === never || disturbance.policy === "timeout") return
   // The deadline waits for a process, and for the functions before it.
