@@ -35,6 +35,7 @@ const openShop = Effect.fnUntraced(function* (url: string) {
   const partner = new Partner()
   const workers = [yield* worker(partner, url, { lease }), yield* worker(partner, url, { lease })] as const
   const front = yield* client(url, { lease })
+  yield* until(query(url, "select from sluice.sluice_process"), ({ length }) => length === workers.length)
   /** The workers take turns, so each owns some of the runs. */
   const startAll = (ids: ReadonlyArray<string>) =>
     Effect.forEach(ids, (id, n) => workers[n % 2]!.run(insist(start(id))))
@@ -153,30 +154,31 @@ describe("after a failover, all runs end with their own data and keys", () => {
     )
 })
 
-describe("a program that does nothing but wait leaves an old primary that still writes", () => {
-  for (const isPooled of isLong ? [false, true] : [])
-    it.live(isPooled ? "through a pooler" : "directly", () =>
-      Effect.gen(function* () {
-        const primary = yield* started(() => startServer())
-        yield* Effect.scoped(
-          Effect.flatMap(client(primary.url), ({ run }) => run(Effect.andThen(start("order"), go("order"))))
-        )
-        const replica = yield* started(() => startServer({ follows: primary.url }))
-        const entrance = (server: Server) =>
-          isPooled ? started(() => startPooler(server.url)) : Effect.succeed(server)
-        const [before, after] = [yield* entrance(primary), yield* entrance(replica)]
-        const address = yield* started(() => startAddress(before.url))
-        const front = yield* client(address.url, { lease: "1 second" })
-        const waiting = yield* Effect.forkScoped(front.run(outcome("order")))
-        yield* until(query(primary.url, "select from sluice.sluice_run where is_awaited"), ({ length }) => length > 0)
-        yield* Effect.promise(replica.promote)
-        address.pointTo(after.url)
-        yield* worker(new Partner(), address.url)
-        // Without a notification, it checks for ended runs only after 30 seconds.
-        expect(yield* Effect.timeout(Fiber.join(waiting), "25 seconds")).toBe(outcomeOf("order"))
-      })
-    )
-})
+if (isLong)
+  describe("a program that does nothing but wait leaves an old primary that still writes", () => {
+    for (const isPooled of [false, true])
+      it.live(isPooled ? "through a pooler" : "directly", () =>
+        Effect.gen(function* () {
+          const primary = yield* started(() => startServer())
+          yield* Effect.scoped(
+            Effect.flatMap(client(primary.url), ({ run }) => run(Effect.andThen(start("order"), go("order"))))
+          )
+          const replica = yield* started(() => startServer({ follows: primary.url }))
+          const entrance = (server: Server) =>
+            isPooled ? started(() => startPooler(server.url)) : Effect.succeed(server)
+          const [before, after] = [yield* entrance(primary), yield* entrance(replica)]
+          const address = yield* started(() => startAddress(before.url))
+          const front = yield* client(address.url, { lease: "1 second" })
+          const waiting = yield* Effect.forkScoped(front.run(outcome("order")))
+          yield* until(query(primary.url, "select from sluice.sluice_run where is_awaited"), ({ length }) => length > 0)
+          yield* Effect.promise(replica.promote)
+          address.pointTo(after.url)
+          yield* worker(new Partner(), address.url)
+          // Without a notification, it checks for ended runs only after 30 seconds.
+          expect(yield* Effect.timeout(Fiber.join(waiting), "25 seconds")).toBe(outcomeOf("order"))
+        })
+      )
+  })
 
 describe("a worker whose writes are lost, and that has not noticed it,", () => {
   it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])("does not %s a callee", (how) =>
