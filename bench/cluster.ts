@@ -400,13 +400,16 @@ const failover = async (): Promise<Table> => {
         await Promise.all(workers.map((worker) => worker.perform({ do: "walk", steps: 100_000 })))
         await sleep(500)
         await replica.promote()
-        await query(`create table promoted as select n, seq from ${schema}.sluice_run`, replica.url)
+        await query(
+          `create table promoted as select run, max(seq) + 1 as seq from ${schema}.sluice_step group by run`,
+          replica.url
+        )
         await sleep(500)
         if (fate === "is dead") await primary.crash()
         if (fate === "is silent") address.silence()
         address.pointTo(after.url)
         const moved = now()
-        const still = `select from ${schema}.sluice_run join promoted using (n, seq)`
+        const still = `select * from promoted except select run, seq from ${schema}.sluice_step`
         while ((await query(still, replica.url)).length > 0 && now() - moved < 60_000) await sleep(50)
         rows.push({
           route: isPooled ? "pooler" : "direct",
