@@ -19,7 +19,7 @@ import {
   Tracer
 } from "effect"
 import { InvalidOptions, NotWaiting, RunIdInUse, RunNotFound } from "../../core/base/Errors.ts"
-import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { defaultPriority, isEnded, type Priority, priorities } from "../../core/base/status.ts"
 import { Parked } from "../../core/engine/run/checkpoint.ts"
 import { originOf } from "../../core/engine/run/idempotencyKeys.ts"
@@ -393,12 +393,17 @@ export class Client {
     })
   }
 
-  /** Puts a message into the inbox of a run. */
-  send(id: string, message: NewMessage): Effect.Effect<void, JournalUnavailable | RunNotFound> {
+  /** Puts a message into the inbox of a run. `stored` is called if it is new, and no transaction has to commit it. */
+  send(
+    id: string,
+    message: NewMessage,
+    stored: () => void = Function.constVoid
+  ): Effect.Effect<void, JournalUnavailable | RunNotFound> {
     const { name: workflow } = this.graph
     const sending = this.journal.send({ workflow, id }, message)
     return Effect.flatMap(sending, (delivery): Effect.Effect<void, InboxFull | RunNotFound> => {
       if (delivery._tag === "Sent") {
+        stored()
         const { message } = delivery
         const workers = workersFor(this.journal, workflow)
         const owner = workers.find(({ active }) => active.all.has(message.run))
@@ -452,7 +457,8 @@ export class Client {
     message: NewMessage & { readonly id: string }
   ): Effect.Effect<unknown, JournalUnavailable | RunNotFound | NotWaiting> {
     const { id, name: signal } = message
-    return Effect.gen({ self: this }, function* () {
+    let isStored = false
+    const asking = Effect.gen({ self: this }, function* () {
       const written = yield* this.watch(runId, firstWait)
       for (let isSent = false; ; ) {
         written.closeUnsafe()
@@ -462,11 +468,17 @@ export class Client {
         if (asked?.reply !== undefined) return this.codecs.reply(signal).decode(asked.reply)
         const isAwaited = isHeard({ isFirst, status, waitsFor }, message)
         if (asked === undefined && (isAwaited || isEnded(status))) {
+          if (isStored)
+            return yield* new JournalUnavailable({
+              reason: `It has lost request '${signal}' to run '${runId}', by a failover or a restored backup: send it again`
+            })
           if (isSent)
             throw new Error(
               `Signal '${signal}' has a reply, which comes after the commit: send it outside the transaction`
             )
-          yield* this.send(runId, message)
+          yield* this.send(runId, message, () => {
+            isStored = true
+          })
           isSent = true
         } else if (asked?.isTaken === true || !isAwaited) {
           // The sender fails with `NotWaiting`, so the run must not take the signal later.
@@ -474,7 +486,12 @@ export class Client {
           return yield* new NotWaiting({ workflow: this.graph.name, runId, signal })
         } else yield* written.await
       }
-    }).pipe(Effect.scoped)
+    })
+    return Effect.mapError(Effect.scoped(asking), (error) =>
+      isStored && error._tag === "JournalUnavailable"
+        ? new JournalUnavailable({ reason: error.reason, mayBeDone: true })
+        : error
+    )
   }
 
   /**

@@ -556,6 +556,9 @@ export interface Journal {
    */
   readonly over?: (run: number) => Effect.Effect<ReadonlyArray<Part>, JournalUnavailable>
 
+  /** Fails if the caller is in a transaction of the journal's database, on a server that another one has replaced. */
+  readonly checkTransaction?: Effect.Effect<void, JournalUnavailable>
+
   /** Access to signals that are set aside. A journal without it stores their parts, but neither shows them nor gives them back. */
   readonly aside?: {
     /** Returns the parts of a run of the kind `aside`, in the order of their keys. */

@@ -70,11 +70,14 @@ const checkStep = (
   const finding = Effect.suspend(() => Effect.zip(journal.find(workflow, id), isTaken))
   // No transaction stays open while the run waits for the journal. The journal may need the connection that this transaction has.
   const pause = Effect.flatMap(Random.nextIntBetween(0, 1000), (millis) => realTime(Effect.sleep(millis)))
-  return Effect.matchEffect(realTime(Effect.timeout(finding, longestCheck)), {
-    onFailure: () => Effect.fail(new Repeat(Effect.andThen(pause, whenAvailable(journal, workflow, finding)))),
-    onSuccess: ([found, isTaken]) =>
-      found?.key === address.run && found.visit.seq === seq && !isTaken ? Effect.void : Effect.interrupt
-  })
+  return Effect.matchEffect(
+    realTime(Effect.timeout(Effect.andThen(journal.checkTransaction ?? Effect.void, finding), longestCheck)),
+    {
+      onFailure: () => Effect.fail(new Repeat(Effect.andThen(pause, whenAvailable(journal, workflow, finding)))),
+      onSuccess: ([found, isTaken]) =>
+        found?.key === address.run && found.visit.seq === seq && !isTaken ? Effect.void : Effect.interrupt
+    }
+  )
 }
 
 /**
@@ -168,6 +171,7 @@ export const once =
       const [known] = yield* sql<
         StoredResult & { readonly run: string }
       >`select run, target, payload, later, cells from sluice_once where run in ${sql.in([...names])} and visit = ${key}`
+
       hasRead = true
       if (noted !== "unknown" && noted?.stored !== undefined)
         return { row: known?.run ?? row, ...(yield* replaying(noted.stored, noted.before)) }

@@ -1,6 +1,8 @@
 /** Programs with durable runs in PostgreSQL, as a user has them, and the partner of their steps. */
+
 import { PgClient } from "@effect/sql-pg"
 import { Effect, Latch, Layer, Logger, Redacted, Schedule, Schema } from "effect"
+import type { SqlClient } from "effect/sql/SqlClient"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
@@ -93,7 +95,7 @@ export const query = <Row extends object>(url: string, ...statements: ReadonlyAr
 
 /** Starts a program, which ends with the scope. It has its own connections and its own log. */
 export const program = <A, E>(
-  layer: Layer.Layer<A, E, Durable.Journal | PgClient.PgClient>,
+  layer: Layer.Layer<A, E, Durable.Journal | PgClient.PgClient | SqlClient>,
   url: string,
   { prepare, ...options }: PostgresJournal.Options & Pick<PgClient.PgClientConfig, "prepare"> = {}
 ) =>
@@ -110,7 +112,7 @@ export const program = <A, E>(
     return {
       log,
       problems: () => log.filter((line) => !line.startsWith("Info")),
-      run: <B, F>(effect: Effect.Effect<B, F, A | PgClient.PgClient>) => Effect.provide(effect, services)
+      run: <B, F>(effect: Effect.Effect<B, F, A | PgClient.PgClient | SqlClient>) => Effect.provide(effect, services)
     }
   })
 

@@ -33,7 +33,7 @@ import type { PostgresOptions } from "../journalOptions.ts"
 import { announcing, aside } from "./aside.ts"
 import { Batches } from "./Batches.ts"
 import { ClockCheck } from "./ClockCheck.ts"
-import { ask, askOnce, askWithin, failure, isTooLong } from "./connection.ts"
+import { ask, askOnce, failure, isTooLong } from "./connection.ts"
 import { forEncoding } from "./encodings.ts"
 import { endsOfRuns } from "./ends.ts"
 import { LeaseOwner } from "./LeaseOwner.ts"
@@ -56,6 +56,7 @@ import { Server, type ServerOptions } from "./Server.ts"
 import { SessionOwner } from "./SessionOwner.ts"
 import { statementsOf } from "./statements.ts"
 import { newest, prepare } from "./tables.ts"
+import { askWithin, transactionOf } from "./transactions.ts"
 
 export type { Codec } from "../../journal/encodedJournal.ts"
 export type * from "./deprecated.ts"
@@ -387,6 +388,8 @@ const make = (
       ),
 
       awaitEnd,
+
+      checkTransaction: Effect.asVoid(transactionOf(client)),
 
       revise: (change, expected) => {
         const given = numbered([{ ...fromChange(change, newMark()), expected }])

@@ -67,7 +67,7 @@ const inMachineTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValu
 export class Server implements Executor, Greeting, Pool {
   /** Client of the program, for statements within its transactions. */
   readonly program: PgClient
-  private readonly options: ServerOptions
+  readonly options: ServerOptions
   private readonly scope: Scope.Scope
   connections: Connections
   /** Whether the journal has its own connections. */
@@ -79,6 +79,8 @@ export class Server implements Executor, Greeting, Pool {
   encoding = "UTF8"
   /** Identity of the last server that has accepted writes. */
   identity: string | undefined
+  /** Whether the identity has changed since the journal was opened. */
+  wasReplaced = false
   private lookedAt = performance.now()
   /** Executed when the identity has changed. */
   whenReplaced: Effect.Effect<void> = Effect.void
@@ -159,6 +161,7 @@ export class Server implements Executor, Greeting, Pool {
       const before = this.identity
       this.identity = identity ?? before
       if (before === undefined || this.identity === before) return
+      this.wasReplaced = true
       const next = this.isOwn ? yield* Connections.own(this.program, this) : Connections.shared(this.program)
       const old = this.connections
       this.connections = next
@@ -184,14 +187,15 @@ export class Server implements Executor, Greeting, Pool {
     return inMachineTime(Effect.forever(Effect.delay(look, this.lookEvery)))
   }
 
-  private get lookIfDue(): Effect.Effect<unknown> | undefined {
+  /** Does that if no heartbeat has done it lately. */
+  get lookIfDue(): Effect.Effect<unknown> | undefined {
     const age = performance.now() - this.lookedAt
     if (age < 2 * this.lookEvery) return undefined
     this.lookedAt = performance.now()
     const looking = Effect.forkIn(this.look, this.scope)
     return age < 3 * this.lookEvery
       ? looking
-      : Effect.flatMap(looking, (fiber) => Effect.timeoutOption(Fiber.await(fiber), longestLook))
+      : Effect.flatMap(looking, (fiber) => inMachineTime(Effect.timeoutOption(Fiber.await(fiber), longestLook)))
   }
 
   execute(

@@ -1,8 +1,4 @@
-/**
- * Statements for a PostgreSQL server, and the meaning of their errors.
- */
-import type { PgClient } from "@effect/sql-pg/PgClient"
-import { Clock, Effect, Option, Predicate, type Scope } from "effect"
+import { Clock, Effect, Predicate, type Scope } from "effect"
 import type { Connection } from "effect/sql/SqlConnection"
 import { ConnectionError, SqlError } from "effect/sql/SqlError"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
@@ -160,21 +156,3 @@ export const askOnce = <Row>(
     )
   )
 }
-
-/**
- * Executes a statement in the transaction of the caller. Returns `undefined` if the caller is in no transaction of this client. It
- * leaves no prepared statement in the session, which a pooler may give to another program.
- */
-export const askWithin = <Row>(
-  { hasSessions, program }: { readonly program: PgClient; readonly hasSessions: boolean },
-  sql: string,
-  ...parameters: ReadonlyArray<unknown>
-): Effect.Effect<ReadonlyArray<Row> | undefined, JournalUnavailable> =>
-  Effect.flatMap(Effect.serviceOption(program.transactionService), (transaction) =>
-    Option.isNone(transaction)
-      ? Effect.undefined
-      : Effect.catch(
-          transaction.value[0][hasSessions ? "execute" : "executeUnprepared"](sql, parameters, undefined),
-          failure
-        )
-  )
