@@ -556,8 +556,11 @@ export interface Journal {
    */
   readonly over?: (run: number) => Effect.Effect<ReadonlyArray<Part>, JournalUnavailable>
 
-  /** Fails if the caller is in a transaction of the journal's database, on a server that another one has replaced. */
-  readonly checkTransaction?: Effect.Effect<void, JournalUnavailable>
+  /**
+   * Returns what a caller in a transaction has to read with; `undefined` if the journal itself does. Its texts have not passed a codec. Fails
+   * if the transaction is on a server that another one has replaced.
+   */
+  readonly inTransaction?: Effect.Effect<Pick<Journal, "find" | "inbox"> | undefined, JournalUnavailable>
 
   /** Access to signals that are set aside. A journal without it stores their parts, but neither shows them nor gives them back. */
   readonly aside?: {

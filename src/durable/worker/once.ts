@@ -62,22 +62,22 @@ const checkStep = (
 ): Effect.Effect<void, Repeat> => {
   // The engine does not know the type of the journal in an address.
   const journal = address.journal as Journal
-  // A function that stays ends no visit. Its signal is taken then.
-  const isTaken =
-    signal === undefined
-      ? Effect.succeed(false)
-      : Effect.map(journal.inbox([address.run]), (all) => all.every(({ n }) => n !== signal))
-  const finding = Effect.suspend(() => Effect.zip(journal.find(workflow, id), isTaken))
+  const findBy = (reader: Pick<Journal, "find" | "inbox"> = journal) => {
+    // A function that stays ends no visit. Its signal is taken then.
+    const isTaken =
+      signal === undefined
+        ? Effect.succeed(false)
+        : Effect.map(reader.inbox([address.run]), (all) => all.every(({ n }) => n !== signal))
+    return Effect.zip(reader.find(workflow, id), isTaken)
+  }
+  const finding = Effect.flatMap(journal.inTransaction ?? Effect.undefined, findBy)
   // No transaction stays open while the run waits for the journal. The journal may need the connection that this transaction has.
   const pause = Effect.flatMap(Random.nextIntBetween(0, 1000), (millis) => realTime(Effect.sleep(millis)))
-  return Effect.matchEffect(
-    realTime(Effect.timeout(Effect.andThen(journal.checkTransaction ?? Effect.void, finding), longestCheck)),
-    {
-      onFailure: () => Effect.fail(new Repeat(Effect.andThen(pause, whenAvailable(journal, workflow, finding)))),
-      onSuccess: ([found, isTaken]) =>
-        found?.key === address.run && found.visit.seq === seq && !isTaken ? Effect.void : Effect.interrupt
-    }
-  )
+  return Effect.matchEffect(realTime(Effect.timeout(finding, longestCheck)), {
+    onFailure: () => Effect.fail(new Repeat(Effect.andThen(pause, whenAvailable(journal, workflow, finding)))),
+    onSuccess: ([found, isTaken]) =>
+      found?.key === address.run && found.visit.seq === seq && !isTaken ? Effect.void : Effect.interrupt
+  })
 }
 
 /**

@@ -56,7 +56,7 @@ import { Server, type ServerOptions } from "./Server.ts"
 import { SessionOwner } from "./SessionOwner.ts"
 import { statementsOf } from "./statements.ts"
 import { newest, prepare } from "./tables.ts"
-import { askWithin, transactionOf } from "./transactions.ts"
+import { askWithin, readerWithin } from "./transactions.ts"
 
 export type { Codec } from "../../journal/encodedJournal.ts"
 export type * from "./deprecated.ts"
@@ -389,7 +389,14 @@ const make = (
 
       awaitEnd,
 
-      checkTransaction: Effect.asVoid(transactionOf(client)),
+      inTransaction: Effect.map(
+        readerWithin(client),
+        (reader) =>
+          reader && {
+            find: reading(reader, schema, () => sql).find,
+            inbox: (runs) => ask<Message>(reader, sql.inbox, runs)
+          }
+      ),
 
       revise: (change, expected) => {
         const given = numbered([{ ...fromChange(change, newMark()), expected }])

@@ -2,7 +2,7 @@
 import { Effect, Option } from "effect"
 import type { Connection } from "effect/sql/SqlConnection"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import { failure } from "./connection.ts"
+import { ask, type Executor, failure } from "./connection.ts"
 import { identityOf, type Server } from "./Server.ts"
 
 const prepares =
@@ -15,7 +15,7 @@ const warned = new WeakSet<Server>()
  * Returns the connection of the caller's transaction; `undefined` if the caller is in no transaction of the program's client. If that
  * connection leads to a server that was replaced, this ends it, so that the pool of the program opens a new one.
  */
-export const transactionOf = (server: Server): Effect.Effect<Connection | undefined, JournalUnavailable> =>
+const transactionOf = (server: Server): Effect.Effect<Connection | undefined, JournalUnavailable> =>
   Effect.gen(function* () {
     const transaction = yield* Effect.serviceOption(server.program.transactionService)
     if (Option.isNone(transaction)) return undefined
@@ -54,3 +54,16 @@ export const askWithin = <Row>(
           failure
         )
   )
+
+/**
+ * Returns what reads the journal in the transaction of the caller, if the journal cannot count on a connection beside it: transactions may
+ * hold all connections of a pooler. A transaction with a stricter isolation would read what was true at its start.
+ */
+export const readerWithin = (server: Server): Effect.Effect<Executor | undefined, JournalUnavailable> =>
+  Effect.gen(function* () {
+    const connection = yield* transactionOf(server)
+    if (connection === undefined || server.hasSessions) return undefined
+    const reader: Executor = { execute: (sql, parameters) => connection.executeUnprepared(sql, parameters, undefined) }
+    const fit = yield* ask(reader, "select where current_setting('transaction_isolation') = 'read committed'")
+    return fit.length === 0 ? undefined : reader
+  })
