@@ -44,7 +44,7 @@ const ordersIn = (folder: string) =>
     Layer.provide(SqliteJournal.layer({ filename: join(folder, "orders.db") }))
   )
 
-class Orders extends HttpApi.make("Shop").add(Http.group(Order, { path: "/orders" })) {}
+class Orders extends HttpApi.make("Shop").add(Http.group(Order, { path: "/orders", endpoints: ["start"] })) {}
 
 class Rows extends HttpApi.make("Rows").add(
   HttpApiGroup.make("Order").add(

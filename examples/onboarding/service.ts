@@ -42,7 +42,9 @@ const page = (password: string) =>
     )
   )
 
-class Registrations extends Http.group(Onboarding, { path: "/registrations" }).middleware(Staff) {}
+class Registrations extends Http.group(Onboarding, { path: "/registrations", endpoints: ["start", "get"] }).middleware(
+  Staff
+) {}
 class Api extends HttpApi.make("Onboarding").add(Registrations) {}
 
 const api = HttpApiBuilder.layer(Api, { openapiPath: "/openapi.json" }).pipe(Layer.provide(Http.layer(Api, Onboarding)))

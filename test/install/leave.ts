@@ -62,7 +62,7 @@ const inPostgres = Effect.gen(function* () {
   )
 )
 
-class LeaveHttp extends Http.group(Leave, { path: "/leaves" }) {}
+class LeaveHttp extends Http.group(Leave, { path: "/leaves", endpoints: ["start", "signals"] }) {}
 class Api extends HttpApi.make("Office").add(LeaveHttp) {}
 const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(Http.layer(Api, Leave)),

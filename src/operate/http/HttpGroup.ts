@@ -8,6 +8,7 @@ import type { HttpApiEndpoint, HttpApiGroup, HttpApiMiddleware, HttpApiSchema } 
 import type { IsEqual } from "type-fest"
 import type { RunIdInUse, RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import type { PlaceName } from "../../core/types/Snapshot.ts"
 import type {
   Answer,
   AnyDefinition,
@@ -17,26 +18,54 @@ import type {
   SignalPayload,
   WorkflowName
 } from "../../core/types/Table.ts"
-import type { Entry, Run, Visit } from "../../durable/client/DurableRun.ts"
+import type { AnyVisit, Entry, Run, Visit, VisitUnread } from "../../durable/client/DurableRun.ts"
 import type { RunNotReady, VisitNotFound } from "../../durable/journal/durableErrors.ts"
-import type { HistoryQuery, HttpEvent, ListedVisit, ListQuery, RunPage, StartRequest } from "./HttpData.ts"
+import type { HistoryQuery, HttpEvent, ListedRun, ListedVisit, ListQuery, RunPage, StartRequest } from "./HttpData.ts"
 
 // Declaration files of earlier releases name these types by this file.
 export type * from "./HttpData.ts"
 
-/** The endpoints of a workflow, as a group of an `HttpApi`. */
-export interface HttpGroup<D extends AnyDefinition, Name extends string = WorkflowName<D>>
-  extends HttpApiGroup.HttpApiGroup<Name, FixedEndpoint<D> | SignalEndpoint<D>> {}
+/**
+ * The endpoints of a workflow, as a group of an `HttpApi`. `Endpoints` has the names from the option `endpoints`, or is `string` for all
+ * endpoints. `ShowData` is the option `showData`.
+ */
+export interface HttpGroup<
+  D extends AnyDefinition,
+  Name extends string = WorkflowName<D>,
+  Endpoints extends string = string,
+  ShowData extends boolean = true
+> extends HttpApiGroup.HttpApiGroup<Name, Exposed<FixedEndpoint<D, ShowData> | SignalEndpoint<D>, Endpoints>> {}
 
-type FixedEndpoint<D extends AnyDefinition> =
-  | Endpoint<"start", "POST", never, never, StartBody<Input<D>>, Run<D>, RunIdInUse>
+type Exposed<All, Names extends string> = string extends Names
+  ? All
+  : Extract<All, { readonly identifier: IdentifierOf<Names> }>
+
+type IdentifierOf<Name extends string> = Name extends "signals"
+  ? `signal${string}`
+  : Name extends "history"
+    ? Name | "visit"
+    : Name
+
+type FixedEndpoint<D extends AnyDefinition, ShowData extends boolean> = [ShowData] extends [true]
+  ? Answering<D, Run<D>, Visit<D>, ListedVisit<D>, HttpEvent<D>>
+  : Answering<D, ListedRun<D>, VisitWithoutData<D>, VisitWithoutData<D>, EventWithoutData<D>>
+
+type VisitWithoutData<D extends AnyDefinition> = (AnyVisit & { readonly state: PlaceName<D> }) | VisitUnread
+
+type EventWithoutData<D extends AnyDefinition> =
+  | { readonly id: string; readonly event: "visit"; readonly data: VisitWithoutData<D> }
+  | { readonly id: string; readonly event: "ended"; readonly data: ListedRun<D> }
+
+/** The endpoints that every workflow has, with the types of their responses. */
+type Answering<D extends AnyDefinition, OneRun, OneVisit, VisitInList, Event> =
+  | Endpoint<"start", "POST", never, never, StartBody<Input<D>>, OneRun, RunIdInUse>
   | Endpoint<"list", "GET", never, ListQuery<D>, never, RunPage<D>, RunNotFound>
-  | Endpoint<"get", "GET", ById, never, never, Run<D>, RunNotFound>
-  | Endpoint<"history", "GET", ById, HistoryQuery, never, ReadonlyArray<ListedVisit<D>>, RunNotFound>
-  | Endpoint<"visit", "GET", BySeq, never, never, Visit<D>, RunNotFound | VisitNotFound>
+  | Endpoint<"get", "GET", ById, never, never, OneRun, RunNotFound>
+  | Endpoint<"history", "GET", ById, HistoryQuery, never, ReadonlyArray<VisitInList>, RunNotFound>
+  | Endpoint<"visit", "GET", BySeq, never, never, OneVisit, RunNotFound | VisitNotFound>
   | Endpoint<"cancel", "POST", ById, never, never, void, RunNotFound | RunNotReady>
   | Endpoint<"retry", "POST", ById, never, Entry<D> | undefined, void, RunNotFound | RunNotReady>
-  | EventsEndpoint<D>
+  | EventsEndpoint<Event>
 
 interface ById {
   /** The id of the run. */
@@ -83,7 +112,7 @@ type Endpoint<
   HttpApiMiddleware.ProblemDetails
 >
 
-type EventsEndpoint<D extends AnyDefinition> = HttpApiEndpoint.HttpApiEndpoint<
+type EventsEndpoint<Event> = HttpApiEndpoint.HttpApiEndpoint<
   "events",
   "GET",
   string,
@@ -91,7 +120,7 @@ type EventsEndpoint<D extends AnyDefinition> = HttpApiEndpoint.HttpApiEndpoint<
   Codec<Pick<HistoryQuery, "from">>,
   never,
   never,
-  HttpApiSchema.StreamSse<EventCodec<HttpEvent<D>>, Schema.Never, HttpEvent<D>>,
+  HttpApiSchema.StreamSse<EventCodec<Event>, Schema.Never, Event>,
   Codec<RunNotFound | JournalUnavailable>,
   HttpApiMiddleware.ProblemDetails
 >

@@ -1,24 +1,34 @@
 /** Endpoints of a workflow, made from its graph. `types/HttpGroup` contains their types. */
-import { Schema, SchemaAST, String } from "effect"
+import { Schema, SchemaAST } from "effect"
 import type { HttpRouter } from "effect/http"
 import { HttpApi, HttpApiEndpoint, HttpApiGroup, HttpApiMiddleware, HttpApiSchema, OpenApi } from "effect/http-api"
 import type { Graph, GraphSignal } from "../../core/graph/Graph.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import * as problems from "./errorSchemas.ts"
+import { Exposure, endpointOf, exposedEndpoints } from "./exposure.ts"
 import { declared } from "./payloadSchemas.ts"
 import * as requests from "./requestSchemas.ts"
 import * as answers from "./responseSchemas.ts"
 
-/** Returns all endpoints of a workflow, below a path. */
-export const makeGroup = (graph: Graph, path: HttpRouter.PathInput) =>
-  HttpApiGroup.make(graph.name)
-    .add(...endpointsOf(graph), ...graph.signals.map((signal) => signalEndpoint(graph, signal)))
+/** Returns the exposed endpoints of a workflow, below a path. */
+export const makeGroup = (graph: Graph, path: HttpRouter.PathInput, exposure: Exposure) => {
+  const exposed = exposedEndpoints(graph, exposure)
+  const all = [
+    ...endpointsOf(graph, exposure),
+    ...graph.signals.map((signal) => signalEndpoint(graph, signal))
+  ] as const
+  // `add` also works without an endpoint, although its type asks for one.
+  const endpoints = all.filter(({ identifier }) => exposed.has(identifier)) as object as typeof all
+  return HttpApiGroup.make(graph.name)
+    .add(...endpoints)
+    .annotate(Exposure, exposure)
     .prefix(path)
     .middleware(HttpApiMiddleware.ProblemDetails)
     .annotateEndpoints(HttpApi.PayloadParseOptions, strictly)
     .annotateEndpoints(HttpApi.QueryParseOptions, strictly)
     .annotateEndpoints(HttpApi.ParamsParseOptions, { errors: "all" })
     .annotateEndpoints(HttpApi.HeadersParseOptions, { errors: "all" })
+}
 
 /**
  * Options that report all problems of a request at once, including unknown fields. They do not apply to headers, because other programs
@@ -30,8 +40,8 @@ const notFound = [problems.RunNotFound, problems.JournalUnavailable] as const
 const notReady = [...notFound, problems.RunNotReady] as const
 
 /** Returns the endpoints that every workflow has. */
-const endpointsOf = (graph: Graph) => {
-  const run = answers.runOf(graph)
+const endpointsOf = (graph: Graph, { showData }: Exposure) => {
+  const { event, listedVisit, run, visit } = answers.answersOf(graph, showData)
   return [
     HttpApiEndpoint.post("start", "/", {
       payload: requests.startRequest(graph),
@@ -60,21 +70,24 @@ const endpointsOf = (graph: Graph) => {
     HttpApiEndpoint.get("history", "/:id/history", {
       params: requests.byId,
       query: requests.historyQuery,
-      success: Schema.Array(answers.listedVisitOf(graph)),
+      success: Schema.Array(listedVisit),
       error: notFound
     }).annotate(OpenApi.Summary, "Lists the visits of a run, the oldest first"),
 
     HttpApiEndpoint.get("visit", "/:id/history/:seq", {
       params: requests.bySeq,
-      success: answers.visitOf(graph),
+      success: visit,
       error: [...notFound, problems.VisitNotFound]
-    }).annotate(OpenApi.Summary, "Reads a visit of a run with its payload, however large"),
+    }).annotate(
+      OpenApi.Summary,
+      showData ? "Reads a visit of a run with its payload, however large" : "Reads a visit of a run"
+    ),
 
     HttpApiEndpoint.get("events", "/:id/events", {
       params: requests.byId,
       headers: requests.eventsHeaders,
       query: requests.eventsQuery,
-      success: HttpApiSchema.StreamSse({ events: answers.eventOf(graph) }),
+      success: HttpApiSchema.StreamSse({ events: event }),
       error: notFound
     }).annotate(OpenApi.Summary, "Streams the visits of a run as they begin, and its end"),
 
@@ -92,9 +105,6 @@ const endpointsOf = (graph: Graph) => {
     }).annotate(OpenApi.Summary, "Retries a run that is failed, cancelled or blocked")
   ] as const
 }
-
-/** Returns the name of the endpoint that sends a signal. */
-export const endpointOf = (signal: string) => `signal${String.capitalize(signal)}` as const
 
 const signalEndpoint = (graph: Graph, { name, payload: schema, reply }: GraphSignal) => {
   const payload = declared(`${graph.name}${name}`, schema)

@@ -1,7 +1,7 @@
 /** Handlers for the endpoints of a workflow. They call the functions of `sluice/durable`. */
 import { Duration, Effect, Record } from "effect"
 import { HttpEffect, type HttpServerRequest, HttpServerResponse } from "effect/http"
-import { type HttpApi, HttpApiBuilder } from "effect/http-api"
+import { type HttpApi, HttpApiBuilder, type HttpApiEndpoint, type HttpApiGroup } from "effect/http-api"
 import type { NotWaiting, RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
@@ -11,11 +11,12 @@ import { findReached } from "../../durable/client/reachedStates.ts"
 import { using } from "../../durable/client/service.ts"
 import * as Durable from "../../durable/index.ts"
 import { type RunNotReady, VisitNotFound } from "../../durable/journal/durableErrors.ts"
-import { endpointOf } from "./endpoints.ts"
+import { type Exposure, endpointOf, exposedEndpoints } from "./exposure.ts"
 import type { ListQuery } from "./HttpData.ts"
 import type { HttpGroup } from "./HttpGroup.ts"
 import { getRun, listed, listRuns, type Served, unlessEnded } from "./readRuns.ts"
 import { hasLatest } from "./requestSchemas.ts"
+import { answersOf } from "./responseSchemas.ts"
 import { eventsOf } from "./runEvents.ts"
 
 /**
@@ -36,59 +37,75 @@ const asideOf = (request: object) => request as Aside
 export const handlersOf = (
   api: HttpApi.HttpApi<string, HttpGroup<AnyDefinition>>,
   name: string,
-  definition: Served
+  definition: Served,
+  exposure: Exposure
 ) => {
   const { graph } = definition
-  return HttpApiBuilder.group(api, name, (handlers) =>
-    handlers
-      .handleAll({
-        start: (asked) => {
-          const { headers, query } = asideOf(asked)
-          const key = hasLatest(graph) ? undefined : headers["idempotency-key"]
-          const { id = key, input, priority, wait = query.wait } = asked.payload ?? {}
-          return Effect.flatMap(refusingLarge(Durable.start(definition, input, { id, priority })), (id) =>
-            startedRun(definition, id, wait, asked.request)
-          )
-        },
+  const { event } = answersOf(graph, exposure.showData)
+  const exposed = exposedEndpoints(graph, exposure)
+  // The type of the group has all endpoints. The group itself needs handlers only for those that it exposes.
+  const ifExposed = <All extends object>(all: All) =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => exposed.has(name))) as All
+  return HttpApiBuilder.group(api, name, (handlers) => {
+    const fixed: FixedHandlers = {
+      start: (asked) => {
+        const { headers, query } = asideOf(asked)
+        const key = hasLatest(graph) ? undefined : headers["idempotency-key"]
+        const { id = key, input, priority, wait = query.wait } = asked.payload ?? {}
+        return Effect.flatMap(refusingLarge(Durable.start(definition, input, { id, priority })), (id) =>
+          startedRun(definition, id, wait, asked.request)
+        )
+      },
 
-        list: ({ query }) => {
-          const { limit = 100 } = query
-          return Effect.map(listRuns(definition, { ...filterOf(query), limit: limit + 1 }), (runs) => ({
-            runs: runs.slice(0, limit),
-            ...(runs.length > limit ? { next: runs[limit - 1]!.id } : {})
-          }))
-        },
+      list: ({ query }) => {
+        const { limit = 100 } = query
+        return Effect.map(listRuns(definition, { ...filterOf(query), limit: limit + 1 }), (runs) => ({
+          runs: runs.slice(0, limit),
+          ...(runs.length > limit ? { next: runs[limit - 1]!.id } : {})
+        }))
+      },
 
-        get: (asked) => {
-          const { id } = asked.params
-          const { until, wait } = asideOf(asked).query
-          return until === undefined
-            ? Effect.andThen(waitFor(Durable.wait(definition, id), wait), getRun(definition, id))
-            : runUntil(definition, id, until, wait)
-        },
+      get: (asked) => {
+        const { id } = asked.params
+        const { until, wait } = asideOf(asked).query
+        return until === undefined
+          ? Effect.andThen(waitFor(Durable.wait(definition, id), wait), getRun(definition, id))
+          : runUntil(definition, id, until, wait)
+      },
 
-        history: ({ params: { id }, query: { from, limit = 100 } }) =>
-          Effect.map(Durable.history(definition, id, { from, limit }), (visits) =>
-            visits.map((visit) => listed(definition, visit))
-          ),
+      history: ({ params: { id }, query: { from, limit = 100 } }) =>
+        Effect.map(Durable.history(definition, id, { from, limit }), (visits) =>
+          visits.map((visit) => listed(definition, visit))
+        ),
 
-        visit: ({ params: { id, seq } }) =>
-          Effect.flatMap(Durable.history(definition, id, { from: seq, limit: 1 }), ([visit]) =>
-            visit === undefined
-              ? Effect.fail(new VisitNotFound({ workflow: graph.name, runId: id, visit: seq }))
-              : Effect.succeed(visit)
-          ),
+      visit: ({ params: { id, seq } }) =>
+        Effect.flatMap(Durable.history(definition, id, { from: seq, limit: 1 }), ([visit]) =>
+          visit === undefined
+            ? Effect.fail(new VisitNotFound({ workflow: graph.name, runId: id, visit: seq }))
+            : Effect.succeed(visit)
+        ),
 
-        events: (asked) =>
-          eventsOf(definition, asked.params.id, asked.query.from, asideOf(asked).headers["last-event-id"]),
+      events: (asked) =>
+        eventsOf(definition, event, asked.params.id, asked.query.from, asideOf(asked).headers["last-event-id"]),
 
-        cancel: ({ params: { id } }) => unlessEnded(definition, id, Durable.cancel(definition, id)),
+      cancel: ({ params: { id } }) => unlessEnded(definition, id, Durable.cancel(definition, id)),
 
-        retry: ({ params: { id }, payload: entry }) =>
-          refusingLarge(Durable.retry(definition, id, entry && { from: { [entry.state]: entry.payload } }))
-      })
-      .handleAll(signalHandlersOf(definition))
-  )
+      retry: ({ params: { id }, payload: entry }) =>
+        refusingLarge(Durable.retry(definition, id, entry && { from: { [entry.state]: entry.payload } }))
+    }
+    return handlers.handleAll(ifExposed(fixed)).handleAll(ifExposed(signalHandlersOf(definition)))
+  })
+}
+
+type AnyEndpoint = HttpApiGroup.Endpoints<HttpGroup<AnyDefinition>>
+
+type FixedHandlers = {
+  readonly [Name in Exclude<AnyEndpoint["identifier"], `signal${string}`>]: HttpApiEndpoint.HandlerWithIdentifier<
+    AnyEndpoint,
+    Name,
+    never,
+    ServiceOf<AnyDefinition> | HttpServerRequest.HttpServerRequest
+  >
 }
 
 type SignalHandlers = Record<

@@ -1,18 +1,20 @@
 /**
  * The durable runs of a workflow over HTTP: endpoints that Effect's `HttpApi` serves, calls and describes.
  */
-import { Layer } from "effect"
+import { Context, Layer } from "effect"
 import type { HttpRouter } from "effect/http"
 import type { HttpApi, HttpApiEndpoint, HttpApiGroup, HttpApiMiddleware } from "effect/http-api"
 import type { HasGraph } from "../../core/graph/Graph.ts"
 import type { NoProblem } from "../../core/types/Problem.ts"
 import type { Storable } from "../../core/types/Storable.ts"
-import type { AnyDefinition, ServiceOf, WorkflowName } from "../../core/types/Table.ts"
+import type { AnyDefinition, ServiceOf, SignalName, WorkflowName } from "../../core/types/Table.ts"
 import { makeGroup } from "./endpoints.ts"
+import { Exposure, warnIfOpen } from "./exposure.ts"
 import type { HttpGroup } from "./HttpGroup.ts"
 import { handlersOf } from "./handlers.ts"
 import { explainErrors, gate, type HttpOptions } from "./middleware.ts"
 import type { Served } from "./readRuns.ts"
+import { rejectWrongMethods } from "./wrongMethod.ts"
 
 export type * from "./deprecated.ts"
 export type { HttpGroup } from "./HttpGroup.ts"
@@ -20,6 +22,12 @@ export type { HttpOptions } from "./middleware.ts"
 
 /**
  * Makes the endpoints of a workflow from its definition alone, as a group of an `HttpApi`. `layer` serves them.
+ *
+ * `endpoints` lists what clients may do: `start`, `list`, `get`, `history`, `events`, `cancel`, `retry`, and `signals` or single signals
+ * such as `signalApproval`. Default: all of them, and `layer` logs a warning. Give `retry` only to operators: it continues a run in any
+ * state with any payload.
+ *
+ * With `showData: false`, responses and events contain no input, payload, progress or store of a run. Default: `true`.
  *
  * `path` is the path above all endpoints. Default: the name of the group. `name` is the name of the group. Default: the name of the
  * workflow. If one API has two versions of a workflow, one of them needs another `name`, here and in `layer`.
@@ -35,18 +43,45 @@ export type { HttpOptions } from "./middleware.ts"
  *   .exit("Shipped", Schema.String)
  *   .start("Ship") {}
  *
- * class OrderHttp extends Http.group(Order, { path: "/orders" }) {}
+ * class OrderHttp extends Http.group(Order, { path: "/orders", endpoints: ["start", "get"] }) {}
  * class Api extends HttpApi.make("Shop").add(OrderHttp) {}
  * ```
  */
-export const group = <D extends AnyDefinition, Name extends string = WorkflowName<D>>(
+export const group = <
+  D extends AnyDefinition,
+  Name extends string = WorkflowName<D>,
+  const Endpoints extends ReadonlyArray<EndpointName<D>> | undefined = undefined,
+  ShowData extends boolean = true
+>(
   definition: D & HasGraph & Storable<D, never>,
-  options: { readonly path?: HttpRouter.PathInput | undefined; readonly name?: Name | undefined } = {}
-): HttpGroup<D, NoInfer<Name>> => {
-  const { name = definition.graph.name, path = `/${encodeURIComponent(name)}` } = options
+  options: {
+    readonly path?: HttpRouter.PathInput | undefined
+    readonly name?: Name | undefined
+    readonly endpoints?: Endpoints
+    readonly showData?: ShowData | undefined
+  } = {}
+): HttpGroup<D, NoInfer<Name>, NamesIn<Endpoints>, NoInfer<ShowData>> => {
+  const { endpoints, name = definition.graph.name, path = `/${encodeURIComponent(name)}`, showData = true } = options
+  const made: object = makeGroup({ ...definition.graph, name }, path, {
+    endpoints: endpoints && [...endpoints],
+    showData
+  })
   // The endpoints and their types come from the same definition. Their schemas have the name of the group.
-  return makeGroup({ ...definition.graph, name }, path) as object as HttpGroup<D, Name>
+  return made as HttpGroup<D, Name, NamesIn<Endpoints>, ShowData>
 }
+
+type EndpointName<D extends AnyDefinition> =
+  | "start"
+  | "list"
+  | "get"
+  | "history"
+  | "events"
+  | "cancel"
+  | "retry"
+  | "signals"
+  | `signal${Capitalize<SignalName<D>>}`
+
+type NamesIn<Endpoints> = Endpoints extends ReadonlyArray<infer Name extends string> ? Name : string
 
 /**
  * Serves the endpoints of a workflow in an API that contains them. The runs come from the Layer that provides the definition. This is
@@ -67,9 +102,17 @@ export const layer = <
   const { name = definition.graph.name } = options
   // The groups of all definitions are served in the same way.
   const served = api as object as HttpApi.HttpApi<ApiId, HttpGroup<AnyDefinition>>
-  const handlers = handlersOf(served, name, definition as object as Served)
-  const errors = explainErrors(served.groups[name]!.endpoints.start.path)
-  const all: object = Layer.provide(Layer.merge(handlers, errors), gate(options))
+  const { annotations, endpoints } = served.groups[name]!
+  const exposure = Context.get(annotations, Exposure)
+  const routes: ReadonlyArray<{ readonly method: string; readonly path: string }> = Object.values(endpoints)
+  const parts = Layer.mergeAll(
+    handlersOf(served, name, definition as object as Served, exposure),
+    // The API may have put a prefix before the path of the group.
+    routes[0] === undefined ? Layer.empty : explainErrors(routes[0].path.replace(/\/:id(\/[^/]+){0,2}$/, "")),
+    rejectWrongMethods(routes),
+    Layer.effectDiscard(warnIfOpen(name, exposure))
+  )
+  const all: object = Layer.provide(parts, gate(options))
   // Handlers have the services that their Layer is made with.
   return all as Layer.Layer<HttpApiGroup.Service<ApiId, Name>, never, Needed<Groups, D, Name>>
 }

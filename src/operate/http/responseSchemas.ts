@@ -59,7 +59,7 @@ export const runOf = (graph: Graph): Schema.Top => {
 }
 
 /** Returns the schema of a run in a list. */
-export const listedRunOf = Function.memoize((graph: Graph): Schema.Top => {
+const listedRunOf = Function.memoize((graph: Graph): Schema.Top => {
   const state = Schema.UndefinedOr(Schema.Literals(graph.places.map(({ name }) => name)))
   return named(`${graph.name}Listed`, Schema.Struct(runFields(graph, { status: Status, state })))
 })
@@ -68,17 +68,33 @@ export const listedRunOf = Function.memoize((graph: Graph): Schema.Top => {
 export const runPageOf = (graph: Graph) =>
   Schema.Struct({ runs: Schema.Array(listedRunOf(graph)), next: Schema.optionalKey(Schema.String) })
 
-/** Returns the schema of a visit with its payload. */
-export const visitOf = (graph: Graph) => visits(graph, "Visit", (payload) => payload)
+/** Schemas of the responses that can contain data of a run. A response has only the fields of its schema. */
+interface Answers {
+  readonly run: Schema.Top
+  readonly visit: Schema.Top
+  readonly listedVisit: Schema.Top
+  readonly event: EventSchema
+}
 
-/** Returns the schema of a visit in a list. */
-export const listedVisitOf = Function.memoize((graph: Graph) => visits(graph, "ListedVisit", Schema.optionalKey))
+/** Returns the schemas of runs, visits and events, with or without their data. */
+export const answersOf = (graph: Graph, showData: boolean): Answers => (showData ? withData(graph) : withoutData(graph))
 
-const visits = (graph: Graph, name: string, property: (payload: Schema.Top) => Schema.Top): Schema.Top => {
+const withData = Function.memoize((graph: Graph): Answers => {
+  const listedVisit = visits(graph, "ListedVisit", (payload) => ({ payload: Schema.optionalKey(payload) }))
+  const visit = visits(graph, "Visit", (payload) => ({ payload }))
+  return { run: runOf(graph), visit, listedVisit, event: eventOf(graph, listedVisit) }
+})
+
+const withoutData = Function.memoize((graph: Graph): Answers => {
+  const visit = visits(graph, "VisitWithoutData", () => ({}))
+  return { run: listedRunOf(graph), visit, listedVisit: visit, event: eventOf(graph, visit) }
+})
+
+const visits = (graph: Graph, name: string, data: (payload: Schema.Top) => Schema.Struct.Fields): Schema.Top => {
   const visit = (where: Schema.Struct.Fields) =>
     Schema.Struct({ seq: Schema.Int, ...where, at: Time, version: Schema.Int })
   const members = graph.places.map(({ name }) =>
-    visit({ state: Schema.Literal(name), payload: property(shownPayloadOf(graph, name)) })
+    visit({ state: Schema.Literal(name), ...data(shownPayloadOf(graph, name)) })
   )
   return named(`${graph.name}${name}`, Schema.Union([...members, visit(unread)]))
 }
@@ -88,12 +104,12 @@ export interface EventSchema
   extends Schema.Codec<HttpEvent<AnyDefinition>, { id: string; event: string; data: string }> {}
 
 /** Returns the schema of an event of a run, in the format of server-sent events. */
-export const eventOf = Function.memoize((graph: Graph): EventSchema => {
-  const events = { visit: listedVisitOf(graph), ended: listedRunOf(graph) }
+const eventOf = (graph: Graph, visit: Schema.Top): EventSchema => {
+  const events = { visit, ended: listedRunOf(graph) }
   const members = Object.entries(events).map(([event, data]) => {
     const json = Schema.fromJsonString(Schema.toCodecJson(data))
     return Schema.Struct({ id: Schema.String, event: Schema.Literal(event), data: json })
   })
   // The schemas of stored values need no services.
   return Schema.Union(members) as Schema.Top as EventSchema
-})
+}

@@ -13,12 +13,13 @@ import type { Run } from "../../durable/client/DurableRun.ts"
 import * as Durable from "../../durable/index.ts"
 import type { HttpEvent } from "./HttpData.ts"
 import { getRun, listed, type Served } from "./readRuns.ts"
-import { eventOf } from "./responseSchemas.ts"
+import type { EventSchema } from "./responseSchemas.ts"
 import { eventStream } from "./sseResponse.ts"
 
 /** Streams the events of a run, from a visit, or after the last event that the client has received. */
 export const eventsOf = (
   definition: Served,
+  schema: EventSchema,
   id: string,
   from: number | undefined,
   last: string | undefined
@@ -33,7 +34,7 @@ export const eventsOf = (
     const context = yield* Effect.context<ServiceOf<AnyDefinition>>()
     const events = eventsFrom(definition, id, last === undefined ? from : Number.parseInt(last, 10) + 1)
     const news = Stream.filter(events, (event) => event.id !== last)
-    const encode = Schema.encodeSync(eventOf(definition.graph))
+    const encode = Schema.encodeSync(schema)
     const texts = Stream.map(news, (event) => Sse.encoder.write({ _tag: "Event", ...encode(event) }))
     return eventStream(Stream.provideContext(texts, context))
   })

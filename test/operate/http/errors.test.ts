@@ -52,7 +52,7 @@ const refused: ReadonlyArray<readonly [expected: string, ...request: Parameters<
   ["404 RunNotFound", "POST", "/orders/none/cancel"],
   ["404 RunNotFound", "POST", "/orders/none/retry"],
   ["404 Not Found", "POST", "/orders/o-1/signals/Nothing"],
-  ["404 Not Found", "POST", "/orders/o-1"],
+  ["405 Method Not Allowed", "POST", "/orders/o-1"],
   ["404 Not Found", "GET", `/orders/${"x".repeat(101)}`],
   ["409 RunIdInUse", "POST", "/orders", { ...order, input: { item: "desk", card } }],
   ["409 RunNotReady", "POST", "/orders/o-2/signals/Approval", { by: "Ada" }],

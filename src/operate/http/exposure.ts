@@ -1,0 +1,44 @@
+/** The endpoints and the data that a group offers to its clients. */
+import { Context, Effect, String } from "effect"
+import type { Graph } from "../../core/graph/Graph.ts"
+
+/** Options of `Http.group` that limit what clients can do and see. */
+export interface Exposure {
+  /** Names from the option `endpoints`; `undefined` if the group has all endpoints. */
+  readonly endpoints: ReadonlyArray<string> | undefined
+  readonly showData: boolean
+}
+
+/** Annotation of a group, from which its Layer reads the options. */
+export const Exposure: Context.Reference<Exposure> = Context.Reference<Exposure>("sluice/http/Exposure", {
+  defaultValue: () => ({ endpoints: undefined, showData: true })
+})
+
+/** Returns the name of the endpoint that sends a signal. */
+export const endpointOf = (signal: string) => `signal${String.capitalize(signal)}` as const
+
+/** Returns the endpoints of a group by their names in the client. Throws if the option `endpoints` has an unknown name. */
+export const exposedEndpoints = (graph: Graph, { endpoints }: Exposure): ReadonlySet<string> => {
+  const signals = graph.signals.map(({ name }) => endpointOf(name))
+  const single = ["start", "list", "get", "events", "cancel", "retry", ...signals]
+  const known = new Map<string, ReadonlyArray<string>>([
+    ...single.map((name) => [name, [name]] as const),
+    ["history", ["history", "visit"]],
+    ["signals", signals]
+  ])
+  const unknown = endpoints?.find((name) => !known.has(name))
+  if (unknown !== undefined) {
+    throw new TypeError(
+      `\`endpoints\` of the HTTP group '${graph.name}' has the unknown name '${unknown}': choose from ${[...known.keys()].join(", ")}`
+    )
+  }
+  return new Set((endpoints ?? [...known.keys()]).flatMap((name) => known.get(name)!))
+}
+
+/** Logs what clients can do if the program has not chosen the endpoints of a group. */
+export const warnIfOpen = (name: string, { endpoints }: Exposure): Effect.Effect<void> =>
+  endpoints === undefined
+    ? Effect.logWarning(
+        `The HTTP group '${name}' serves all endpoints. Any client that reaches it can list, read, signal and cancel every run, and retry a run in any state with any payload, past an approval. Give \`Http.group\` the option \`endpoints\`, such as ["start", "get"]`
+      )
+    : Effect.void
