@@ -101,7 +101,7 @@ import type {
   ServicesOfMigrations,
   TagOptions
 } from "./worker/DurableOptions.ts"
-import { measureRuns } from "./worker/measureRuns.ts"
+import { createAlertSeries, measureRuns } from "./worker/measureRuns.ts"
 import { optionProblems, settingsOf } from "./worker/options.ts"
 import { warnOfTwins } from "./worker/twins.ts"
 import { Worker } from "./worker/Worker.ts"
@@ -377,6 +377,8 @@ export const summary = <D extends AnyDefinition>(
  * `workflow.backlog` is the number of runs that are due and have no owner yet, up to 1,000. `workflow.backlog.age` is the time for which
  * the first of them has been due.
  *
+ * The Layer also creates the series of recoveries, failed compensations and stalled operations with 0, so that alerts see their first rise.
+ *
  * ```ts
  * const metrics = Durable.metrics(Order).pipe(Layer.provide(orders))
  * ```
@@ -386,7 +388,8 @@ export const metrics = <D extends AnyDefinition>(
   { every = "1 minute" }: { readonly every?: Duration.Input | undefined } = {}
 ): Layer.Layer<never, never, ServiceOf<D>> => {
   const measure = using(definition, ({ journal }) => measureRuns(journal, definition.graph.name))
-  return Layer.effectDiscard(Effect.forkScoped(Effect.repeat(Effect.ignore(measure), Schedule.spaced(every))))
+  const measuring = Effect.forkScoped(Effect.repeat(Effect.ignore(measure), Schedule.spaced(every)))
+  return Layer.effectDiscard(Effect.andThen(createAlertSeries(definition.graph), measuring))
 }
 
 /**

@@ -368,6 +368,17 @@ export interface StoredVisit {
   readonly hasBegun: boolean
   /** Whether the work begins or continues later than the journal shows, so that its times have to be written. */
   readonly isLate: boolean
+  /** `undefined` unless the visit was loaded from the journal. */
+  readonly past: VisitPast | undefined
+}
+
+/** Part of a visit of a durable run before this process has loaded it. The events of this process do not cover that part. */
+export interface VisitPast {
+  /** Milliseconds from the start of the work until the visit was loaded. */
+  readonly duration: number
+  /** Number of attempts that had started. The last one continues, unless the visit has waited for a retry. */
+  readonly attempts: number
+  readonly waitsForRetry: boolean
 }
 
 /** Part of the journal of a durable run for its signals and times. */

@@ -1,4 +1,4 @@
-import type { StoredVisit } from "../../core/engine/model.ts"
+import type { StoredVisit, VisitPast } from "../../core/engine/model.ts"
 import {
   afterPause,
   Checkpoint,
@@ -24,6 +24,9 @@ export class CurrentVisit implements StoredVisit {
   readonly hasBegun: boolean
   readonly isLate: boolean
   readonly begins: number
+  readonly past: VisitPast | undefined
+  /** Start of the work, if it is not the time of the transition. */
+  private readonly began: number | undefined
   /** Layers of the policies of the state. */
   private readonly layers: Layers
   /** Notes of the visit; `undefined` until there is something to remember. */
@@ -53,6 +56,12 @@ export class CurrentVisit implements StoredVisit {
     // A run that was resumed and then recovered has begun no earlier than its status.
     const began = notes === undefined ? Math.max(at, loaded?.run.since ?? at) : (notes.heard?.since ?? at)
     this.begins = isFirst ? Math.max(loaded!.now, notes?.begins ?? at) : began
+    this.began = this.isLate ? loaded!.now : stored.began
+    this.past = loaded && {
+      duration: Math.max(0, loaded.now - (this.began ?? at)),
+      attempts: stored.begun,
+      waitsForRetry: stored.begun > 0 && stored.attempt === stored.begun
+    }
   }
 
   get notes(): Checkpoint {
@@ -64,9 +73,14 @@ export class CurrentVisit implements StoredVisit {
     return this.notesIfAny?.attempt ?? 0
   }
 
+  /** Notes with which the run parks. */
+  get notesOfWait(): string {
+    return JSON.stringify({ ...this.notes.data, began: this.began } satisfies NotesData)
+  }
+
   /** Notes from which another process restarts the visit. */
   get notesOfRestart(): string {
-    return JSON.stringify({ ...this.notes.forRestart(this.loaded), ...callingNotes(this.calling) })
+    return JSON.stringify({ ...this.notes.forRestart(this.loaded), ...callingNotes(this.calling), began: this.began })
   }
 
   /** Notes that outlast the end of the run, so that its calls keep their keys if an operator retries it. */

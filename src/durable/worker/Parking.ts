@@ -74,7 +74,7 @@ export class Parking implements JournalWaits {
       if (hasBranches === undefined) notes.parts = parts.count
     }
     const waitsFor = [...signals, ...(callee === undefined ? [] : [callee])]
-    return this.waiting({ notes: JSON.stringify(notes.data), waitsFor })
+    return this.waiting({ notes: visit.notesOfWait, waitsFor })
   }
 
   longWaits(frame: Frame | undefined): Leave {

@@ -5,9 +5,24 @@ import { Clock, Effect, Metric } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../core/base/status.ts"
 import { attribute } from "../../core/engine/watch/attributeNames.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import { compensations, recoveries } from "../../observe/metrics/runMetrics.ts"
 import type { Journal } from "../journal/Journal.ts"
-import { backlogAge, backlogLength, durableRuns } from "../journal/journalMetrics.ts"
+import { backlogAge, backlogLength, durableRuns, journalStalled } from "../journal/journalMetrics.ts"
 import { workerOf } from "./Worker.ts"
+
+/** Creates the series that alerts use, with 0. Prometheus sees no increase in the first sample of a series. */
+export const createAlertSeries = ({ name, places }: Graph): Effect.Effect<void> =>
+  Effect.gen(function* () {
+    const create = (metric: Metric.Metric<number, unknown>, labels: Metric.Metric.AttributeSet = {}) =>
+      Metric.modify(Metric.withAttributes(metric, { [attribute.workflow]: name, ...labels }), 0)
+    yield* create(recoveries)
+    yield* create(journalStalled)
+    // A definition does not say which of its states have compensations.
+    for (const { kind, name: state } of places) {
+      if (kind === "state") yield* create(compensations, { [attribute.state]: state, [attribute.status]: "failed" })
+    }
+  })
 
 /** Counts the runs and the backlog of a workflow, and updates their metrics. */
 export const measureRuns = (journal: Journal, workflow: string): Effect.Effect<void, JournalUnavailable> =>

@@ -5,7 +5,7 @@
  * Labels are names of workflows, states, exits and join rules, and tags of errors. They are never ids or payloads.
  */
 import { type Context, Effect, type Layer } from "effect"
-import { observerLayer } from "../../core/engine/watch/observers.ts"
+import { type Observe, observerLayer } from "../../core/engine/watch/observers.ts"
 import { measure } from "./measure.ts"
 import { attempts, branches, branchRetries, compensations, joins, recoveries, retries, runs } from "./runMetrics.ts"
 
@@ -49,5 +49,7 @@ export const prometheusName = (name: string): string => {
  * ```
  */
 export const layer: Layer.Layer<never> = observerLayer(
-  Effect.contextWith((context: Context.Context<never>) => Effect.succeed((event) => measure(event, context)))
+  Effect.contextWith((context: Context.Context<never>) =>
+    Effect.succeed<Observe>((event, _, past) => measure(event, past, context))
+  )
 )

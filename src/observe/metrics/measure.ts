@@ -1,7 +1,7 @@
 /** Updates the metrics of runs from their events. */
 import { Cause, type Context, Exit, Metric } from "effect"
 import { match, P } from "ts-pattern"
-import type { Transition } from "../../core/engine/model.ts"
+import type { Transition, VisitPast } from "../../core/engine/model.ts"
 import { attribute, errorTypeOf, isFailure } from "../../core/engine/watch/attributeNames.ts"
 import type { InBranch, RunEvent } from "../../core/types/Event.ts"
 import {
@@ -18,7 +18,7 @@ import {
 } from "./runMetrics.ts"
 
 /** Updates the metrics that an event changes. */
-export const measure = (event: RunEvent, context: Context.Context<never>): void => {
+export const measure = (event: RunEvent, past: VisitPast | undefined, context: Context.Context<never>): void => {
   const add = <Input>(metric: Metric.Metric<Input, unknown>, input: Input, labels: Labels = {}) =>
     labelled(metric, event, labels).updateUnsafe(input, context)
   const endBranch = (branch: InBranch, status: string) =>
@@ -34,14 +34,20 @@ export const measure = (event: RunEvent, context: Context.Context<never>): void 
       active(event).modifyUnsafe(-1, context)
       add(runs, 1, outcomeOf(exit))
     })
-    .with({ _tag: "AttemptStarted" }, ({ state }) => add(attempts, 1, { [attribute.state]: state }))
+    .with({ _tag: "AttemptStarted" }, ({ attempt, state }) => {
+      // A parked attempt that is woken was counted when it started.
+      if (past !== undefined && attempt <= past.attempts) return
+      add(attempts, 1, { [attribute.state]: state })
+      // A retry whose wait was left to the journal has no event `Retried`.
+      if (past?.waitsForRetry && attempt === past.attempts + 1) add(retries, 1, { [attribute.state]: state })
+    })
     .with({ _tag: "Retried" }, ({ state }) => add(retries, 1, { [attribute.state]: state }))
     .with({ _tag: "BranchRetried" }, (event) => add(branchRetries, 1, branchOf(event)))
     .with({ _tag: "BranchSucceeded" }, (event) => endBranch(event, "succeeded"))
     .with({ _tag: "BranchFailed" }, (event) => endBranch(event, "failed"))
     .with({ _tag: "BranchInterrupted" }, (event) => endBranch(event, "interrupted"))
     .with({ _tag: "TransitionTaken" }, ({ duration, state }) =>
-      add(stateDuration, duration / 1000, { [attribute.state]: state })
+      add(stateDuration, (duration + (past?.duration ?? 0)) / 1000, { [attribute.state]: state })
     )
     .with({ _tag: "Joined" }, ({ proceeds, state, strategy }) =>
       add(joins, 1, {

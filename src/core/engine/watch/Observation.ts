@@ -5,7 +5,18 @@ import type { DistributedOmit } from "type-fest"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Heard, Retried, RunEvent } from "../../types/Event.ts"
 import { isTraced } from "../effectInternals.ts"
-import type { BranchOfEvent, Decided, Hooks, Machine, RunJournal, Start, Transition, Undone, Wait } from "../model.ts"
+import type {
+  BranchOfEvent,
+  Decided,
+  Hooks,
+  Machine,
+  RunJournal,
+  Start,
+  Transition,
+  Undone,
+  VisitPast,
+  Wait
+} from "../model.ts"
 import { type Park, Parked } from "../run/checkpoint.ts"
 import { attribute, errorTypeOf } from "./attributeNames.ts"
 import { hasObservers, type Observe, observersIn } from "./observers.ts"
@@ -39,7 +50,7 @@ interface Watched {
   readonly state: string
   readonly attempt: number
   readonly machine: Pick<Machine, "graph">
-  readonly journal: Pick<RunJournal, "stop"> | undefined
+  readonly journal: Pick<RunJournal, "stop" | "visit"> | undefined
 }
 
 /** Event without the fields that identify the run. */
@@ -57,6 +68,7 @@ export class Observation implements Hooks {
   private readonly traced: boolean
   private readonly clock: Clock.Clock
   private enteredAt = 0
+  private past: VisitPast | undefined
   /** Whether observers have received the start of the run, and not its end. */
   private isUnderWay = false
   /** Signals that the run was sent before it started or continued. */
@@ -92,7 +104,7 @@ export class Observation implements Hooks {
   private sign(happening: Happening, state = this.watched.state): void {
     const { id: runId, machine, workflow } = this.watched
     const event = { ...happening, workflow, runId, time: this.time(), state }
-    for (const observe of this.observers) observe(event, machine.graph)
+    for (const observe of this.observers) observe(event, machine.graph, this.past)
   }
 
   run(run: AnyEffect, { caller, input, resumed }: Start): AnyEffect {
@@ -119,6 +131,7 @@ export class Observation implements Hooks {
   entered(payload: unknown): void {
     this.endedBy = undefined
     this.enteredAt = this.now()
+    this.past = this.watched.journal?.visit.past
     this.waits.clear()
     this.sign({ _tag: "StateEntered", payload })
   }

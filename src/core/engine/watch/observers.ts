@@ -7,10 +7,14 @@ import { Context, Effect, Layer, Option, type Scope } from "effect"
 import { uniqueKey } from "../../base/uniqueKey.ts"
 import type { Graph } from "../../graph/Graph.ts"
 import type { Heard, RunEvent } from "../../types/Event.ts"
+import type { VisitPast } from "../model.ts"
 
-/** Receives each event at the moment when it happens, and the graph that identifies its definition. It must neither throw nor take long. */
+/**
+ * Receives each event at the moment when it happens, and the graph that identifies its definition. It must neither throw nor take long.
+ * `past` is present in a visit that was loaded from a journal.
+ */
 export interface Observe {
-  (event: RunEvent, definition: Graph): void
+  (event: RunEvent, definition: Graph, past?: VisitPast): void
   /** Receives each call of a function that a state makes beside its work. */
   readonly heard?: (heard: Heard) => void
 }

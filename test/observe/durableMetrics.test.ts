@@ -1,0 +1,92 @@
+/** A durable run has the metrics of the same run in memory, although it parks. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Metric, Schedule, Schema } from "effect"
+import { PrometheusMetrics } from "effect/observability"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Metrics from "sluice/metrics"
+
+class Job extends Workflow.define("Job")
+  .failure(Schema.String)
+  .signal("Go")
+  .state("Begin", Schema.Boolean, ["Work"])
+  .state("Work", Schema.Void, ["Finish"])
+  .state("Finish", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Begin") {}
+
+const everyMinute = Schedule.spaced("1 minute")
+const failTwice = Job.task("Work", ({ attempt, to }) =>
+  attempt < 3 ? Effect.fail("busy") : Effect.succeed(to.Finish())
+)
+const wait = Job.wait("Work", { Go: ({ to }) => to.Finish() })
+
+const works = {
+  "a signal": wait,
+  "a deadline": wait.after("2 minutes", ({ to }) => to.Finish()),
+  "a retry": failTwice.retry({ schedule: everyMinute }),
+  "a retry that hears a time": failTwice.retry({ schedule: everyMinute }).after("90 seconds", ({ stay }) => stay()),
+  "a wait within a retry": wait
+    .timeout("2 minutes")
+    .retry({ schedule: everyMinute })
+    .catch(({ to }) => to.Finish())
+}
+
+const lines = (pattern: RegExp) =>
+  Effect.map(PrometheusMetrics.format({ metricNameMapper: Metrics.prometheusName }), (text) =>
+    text
+      .split("\n")
+      .filter((line) => pattern.test(line))
+      .toSorted()
+  )
+
+const inRegistry = Effect.provideServiceEffect(
+  Metric.MetricRegistry,
+  Effect.sync((): Metric.MetricRegistry => new Map())
+)
+
+const pass = (seconds: number) => Effect.repeat(TestClock.adjust("10 seconds"), { times: seconds / 10 - 1 })
+
+const measure = <E>(layer: Layer.Layer<Job, E>, isDelayed: boolean) =>
+  Effect.gen(function* () {
+    const run = yield* Job.fork(isDelayed)
+    yield* pass(240)
+    yield* Effect.ignore(run.signal("Go"))
+    yield* pass(60)
+    return yield* lines(/^workflow_(attempts_total|retries_total|runs_total|state_duration_seconds_(sum|count))/)
+  }).pipe(Effect.scoped, Effect.provide(Layer.provideMerge(layer, Metrics.layer)), inRegistry)
+
+const jobOf = (Work: (typeof works)[keyof typeof works]) =>
+  Job.implement({
+    Begin: ({ payload, to }) => (payload ? to.Work.after("30 seconds") : to.Work()),
+    Work,
+    Finish: ({ to }) => to.Done()
+  })
+
+for (const [name, work] of Object.entries(works)) {
+  it.effect.each([false, true])(`a state that waits for ${name}; its start is delayed: %s`, (isDelayed) =>
+    Effect.gen(function* () {
+      const job = jobOf(work)
+      const inMemory = yield* measure(Workflow.layer(job), isDelayed)
+      expect(inMemory.filter((line) => line.includes('workflow_exit="Done"'))).toHaveLength(1)
+      expect(yield* measure(Layer.provide(Durable.layer(job), MemoryJournal.layer), isDelayed)).toEqual(inMemory)
+    })
+  )
+}
+
+it.effect("the series that alerts use begin at 0", () =>
+  Effect.gen(function* () {
+    expect(yield* lines(/^workflow_(recoveries|journal_stalled|compensations.*"Work")/)).toEqual([
+      'workflow_compensations_total{workflow_name="Job",workflow_state="Work",workflow_status="failed"} 0',
+      'workflow_journal_stalled{workflow_name="Job"} 0',
+      'workflow_recoveries_total{workflow_name="Job"} 0'
+    ])
+  }).pipe(
+    Effect.provide(
+      Durable.metrics(Job).pipe(Layer.provide(Durable.layer(jobOf(wait))), Layer.provide(MemoryJournal.layer))
+    ),
+    inRegistry
+  )
+)
