@@ -1,6 +1,8 @@
 /** Test of a durable run whose process dies, once at each possible moment. */
+
 import { Effect, type Exit, type Layer } from "effect"
-import type { AnyWorkflow, Workflow } from "../core/builder/Implementation.ts"
+import { isEnded } from "../core/base/status.ts"
+import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
 import type { Storable } from "../core/types/Storable.ts"
 import type { StubServices, Stubs } from "../core/types/Stubs.ts"
 import type {
@@ -67,6 +69,9 @@ export interface Crash<D extends AnyDefinition, out Effects> {
   /** Repeated steps. A system that receives the same idempotency key again can recognise the step. */
   readonly repeated: ReadonlyArray<RecordedStep>
 }
+
+/** Runs of workflows without exits. Such a run is tested up to a wait. */
+const endless = new WeakSet<object>()
 
 /** Largest number of tested moments within the work of states. */
 const mostMoments = 200
@@ -140,14 +145,17 @@ export const crashes = <
       const isSameEnd = isSame(endOf({ effects, run }), endOf(calm))
       return [{ ...death, isSame: isSameEnd, run, effects, replies, repeated: without(steps, calm.steps) }]
     })
-    return { run: calm.run, effects: calm.effects, replies: calm.replies, crashes }
+    const report = { run: calm.run, effects: calm.effects, replies: calm.replies, crashes }
+    if ((workflow as unknown as AnyWorkflow)[PartsKey].definition.places.every(({ kind }) => kind === "state"))
+      endless.add(report.run)
+    return report
   })
   return report as unknown as Effect.Effect<CrashReport<D, Effects>>
 }
 
 /**
  * Throws an `AssertionError` if a crash changed the result of a run. The message says where the process died, which steps were repeated,
- * and how the run ended.
+ * and how the run ended. It also throws if the run does not end without a crash, because its later steps were not tested.
  *
  * ```ts
  * const survives = Effect.map(Testing.crashes(purchase, 1200, { world: bank }), Testing.assertSurvives)
@@ -157,7 +165,15 @@ export const assertSurvives = <D extends AnyDefinition, Effects>(report: CrashRe
   const { crashes } = report
   const wrong = crashes.filter(({ isSame }) => !isSame)
   const [first] = wrong
-  if (first === undefined) return
+  if (first === undefined) {
+    const { status } = report.run
+    if (isEnded(status) || (status === "waiting" && endless.has(report.run))) return
+    throw new AssertionError(
+      `The run does not end, also without a crash, so its later steps were not tested: ${describeEnd(report)}. Send the \`signals\` that it waits for, or raise \`limit\``,
+      status,
+      "done"
+    )
+  }
   const lines = [
     `${wrong.length} of ${crashes.length} crashes changed the result of the run:`,
     ...new Set(wrong.map(describeCrash)),

@@ -2,11 +2,14 @@
  * Search for an order of events that breaks a rule. Events are answers of services, results of branches, signals, deadlines, a
  * cancellation and the death of a process.
  */
+
 import { Duration, Effect, Layer } from "effect"
 import type { IsEqual } from "type-fest"
 import { toLimit } from "../core/base/numbersAndTimes.ts"
 import type { RunStatus } from "../core/base/status.ts"
+import { count } from "../core/base/words.ts"
 import { type AnyWorkflow, PartsKey, type Workflow, type WorkflowParts } from "../core/builder/Implementation.ts"
+import { schedulerOf } from "../core/engine/effectInternals.ts"
 import type { Storable } from "../core/types/Storable.ts"
 import type {
   AnyDefinition,
@@ -22,7 +25,7 @@ import * as operations from "../durable/client/operations.ts"
 import * as Durable from "../durable/index.ts"
 import { Journal } from "../durable/journal/Journal.ts"
 import { AssertionError } from "./AssertionError.ts"
-import { type Bounds, type Event, explore as search } from "./search/Search.ts"
+import { type Bounds, type Event, explorePatiently, type Report, explore as search } from "./search/Search.ts"
 import { Stage } from "./search/Stage.ts"
 
 /**
@@ -94,7 +97,7 @@ export interface ExploreOptions<D extends AnyDefinition, W extends object, S> ex
   readonly cancel?: boolean | undefined
   /**
    * Rule for every end: `true` if the rule holds, or a text that describes the problem. If the workflow has no exits, the rule is checked
-   * whenever the run waits only for signals.
+   * whenever the run waits only for signals. If it never does, the rule is checked whenever it waits in its journal.
    */
   readonly invariant: (end: { readonly run: End<D>; readonly world: W }) => true | string
 }
@@ -110,8 +113,10 @@ export type ExploredSignal<D extends AnyDefinition> = {
 export interface Explored {
   /** Number of ends that were checked. */
   readonly ends: number
-  /** Number of simulated processes. The search is complete if this number is below the limit. */
+  /** Number of simulated processes. */
   readonly processes: number
+  /** What was not looked at, although `surprises` allows it. The search is complete if the list is empty. Otherwise, it is logged. */
+  readonly leftOut: ReadonlyArray<string>
 }
 
 const id = "test"
@@ -128,7 +133,8 @@ const outagesOf = ({ shared, specs }: WorkflowParts): ReadonlyArray<number> => {
 
 /**
  * Runs a durable workflow in every possible order of events, and checks a rule at each end. If an order breaks the rule, the Effect dies
- * with an `AssertionError`. It lists the events of the simplest such order.
+ * with an `AssertionError`. It lists the events of the simplest such order. It also dies if it has come to no end, and so
+ * has checked nothing.
  *
  * The search starts with the usual course of events, and tries small differences first. `surprises` limits the number of differences
  * (default: 4), and `processes` the number of simulated processes (default: 5000).
@@ -177,7 +183,7 @@ export const explore = <D extends AnyDefinition, E, R, W extends object, S = nev
   options: ExploreOptions<D, W, S>
 ): Effect.Effect<Explored, never, Exclude<R, S | ServiceOf<D>>> =>
   Effect.contextWith((context) =>
-    Effect.sync(() => {
+    Effect.withFiber((fiber) => {
       const {
         cancel = false,
         deaths = 1,
@@ -212,11 +218,12 @@ export const explore = <D extends AnyDefinition, E, R, W extends object, S = nev
           ? [{ name: "CANCELLED", send: () => sending((client) => operations.command(client, id, "cancel")) }]
           : [])
       ]
-      const {
-        ends,
-        found,
-        processes: played
-      } = search(
+      // `Effect.runSync` cannot wait for a Promise.
+      const isSync = schedulerOf(fiber).executionMode === "sync"
+      const searching: typeof explorePatiently = isSync
+        ? (...given) => Effect.succeed(search(...given))
+        : explorePatiently
+      const report = searching(
         {
           releases: [live],
           enter: (stage, present) => world.enter(stage, present),
@@ -236,11 +243,25 @@ export const explore = <D extends AnyDefinition, E, R, W extends object, S = nev
         },
         { surprises, processes }
       )
-      if (found === undefined) return { ends, processes: played }
-      throw new AssertionError(
-        [`${found.problem}:`, ...found.story.map((line) => `  ${line}`)].join("\n"),
-        found.problem,
-        true
-      )
+      return Effect.flatMap(report, concluded)
     })
   )
+
+const concluded = ({ ends, found, leftOut, processes }: Report): Effect.Effect<Explored> => {
+  if (found !== undefined)
+    throw new AssertionError(
+      [`${found.problem}:`, ...found.story.map((line) => `  ${line}`)].join("\n"),
+      found.problem,
+      true
+    )
+  const gaps = `It has not looked at ${leftOut.join(", nor at ")}`
+  if (ends === 0)
+    throw new AssertionError(
+      `The search has checked nothing, because no run came to an end or to a rest. ${leftOut.length > 0 ? gaps : "Raise `surprises`, or add `signals`"}`,
+      ends,
+      "at least one end"
+    )
+  const result = Effect.succeed({ ends, processes, leftOut })
+  const warning = `The search is not complete: the rule holds at ${count(ends, "end")}. ${gaps}`
+  return leftOut.length === 0 ? result : Effect.andThen(Effect.logWarning(warning), result)
+}

@@ -293,7 +293,7 @@ const handlerOf = (definition: Chain, partners: Partners, { states }: Shape, nam
     policies.reduce((chain, policy) => {
       if (policy === "retry") return chain.retry({ times: 1 })
       if (policy === "patience") return chain.retry({ times: 1, schedule: Schedule.spaced("1 hour") })
-      return policy === "timeout" ? chain.timeout("10 seconds") : chain.guard(hedge)
+      return policy === "timeout" ? chain.timeout("5 minutes") : chain.guard(hedge)
     }, chain)
   const aroundBranch = (branch: Chain) => around(branch, branchPolicies)
   const joined: Body = (context) => goOn(context, receiptsIn(context.results))

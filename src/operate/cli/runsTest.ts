@@ -2,7 +2,7 @@
  * `sluice runs test`: writes a test for the state in which a run has failed.
  */
 import { Console, Effect, Option, Schema } from "effect"
-import { Argument, Command } from "effect/cli"
+import { Argument, Command, Flag } from "effect/cli"
 import { visible } from "../../core/base/visible.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { hasRedacted } from "../../durable/encoding/redaction.ts"
@@ -20,9 +20,13 @@ export const testRun = Command.make(
     ...source,
     id: Argument.String("id").pipe(Argument.withDescription("Id of a failed run")),
     place,
-    workflow
+    workflow,
+    withTexts: Flag.Boolean("with-texts").pipe(
+      Flag.withDescription("Writes texts of the run that the failure needs. They may be personal data"),
+      Flag.withDefault(false)
+    )
   },
-  Effect.fnUntraced(function* ({ id, place, workflow, ...source }) {
+  Effect.fnUntraced(function* ({ id, place, withTexts, workflow, ...source }) {
     const exports = yield* findIn(source)
     const journal = yield* place.open
     const { run } = yield* locate(journal, place, id, workflow)
@@ -32,7 +36,10 @@ export const testRun = Command.make(
     if ([run.visit.place, graph.start].some((name) => isHidden(graph, name))) return yield* refusal.payloadHidden(id)
     const found = yield* refusing(smallestFailure(journal, { ...served, specs: served.specs }, run))
     if (Option.isNone(found)) return yield* refusal.failsInEffect(id, run.visit.place)
-    const { error, input, payload, state } = found.value
+    const { input, mayQuote, payload, state, texts } = found.value
+    if (texts.length > 0 && !withTexts) return yield* refusal.needsTexts(id, texts)
+    const error =
+      mayQuote && !withTexts ? (/^\w*Error\b/.exec(found.value.error)?.[0] ?? "an error") : found.value.error
     const name = exports.found.find((one) => one.graph === graph)!.name
     const options = Option.match(input, {
       onNone: () => "",
@@ -41,7 +48,9 @@ export const testRun = Command.make(
     yield* Console.log(
       [
         `// Run ${visible(id)} failed in state ${visible(state)}: ${visible(error)}`,
-        "// Its payload has only what the failure needs.",
+        texts.length === 0
+          ? "// Its payload has only what the failure needs."
+          : `// It has texts of the run, which may be personal data: ${visible(texts.join(", "))}`,
         `it.effect(${JSON.stringify(`${state}, as in ${id}`)}, () =>`,
         `  ${name}.step(${JSON.stringify(state)}, ${JSON.stringify(payload)}${options}))`
       ].join("\n")

@@ -111,6 +111,10 @@ export const refusal = {
     refuse(`'${visible(file)}' exports no workflow '${visible(workflow)}' with handlers`),
   payloadHidden: (id: string): UserError =>
     refuse(`The payload of run '${visible(id)}' has a \`Redacted\` value, which must not be written to a test`),
+  needsTexts: (id: string, paths: ReadonlyArray<string>): UserError =>
+    refuse(
+      `The test would have texts of run '${visible(id)}', because the failure or a schema needs them: ${visible(paths.join(", "))}. They may be personal data. Pass --with-texts to write them`
+    ),
   failsInEffect: (id: string, state: string): UserError =>
     refuse(
       `The payload alone does not make state '${visible(state)}' fail: run '${visible(id)}' failed in an Effect, or by a signal or a time, which this command does not repeat`

@@ -1,11 +1,13 @@
 /**
- * Finds the smallest payload with which a state still fails as it did for a run. This removes personal data that does not matter for the
- * failure.
+ * Finds the smallest payload with which a state still fails as it did for a run. Texts of the run are replaced by made-up ones, as far
+ * as the failure and the schemas allow.
  */
-import { Effect, Option, Predicate, Result } from "effect"
+
+import { Array, Effect, RegExp as EffectRegExp, Option, Predicate, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { type Codecs, codecsOf } from "../../durable/encoding/codecs.ts"
 import type { Journal, LoadedRun } from "../../durable/journal/Journal.ts"
+import { fingerprint } from "../../durable/versions/fingerprint.ts"
 import { pastOf } from "./compareDecisions.ts"
 import { Decider, type Deciding } from "./Decider.ts"
 
@@ -16,6 +18,10 @@ export interface Failing {
   readonly payload: unknown
   /** Input of the run, if the state reads it. */
   readonly input: Option.Option<unknown>
+  /** Places in the payload and the input that still have a text of the run. */
+  readonly texts: ReadonlyArray<string>
+  /** Whether the error may quote data of the run that the test does not have: its store, or the values of its branches. */
+  readonly mayQuote: boolean
 }
 
 /** Finds the smallest payload for the last visit of a run. It finds none if the state fails only because of the world. */
@@ -48,18 +54,78 @@ export const smallestFailure = (
     if (error === undefined) return Option.none()
     const needsInput = (yield* failure(payload, input, false)) !== error
     const { start } = deployed.graph
+    const pattern = patternOf(error, [payload, input])
+    const isSameError = (now: string | undefined) => now !== undefined && pattern.test(now)
     const smallest = yield* shrink(payload, (less) =>
-      isOf(codecs, visit.place, less) ? Effect.map(failure(less, input, needsInput), (now) => now === error) : no
+      isOf(codecs, visit.place, less) ? Effect.map(failure(less, input, needsInput), isSameError) : no
     )
     const smallestInput = needsInput
       ? Option.some(
           yield* shrink(input, (less) =>
-            isOf(codecs, start, less) ? Effect.map(failure(smallest, less, true), (now) => now === error) : no
+            isOf(codecs, start, less) ? Effect.map(failure(smallest, less, true), isSameError) : no
           )
         )
       : Option.none()
-    return Option.some({ state: visit.place, error, payload: smallest, input: smallestInput })
+    const { places } = fingerprint(deployed.graph)
+    const declared = new Set(textsIn([places[visit.place], places[start]], "", true).map(({ text }) => text))
+    const kept = [
+      ...textsIn(smallest, "payload", true),
+      ...textsIn(Option.getOrUndefined(smallestInput), "input", true)
+    ]
+    return Option.some({
+      state: visit.place,
+      error:
+        (yield* failure(
+          smallest,
+          Option.getOrElse(smallestInput, () => input),
+          needsInput
+        )) ?? error,
+      payload: smallest,
+      input: smallestInput,
+      texts: Array.dedupe(
+        kept
+          .filter(({ text }) => !isMadeUp(text) && !declared.has(text))
+          .map(({ path }) =>
+            path
+              .split(".")
+              .map((key, at) => (at === 0 || declared.has(key) ? key : "*"))
+              .join(".")
+          )
+      ),
+      mayQuote:
+        stored.parts.length > 0 || Object.keys(stored.cells).some((key) => Object.hasOwn(deployed.graph.cells, key))
+    })
   })
+
+/** Returns the texts in JSON, each with its path. */
+const textsIn = (json: unknown, path: string, withKeys: boolean): ReadonlyArray<{ path: string; text: string }> => {
+  if (typeof json === "string") return [{ path, text: json }]
+  if (Array.isArray(json)) return json.flatMap((item) => textsIn(item, path, withKeys))
+  return Object.entries(Predicate.isObject(json) ? json : {}).flatMap(([key, part]) => [
+    ...(withKeys ? [{ path, text: key }] : []),
+    ...textsIn(part, `${path}.${key}`, withKeys)
+  ])
+}
+
+/** Returns a pattern for the same error about other data. */
+const patternOf = (error: string, data: unknown): RegExp => {
+  // A very short text is more likely part of a word than a quotation.
+  const texts = textsIn(data, "", false).flatMap(({ text }) => (text.length > 2 ? text : []))
+  const longestFirst = texts.toSorted((one, other) => other.length - one.length)
+  const rest = longestFirst.reduce((parts, text) => parts.flatMap((part) => part.split(text)), [error])
+  return new RegExp(`^${rest.map((part) => EffectRegExp.escape(part).trim()).join(".*")}$`, "s")
+}
+
+/** Texts for schemas that accept no text of `a` and `0`. */
+const stock = [
+  "1970-01-01T00:00:00.000Z",
+  "1970-01-01",
+  "00000000-0000-4000-8000-000000000000",
+  "a@example.com",
+  "https://example.com/"
+]
+
+const isMadeUp = (text: string): boolean => stock.includes(text) || !/[\p{L}\p{N}]/u.test(text.replace(/[aA0]/g, ""))
 
 const no = Effect.succeed(false)
 
@@ -98,7 +164,16 @@ const smallerThan = function* (value: unknown): Generator<unknown> {
 }
 
 const shorterThan = function* (text: string): Generator<string> {
+  if (stock.includes(text)) return
   if (text !== "") yield ""
+  if (!isMadeUp(text))
+    yield* [
+      text
+        .replace(/\p{Lu}/gu, "A")
+        .replace(/\p{Ll}|\p{Lo}/gu, "a")
+        .replace(/\d/g, "0"),
+      ...stock
+    ].filter((other) => other !== text)
   for (let size = Math.ceil(text.length / 2); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     for (let at = 0; at < text.length; at += size) yield text.slice(0, at) + text.slice(at + size)
   }

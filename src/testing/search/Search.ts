@@ -6,13 +6,16 @@
  * restore them. Fibers within a process cannot be copied. So the search restarts a process with the same choices, up to the first
  * different one. The smallest differences from the usual course come first, so the first counterexample is the simplest one.
  */
+
 import { Clock, Context, Duration, Effect, Exit, type Fiber, Layer, Logger, Scheduler, Scope } from "effect"
 import { isEnded } from "../../core/base/status.ts"
+import { count } from "../../core/base/words.ts"
 import { Memory, make } from "../../durable/backends/memory/MemoryJournal.ts"
-import { StoredParts } from "../../durable/backends/memory/StoredParts.ts"
-import { StoredWrites } from "../../durable/backends/memory/StoredWrites.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
+import { copyOf, type EndedRun, endedRun, keyOf, type Situation, storyOf } from "./Situation.ts"
 import { type Option, Stage } from "./Stage.ts"
+
+export type { EndedRun }
 
 /** Event that happens to a run from outside, at most once. */
 export interface Event<W> {
@@ -45,17 +48,6 @@ export interface Explored<W> {
   readonly problem: (world: W, runs: ReadonlyArray<EndedRun>) => string | undefined
 }
 
-export interface EndedRun {
-  readonly workflow: string
-  readonly id: string
-  readonly status: string
-  readonly place: string
-  readonly payload: unknown
-  readonly reason: string | undefined
-  /** Values in the store, in their written form; `null` for a value that was removed. */
-  readonly store: Readonly<Record<string, string | null>>
-}
-
 /** Limits of a search. */
 export interface Bounds {
   /** Number of choices that may differ from the usual course. */
@@ -76,19 +68,8 @@ export interface Report {
   readonly situations: number
   readonly processes: number
   readonly ends: number
-}
-
-/** State between two processes. */
-interface Situation<W> {
-  readonly memory: Memory
-  readonly now: number
-  readonly world: W
-  readonly release: number
-  /** Events that have not happened yet, by their positions in the list. */
-  readonly events: ReadonlyArray<number>
-  readonly deaths: number
-  readonly before: Situation<W> | undefined
-  readonly story: string
+  /** What the search has not tried, although its `surprises` allow it. */
+  readonly leftOut: ReadonlyArray<string>
 }
 
 /** Start of the next process. */
@@ -99,67 +80,136 @@ interface Beginning {
   readonly label?: string
 }
 
+/** Course of a process. `after` is absent if the search does not follow it further. */
+interface Played<W> {
+  readonly after: Situation<W> | undefined
+  readonly choices: ReadonlyArray<number>
+  /** Labels of the options at each choice. */
+  readonly offered: ReadonlyArray<ReadonlyArray<string>>
+  /** Whether work waits for something that will not happen. */
+  readonly isStuck?: boolean
+}
+
 /** Time at which each search begins, in milliseconds since the epoch. */
 const epoch = 1_700_000_000_000
 
-/** Longest time that a run waits in its process, in milliseconds. Longer timers belong to the process itself. */
-const longestTimer = 29_000
+/** Longest time that passes for the timers of services and senders while no run has one, in milliseconds. */
+const longestOtherTimer = 3_599_999
+
+/**
+ * Real time for which the search waits for a Promise, in milliseconds. If a run has a timer, it may wait for nothing else. The search then
+ * tries briefly, once for each such place.
+ */
+const patience = { sure: 2000, unsure: 100 }
+
+const timeFirst = "time passes first"
+
+/** Number of choices after which the search stops following a process. */
+const mostChoices = 2000
 
 /** Number of visits after which the search stops following an endless run. */
 const mostVisits = 20
 
-export const explore = <W>(explored: Explored<W>, { processes: most, surprises: mostSurprises }: Bounds): Report =>
-  new Search(explored, most, mostSurprises).run()
+/** Work that may wait in real time. It receives whether a fiber was continued meanwhile. */
+type Searching<A> = Generator<() => Promise<boolean>, A, boolean>
+
+/** Searches without waiting in real time. A run that awaits a Promise never ends then. */
+export const explore = <W>(explored: Explored<W>, bounds: Bounds): Report => {
+  const searching = new Search(explored, bounds).run()
+  let step = searching.next(false)
+  while (!step.done) step = searching.next(false)
+  return step.value
+}
+
+/** Searches, and waits for the Promises of runs. */
+export const explorePatiently = <W>(explored: Explored<W>, bounds: Bounds): Effect.Effect<Report> =>
+  Effect.gen(function* () {
+    const searching = new Search(explored, bounds).run()
+    let step = searching.next(false)
+    while (!step.done) step = searching.next(yield* Effect.promise(step.value))
+    return step.value
+  })
 
 class Search<W> {
   private readonly explored: Explored<W>
   private readonly most: number
   private readonly mostSurprises: number
-  /** Remaining tasks, by their number of differences from the usual course. */
-  private readonly tasks: Array<Array<() => void>> = []
+  /** Remaining tasks, by twice their number of surprises. Orders with a slow service come last among their equals: they count half a surprise more. */
+  private readonly tasks: Array<Array<() => Searching<void>>> = []
   private readonly situations = new Set<string>()
   /** Moments within processes that the search has already reached. */
   private readonly moments = new Set<string>()
   private processes = 0
   private ends = 0
   private found: Found | undefined
+  /** Situations in which an endless run waits for a time, too. They are checked if it never waits for signals alone. */
+  private readonly timedRests: Array<Situation<W>> = []
+  /** Whether a Promise has continued a run, by the place at which it waited. */
+  private readonly stirs = new Map<string, boolean>()
+  private readonly leftOut = new Set<string>()
 
-  constructor(explored: Explored<W>, most: number, mostSurprises: number) {
+  constructor(explored: Explored<W>, { processes, surprises }: Bounds) {
     this.explored = explored
-    this.most = most
-    this.mostSurprises = mostSurprises
+    this.most = processes
+    this.mostSurprises = surprises
   }
 
-  run(): Report {
+  *run(): Searching<Report> {
     const { deaths, events, world } = this.explored
     const first: Situation<W> = {
       ...{ memory: new Memory(), now: epoch, world, release: 0, deaths },
       ...{ events: events.map((_, n) => n), before: undefined, story: "" }
     }
     this.later(0, () => this.follow(first, { now: epoch, event: undefined }, [], 0))
-    for (let n = 0; n < this.tasks.length && n <= this.mostSurprises; n++) {
+    for (let n = 0; n < this.tasks.length && n <= 2 * this.mostSurprises + 1; n++) {
       for (const task of this.tasks[n]!) {
+        if (this.processes >= this.most)
+          this.leftOut.add(
+            `orders with ${count(n >> 1, "surprise")} or more, because it has reached its limit of ${this.most} \`processes\``
+          )
         if (this.found !== undefined || this.processes >= this.most) break
-        task()
+        yield* task()
       }
+      if (this.processes >= this.most && [...this.leftOut].some((what) => what.startsWith("orders"))) break
       this.tasks[n] = []
     }
-    const { ends, found, processes, situations } = this
-    return { found, situations: situations.size, processes, ends }
+    if (this.ends === 0) for (const situation of this.timedRests) this.check(situation)
+    const { ends, found, leftOut, processes, situations } = this
+    return { found, situations: situations.size, processes, ends, leftOut: [...leftOut] }
   }
 
-  private later(surprises: number, task: () => void): void {
-    while (this.tasks.length <= surprises) this.tasks.push([])
-    this.tasks[surprises]!.push(task)
+  private check(situation: Situation<W>): void {
+    if (this.found !== undefined) return
+    this.ends++
+    const problem = this.explored.problem(situation.world, [...situation.memory.runs.values()].map(endedRun))
+    if (problem !== undefined) this.found = { problem, story: storyOf(situation) }
+  }
+
+  private later(surprises: number, task: () => Searching<void>): void {
+    while (this.tasks.length <= 2 * surprises) this.tasks.push([])
+    this.tasks[2 * surprises]!.push(task)
   }
 
   /** Runs a process with the given choices, then with the usual ones. Schedules the alternatives for later. */
-  private follow(from: Situation<W>, beginning: Beginning, given: ReadonlyArray<number>, surprises: number): void {
-    const { after, choices, counts } = this.play(from, beginning, given)
-    for (let at = given.length; at < counts.length; at++)
-      for (let other = 1; other < counts[at]!; other++)
-        this.later(surprises + 1, () => this.follow(from, beginning, [...choices.slice(0, at), other], surprises + 1))
-    if (after !== undefined) this.reach(after, surprises)
+  private *follow(
+    from: Situation<W>,
+    beginning: Beginning,
+    given: ReadonlyArray<number>,
+    surprises: number
+  ): Searching<void> {
+    const { after, choices, offered, isStuck } = yield* this.play(from, beginning, given)
+    for (let at = given.length; at < offered.length; at++)
+      for (let other = 1; other < offered[at]!.length; other++) {
+        const more = offered[at]![other] === timeFirst ? Math.floor(surprises) + 1.5 : surprises + 1
+        this.later(more, () => this.follow(from, beginning, [...choices.slice(0, at), other], more))
+      }
+    if (after === undefined) return
+    if (!isStuck) this.reach(after, surprises)
+    else if (this.explored.isEndless === true) this.check(after)
+    else {
+      const problem = "a run never ends: its work waits, and no event of the test can continue it"
+      this.found ??= { problem, story: storyOf(after) }
+    }
   }
 
   /** Checks a situation, and schedules what can happen next. */
@@ -168,16 +218,13 @@ class Search<W> {
     if (this.situations.has(key)) return
     this.situations.add(key)
     const { outages } = this.explored
-    const { events, memory, now, world } = situation
+    const { events, memory, now } = situation
     const runs = [...memory.runs.values()]
     const haveEnded = runs.every(({ standing }) => isEnded(standing.status))
     const wakes = runs.flatMap(({ holder, standing: { wakeAt } }) => (holder === undefined ? (wakeAt ?? []) : now))
     const isAtRest = this.explored.isEndless === true && wakes.length === 0
-    if (haveEnded || isAtRest) {
-      this.ends++
-      const problem = this.explored.problem(world, runs.map(endedRun))
-      if (problem !== undefined) this.found ??= { problem, story: storyOf(situation) }
-    }
+    if (haveEnded || isAtRest) this.check(situation)
+    else if (this.explored.isEndless === true && wakes.every((at) => at > now)) this.timedRests.push(situation)
     if (haveEnded || (isAtRest && events.length === 0)) return
     const wakeAt = Math.max(now, Math.min(...wakes))
     const beginnings: ReadonlyArray<Beginning> = [
@@ -202,25 +249,50 @@ class Search<W> {
   }
 
   /** Runs a process until it has nothing left to do, dies, or is replaced. */
-  private play(from: Situation<W>, beginning: Beginning, given: ReadonlyArray<number>) {
+  private *play(from: Situation<W>, beginning: Beginning, given: ReadonlyArray<number>): Searching<Played<W>> {
     this.processes++
+    const stage = new Stage(beginning.now)
+    try {
+      return yield* this.playOn(stage, from, beginning, given)
+    } finally {
+      stage.isOver = true
+    }
+  }
+
+  /** Waits for a Promise of a run. Returns whether one has continued it. */
+  private *awaitPromise(stage: Stage, memory: Memory, hasTimer: boolean): Searching<boolean> {
+    const held = [...memory.runs.values()].filter(({ holder }) => holder !== undefined)
+    const places = held.map(({ record, standing, visits }) => [record.workflow, visits.at(-1)!.place, standing.status])
+    const place = JSON.stringify([places, hasTimer, stage.lastEvents])
+    const known = this.stirs.get(place)
+    if (held.length === 0 || known === false) return false
+    const isStirred = yield () => stage.stirs(known === undefined && hasTimer ? patience.unsure : patience.sure)
+    this.stirs.set(place, isStirred)
+    return isStirred
+  }
+
+  private *playOn(
+    stage: Stage,
+    from: Situation<W>,
+    beginning: Beginning,
+    given: ReadonlyArray<number>
+  ): Searching<Played<W>> {
     const { explored } = this
     const memory = copyOf(from.memory)
-    const stage = new Stage(beginning.now)
     const world = structuredClone(from.world)
     const scope = Scope.makeUnsafe()
     const outside = Context.make(Clock.Clock, stage.clock).pipe(Context.add(Scheduler.Scheduler, stage.scheduler))
     const run = <A, E>(effect: Effect.Effect<A, E>) => Effect.runForkWith(outside)(effect)
     const quiet = Logger.layer([])
     const journal = make(memory)
-    const asking: Journal = {
+    const writing: Journal = {
       ...journal,
       commit: (change) => stage.ask("write", [{ name: "", give: () => journal.commit(change) }])
     }
     explored.enter(stage, world)
     const layer = explored.releases[from.release]!
     const building = Layer.buildWithScope(
-      Layer.provide(layer, Layer.merge(quiet, Layer.succeed(Journal, asking))),
+      Layer.provide(layer, Layer.merge(quiet, Layer.succeed(Journal, writing))),
       scope
     )
     const built = run(building)
@@ -232,7 +304,7 @@ class Search<W> {
     }
 
     const choices: Array<number> = []
-    const counts: Array<number> = []
+    const offered: Array<ReadonlyArray<string>> = []
     const labels: Array<string> = []
     /** Past events. Only the order of decisive events matters. */
     const past: Array<Array<string>> = [[]]
@@ -250,16 +322,32 @@ class Search<W> {
       sendEvent(beginning.event)
     }
 
+    const holders = () => [...memory.runs.values()].filter(({ holder }) => holder !== undefined).length
+    const asking = () => [...senders, stopping].filter((fiber) => fiber !== undefined && !fiber.pollUnsafe()).length
+    const pass = (until: number, isGoal: boolean): boolean => {
+      const before = [holders(), asking()].join()
+      return stage.pass(until, isGoal, () => [holders(), asking()].join() !== before)
+    }
+    /** Returns the next time that matters to a run: that of its timer, or at which it is due in the journal. */
+    const nextTime = (): number => {
+      const wakes = [...memory.runs.values()].flatMap(({ holder, standing }) => (!holder && standing.wakeAt) || [])
+      return Math.min(stage.nextOfRun, ...wakes.filter((at) => at > stage.now))
+    }
+
     const options = (): ReadonlyArray<Option> => {
-      const { nextTimer, questions, timesLeft } = stage
-      const isTimed = nextTimer !== undefined && timesLeft[0]! < longestTimer
-      const timer = isTimed ? [nextTimer] : []
-      const isAtWork =
-        [...memory.runs.values()].some(({ holder }) => holder !== undefined) ||
-        senders.some((sender) => sender.pollUnsafe() === undefined)
-      const usual = [...[...questions].flatMap(({ options }) => options), ...timer]
-      if (usual.length === 0 || (questions.size === 0 && !isAtWork && stopping === undefined)) return []
+      const { questions } = stage
+      if (questions.size === 0 && holders() === 0) return []
+      // A process that stops has a time limit of its own.
+      const time = stopping === undefined ? nextTime() : Math.min(nextTime(), stage.now + longestOtherTimer)
+      const label = questions.size === 0 ? "" : timeFirst
+      const timer = Number.isFinite(time) ? [{ label, isDecisive: true, take: () => void pass(time, true) }] : []
+      // A service that was too slow for a timer is also slower than the writes that follow.
+      const isWrite = ({ label }: { readonly label: string }) => Number(label === "write")
+      const open =
+        labels.at(-1) === timeFirst ? [...questions].sort((one, other) => isWrite(other) - isWrite(one)) : questions
+      const usual = [...[...open].flatMap(({ options }) => options), ...timer]
       if (stopping !== undefined) return usual
+      if (usual.length + events.length === 0) return []
       const dying = {
         label: "THE PROCESS DIES",
         isDecisive: true,
@@ -285,11 +373,23 @@ class Search<W> {
     while (!isOver) {
       stage.settle()
       // A run that repeats states without an event would be followed for ever.
-      if (explored.isEndless === true && [...memory.runs.values()].some(({ visits }) => visits.length > mostVisits))
-        return { after: undefined, choices, counts }
+      const isLong = [...memory.runs.values()].some(({ visits }) => visits.length > mostVisits)
+      if ((explored.isEndless === true && isLong) || choices.length > mostChoices) {
+        const limit = choices.length > mostChoices ? `${mostChoices} events in one process` : `${mostVisits} steps`
+        this.leftOut.add(`what a run does after ${limit}`)
+        return { after: undefined, choices, offered }
+      }
       if (stopping?.pollUnsafe() !== undefined) {
         release++
         break
+      }
+      if (stage.questions.size === 0 && holders() + asking() > 0) {
+        const hasTimer = holders() > 0 && Number.isFinite(nextTime())
+        if (!hasTimer && pass(Math.min(nextTime() - 1, stage.now + longestOtherTimer), false)) continue
+        if (yield* this.awaitPromise(stage, memory, hasTimer)) {
+          stage.note("a Promise")
+          continue
+        }
       }
       const enabled = options()
       if (enabled.length === 0) break
@@ -299,14 +399,15 @@ class Search<W> {
           ...[stopping !== undefined, past.map((all) => [...all].sort())],
           ...[[...stage.questions].map(({ label }) => label).sort(), stage.timesLeft]
         ])
-        if (this.moments.has(moment)) return { after: undefined, choices, counts }
+        if (this.moments.has(moment)) return { after: undefined, choices, offered }
         this.moments.add(moment)
       }
       const choice = given[choices.length] ?? 0
       choices.push(choice)
-      counts.push(enabled.length)
+      offered.push(enabled.map(({ label }) => label))
       const { isDecisive, label, take } = enabled[choice]!
       if (label !== "") labels.push(label)
+      stage.note(label)
       if (isDecisive) past.push([label], [])
       else past.at(-1)!.push(label)
       take()
@@ -318,76 +419,6 @@ class Search<W> {
       ...{ memory, now: stage.now, world, release, events, deaths },
       ...{ before: from, story: labels.join(" · ") }
     }
-    return { after, choices, counts }
+    return { after, choices, offered, isStuck: !isOver && release === from.release && holders() > 0 }
   }
-}
-
-const storyOf = <W>(situation: Situation<W>): ReadonlyArray<string> => {
-  const story: Array<string> = []
-  for (let at: Situation<W> | undefined = situation; at !== undefined; at = at.before) story.unshift(at.story)
-  return story.filter((text) => text !== "")
-}
-
-type Kept = Memory["runs"] extends Map<number, infer K> ? K : never
-
-/** Copies a memory, without the owners of runs. */
-const copyOf = (memory: Memory): Memory => {
-  const copy = new Memory()
-  // The copy continues the count, so that numbers are never reused.
-  Object.assign(copy, { count: (memory as unknown as { readonly count: number }).count })
-  for (const [key, run] of memory.runs) copy.runs.set(key, copyRun(run))
-  for (const [name, value] of Object.entries(memory))
-    if (name !== "runs" && value instanceof Map) Object.assign(copy, { [name]: new Map(value) })
-  return copy
-}
-
-/** Copies a run. Its lists and maps may grow later, but their elements never change. */
-const copyRun = (run: Kept): Kept => ({
-  ...run,
-  visits: [...run.visits],
-  known: new Map(run.known),
-  parts: new StoredParts(run.parts.toJSON()),
-  writes: new StoredWrites(run.writes.toJSON()),
-  ...(run.named && { named: [...run.named] })
-})
-
-const endedRun = ({ record, standing, visits, writes }: Kept): EndedRun => {
-  const { payload, place } = visits.at(-1)!
-  const { id, workflow } = record
-  const store = Object.fromEntries(writes.toJSON().map(({ name, value }) => [name, value]))
-  return { workflow, id, status: standing.status, place, payload: JSON.parse(payload), reason: standing.reason, store }
-}
-
-/**
- * Returns a key that is equal for situations with the same possible futures. Times are relative to the present, and random parts of ids
- * are removed.
- */
-const keyOf = <W>({ deaths, events, memory, now, release, world }: Situation<W>): string => {
-  const runs = [...memory.runs.values()].map(
-    ({ began, holder, inbox, isFirst, parts, record, recoveries, standing, visits, writes }) => [
-      ...[
-        record.workflow,
-        record.id,
-        record.version,
-        standing.status,
-        standing.waitsFor,
-        standing.notes,
-        standing.reason
-      ],
-      ...[
-        holder !== undefined,
-        isFirst,
-        began && began - now,
-        recoveries,
-        standing.wakeAt && standing.wakeAt - now,
-        writes
-      ],
-      visits.map(({ payload, place }) => [place, payload]),
-      inbox.map(({ kind, name, payload }) => [kind, name, payload]),
-      parts
-    ]
-  )
-  return JSON.stringify([runs, world, release, events, deaths])
-    .replace(/\b17\d{11}\b/g, (at) => String(Number(at) - now))
-    .replace(/(?<=test\/)[0-9a-z]{8}(?=[/"\\])/g, "")
 }

@@ -72,3 +72,60 @@ it.effect("Label, as in p-17", () =>
       "\nERROR\n  The payload alone does not make state 'Send' fail: run 'p-18' failed in an Effect, or by a signal or a time, which this command does not repeat\n"
   })
 })
+
+const payouts = `import { Schema } from "effect"
+import { Workflow } from "sluice"
+
+const isIban = (text: string) => /^DE\\d{20}$/.test(text) && BigInt(text.slice(4) + "1314" + text.slice(2, 4)) % 97n === 1n
+const Payee = Schema.Struct({
+  kind: Schema.Literals(["person", "firm"]),
+  name: Schema.String,
+  born: Schema.Date,
+  iban: Schema.optionalKey(Schema.String.check(Schema.makeFilter(isIban))),
+  shares: Schema.Record(Schema.String, Schema.Int)
+})
+
+export class Payout extends Workflow.define("Payout").state("Sum", Payee, ["Done"]).exit("Done").start("Sum") {}
+
+export const payout = Payout.implement({
+  Sum: ({ payload: { iban, name, shares }, to }) => {
+    if (iban !== undefined) throw new Error("No bank")
+    if (Object.values(shares).some((share) => share < 0)) throw new Error("A negative share")
+    if (name !== "nobody") throw new Error("No address of " + name)
+    return to.Done()
+  }
+})
+`
+
+it("a test has no text of the run, unless a flag asks for it", async () => {
+  const { file, sluice } = makeShop(payouts)
+  const database = join(file, "../payouts.db")
+  const { Payout, payout } = await import(file)
+  const payee = { kind: "person", name: "Erika Mustermann", born: new Date("1964-08-12"), shares: {} }
+  const iban = "DE89370400440532013000"
+  const inputs = {
+    quoted: payee,
+    checked: { ...payee, iban },
+    keyed: { ...payee, shares: { "erika@example.org": -1 } }
+  }
+  const live = Durable.layer(payout as never).pipe(Layer.provide(SqliteJournal.layer({ filename: database })))
+  const running = Effect.forEach(Object.entries(inputs), ([id, input]) => Effect.exit(Payout.run(input, { id })))
+  await Effect.runPromise(Effect.provide(running, live as never) as never)
+  const write = (...args: ReadonlyArray<string>) => sluice("runs", "test", "order.ts", ...args, "--db", database)
+
+  expect((await write("quoted")).stdout).toBe(`// Run quoted failed in state Sum: Error: No address of 
+// Its payload has only what the failure needs.
+it.effect("Sum, as in quoted", () =>
+  payout.step("Sum", {"kind":"person","name":"","born":"1970-01-01T00:00:00.000Z","shares":{}}))
+`)
+  expect(await write("checked")).toEqual({
+    code: 1,
+    stdout: "",
+    stderr: expect.stringMatching(/needs them: payload\.iban\. They may be personal data\. Pass --with-texts/)
+  })
+  expect(await write("keyed")).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/needs them: payload\.shares\. /)
+  })
+  expect((await write("checked", "--with-texts")).stdout).toContain(iban)
+})

@@ -1,0 +1,134 @@
+/** `Testing.explore` and `Testing.assertSurvives` never pass what they have not looked at, and fail nothing that is right. */
+import { Cause, Effect, Exit, Logger, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Testing from "sluice/testing"
+import { describe, expect, it } from "vitest"
+
+class Order extends Workflow.define("Order")
+  .signal("Abort", Schema.Void)
+  .state("Pay", Schema.Void, ["Paid", "Declined"])
+  .exit("Paid")
+  .exit("Declined")
+  .start("Pay") {}
+
+const world = Testing.world({ charges: new Map<string, bigint>() })
+const charge = world.ask("charge", {
+  small: ({ charges }) => Effect.sync(() => void charges.set("card", 1n)),
+  large: ({ charges }) => Effect.sync(() => void charges.set("card", 100n))
+})
+const confirm = world.ask("confirm", { done: () => Effect.void })
+
+const paying = (work: Effect.Effect<unknown>) =>
+  Order.task("Pay", ({ to }) => Effect.as(work, to.Paid())).on({ Abort: ({ to }) => to.Declined() })
+
+/** Returns the result or the message of a test, and what it has logged. */
+const outcomeOf = async <A>(test: Effect.Effect<A>) => {
+  const log: Array<string> = []
+  const logger = Logger.layer([
+    Logger.make(({ logLevel, message }) => logLevel === "Warn" && log.push(String(message)))
+  ])
+  const exit = await Effect.runPromiseExit(Effect.provide(test, logger))
+  return { log, answer: Exit.isSuccess(exit) ? exit.value : (Cause.squash(exit.cause) as Error).message }
+}
+
+describe("a search", () => {
+  it.each(["10 seconds", "30 seconds", "400 days"] as const)("tries a timeout of %s", async (limit) => {
+    const Pay = paying(Effect.andThen(charge, confirm))
+      .timeout(limit)
+      .catch(({ to }) => to.Declined())
+    const { answer } = await outcomeOf(
+      Testing.explore(Order.implement({ Pay }), undefined, {
+        world,
+        invariant: ({ run, world }) => run.state === "Paid" || world.charges.size === 0 || "charged, and declined"
+      })
+    )
+    expect(answer).toBe("charged, and declined:\n  charge: small · time passes first")
+  })
+
+  it("tells worlds apart that differ within a Map", async () => {
+    const { answer } = await outcomeOf(
+      Testing.explore(Order.implement({ Pay: paying(charge) }), undefined, {
+        world,
+        invariant: ({ world }) => world.charges.get("card") === 1n || "too much"
+      })
+    )
+    expect(answer).toBe("too much:\n  charge: large")
+  })
+
+  it.each([
+    { what: "sleeps a minute", wait: Effect.sleep("1 minute") },
+    { what: "sleeps a month", wait: Effect.sleep("30 days") },
+    { what: "awaits a Promise", wait: Effect.promise(async () => 1) },
+    { what: "awaits a real timer", wait: Effect.promise(() => new Promise((resolve) => setTimeout(resolve, 5))) },
+    {
+      what: "awaits a Promise under a timeout",
+      wait: Effect.orDie(
+        Effect.timeout(
+          Effect.promise(async () => 1),
+          "1 hour"
+        )
+      )
+    }
+  ])("follows a run that $what", async ({ wait }) => {
+    const order = Order.implement({ Pay: paying(Effect.all([wait, charge, wait])) })
+    const explore = (invariant: Testing.ExploreOptions<typeof Order, typeof world.initial, never>["invariant"]) =>
+      outcomeOf(Testing.explore(order, undefined, { world, invariant }))
+    expect(await explore(({ run }) => (run.status === "done" && run.state === "Paid") || run.status)).toMatchObject({
+      log: [],
+      answer: { leftOut: [] }
+    })
+    expect((await explore(({ world }) => world.charges.get("card") === 1n || "too much")).answer).toMatch(/^too much/)
+  })
+
+  it("says that work never ends, unless a signal ends it", async () => {
+    const order = Order.implement({ Pay: paying(Effect.never) })
+    const explore = (signals: ReadonlyArray<{ signal: "Abort" }>) =>
+      outcomeOf(Testing.explore(order, undefined, { world, signals, invariant: () => true }))
+    expect((await explore([])).answer).toMatch(/^a run never ends: its work waits/)
+    expect((await explore([{ signal: "Abort" }])).answer).toMatchObject({ leftOut: [] })
+  })
+
+  it("says what its limit has left out", async () => {
+    const order = Order.implement({ Pay: paying(Effect.all([charge, charge, charge])) })
+    const leftOut = "orders with 1 surprise or more, because it has reached its limit of 3 `processes`"
+    expect(
+      await outcomeOf(Testing.explore(order, undefined, { world, processes: 3, invariant: () => true }))
+    ).toMatchObject({
+      answer: { leftOut: [leftOut] },
+      log: [expect.stringContaining(`It has not looked at ${leftOut}`)]
+    })
+  })
+
+  it("works within Effect.runSync", () => {
+    const order = Order.implement({ Pay: paying(Effect.delay(charge, 100)) })
+    expect(Effect.runSync(Testing.explore(order, undefined, { world, invariant: () => true })).ends).toBeGreaterThan(1)
+  })
+})
+
+describe("a workflow without exits", () => {
+  class Plan extends Workflow.define("Plan").state("Bill", Schema.Void, ["Bill"]).start("Bill") {}
+  const explore = (plan: Parameters<typeof Testing.explore<typeof Plan, never, never, typeof world.initial>>[0]) =>
+    outcomeOf(Testing.explore(plan, undefined, { world, surprises: 1, invariant: () => "never holds" }))
+
+  it("has its rule checked at waits with a deadline", async () => {
+    const plan = Plan.implement({ Bill: ({ to }) => Effect.as(confirm, to.Bill.after("30 days")) })
+    expect((await explore(plan)).answer).toBe("never holds:\n  confirm: done")
+  })
+
+  it("fails if the run never rests", async () => {
+    const plan = Plan.implement({ Bill: ({ to }) => Effect.as(confirm, to.Bill()) })
+    expect((await explore(plan)).answer).toBe(
+      "The search has checked nothing, because no run came to an end or to a rest. It has not looked at what a run does after 20 steps"
+    )
+  })
+})
+
+describe("a crash test", () => {
+  it("fails if the run does not end", async () => {
+    const order = Order.implement({
+      Pay: Order.wait("Pay", { Abort: ({ attempt, to }) => (attempt > 1 ? to.Paid() : to.Declined()) })
+    })
+    const { answer } = await outcomeOf(Effect.map(Testing.crashes(order, undefined), Testing.assertSurvives))
+    expect(answer).toMatch(/^The run does not end, also without a crash, .*: waiting at 'Pay'/)
+  })
+})
