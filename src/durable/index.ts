@@ -265,7 +265,9 @@ export const history = <D extends AnyDefinition>(
   { from, limit }: { readonly from?: number | undefined; readonly limit?: number | undefined } = {}
 ): Effect.Effect<ReadonlyArray<Visit<D>>, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
   using(definition, (client) =>
-    Effect.map(client.visits(id, from, limit), (visits) => visits.map((visit) => client.views.visit<D>(visit)))
+    Effect.flatMap(client.visits(id, from, limit), (visits) =>
+      Effect.forEach(visits, client.views.visits<D>(client.journal))
+    )
   )
 
 /**
@@ -283,7 +285,7 @@ export const follow = <D extends AnyDefinition>(
 ): Stream.Stream<Visit<D>, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
   Stream.unwrap(
     using(definition, (client) =>
-      Effect.succeed(Stream.map(client.follow(id, from), (visit) => client.views.visit<D>(visit)))
+      Effect.succeed(Stream.mapEffect(client.follow(id, from), client.views.visits<D>(client.journal)))
     )
   )
 

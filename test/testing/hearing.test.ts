@@ -86,8 +86,8 @@ describe("a run under test", () => {
         ---
         flowchart TB
           to_Pack((" ")):::start
-          Pack("Pack<br/>on Move, after 1d, after 7d<br/>took 3 d")
-          Approve("Approve<br/>wait: Approval<br/>after 1d, after 14d<br/>1 d waiting<br/>ended on Cancel")
+          Pack("Pack<br/>on Move, after 1 d, after 7 d<br/>took 3 d")
+          Approve("Approve<br/>wait: Approval<br/>after 1 d, after 14 d<br/>1 d waiting<br/>ended on Cancel")
           Sent(["Sent"]):::exit
           Late(["Late"]):::exit
           Cancelled(["Cancelled"]):::exit

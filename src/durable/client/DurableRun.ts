@@ -64,8 +64,9 @@ export interface VisitIn<D extends AnyDefinition, N extends PlaceName<D>> extend
 }
 
 /**
- * A visit that the definition cannot read: it has another version, or its payload does not match the schema. `stored` has the data as in
- * the journal.
+ * A visit that the definition cannot read: it has another version, or its payload does not match the schema. `stored` has the name and the
+ * JSON of that time, with `<redacted>` in place of secrets. Without a migration from that version, a payload that may have secrets is
+ * `<redacted>` as a whole.
  */
 export interface VisitUnread extends AnyVisit {
   readonly state: undefined

@@ -1,18 +1,20 @@
 /**
  * Durable runs for programs that read them. They have the types of their definition, if it can read them.
  */
-import { DateTime, Predicate, Record } from "effect"
+import { DateTime, Effect, Predicate, Record } from "effect"
 import { causeLine } from "../../core/base/errorLine.ts"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { NotesData } from "../../core/engine/run/checkpoint.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { isCell } from "../../core/graph/Store.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Codecs } from "../encoding/codecs.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
-import type { LoadedRun, Visit as StoredVisit } from "../journal/Journal.ts"
+import type { Journal, LoadedRun, Visit as StoredVisit } from "../journal/Journal.ts"
 import { eventCell } from "../journal/names.ts"
 import type { Migrations } from "../versions/Migrations.ts"
 import type { Run, Visit } from "./DurableRun.ts"
+import { unreadPayloads } from "./unreadPayloads.ts"
 import type { WhyStill } from "./whyStalled.ts"
 
 /** Converts stored runs and visits with the definition of their workflow. */
@@ -60,9 +62,20 @@ export class TypedRuns {
     return { ...common, ...read, ...outcome } as unknown as Run<D>
   }
 
-  visit<D extends AnyDefinition>(visit: StoredVisit): Visit<D> {
-    const { at, seq, version } = visit
-    return { seq, version, at: DateTime.makeUnsafe(at), ...this.place(visit) } as unknown as Visit<D>
+  /** Returns a function that converts visits. */
+  visits<D extends AnyDefinition>(
+    journal: Journal
+  ): (visit: StoredVisit) => Effect.Effect<Visit<D>, JournalUnavailable> {
+    const payloadOf = unreadPayloads(journal, this.graph, this.migrations)
+    return (visit) => {
+      const { at, place: state, seq, version } = visit
+      const common = { seq, version, at: DateTime.makeUnsafe(at) }
+      const place = this.place(visit)
+      return place.state === undefined
+        ? Effect.map(payloadOf(visit), (payload) => ({ ...common, state: undefined, stored: { state, payload } }))
+        : // The definition has decoded the payload, so it has its type.
+          Effect.succeed({ ...common, ...place } as unknown as Visit<D>)
+    }
   }
 
   /** Returns a run as the present version would continue it. If no migration fits, it returns the run as it is. */

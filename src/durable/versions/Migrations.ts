@@ -85,6 +85,22 @@ export class Migrations {
     return this.from(visit.version).reduce((visit, step) => step.visit(visit), visit)
   }
 
+  /** Returns the definition of an older version, if a migration leads from it. */
+  definitionOf(version: number): Graph | undefined {
+    return this.steps.get(version)?.migration.from
+  }
+
+  /** Returns the present name of the place of a visit. A place is renamed if it is gone, and its runs continue in a new one. */
+  presentName(visit: Visit): string {
+    const old = this.definitionOf(visit.version)
+    if (old === undefined || this.places.has(visit.place)) return visit.place
+    const { place } = Result.getOrElse(
+      Result.try(() => this.visit(visit)),
+      () => visit
+    )
+    return old.places.some(({ name }) => name === place) ? visit.place : place
+  }
+
   /**
    * Converts a message to the present version. Returns `undefined` for a signal that was removed. A message does not contain its version:
    * its sender may be older or newer than the run.
@@ -172,7 +188,7 @@ interface Stay {
 class VersionStep {
   /** Version to which the migration leads. */
   readonly version: number
-  private readonly migration: AnyMigration
+  readonly migration: AnyMigration
   private readonly old: Codecs
   private readonly next: Codecs
   private readonly to: Readonly<Record<string, (payload: unknown) => unknown>>

@@ -11,7 +11,7 @@ import {
   type Stretch,
   visitsOf
 } from "../history/History.ts"
-import { describeWait, formatMillis, nameCause, nameEnding } from "../history/pictureTexts.ts"
+import { describeWait, formatMillis, nameCause, nameEnding, withSpacedUnits } from "../history/pictureTexts.ts"
 import { readHistory } from "../history/readHistory.ts"
 import { lines } from "./handlerTexts.ts"
 import type { NodeStatus, Picture, PictureEdge } from "./Picture.ts"
@@ -32,7 +32,8 @@ const overlay = (picture: Picture, runs: ReadonlyArray<RecordedRun>, now: number
   const taken = new Set(edges.filter(({ isTaken }) => isTaken).map(({ from }) => from))
   return {
     title: [picture.title, ...describeRuns(runs, now)].join(", "),
-    nodes: picture.nodes.map((node) => {
+    nodes: picture.nodes.map((plain) => {
+      const node = { ...plain, lines: plain.lines.map((line, index) => (index === 0 ? line : withSpacedUnits(line))) }
       if (node.place === undefined) return taken.has(node.id) ? node : { ...node, status: "missed" }
       const { place } = node
       const there = runs.filter((run) => run.place === place)
@@ -131,7 +132,7 @@ const describeState = (
     ...(retries === 0 ? [] : [retries === 1 ? "1 retry" : `${retries} retries`]),
     ...named(caught.flatMap(nameCaught), "caught"),
     ...named(
-      visits.flatMap(({ endedBy }) => (endedBy === undefined ? [] : `ended ${endedBy}`)),
+      visits.flatMap(({ endedBy }) => (endedBy === undefined ? [] : `ended ${withSpacedUnits(endedBy)}`)),
       ""
     ),
     ...named(branches.filter(({ retries }) => retries > 0).map(nameBranch), "retried"),

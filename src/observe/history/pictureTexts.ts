@@ -17,6 +17,12 @@ export const formatMillis = (millis: number): string => {
   return minutes < 24 * 60 ? inTwo(minutes, 60, ["h", "min"]) : inTwo(Math.round(minutes / 60), 24, ["d", "h"])
 }
 
+/** Writes the times of policies in a text, such as `timeout 1m 30s`, with the units of `formatMillis`: `timeout 1 min 30 s`. */
+export const withSpacedUnits = (text: string): string =>
+  text.replace(/(?<=timeout|Timeout|within|at most|after|pause:)(?: \d+(?:ns|ms|[smhd])\b)+/g, (time) =>
+    time.replace(/(\d+)([a-z]+)/g, (_, amount: string, unit: string) => `${amount} ${unit === "m" ? "min" : unit}`)
+  )
+
 const inTwo = (amount: number, size: number, [large, small]: readonly [string, string]): string => {
   const rest = amount % size
   return `${Math.floor(amount / size)} ${large}${rest === 0 ? "" : ` ${rest} ${small}`}`

@@ -1,5 +1,5 @@
 /** Timeline as SVG. */
-import { DateTime, Option } from "effect"
+import { Array, DateTime, Option } from "effect"
 import { printable } from "../../core/base/words.ts"
 import { formatMillis } from "../history/pictureTexts.ts"
 import { type Lane, type Row, rowsOf, type SpanKind, spanKinds, type Timeline, wordsOfMarks } from "./Lane.ts"
@@ -10,8 +10,10 @@ import { barsOf, makeScale, type Scale, ticksOf } from "./timeScale.ts"
 export const writeSvg = (timeline: Timeline, width: number, id: string): string => {
   const rows = rowsOf(timeline.lanes)
   const layout = { ...makeLayout(timeline, rows, width), id: escape(id) }
-  const bottom = top + rows.length * rowHeight
-  const height = bottom + 40
+  const tops = Array.scan(rows, top, (y, row) => y + heightOf(row, layout))
+  const bottom = tops.at(-1)!
+  const legend = drawLegend(rows, layout, bottom + 14)
+  const height = legend.bottom + 6
   const names = timeline.lanes.map(({ label }) => label).join(", ") || "no events"
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"` +
@@ -19,10 +21,10 @@ export const writeSvg = (timeline: Timeline, width: number, id: string): string 
     `<title>${escape(names)}</title>`,
     `<defs>${spanKinds.map((kind) => drawPattern(kind, layout)).join("")}</defs>`,
     `<rect class="ground" width="${width}" height="${height}" fill="white"/>`,
-    ...drawBands(rows, width),
+    ...drawBands(rows, tops, layout),
     ...drawAxis(timeline, layout, bottom),
-    ...rows.map((row, index) => drawLane(row, timeline, layout, top + index * rowHeight)),
-    ...drawLegend(rows, layout, bottom + 14),
+    ...rows.map((row, index) => drawLane(row, timeline, layout, tops[index]!)),
+    ...legend.drawn,
     "</svg>",
     ""
   ].join("\n")
@@ -41,6 +43,9 @@ const columnWidth = 2
 /** Smallest width of the labels, in pixels, because the start time is above them. */
 const leastLabel = 190
 
+/** Smallest width at which the parts of a lane are beside each other, in pixels. */
+const leastWide = 600
+
 /** Positions of the parts of a lane, from the left. */
 interface Layout {
   readonly label: number
@@ -50,6 +55,8 @@ interface Layout {
   readonly duration: number
   readonly notes: number
   readonly width: number
+  /** Whether the name, the bars and the notes of a lane are below each other, because the picture is narrow. */
+  readonly isStacked: boolean
   /** Prefix of the ids. */
   readonly id: string
 }
@@ -63,6 +70,11 @@ const makeLayout = (timeline: Timeline, rows: ReadonlyArray<Row>, width: number)
     width * 0.28
   )
   const duration = widest(({ lane }) => widthOf(durationOf(lane), sizeIn(lane)), 0, width)
+  if (width < leastWide) {
+    const scale = makeScale(timeline, Math.floor((width - 4 * margin) / columnWidth))
+    const label = width - 3 * margin - duration
+    return { label, bars: 2 * margin, scale, duration: width - margin, notes: 2 * margin, width, isStacked: true }
+  }
   const notes = widest(({ lane }) => widthOf(notesOf(lane), sizeIn(lane)), 0, width * 0.26)
   const bars = 2 * margin + label
   const columns = Math.floor((width - bars - duration - notes - 4 * margin) / columnWidth)
@@ -73,9 +85,17 @@ const makeLayout = (timeline: Timeline, rows: ReadonlyArray<Row>, width: number)
     scale: makeScale(timeline, columns),
     duration: end + 2 * margin + duration,
     notes: end + 3 * margin + duration,
-    width
+    width,
+    isStacked: false
   }
 }
+
+const heightOf = ({ lane }: Row, layout: Layout): number =>
+  layout.isStacked ? (2 + noteLines(lane, layout).length) * rowHeight + margin : rowHeight
+
+/** Returns the notes of a lane in the lines that they take. */
+const noteLines = (lane: Lane, { isStacked, notes, width }: Layout): ReadonlyArray<string> =>
+  (isStacked ? lane.notes : [notesOf(lane)]).map((note) => fitted(note, width - margin - notes, sizeIn(lane)))
 
 /** Returns the font size for measuring the text of a lane. The text of a run is bold, and so wider. */
 const sizeIn = ({ kind }: Lane): number => (kind === "run" ? 1.1 * fontSize : fontSize)
@@ -113,23 +133,31 @@ const drawPattern = (kind: SpanKind, { id }: Layout): string =>
 const filledAs = (kind: SpanKind, { id }: Layout): string => `fill="url(#${id}-${kind})"`
 
 /** Draws a band behind each run, so that its beginning is visible. */
-const drawBands = (rows: ReadonlyArray<Row>, width: number): ReadonlyArray<string> =>
-  rows.flatMap(({ lane }, index) =>
-    lane.kind === "run"
-      ? [`<rect class="band" y="${top + index * rowHeight}" width="${width}" height="${rowHeight}" fill="#f3f5f7"/>`]
+const drawBands = (rows: ReadonlyArray<Row>, tops: ReadonlyArray<number>, layout: Layout): ReadonlyArray<string> =>
+  rows.flatMap((row, index) =>
+    row.lane.kind === "run"
+      ? [
+          `<rect class="band" y="${tops[index]}" width="${layout.width}" height="${heightOf(row, layout) - (layout.isStacked ? margin / 2 : 0)}" fill="#f3f5f7"/>`
+        ]
       : []
   )
 
-const drawAxis = (timeline: Timeline, { bars, label, scale }: Layout, bottom: number): ReadonlyArray<string> => {
+const drawAxis = (
+  timeline: Timeline,
+  { bars, isStacked, label, scale }: Layout,
+  bottom: number
+): ReadonlyArray<string> => {
   const start = Option.map(DateTime.make(timeline.start), DateTime.formatIso)
   const y = top - 14
   return [
     `<g class="axis" fill="#57606a" font-size="11">`,
-    ...Option.toArray(start).map((time) => `<text x="${margin}" y="${y}">${escape(fitted(time, label))}</text>`),
+    ...Option.toArray(start).map(
+      (time) => `<text x="${margin}" y="${isStacked ? y - 15 : y}">${escape(fitted(time, label))}</text>`
+    ),
     ...ticksOf(timeline, scale, tickDistance / columnWidth).flatMap(({ column, label }) => {
       const x = bars + column * columnWidth
       return [
-        `<path d="M${round(x)} ${top - 8}V${bottom}" stroke="#d0d7de"/>`,
+        `<path d="M${round(x)} ${top - 8}V${isStacked ? top : bottom}" stroke="#d0d7de"/>`,
         `<text x="${round(x)}" y="${y}" text-anchor="middle">${label}</text>`
       ]
     }),
@@ -145,21 +173,24 @@ const drawLane = ({ depth, lane }: Row, timeline: Timeline, layout: Layout, y: n
   const since = (time: number) => formatMillis(time - timeline.start)
   const indented = Math.min(depth * indent, label / 2)
   const bars = barsOf(lane.spans, scale)
+  const [barsY, notesY] = layout.isStacked ? [y + rowHeight, y + 2 * rowHeight] : [y, y]
   const title = [lane.label, `${durationOf(lane)}, from ${since(lane.start)}`, ...lane.notes, ...lane.details]
   return [
     `<g class="lane"${lane.kind === "run" ? ' font-weight="bold"' : ""}>`,
     titled(title),
     textAt("label", margin + indented, y, fitted(lane.label, label - indented, sizeIn(lane))),
     ...bars.map(({ from, span, to }) => {
-      const place = `x="${left + from * columnWidth}" y="${y + (rowHeight - barHeight) / 2}"`
+      const place = `x="${left + from * columnWidth}" y="${barsY + (rowHeight - barHeight) / 2}"`
       const size = `width="${(to - from) * columnWidth}" height="${barHeight}"`
       const what = `${span.kind} ${formatMillis(span.end - span.start)}, from ${since(span.start)}`
       return `<rect class="bar" ${place} ${size} ${filledAs(span.kind, layout)}>${titled([what])}</rect>`
     }),
-    ...(lane.isOpen ? [drawOpenEnd(left + bars.reduce((end, { to }) => Math.max(end, to), 0) * columnWidth, y)] : []),
-    ...lane.marks.map(({ label, time }) => drawMark(label, left + scale.position(time) * columnWidth, y)),
+    ...(lane.isOpen
+      ? [drawOpenEnd(left + bars.reduce((end, { to }) => Math.max(end, to), 0) * columnWidth, barsY)]
+      : []),
+    ...lane.marks.map(({ label, time }) => drawMark(label, left + scale.position(time) * columnWidth, barsY)),
     textAt("duration", layout.duration, y, durationOf(lane), ' text-anchor="end"'),
-    textAt("notes", notes, y, fitted(notesOf(lane), layout.width - margin - notes, sizeIn(lane))),
+    ...noteLines(lane, layout).map((line, index) => textAt("notes", notes, notesY + index * rowHeight, line)),
     "</g>"
   ].join("")
 }
@@ -172,7 +203,12 @@ const drawOpenEnd = (x: number, y: number): string =>
 const drawMark = (label: string, x: number, y: number): string =>
   `<path class="mark" d="M${round(x)} ${y + 3}l6 7l-6 7l-6 -7z" fill="#1f2328" stroke="white">${titled([label])}</path>`
 
-const drawLegend = (rows: ReadonlyArray<Row>, layout: Layout, y: number): ReadonlyArray<string> => {
+const drawLegend = (
+  rows: ReadonlyArray<Row>,
+  layout: Layout,
+  from: number
+): { readonly drawn: ReadonlyArray<string>; readonly bottom: number } => {
+  let y = from
   const used = new Set(rows.flatMap(({ lane }) => lane.spans.map(({ kind }) => kind)))
   const words: ReadonlyArray<readonly [string, (x: number) => string]> = [
     ...spanKinds
@@ -183,11 +219,15 @@ const drawLegend = (rows: ReadonlyArray<Row>, layout: Layout, y: number): Readon
   ]
   let x = margin
   const drawn = words.map(([word, draw]) => {
+    if (layout.isStacked && x > margin && x + swatchWidth + 6 + widthOf(word) > layout.width) {
+      x = margin
+      y += rowHeight
+    }
     const at = x
     x += swatchWidth + 6 + widthOf(word) + 14
     return draw(at) + textAt("word", at + swatchWidth + 6, y, word)
   })
-  return [`<g class="legend">`, ...drawn, "</g>"]
+  return { drawn: [`<g class="legend">`, ...drawn, "</g>"], bottom: y + rowHeight }
 }
 
 const swatchWidth = 20

@@ -74,12 +74,14 @@ export interface ShownVisit {
 /** Returns a function that reads visits of a run. The owner of the run has recorded in the journal which payloads may be shown. */
 export const visitReader = (
   journal: Journal,
-  { workflow }: LoadedRun
+  { version: present, workflow }: LoadedRun
 ): ((visit: Visit) => Effect.Effect<ShownVisit, JournalUnavailable>) => {
   const versions = new Map<number, Fingerprint | undefined>()
   return Effect.fnUntraced(function* ({ at, payload, place, seq, version }) {
-    if (!versions.has(version)) versions.set(version, yield* readFingerprint(journal, workflow, version))
-    const shown = shownOf(payload, versions.get(version)?.places[place])
+    for (const one of [version, present])
+      if (!versions.has(one)) versions.set(one, yield* readFingerprint(journal, workflow, one))
+    const isSecretNow = versions.get(present)?.places[place]?.redacted === true
+    const shown = isSecretNow ? hidden : shownOf(payload, versions.get(version)?.places[place])
     return { seq, at: isoOf(at), version, state: place, payload: shown }
   })
 }

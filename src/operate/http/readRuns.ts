@@ -15,10 +15,17 @@ import type { ListedVisit } from "./HttpData.ts"
 export type Served = AnyDefinition & { readonly graph: Graph }
 
 /** Returns a visit for a list, without its payload if that is long. */
-export const listed = ({ graph }: Served, visit: Visit<AnyDefinition>): ListedVisit<AnyDefinition> =>
-  visit.state === undefined || payloadWriter(graph)(visit.state, visit.payload).length <= longestListed
-    ? visit
+export const listed = ({ graph }: Served, visit: Visit<AnyDefinition>): ListedVisit<AnyDefinition> => {
+  if (payloadText(graph, visit).length <= longestListed) return visit
+  // A missing payload is read as `undefined`, which is `unknown`, too.
+  return visit.state === undefined
+    ? { ...visit, stored: { state: visit.stored.state } as typeof visit.stored }
     : Struct.omit(visit, ["payload"])
+}
+
+/** Returns the payload of a visit as JSON, without its secrets. */
+export const payloadText = (graph: Graph, visit: Visit<AnyDefinition>): string =>
+  visit.state === undefined ? JSON.stringify(visit.stored.payload) : payloadWriter(graph)(visit.state, visit.payload)
 
 /** Reads a run in the form that clients may see. */
 export const getRun = (definition: Served, id: string) =>

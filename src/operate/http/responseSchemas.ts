@@ -1,5 +1,5 @@
 /** Schemas of responses about the runs of a workflow. `types/HttpGroup` and `types/DurableRun` contain their types. */
-import { Function, Schema, SchemaTransformation } from "effect"
+import { Function, Record, Schema, SchemaTransformation } from "effect"
 import { runStatuses } from "../../core/base/status.ts"
 import type { Graph, GraphPlace } from "../../core/graph/Graph.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
@@ -96,7 +96,12 @@ const visits = (graph: Graph, name: string, data: (payload: Schema.Top) => Schem
   const members = graph.places.map(({ name }) =>
     visit({ state: Schema.Literal(name), ...data(shownPayloadOf(graph, name)) })
   )
-  return named(`${graph.name}${name}`, Schema.Union([...members, visit(unread)]))
+  // The history has hidden the secrets of such a payload. Servers of older releases do not send it.
+  const stored = Schema.Struct({
+    state: Schema.String,
+    ...Record.map(data(Schema.Json), () => Schema.optionalKey(Schema.Json))
+  })
+  return named(`${graph.name}${name}`, Schema.Union([...members, visit({ ...unread, stored })]))
 }
 
 /** Schema of an event, with the types before and after encoding. */

@@ -14,6 +14,8 @@ export interface Site {
   readonly workflows: ReadonlyMap<string, Shown>
   /** Whether the page only shows runs, and accepts no forms. */
   readonly isReadOnly: boolean
+  /** Whether a new run can be started from a visit. */
+  readonly canFork: boolean
   /** Token of the browser that has sent the request, if its forms need one. */
   readonly token?: string | undefined
 }

@@ -33,7 +33,7 @@ const longest = 200
 /** Returns a name, or the beginning of a long one. */
 export const short = (name: string): string => (name.length > longest ? `${name.slice(0, longest)}…` : name)
 
-/** Draws a table. Its roles keep it a table for screen readers, even if a narrow screen shows it as a list. */
+/** Draws a table. Its roles keep it a table for screen readers, even if a narrow screen shows it as a list. A single cell fills its row. */
 export const table = (
   kind: string,
   caption: string,
@@ -42,4 +42,4 @@ export const table = (
 ): Html => html`<table class="${kind}" role="table"><caption>${caption}</caption>
 <thead role="rowgroup"><tr role="row">${titles.map((title) => html`<th role="columnheader" scope="col">${title}</th>`)}</tr></thead>
 <tbody role="rowgroup">
-${rows.map((cells) => html`<tr role="row">${cells.map((cell) => html`<td role="cell">${cell}</td>`)}</tr>\n`)}</tbody></table>`
+${rows.map((cells) => html`<tr role="row">${cells.map((cell) => html`<td role="cell"${cells.length === 1 && html` colspan="${titles.length}"`}>${cell}</td>`)}</tr>\n`)}</tbody></table>`

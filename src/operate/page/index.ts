@@ -28,6 +28,8 @@ export interface PageOptions<W extends Drawable> {
   readonly hosts?: ReadonlyArray<string> | undefined
   /** Whether the page only shows runs, and neither has nor accepts forms. Default: `false`. */
   readonly readOnly?: boolean | undefined
+  /** Whether operators can start a new run from a visit. That run does the work again, under new idempotency keys. Default: `true`. */
+  readonly fork?: boolean | undefined
   /**
    * Returns the name of the operator who has sent a request, for the history of the runs. It can read a header that a proxy sets after a
    * login, for example. Default: the `Operator` of `sluice/durable`, which a middleware can provide.
@@ -65,6 +67,7 @@ export interface PageOptions<W extends Drawable> {
  * ```
  */
 export const layer = <W extends Drawable>({
+  fork = true,
   hosts,
   operator,
   path = "/runs",
@@ -72,7 +75,12 @@ export const layer = <W extends Drawable>({
   workflows
 }: PageOptions<W>): Layer.Layer<never, never, HttpRouter.HttpRouter | RunsOf<W>> => {
   const shown = workflows.map(shownOf)
-  const site: Site = { path, isReadOnly, workflows: new Map(shown.map((one) => [one.graph.name, one])) }
+  const site: Site = {
+    path,
+    isReadOnly,
+    canFork: fork && !isReadOnly,
+    workflows: new Map(shown.map((one) => [one.graph.name, one]))
+  }
   return HttpRouter.use((router) =>
     Effect.gen(function* () {
       const context = yield* Effect.context<RunsOf<W>>()

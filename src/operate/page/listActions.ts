@@ -92,7 +92,7 @@ const statusesOf = ({ except, statuses }: Action, chosen: string | null): Readon
   statuses.filter((status) => (chosen ? status === chosen : status !== except))
 
 /** Returns whether a list has a filter. Actions need a filter, so that no form changes all existing runs. */
-const isFiltered = (query: URLSearchParams): boolean =>
+export const isFiltered = (query: URLSearchParams): boolean =>
   ["status", "state", "reason", "search"].some((name) => (query.get(name) ?? "").trim() !== "")
 
 /** Links to the actions for the runs of a list. */

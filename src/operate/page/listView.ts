@@ -1,15 +1,16 @@
 /** List of runs: those that match a filter, the newest first, and the number of runs by status. */
-import { Clock, DateTime, Effect, Option } from "effect"
+import { Clock, DateTime, Effect, Hash, Option } from "effect"
 import { type RunStatus, runStatuses } from "../../core/base/status.ts"
+import { count } from "../../core/base/words.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
-import type { Run } from "../../durable/client/DurableRun.ts"
 import { using } from "../../durable/client/service.ts"
 import * as Durable from "../../durable/index.ts"
-import type { Counts } from "../../durable/journal/Journal.ts"
+import type { Counts, LoadedRun } from "../../durable/journal/Journal.ts"
 import type { Served } from "../http/readRuns.ts"
+import { type Family, familiesOf, firstOrigin, type Listed } from "./families.ts"
 import { filterOf, findRuns, reasonIn, workflowsOf } from "./filter.ts"
-import { type Html, html, table, typed } from "./html.ts"
-import { drawActions } from "./listActions.ts"
+import { type Content, type Html, html, short, table, typed } from "./html.ts"
+import { drawActions, isFiltered } from "./listActions.ts"
 import { countOf, placeOf, statusOf, tagsOf, whyOf } from "./runTexts.ts"
 import { type Asking, addressOf, linkToRun, type Site, type View, versionOf } from "./Site.ts"
 import { ago } from "./times.ts"
@@ -22,16 +23,18 @@ const mostCounted = 10_000
 /** Number of runs of each workflow whose reasons are searched for one page. An open page repeats its search every second. */
 const mostSearched = 1000
 
-/** Run in a list with runs of several workflows. */
-interface Listed {
-  readonly workflow: string
-  readonly run: Run<AnyDefinition>
-}
+/** Number of runs of each workflow that are read for one page if called runs are among them. */
+const mostFolded = 500
+
+/** Number of called runs that are shown under their caller, the newest ones. */
+const mostCallees = 20
 
 /** Runs of one workflow for a page. */
 interface OfWorkflow {
   readonly workflow: string
   readonly listed: ReadonlyArray<Listed>
+  /** Whether there may be older runs than those that fill the page. */
+  readonly isCut: boolean
   /** Id of the run at which a search by reason has stopped before the page was full. */
   readonly searchedTo?: string | undefined
 }
@@ -40,11 +43,12 @@ export const listView = (site: Site, query: URLSearchParams): Asking<View> =>
   Effect.gen(function* () {
     const workflows = workflowsOf(site, query)
     const lists = yield* Effect.forEach(workflows, (workflow) => runsOf(workflow, query))
-    const found = newest(lists.map(({ listed }) => listed))
+    const found = newest(lists)
     const counts = yield* Effect.forEach(workflows, (workflow) => Durable.counts(workflow, { limit: mostCounted }))
     const now = yield* Clock.currentTimeMillis
-    const runs = found.slice(0, pageSize)
-    const hasOlder = found.length > pageSize || lists.some(({ searchedTo }) => searchedTo !== undefined)
+    const { families, taken: runs } = familiesOf(found, pageSize)
+    const hasOlder =
+      found.length > runs.length || lists.some(({ isCut, searchedTo }) => isCut || searchedTo !== undefined)
     const next = hasOlder ? addressOf(site, [], nextPage(query, runs, lists)) : undefined
     const stands = runs.map(({ run }) => [run.id, run.status, run.seq, DateTime.toEpochMillis(run.since)])
     return {
@@ -56,7 +60,7 @@ ${drawCounts(site, query, counts)}
 ${drawSearch(site, query, workflows)}
 ${!site.isReadOnly && (runs.length > 0 || hasOlder) && drawActions(site, query)}
 <section class="card" id="runs" data-live>
-${runs.length === 0 ? nothingFound(site, query, hasOlder) : drawRuns(site, runs, now)}
+${runs.length === 0 ? nothingFound(site, query, hasOlder) : drawRuns(site, families, now)}
 ${next !== undefined && html`<nav class="pager" aria-label="Pages"><a class="button" rel="next" href="${next}">Older</a></nav>`}
 </section>`
       )
@@ -67,28 +71,40 @@ ${next !== undefined && html`<nav class="pager" aria-label="Pages"><a class="but
 const runsOf = (definition: Served, query: URLSearchParams): Asking<OfWorkflow> => {
   const { name: workflow } = definition.graph
   const filter = Option.getOrUndefined(filterOf(definition, query))
-  if (filter === undefined) return Effect.succeed({ workflow, listed: [] })
+  if (filter === undefined) return Effect.succeed({ workflow, listed: [], isCut: false })
   const after = query.get(cursorOf(workflow)) ?? undefined
-  const limit = reasonIn(query) === "" ? pageSize + 1 : mostSearched
+  // A filter shows every run that it finds, because its actions change every one.
+  const folds = !isFiltered(query) && !query.get("workflow")
   return using(definition, (client) =>
     Effect.gen(function* () {
-      const { last, runs } = yield* findRuns(client, { ...filter, after, limit }, query).pipe(
-        // The last run of the previous page may have been deleted in the meantime.
-        Effect.catchTag("RunNotFound", () => findRuns(client, { ...filter, limit }, query))
-      )
-      const views = yield* client.view<AnyDefinition>(runs.slice(0, pageSize + 1))
-      const searchedTo = runs.length > pageSize ? undefined : last
-      return { workflow, listed: views.map((run) => ({ workflow, run })), searchedTo }
+      const find = (limit: number) =>
+        findRuns(client, { ...filter, after, limit }, query).pipe(
+          // The last run of the previous page may have been deleted in the meantime.
+          Effect.catchTag("RunNotFound", () => findRuns(client, { ...filter, limit }, query))
+        )
+      const first = yield* find(reasonIn(query) === "" ? pageSize + 1 : mostSearched)
+      const isFolded = ({ caller }: LoadedRun) => folds && caller !== undefined
+      const needsMore = first.last !== undefined && first.runs.some(isFolded)
+      const { last, runs } = needsMore ? yield* find(mostFolded) : first
+      const kept = needsMore ? runs : runs.slice(0, pageSize + 1)
+      const listed = (yield* client.view<AnyDefinition>(kept)).map((run, index) => ({
+        workflow,
+        run,
+        origin: firstOrigin(kept[index]!),
+        isFolded: isFolded(kept[index]!)
+      }))
+      const isCut = runs.length > pageSize && last !== undefined
+      return { workflow, listed, isCut, searchedTo: isCut || kept.length < runs.length ? undefined : last }
     })
   )
 }
 
-/** Merges several lists, each with its newest run first. Returns the newest runs. */
-const newest = (lists: ReadonlyArray<ReadonlyArray<Listed>>): ReadonlyArray<Listed> => {
-  const rest = lists.map((list) => list.values())
+/** Merges several lists, each with its newest run first. It stops at the end of a list that is cut, whose next run may be the newest. */
+const newest = (lists: ReadonlyArray<OfWorkflow>): ReadonlyArray<Listed> => {
+  const rest = lists.map(({ listed }) => listed.values())
   const heads = rest.map((list) => list.next().value)
   const found: Array<Listed> = []
-  while (found.length <= pageSize) {
+  while (!lists.some(({ isCut }, index) => isCut && heads[index] === undefined)) {
     const times = heads.map((head) =>
       head === undefined ? Number.NEGATIVE_INFINITY : DateTime.toEpochMillis(head.run.startedAt)
     )
@@ -139,14 +155,15 @@ const drawCounts = (site: Site, query: URLSearchParams, counts: ReadonlyArray<Co
 const drawSearch = (site: Site, query: URLSearchParams, workflows: ReadonlyArray<Served>): Html => {
   const status = query.get("status")
   const places = new Set(workflows.flatMap(({ graph }) => graph.places.map(({ name }) => name)))
-  return html`<form class="search" role="search" action="${site.path}">
+  const isUsed = ["search", "reason", "workflow", "state"].some((name) => query.get(name))
+  return html`<details class="filters"${isUsed && html` open`}><summary>Filters</summary><form class="search" role="search" action="${site.path}">
 ${status !== null && html`<input type="hidden" name="status" value="${typed(status)}">`}
 <label><span>Id, or a tag as customer:c-7</span><input type="search" name="search" value="${typed(query.get("search") ?? "")}"></label>
 <label><span>Words of the reason</span><input type="search" name="reason" value="${typed(reasonIn(query))}"></label>
 ${site.workflows.size > 1 && drawChoice("Workflow", "workflow", [...site.workflows.keys()], query)}
 ${drawChoice("State", "state", [...places], query)}
 <button>Find</button>
-</form>`
+</form></details>`
 }
 
 const drawChoice = (label: string, name: string, values: ReadonlyArray<string>, query: URLSearchParams): Html =>
@@ -159,20 +176,58 @@ const nothingFound = (site: Site, query: URLSearchParams, hasOlder: boolean): Ht
     ? html`<p class="empty">There are no runs yet.</p>`
     : html`<p class="empty">${hasOlder ? "No runs match this filter so far: older ones may." : "No runs match this filter."} <a href="${site.path}">Show all</a></p>`
 
-const drawRuns = (site: Site, runs: ReadonlyArray<Listed>, now: number): Html =>
+const drawRuns = (site: Site, families: ReadonlyArray<Family>, now: number): Html =>
   table(
     "runs",
     "Runs, the newest first",
     ["Run", "Workflow", "Status", "Tags", "Started", "Continues"],
-    runs.map(({ run, workflow }) => {
-      const why = whyOf(site.workflows.get(workflow)!, run)
+    families.flatMap(({ callees, head }) => {
+      // A single run needs no fold if its caller is not there.
+      if (head === undefined && callees.length === 1) return [drawRow(site, callees[0]!, now)]
       return [
-        linkToRun(site, workflow, run.id),
-        html`<a class="quiet" href="${addressOf(site, [workflow])}">${workflow}</a>`,
-        html`${statusOf(run.status)} at ${placeOf(run)}${why !== undefined && html` <span class="why" title="${why}">${why}</span>`}`,
-        tagsOf(run),
-        ago(run.startedAt, now),
-        run.wakeAt !== undefined && ago(run.wakeAt, now)
+        ...(head === undefined ? [] : [drawRow(site, head, now)]),
+        ...(callees.length === 0 ? [] : [[drawCallees(site, callees, head !== undefined)]])
       ]
     })
   )
+
+const drawRow = (site: Site, listed: Listed, now: number): ReadonlyArray<Content> => {
+  const { run, workflow } = listed
+  return [
+    linkToRun(site, workflow, run.id),
+    html`<a class="quiet" href="${addressOf(site, [workflow])}">${workflow}</a>`,
+    drawStatus(site, listed),
+    tagsOf(run),
+    ago(run.startedAt, now),
+    run.wakeAt !== undefined && ago(run.wakeAt, now)
+  ]
+}
+
+/** Number of different looks of exits. */
+const exitLooks = 4
+
+/** Draws the status of a run. A definition does not say which exits are good news, so each exit only has a look of its own. */
+const drawStatus = (site: Site, { run, workflow }: Listed): Html => {
+  const shown = site.workflows.get(workflow)!
+  const why = whyOf(shown, run)
+  const name = placeOf(run)
+  const exit = shown.graph.places.filter(({ kind }) => kind === "exit").findIndex((exit) => exit.name === name)
+  const place = exit === -1 ? name : html`<b class="exit-${exit % exitLooks}">${name}</b>`
+  return html`${statusOf(run.status)} at ${place}${why !== undefined && html` <span class="why" title="${why}">${why}</span>`}`
+}
+
+const drawCallees = (site: Site, callees: ReadonlyArray<Listed>, hasCaller: boolean): Html => {
+  const { origin } = callees[0]!
+  const statuses = runStatuses.flatMap((status) => {
+    const { length } = callees.filter(({ run }) => run.status === status)
+    return length === 0 ? [] : html` ${statusOf(status)} ${length}`
+  })
+  const all = addressOf(site, [], new URLSearchParams({ search: `${origin}/` }))
+  return html`<details class="callees${!hasCaller && " alone"}" id="called-${Hash.string(origin)}"><summary>${count(callees.length, "called run")}${!hasCaller && html` of ${short(origin)}`}${statuses}</summary>
+<ul>${callees
+    .slice(0, mostCallees)
+    .map(
+      (one) =>
+        html`<li>${linkToRun(site, one.workflow, one.run.id)} <span class="soft">${one.workflow}</span> <span>${drawStatus(site, one)}</span></li>`
+    )}${callees.length > mostCallees && html`<li><a href="${all}">Show all</a></li>`}</ul></details>`
+}

@@ -6,11 +6,16 @@ import type { RunEvent } from "../../core/types/Event.ts"
 import { describeAction, type OperatorAction } from "../../durable/encoding/actions.ts"
 import * as Diagram from "../../observe/diagram/index.ts"
 import type { DiagramOptions, Drawable } from "../../observe/diagram/options.ts"
-import * as Timeline from "../../observe/timeline/index.ts"
+import { readHistory } from "../../observe/history/readHistory.ts"
+import { makeTimeline } from "../../observe/timeline/makeTimeline.ts"
+import { writeSvg } from "../../observe/timeline/svg.ts"
 import { Html, html } from "./html.ts"
 
 /** Largest width of a diagram, in pixels. A wider one is drawn downwards, so that its texts stay readable. */
 const widest = 900
+
+/** Largest width of a picture that is still readable if it shrinks to a phone, in pixels. A wider one scrolls. */
+const widestSmall = 480
 
 /**
  * Draws a workflow for a wide screen and, if necessary, in another form for a narrow one. Without the package that draws diagrams, it
@@ -34,14 +39,16 @@ export const drawDiagram = (
     )
   )
 
-/** Draws a run over time, with the actions of operators. */
+/** Draws a run over time, with the actions of operators, for a wide screen and for a narrow one. */
 export const drawTimeline = (
   run: ReadonlyArray<RunEvent>,
   actions: ReadonlyArray<OperatorAction>,
   now: number
 ): Html => {
   const marks = actions.map((action) => ({ time: DateTime.toEpochMillis(action.at), label: describeAction(action) }))
-  return inline(Timeline.svg(run, { cutWaits: true, marks, now, id: "time", width: 840 }), "The run over time")
+  const timeline = makeTimeline(readHistory(run, now), true, marks)
+  const draw = (width: number, id: string) => inline(writeSvg(timeline, width, id), "The run over time")
+  return html`<div class="wide">${draw(840, "time")}</div><div class="narrow">${draw(324, "narrow-time")}</div>`
 }
 
 /** Embeds a picture in a page, with its size in pixels, and a name for screen readers. */
@@ -49,7 +56,7 @@ const inline = (svg: string, name: string): Html => {
   const { height, width } = sizeOf(svg)
   const [, drawn] = /<svg[^>]*>(.*)$/s.exec(svg)!
   const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`
-  return html`<svg ${new Html(size)} role="img" aria-label="${name}">${new Html(drawn!)}`
+  return html`<svg ${new Html(size)}${width <= widestSmall && html` class="small"`} role="img" aria-label="${name}">${new Html(drawn!)}`
 }
 
 const sizeOf = (svg: string) => {

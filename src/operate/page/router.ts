@@ -2,9 +2,9 @@
 import { Effect, Option, Result, Schedule, Stream } from "effect"
 import { type HttpServerRequest, HttpServerResponse } from "effect/http"
 import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
-import { payloadWriter } from "../../durable/encoding/redaction.ts"
 import * as Durable from "../../durable/index.ts"
 import { isForged, withinLimit } from "../http/middleware.ts"
+import { payloadText } from "../http/readRuns.ts"
 import { eventStream } from "../http/sseResponse.ts"
 import { hasToken, tokenOf } from "./formToken.ts"
 import { html } from "./html.ts"
@@ -21,7 +21,7 @@ type Runs = ServiceOf<AnyDefinition>
 
 /** Handles a request for the page. If `hosts` is given, the page can be reached only under these hosts. */
 export const answer = (
-  { isReadOnly, path, workflows }: Site,
+  { canFork, isReadOnly, path, workflows }: Site,
   request: HttpServerRequest.HttpServerRequest,
   hosts: ReadonlyArray<string> | undefined
 ): Effect.Effect<Response, never, Runs> => {
@@ -30,7 +30,7 @@ export const answer = (
   // A router removes its prefix from the address of the page, but the links need it.
   const whole = new URL(request.originalUrl, "http://localhost").pathname
   const token = tokenOf(request)
-  const site = { workflows, isReadOnly, path: whole.slice(0, whole.length - pathname.length) + path, token }
+  const site = { workflows, isReadOnly, canFork, path: whole.slice(0, whole.length - pathname.length) + path, token }
   if (hosts !== undefined && !hosts.includes(headers.host ?? "")) {
     const accepted = hosts.join(" and ")
     return refuse(site, 403, `This page accepts requests only for ${accepted}: set the Host header in your proxy`)
@@ -130,10 +130,10 @@ const look = (site: Site, view: Asking<View>, { headers }: HttpServerRequest.Htt
 /** Returns the payload of a visit as JSON, whatever its length. */
 const payloadOf = (workflow: Shown, id: string, seq: number): Asking<Response, Durable.VisitNotFound> =>
   Effect.flatMap(Durable.history(workflow, id, { from: seq, limit: 1 }), ([visit]) =>
-    visit?.state === undefined
+    visit?.seq !== seq
       ? Effect.fail(new Durable.VisitNotFound({ workflow: workflow.graph.name, runId: id, visit: seq }))
       : Effect.succeed(
-          HttpServerResponse.text(payloadWriter(workflow.graph)(visit.state, visit.payload), {
+          HttpServerResponse.text(payloadText(workflow.graph, visit), {
             contentType: "application/json",
             headers: { "cache-control": "no-store", "x-content-type-options": "nosniff" }
           })
@@ -155,6 +155,7 @@ const change = (
     const form = new URLSearchParams(yield* withinLimit(request.text))
     if (isForged(request, []) && !hasToken(site, form)) return yield* refuseForeign(site)
     if (workflow === undefined || id === undefined) return yield* changeList(site, query, form)
+    if (form.get("do") === "fork" && !site.canFork) return yield* refuse(site, 403, "This page does not fork runs")
     const done = yield* act(workflow, id, form)
     if (Result.isSuccess(done) && done.success.reply === undefined) {
       return HttpServerResponse.redirect(addressOf(site, [name, done.success.id]), { status: 303 })

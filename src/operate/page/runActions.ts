@@ -14,7 +14,7 @@ import { type Served, unlessEnded } from "../http/readRuns.ts"
 import { type Content, type Html, html, short, typed } from "./html.ts"
 import { drawFields, type Filled, filledWith, hasFields, presentOf, readPayload } from "./payloadFields.ts"
 import { placeOf, reasonOf } from "./runTexts.ts"
-import type { Asking } from "./Site.ts"
+import type { Asking, Shown } from "./Site.ts"
 
 /** Reason why an action on a run is impossible. */
 type NotDone = Durable.RunNotReady | Durable.VisitNotFound | NotWaiting | RunIdInUse
@@ -38,6 +38,8 @@ export const act = (
       return sendSignal(workflow, id, form)
     case "cancel":
       return done(unlessEnded(workflow, id, Durable.cancel(workflow, id)))
+    case "terminate":
+      return done(unlessEnded(workflow, id, Durable.cancel(workflow, id, { compensate: false })))
     case "retry":
       return form.has("state") ? retryWith(workflow, id, form) : done(Durable.retry(workflow, id))
     case "undo":
@@ -123,7 +125,7 @@ const withPayload = <E>(
 
 /** Forms for the actions that the status of a run allows. `canContinue` is the result of `canContinueHere`. */
 export const drawForms = (
-  workflow: Served,
+  workflow: Shown,
   run: Run<AnyDefinition>,
   toUndo: ReadonlyArray<CompletedStep>,
   canContinue: boolean,
@@ -168,18 +170,27 @@ ${
   canRetry &&
   ask("retry", "Retry", html`<p>The run continues in its present state, or in the first one that was undone.</p>`)
 }
-${
-  !isEnded(status) &&
-  ask(
-    "cancel",
-    "Cancel the run",
-    toUndo.length === 0
-      ? html`<p>The run ends in its present state. It has nothing to undo.</p>`
-      : html`<p>The run ends in its present state, and undoes these steps:</p>${drawSteps(toUndo)}`
-  )
-}
+${!isEnded(status) && drawCancel(workflow, run, toUndo)}
 ${(status === "done" || status === "undone") && html`<p class="soft">None: the run ended at ${placeOf(run)}.</p>`}
 </div>`
+}
+
+const drawCancel = ({ picture }: Shown, run: Run<AnyDefinition>, toUndo: ReadonlyArray<CompletedStep>): Html => {
+  const state = placeOf(run)
+  const policies = picture.graph.places.find(({ name }) => name === state)?.work?.policies ?? []
+  const undoesUnfinished = policies.some((policy) => policy.kind === "compensate" && policy.unfinished === true)
+  return ask(
+    "cancel",
+    "Cancel the run",
+    html`${
+      toUndo.length === 0
+        ? html`<p>The run ends in its present state. It has no completed step to undo.</p>`
+        : html`<p>The run ends in its present state, and undoes these steps:</p>${drawSteps(toUndo)}`
+    }${undoesUnfinished && html`<p>If the work of ${state} has begun, it is undone first.</p>`}
+${run.callee !== undefined && html`<p>The run that it has called is cancelled, too.</p>`}
+<p class="soft">If you end it without undoing, no compensation runs: all that the run has done stays.</p>`,
+    { other: html`<button name="do" value="terminate">End without undoing</button>` }
+  )
 }
 
 /** Draws a form that continues a run with another payload. */
@@ -201,15 +212,21 @@ export const forkForm = (seq: number): Html =>
     "fork",
     "Fork",
     html`<p>A new run starts from visit ${seq}, with the payload and the store of that time. This run does not change.</p>
+<p class="warning"><b>The work from this visit on is done again, under new idempotency keys.</b> Partners take it for new work: a payment that this run has made is made a second time.</p>
 <input type="hidden" name="from" value="${seq}">
 <label for="fork-${seq}-id">Id of the new run <span class="soft">optional</span></label><input id="fork-${seq}-id" name="id" autocomplete="off">`,
-    `fork-${seq}`
+    { id: `fork-${seq}` }
   )
 
-/** Draws a button that asks for confirmation. */
-const ask = (what: string, words: string, explained: Content, id = what): Html =>
+/** Draws a button that asks for confirmation. `other` is a button for another answer. */
+const ask = (
+  what: string,
+  words: string,
+  explained: Content,
+  { id = what, other }: { readonly id?: string; readonly other?: Html } = {}
+): Html =>
   html`<button type="button" popovertarget="${id}">${words}…</button>
 <div popover id="${id}" role="dialog" aria-labelledby="${id}-title"><form method="post"><h2 id="${id}-title">${words}?</h2>
 ${explained}
-<div class="row"><button type="button" popovertarget="${id}" popovertargetaction="hide">Close</button><button class="primary" name="do" value="${what}">${words}</button></div>
+<div class="row"><button type="button" popovertarget="${id}" popovertargetaction="hide">Close</button>${other}<button class="primary" name="do" value="${what}">${words}</button></div>
 </form></div>`

@@ -4,10 +4,12 @@ import { isEnded } from "../../core/base/status.ts"
 import { callerIdsOf } from "../../core/engine/run/idempotencyKeys.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run, Visit } from "../../durable/client/DurableRun.ts"
+import { using } from "../../durable/client/service.ts"
 import { describeAction, type OperatorAction } from "../../durable/encoding/actions.ts"
-import { eventWriter, longestListed, payloadWriter, storeWriter } from "../../durable/encoding/redaction.ts"
+import { eventWriter, longestListed, storeWriter } from "../../durable/encoding/redaction.ts"
 import * as Durable from "../../durable/index.ts"
 import { formatMillis } from "../../observe/history/pictureTexts.ts"
+import { payloadText } from "../http/readRuns.ts"
 import { type Content, type Html, html, short, table } from "./html.ts"
 import type { Filled } from "./payloadFields.ts"
 import { eventsOf, type UndoneStep, undoneSteps } from "./pictureEvents.ts"
@@ -50,7 +52,10 @@ const drawRun = (
   Effect.gen(function* () {
     const { name } = workflow.graph
     const from = Math.max(0, run.seq + 1 - mostVisits)
-    const visits = yield* Durable.history(workflow, run.id, { from })
+    const named = yield* namedVisits(workflow, run.id, from)
+    const visits = named.map(({ now, visit }) =>
+      visit.state === undefined ? { ...visit, stored: { ...visit.stored, state: now } } : visit
+    )
     const toUndo = yield* Durable.toUndo(workflow, run.id)
     const actions = (yield* Durable.actions(workflow, run.id)).slice(-mostActions)
     const undone = undoneSteps(workflow, run, visits, toUndo)
@@ -67,17 +72,42 @@ ${drawForms(workflow, run, toUndo, yield* canContinueHere(workflow, run.id), ref
 }
 <div class="main">
 <section class="card" aria-labelledby="diagram-title"><h2 id="diagram-title">Where it is</h2>
-<div class="picture" id="diagram" data-live tabindex="0" role="region" aria-label="The way of the run">${diagram}</div></section>
+<div class="picture" id="diagram" data-live tabindex="0" role="region" aria-label="The way of the run">${diagram}${drawGone(workflow, named)}</div></section>
 <section class="card" aria-labelledby="time-title"><h2 id="time-title">Over time</h2>
 <div class="picture" id="timeline" data-live tabindex="0" role="region" aria-label="The run in time">${drawTimeline(events, actions, now)}</div></section>
 <section class="card" id="visits" data-live aria-labelledby="visits-title"><h2 id="visits-title">Visits</h2>
 ${from > 0 && html`<p class="soft">The last ${mostVisits} of ${run.seq + 1}.</p>`}
-${drawVisits(site, workflow, run, visits)}</section>
+${drawVisits(site, workflow, run, named)}</section>
 </div>
 <section class="card" id="facts" data-live aria-labelledby="facts-title"><h2 id="facts-title">Facts</h2>
 ${drawFacts(workflow, run, undone, actions, yield* relativesOf(site, run.id), now)}</section>
 </div>`
   })
+
+/** A visit, and the name that its place has in the present version. */
+interface NamedVisit {
+  readonly visit: Visit<AnyDefinition>
+  readonly now: string
+}
+
+const namedVisits = (workflow: Shown, id: string, from: number): Asking<ReadonlyArray<NamedVisit>> =>
+  using(workflow, (client) => {
+    const read = client.views.visits<AnyDefinition>(client.journal)
+    return Effect.flatMap(client.visits(id, from), (visits) =>
+      Effect.forEach(visits, (stored) =>
+        Effect.map(read(stored), (visit) => ({ visit, now: client.migrations.presentName(stored) }))
+      )
+    )
+  })
+
+/** Names the visited places that the diagram does not have. */
+const drawGone = ({ graph }: Shown, visits: ReadonlyArray<NamedVisit>): Html | false => {
+  const gone = new Set(visits.flatMap(({ now }) => (graph.places.some(({ name }) => name === now) ? [] : now)))
+  return (
+    gone.size > 0 &&
+    html`<p class="soft">In another version, the run has also been at ${[...gone].join(", ")}. The diagram may show that under another name, as not visited.</p>`
+  )
+}
 
 /** Draws the status of a run. The reason of a failure is shown beside the actions. */
 const drawStanding = (workflow: Shown, run: Run<AnyDefinition>, now: number): Html => {
@@ -165,25 +195,22 @@ const relativesOf = (site: Site, id: string): Asking<Relatives> =>
   })
 
 /** Draws the visits, the last one first. */
-const drawVisits = (
-  site: Site,
-  workflow: Shown,
-  run: Run<AnyDefinition>,
-  visits: ReadonlyArray<Visit<AnyDefinition>>
-): Html => {
-  const rows = visits.map((visit, index) => {
-    const { at, seq } = visit
-    const end = visits[index + 1]?.at ?? (isEnded(run.status) ? run.since : undefined)
+const drawVisits = (site: Site, workflow: Shown, run: Run<AnyDefinition>, visits: ReadonlyArray<NamedVisit>): Html => {
+  const rows = visits.map(({ now, visit }, index) => {
+    const { at, seq, version } = visit
+    const renamed = now !== placeOf(visit) && `, now ${now}`
+    const other = version !== workflow.graph.version && html` <span class="soft">version ${version}${renamed}</span>`
+    const end = visits[index + 1]?.visit.at ?? (isEnded(run.status) ? run.since : undefined)
     const took = end === undefined ? undefined : DateTime.toEpochMillis(end) - DateTime.toEpochMillis(at)
     return [
       seq,
-      html`<b>${placeOf(visit)}</b>${drawPayload(site, workflow, run, visit)}`,
+      html`<b>${placeOf(visit)}</b>${other}${drawPayload(site, workflow, run, visit)}`,
       took !== undefined && formatMillis(took),
       moment(at),
-      ...(site.isReadOnly ? [] : [forkForm(seq)])
+      ...(site.canFork ? [forkForm(seq)] : [])
     ]
   })
-  const titles = ["Visit", "Place", "Duration", "Started", ...(site.isReadOnly ? [] : ["Fork"])]
+  const titles = ["Visit", "Place", "Duration", "Started", ...(site.canFork ? ["Fork"] : [])]
   return table("visits", "Visits, the last one first", titles, rows.toReversed())
 }
 
@@ -194,8 +221,7 @@ const drawPayload = (
   run: Run<AnyDefinition>,
   visit: Visit<AnyDefinition>
 ): Html | undefined => {
-  if (visit.state === undefined) return html`<p class="soft">of version ${visit.version}: its payload is not shown</p>`
-  const text = payloadWriter(graph)(visit.state, visit.payload)
+  const text = payloadText(graph, visit)
   if (text === "null") return undefined
   const isLong = text.length > longestListed
   const shown = isLong ? `${text.slice(0, longestListed)}…` : JSON.stringify(JSON.parse(text), null, 2)

@@ -13,7 +13,6 @@ export const style = `:root {
   --soft: light-dark(#545d68, #a3adb8);
   --accent: light-dark(#005f99, #6cb8ec);
   --on-accent: light-dark(#ffffff, #06202f);
-  --good: light-dark(#16703f, #5cc48c);
   --bad: light-dark(#b03a00, #ff8f5a);
   --wait: light-dark(#7d6200, #e0b83a);
   --stuck: light-dark(#7b3aa6, #c795ee);
@@ -48,11 +47,15 @@ caption { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-pa
 .status { font-weight: 600; white-space: nowrap; color: var(--soft); }
 .status::before { display: inline-block; width: 1.3em; }
 .running { --is: "\\25CF"; } .waiting { --is: "\\25D1"; } .undoing { --is: "\\21BA"; } .paused { --is: "\\2016"; } .queued { --is: "\\2026"; }
-.blocked { --is: "\\25A0"; } .done { --is: "\\2713"; } .undone { --is: "\\21BA"; } .failed { --is: "\\2715"; } .cancelled { --is: "\\2296"; }
+.blocked { --is: "\\25A0"; } .done { --is: "\\25C9"; } .undone { --is: "\\21BA"; } .failed { --is: "\\2715"; } .cancelled { --is: "\\2296"; }
 .status::before { content: var(--is) / ""; }
-.status.running { color: var(--accent); } .status.waiting { color: var(--wait); } .status.done { color: var(--good); }
+.status.running { color: var(--accent); } .status.waiting { color: var(--wait); } .status.done { color: var(--text); }
 .status.failed { color: var(--bad); } .status.blocked { color: var(--stuck); } .status:is(.undone, .undoing) { color: var(--back); }
 .why { color: var(--soft); }
+.exit-0, .exit-1, .exit-2, .exit-3 { padding: 1px 7px; border: 1px solid; border-radius: 5px; }
+.exit-0 { color: var(--accent); } .exit-1 { color: var(--card); background: var(--soft); border-color: var(--soft); }
+.exit-2 { color: var(--stuck); border-style: dashed; } .exit-3 { color: var(--text); border-style: dotted; }
+.warning { padding: 8px 12px; border-left: 3px solid var(--bad); background: var(--sunk); }
 .tags { display: inline-flex; flex-wrap: wrap; gap: 4px; }
 .tag { padding: 0 6px; border: 1px solid var(--line); border-radius: 5px; background: var(--sunk); font-size: 12px; }
 .tag b { font-weight: 400; color: var(--soft); }
@@ -75,7 +78,7 @@ textarea { display: block; max-height: 320px; resize: vertical; field-sizing: co
 [aria-invalid] { border: 2px solid var(--bad); }
 .wrong { color: var(--bad); }
 [popover] {
-  width: min(440px, calc(100vw - 32px)); padding: 24px; border: 1px solid var(--edge); border-radius: 12px;
+  width: min(480px, calc(100vw - 32px)); padding: 24px; border: 1px solid var(--edge); border-radius: 12px;
   background: var(--card); color: var(--text); text-align: left; white-space: normal;
 }
 [popover]::backdrop { background: rgb(0 0 0 / .45); }
@@ -94,6 +97,13 @@ pre, td .id, .visits summary { font-size: 12.5px; }
 .search label { flex: 0 1 180px; } .search label:first-of-type { flex: 1 1 240px; }
 .search label span { color: var(--soft); font-weight: 400; }
 .search button { margin-bottom: 8px; min-height: 36px; }
+.filters > summary { margin-bottom: 12px; font-weight: 600; }
+@supports selector(::details-content) {
+  @media (min-width: 641px) {
+    .filters > summary { display: none; }
+    .filters::details-content { content-visibility: visible; }
+  }
+}
 nav.row { margin: 4px 0 12px; }
 #runs { padding: 0; }
 table { width: 100%; border-collapse: collapse; }
@@ -103,6 +113,11 @@ td { padding: 7px 12px; border-top: 1px solid var(--line); vertical-align: top; 
 .runs { table-layout: fixed; }
 .runs td { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
 .runs th:nth-child(3) { width: 34%; } .runs th:nth-child(5), .runs th:nth-child(6) { width: 11%; }
+.runs td[colspan] { white-space: normal; }
+.runs tr:has(.callees:not(.alone)), .runs td:has(.callees:not(.alone)) { padding-top: 0; border-top: 0; }
+.callees summary { color: var(--soft); font-size: 13px; } .callees summary .status { margin-left: 8px; }
+.callees ul { margin: 4px 0 0 4px; padding-left: 12px; border-left: 2px solid var(--line); list-style: none; }
+.callees li { display: flex; flex-wrap: wrap; align-items: baseline; gap: 0 12px; padding: 3px 0; }
 .runs .tags { flex-wrap: nowrap; }
 .runs .id { font-weight: 600; color: var(--text); }
 .quiet { color: var(--soft); text-decoration: none; }
@@ -113,13 +128,13 @@ td { padding: 7px 12px; border-top: 1px solid var(--line); vertical-align: top; 
 .columns { display: grid; grid-template: "main next" auto "main facts" 1fr / minmax(0, 1fr) 336px; gap: 16px; align-items: start; margin-top: 16px; }
 .main { grid-area: main; display: grid; grid-template-columns: minmax(0, 1fr); gap: 16px; }
 #next { grid-area: next; } #facts { grid-area: facts; }
-#next details { margin-bottom: 12px; }
+#next details { margin-bottom: 12px; } #next summary { margin-bottom: 6px; }
 dl { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 6px 16px; margin: 0; }
-dt { color: var(--soft); } dd, dd p, td p { margin: 0; }
+dt { color: var(--soft); } dd, dd p, td > p { margin: 0; }
 .visits { table-layout: fixed; } .visits th:first-child { width: 60px; }
 .visits th:nth-child(3) { width: 96px; } .visits th:nth-child(4) { width: 186px; } .visits th:nth-child(5) { width: 92px; }
 .visits summary { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; color: var(--soft); }
-.visits button { padding: 0 8px; }
+.visits td > button { padding: 0 8px; }
 
 /* A workflow */
 main > .card { margin-bottom: 16px; }
@@ -129,7 +144,12 @@ main > .card { margin-bottom: 16px; }
 .picture { overflow-x: auto; }
 .picture svg { display: block; margin: 0 auto; font-family: inherit; }
 .picture .narrow { display: none; }
-#timeline svg { max-width: none; }
+#timeline svg, .picture .small { max-width: 100%; height: auto; }
+#timeline .narrow .notes { fill: var(--soft); font-weight: 400; }
+#timeline { container-type: inline-size; }
+@container (max-width: 680px) {
+  .picture .wide { display: none; } .picture .narrow { display: block; }
+}
 .picture text { fill: var(--text); }
 .graph > polygon { fill: none; }
 .node { --in: var(--sunk); --around: var(--edge); }
@@ -160,11 +180,12 @@ main > .card { margin-bottom: 16px; }
   thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
   table, tbody { display: block; }
   tr { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: 2px 12px; padding: 10px 12px; border-top: 1px solid var(--line); }
+  .runs tr:first-child { border-top: 0; }
   td { padding: 0; border: 0; }
   td:empty, .runs td:nth-child(6) { display: none; }
   .runs td:nth-child(5) { order: -1; grid-area: 1 / 2; }
-  .runs td:nth-child(3) { grid-column: 1 / -1; }
-  .runs td:nth-child(2) { grid-area: 3 / 2; } .runs td:nth-child(4) { grid-area: 3 / 1; }
+  .runs td:nth-child(3) { grid-area: 2 / 1; white-space: normal; } .runs td[colspan] { grid-column: 1 / -1; }
+  .runs td:nth-child(2) { grid-area: 2 / 2; max-width: 32vw; text-align: right; } .runs td:nth-child(4) { grid-area: 3 / 1 / auto / -1; }
   .states td:nth-child(3):not(:empty)::before { content: "p50 "; } .states td:nth-child(4):not(:empty)::before { content: "p95 "; }
   .visits tr { grid-template-columns: 3ch minmax(0, 1fr) auto; padding-inline: 0; }
   .visits td:nth-child(3) { grid-area: 2 / 3; } .visits td:nth-child(4) { grid-area: 2 / 2; } .visits td:nth-child(5) { grid-area: 1 / 3; }

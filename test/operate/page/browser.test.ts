@@ -141,6 +141,28 @@ layer(browsed, { excludeTestServices: true })("people", (it) => {
     })
   )
 
+  it.effect("unfold the filters on a phone, and see the whole timeline", () =>
+    Effect.gen(function* () {
+      const page = yield* openShop()
+      yield* start("phone")
+      yield* Effect.promise(async () => {
+        await page.setViewportSize({ width: 390, height: 800 })
+        await page.goto("/runs")
+        assert.isFalse(await page.getByRole("searchbox", { name: "Id" }).isVisible())
+        await page.getByText("Filters").click()
+        await page.getByRole("searchbox", { name: "Id" }).fill("phone")
+        await press(page, "Find")
+        await page.waitForURL(/search=phone/)
+        await page.getByRole("link", { name: "phone" }).click()
+        await stands(page, "Waiting at Approve")
+        const cutOff = (selector: string) => page.locator(selector).evaluate((box) => box.scrollWidth - box.clientWidth)
+        assert.deepStrictEqual([await cutOff("html"), await cutOff("#timeline")], [0, 0])
+        assert.isTrue(await page.locator("#timeline .narrow").isVisible())
+        assert.deepStrictEqual(await violations(page, "light"), [])
+      })
+    })
+  )
+
   it.effect("see markup in ids and payloads as it is", () =>
     Effect.gen(function* () {
       const page = yield* openShop()

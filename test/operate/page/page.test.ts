@@ -232,7 +232,7 @@ layer(shop({ operator: ({ headers }) => headers["x-user"] }), { excludeTestServi
         [...document.querySelectorAll("#diagram .wide .current text")]
           .map(({ textContent }) => textContent)
           .slice(0, 2),
-        ["Approve", "wait: Approval, Refusal, at most 2d"]
+        ["Approve", "wait: Approval, Refusal, at most 2 d"]
       )
       assert.include(words, "The run ends in its present state, and undoes these steps:Reserve")
       assert.strictEqual((yield* get("/runs/Order/o-1/1")).text, '{"shelf":"lamp"}')
