@@ -1,15 +1,15 @@
 /** A durable run has the metrics of the same run in memory, although it parks. */
 import { expect, it } from "@effect/vitest"
-import { Effect, Layer, Metric, Schedule, Schema } from "effect"
+import { Clock, Effect, Layer, Metric, Schedule, Schema } from "effect"
 import { PrometheusMetrics } from "effect/observability"
 import { TestClock } from "effect/testing"
-import { Workflow } from "sluice"
+import { PollExhausted, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Metrics from "sluice/metrics"
 
 class Job extends Workflow.define("Job")
-  .failure(Schema.String)
+  .failure(Schema.Union([Schema.String, PollExhausted]))
   .signal("Go")
   .state("Begin", Schema.Boolean, ["Work"])
   .state("Work", Schema.Void, ["Finish"])
@@ -25,6 +25,12 @@ const wait = Job.wait("Work", { Go: ({ to }) => to.Finish() })
 
 const works = {
   "a signal": wait,
+  "a poll": Job.poll(
+    "Work",
+    ({ pending, to }) =>
+      Effect.map(Clock.currentTimeMillis, (now) => (now % 300_000 < 100_000 ? pending : to.Finish())),
+    { schedule: everyMinute }
+  ),
   "a deadline": wait.after("2 minutes", ({ to }) => to.Finish()),
   "a retry": failTwice.retry({ schedule: everyMinute }),
   "a retry that hears a time": failTwice.retry({ schedule: everyMinute }).after("90 seconds", ({ stay }) => stay()),
@@ -47,6 +53,7 @@ const inRegistry = Effect.provideServiceEffect(
   Effect.sync((): Metric.MetricRegistry => new Map())
 )
 
+/** Lets time pass in steps. Each measurement takes 300 seconds. */
 const pass = (seconds: number) => Effect.repeat(TestClock.adjust("10 seconds"), { times: seconds / 10 - 1 })
 
 const measure = <E>(layer: Layer.Layer<Job, E>, isDelayed: boolean) =>

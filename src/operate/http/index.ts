@@ -57,7 +57,7 @@ export const group = <
   options: {
     readonly path?: HttpRouter.PathInput | undefined
     readonly name?: Name | undefined
-    readonly endpoints?: Endpoints
+    readonly endpoints?: Endpoints | undefined
     readonly showData?: ShowData | undefined
   } = {}
 ): HttpGroup<D, NoInfer<Name>, NamesIn<Endpoints>, NoInfer<ShowData>> => {
