@@ -19,3 +19,8 @@ export class DurableOrder1 extends Workflow.define("DurableOrder", { version: 1 
 export const undone = {
   DurableOrder1: { Reserve: ["Charge"], Charge: ["Approve"] }
 }
+
+// Format in which each definition was published.
+export const formats = {
+  DurableOrder1: 2
+}

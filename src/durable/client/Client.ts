@@ -51,6 +51,7 @@ import { longestWait, watch } from "../journal/watchRuns.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import { Migrations } from "../versions/Migrations.ts"
 import type { DecodedRun } from "../versions/Reader.ts"
+import { readExit } from "../versions/Reader.ts"
 import { hasFinalSteps } from "../worker/Finality.ts"
 import { heardByWorkers } from "../worker/maintenance/waking.ts"
 import { isCompensationFailed } from "../worker/nextStatus.ts"
@@ -647,10 +648,8 @@ export class Client {
   private exitOf(run: LoadedRun, madeFinal: (() => void) | undefined): Ended {
     const { reason, status, visit } = run
     if (madeFinal !== undefined && (this.isAtFinalExit(run) || hasFinalSteps(run))) madeFinal()
-    const isAtExit = this.graph.places.some(({ kind, name }) => kind === "exit" && name === visit.place)
-    if (isAtExit && (status === "done" || status === "undone")) {
-      return Exit.succeed({ _tag: visit.place, payload: this.codecs.payload(visit.place).decode(visit.payload) })
-    }
+    const exit = status === "done" || status === "undone" ? readExit(this.graph, this.codecs, visit) : undefined
+    if (exit !== undefined) return Exit.succeed(exit)
     return Exit.failCause(reason === undefined ? Cause.interrupt() : this.codecs.cause.decode(reason))
   }
 }

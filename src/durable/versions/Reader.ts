@@ -1,10 +1,10 @@
-/** Check whether a definition can continue a run. A Layer uses it for the runs that it takes, and `checkRuns` before a deploy. */
+/** Check whether a definition can continue a run. A Layer uses it for the runs that it takes, and `Rehearsal` before a deploy. */
 import { Result } from "effect"
 import { errorLine, messageOf } from "../../core/base/errorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Codecs } from "../encoding/codecs.ts"
 import { readCells, type StoreBuffer } from "../encoding/runStore.ts"
-import { firstSignals, type LoadedRun } from "../journal/Journal.ts"
+import { firstSignals, type LoadedRun, type Visit } from "../journal/Journal.ts"
 import { checkValue } from "./completedParts.ts"
 import type { Migrations } from "./Migrations.ts"
 
@@ -48,38 +48,39 @@ export class Reader {
 
   /** Reads a run, or returns the reason why it cannot continue. */
   read(loaded: LoadedRun, given?: DecodedRun): Result.Result<ReadableRun, string> {
-    const { codecs, graph } = this
-    return Result.try({
-      try: () => {
-        const run = this.migrations.run(loaded)
-        const { input, visit } = run
-        if (run.parts.length > 0) {
-          // A branch whose value does not fit would fail the run.
-          const { work } = graph.places.find(({ name }) => name === visit.place) ?? {}
-          for (const part of run.parts) checkValue(part, work)
-        }
-        return {
-          run,
-          isNew: given !== undefined,
-          hasMoreSignals: loaded.inbox.filter(({ kind }) => kind === "signal").length === firstSignals,
-          cells: readCells(graph.cells, run.cells, codecs.cell),
-          payload: given === undefined ? codecs.payload(visit.place).decode(visit.payload) : given.payload,
-          input: given === undefined ? codecs.payload(graph.start).decode(input) : given.input
-        }
-      },
-      catch: describe
-    })
+    return Result.try({ try: () => this.decode(loaded, given), catch: describe })
   }
 
-  /** Returns the reason why a run could not take one of the signals in its inbox; `undefined` if it can read all of them. */
-  problemOfSignals({ inbox }: LoadedRun): string | undefined {
-    try {
-      for (const { kind, name, payload } of inbox) if (kind === "signal") this.codecs.signal(name).decode(payload)
-      return undefined
-    } catch (error) {
-      return describe(error)
+  /** Reads a run. Throws if it cannot continue. */
+  decode(loaded: LoadedRun, given?: DecodedRun): ReadableRun {
+    const { codecs, graph } = this
+    const run = this.migrations.run(loaded)
+    const { input, visit } = run
+    if (run.parts.length > 0) {
+      // A branch whose value does not fit would fail the run.
+      const { work } = graph.places.find(({ name }) => name === visit.place) ?? {}
+      for (const part of run.parts) checkValue(part, work)
+    }
+    return {
+      run,
+      isNew: given !== undefined,
+      hasMoreSignals: loaded.inbox.filter(({ kind }) => kind === "signal").length === firstSignals,
+      cells: readCells(graph.cells, run.cells, codecs.cell),
+      payload: given === undefined ? codecs.payload(visit.place).decode(visit.payload) : given.payload,
+      input: given === undefined ? codecs.payload(graph.start).decode(input) : given.input
     }
   }
 }
 
-const describe = (error: unknown): string => messageOf(error) ?? errorLine(error)
+/** Reads the exit at which a run has ended; `undefined` if the definition has no such exit. No migration converts an ended run. */
+export const readExit = (
+  { places }: Graph,
+  codecs: Codecs,
+  { payload, place }: Visit
+): { readonly _tag: string; readonly payload: unknown } | undefined =>
+  places.some(({ kind, name }) => kind === "exit" && name === place)
+    ? { _tag: place, payload: codecs.payload(place).decode(payload) }
+    : undefined
+
+/** Returns the reason for an error of reading. */
+export const describe = (error: unknown): string => messageOf(error) ?? errorLine(error)

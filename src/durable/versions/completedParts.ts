@@ -15,7 +15,7 @@ import type { AnyFunction } from "../../core/types/Result.ts"
 import { type Codecs, type TextCodec, textCodec, withName } from "../encoding/codecs.ts"
 import { isDone, type KeptItem, readItem, textOf, writeItem } from "../encoding/keptItems.ts"
 import type { Part, PartKey, Step, Visit } from "../journal/Journal.ts"
-import type { Migrations } from "./Migrations.ts"
+import type { MigratedUndo, Migrations } from "./Migrations.ts"
 
 /** Functions that end the runs of a callee for its caller. */
 export type Ending = Pick<Callee, "undo" | "terminate">
@@ -110,25 +110,41 @@ export class Parts {
     }
   }
 
+  /** Throws if a rollback could not call the compensation of a step. It calls no function of a handler. */
+  check(stored: Step, visit: Visit | undefined): void {
+    if (stored.kind === "run") return
+    const part = this.migrated(stored, visit)
+    if ("produced" in part) return
+    if (this.findUndoOf(part) === undefined) throw new NoCompensation(part)
+    this.decode(part, visit)
+  }
+
   /** Reads a step in the present version: its compensation, and what it produced. */
   private readMigrated(stored: Step, visit: Visit | undefined, run: Run): Pick<CompletedStep, "undo" | "produced"> {
     const { kind } = stored
-    const part =
-      visit === undefined
-        ? stored
-        : this.migrations.part(stored, { ...visit, version: versionOf(stored) ?? visit.version })
+    const part = this.migrated(stored, visit)
     if ("produced" in part) {
       const { produced, undo } = part
       const target = kind === "target" ? stored.name : undefined
       return { undo: { kind: kindOf(stored), state: stored.state, target, compensation: plain(undo) }, produced }
     }
     const undo = this.undoOf(part)
-    if (kind === "target") return { undo, produced: this.codecs.payload(part.name).decode(part.value) }
-    const { payload: text, place } = this.migrations.visit(visit!)
-    const payload = this.codecs.payload(place).decode(text)
-    const value = isDone(part) ? this.valueOf(part) : undefined
+    const { payload, value } = this.decode(part, visit)
+    if (kind === "target") return { undo, produced: payload }
     const called = isWhole(part) ? { named: undefined, label: {} } : this.branchOf(part, payload, run)
     return { undo, produced: { payload, value, ...called } satisfies CompletedBranch }
+  }
+
+  private migrated(stored: Step, visit: Visit | undefined): Step | MigratedUndo {
+    if (visit === undefined) return stored
+    return this.migrations.part(stored, { ...visit, version: versionOf(stored) ?? visit.version })
+  }
+
+  /** Decodes the payload of a step's target. For other steps, it decodes the payload of their state, and their value. */
+  private decode(part: Step, visit: Visit | undefined): Pick<CompletedBranch, "payload" | "value"> {
+    const { payload, place } =
+      part.kind === "target" ? { place: part.name, payload: part.value } : this.migrations.visit(visit!)
+    return { payload: this.codecs.payload(place).decode(payload), value: isDone(part) ? this.valueOf(part) : undefined }
   }
 
   /** Functions that end the callee of a step. */
@@ -168,15 +184,24 @@ export class Parts {
   private undoOf(part: Step): Undo {
     const { name, state, value } = part
     const kind = kindOf(part)
-    const spec = this.specs.get(state)
     if (kind === "run") return undoOfRun(state, { name: JSON.parse(value), ...this.endingOfRun(part) })
-    const undo = spec === undefined ? undefined : findUndo(state, spec, kind, isWhole(part) ? undefined : name)
-    if (undo !== undefined) return undo
-    return dying(
-      { kind, state, target: name, compensation: plain(Function.constVoid) },
-      new Error(
-        `The code has no compensation for '${name}' of state '${state}' any more: restore it, or add \`undo\` to the migration`
-      )
+    return (
+      this.findUndoOf(part) ??
+      dying({ kind, state, target: name, compensation: plain(Function.constVoid) }, new NoCompensation(part))
+    )
+  }
+
+  private findUndoOf(part: Step): Undo | undefined {
+    const spec = this.specs.get(part.state)
+    return spec && findUndo(part.state, spec, kindOf(part), isWhole(part) ? undefined : part.name)
+  }
+}
+
+/** Error of a step whose compensation the present code lacks. */
+export class NoCompensation extends Error {
+  constructor({ name, state }: Step) {
+    super(
+      `The code has no compensation for '${name}' of state '${state}' any more: restore it, or add \`undo\` to the migration`
     )
   }
 }

@@ -3,10 +3,13 @@ import { existsSync } from "node:fs"
 import { Console, Effect, Option } from "effect"
 import { openStatuses } from "../../core/base/status.ts"
 import { visible } from "../../core/base/visible.ts"
+import { count } from "../../core/base/words.ts"
+import { calleesOf } from "../../core/engine/compensations.ts"
 import { forEachPage } from "../../durable/journal/forEachPage.ts"
+import { serves, servingOf } from "../../durable/versions/Rehearsal.ts"
 import { compareDecisions } from "../deploy/compareDecisions.ts"
 import { compareWith, type Deployed } from "../deploy/compareDefinition.ts"
-import type { Published } from "../deploy/publishedDefinitions.ts"
+import { classNameOf, identifierOf, type Published } from "../deploy/publishedDefinitions.ts"
 import { hasProblems, type Reported, writeMarkdown, writeReport } from "../deploy/report.ts"
 import type { Place } from "./journal.ts"
 import type { Source } from "./loadModule.ts"
@@ -25,28 +28,41 @@ export interface Against {
   readonly place: Option.Option<Place>
 }
 
-/** Compares the workflows of a module with published definitions, and fails if runs could not continue. */
+/** Compares the workflows of a module with published definitions, and fails if runs could not continue, or if something was not looked at. */
 export const checkAgainst = Effect.fnUntraced(function* (
   source: Source,
   exports: Exports,
   { isMarkdown, place, sources }: Against
 ) {
   const served = yield* servedBy(exports)
-  const reports = yield* Effect.forEach(sources, (from) =>
-    Effect.gen(function* () {
-      const definitions = yield* existsSync(from) ? publishedIn({ ...source, file: from }) : publishedAt(source, from)
-      if (definitions.length === 0) {
-        const problem = `'${visible(from)}' has no published definitions of this module`
-        yield* Console.error(`${problem}, so nothing is compared. \`sluice publish\` writes them`)
+  const reports: Array<Reported> = []
+  const leftOut: Array<string> = []
+  const gone: Array<string> = []
+  const texts: Array<string> = []
+  for (const from of sources) {
+    const definitions = yield* existsSync(from) ? publishedIn({ ...source, file: from }) : publishedAt(source, from)
+    if (definitions === undefined || definitions.length === 0) {
+      const reason = `'${visible(from)}': ${definitions === undefined ? notShown : notPublished}`
+      leftOut.push(reason)
+      texts.push(`Not looked at: ${reason}`)
+    }
+    for (const definition of definitions ?? []) {
+      const { name, version } = definition.graph
+      const report = yield* reportOn(definition, from, served, exports.found, place)
+      const title = `${visible(name)}, version ${version} of ${visible(from)}`
+      if (report === undefined) {
+        gone.push(name)
+        texts.push(`${title}: ${noWorkflow}`)
+        continue
       }
-      return yield* Effect.forEach(definitions, (definition) =>
-        reportOn(definition, from, served, exports.found, place)
-      )
-    })
-  )
-  const all = reports.flat(2)
-  if (all.length > 0) yield* Console.log(all.map(isMarkdown ? writeMarkdown : writeReport).join("\n\n"))
-  const workflows = new Set(all.filter(hasProblems).map(({ before }) => before.name))
+      reports.push(report)
+      texts.push(isMarkdown ? writeMarkdown(report) : writeReport(report))
+      const { length } = report.compared.leftOut
+      if (length > 0) leftOut.push(`${title}: ${count(length, "part")}`)
+    }
+  }
+  yield* Console.log(texts.join("\n\n"))
+  const workflows = new Set([...reports.filter(hasProblems).map(({ before }) => before.name), ...gone])
   if (workflows.size > 0) return yield* refusal.runsWouldStop(exports.file, [...workflows])
   const path = publishedPath(source.file)
   const published = yield* publishedIn({ ...source, file: path })
@@ -55,7 +71,15 @@ export const checkAgainst = Effect.fnUntraced(function* (
     published.length === expected.length &&
     expected.every((definition) => published.some((one) => isSameDefinition(one, definition)))
   if (!isCurrent) return yield* refusal.publishedOutdated(path, exports.file)
+  if (leftOut.length > 0) return yield* refusal.notLookedAt(leftOut)
 })
+
+const notShown = "Git cannot show its published file. Fetch the revision with its files, without a filter"
+
+const notPublished = "it has no published definitions of this module. `sluice publish` writes them"
+
+const noWorkflow =
+  "its runs could not continue: the module exports no workflow of this name. Keep the workflow until its runs have ended"
 
 /** Returns the report on a definition, if the module has a workflow with the same name. */
 const reportOn = Effect.fnUntraced(function* (
@@ -66,23 +90,32 @@ const reportOn = Effect.fnUntraced(function* (
   place: Option.Option<Place>
 ) {
   const { name, version } = published.graph
-  const deployed = served.find(({ graph }) => graph.name === name)
-  if (deployed === undefined) return []
-  const { graph, migrations } = deployed
+  const deployed = servingOf(served, name, version)
+  if (deployed === undefined) return undefined
+  const { graph } = deployed
   const definition = found.find((one) => one.kind === "definition" && one.graph.entries === graph.entries)
   const asked = Option.isNone(place) ? {} : yield* askJournal(place.value, deployed)
-  return [
-    {
-      source,
-      before: published.graph,
-      now: graph,
-      definition: definition?.name ?? name,
-      compared: compareWith(published, deployed),
-      isCovered: version === graph.version || migrations.some(({ from }) => from.version === version),
-      ...asked
-    } satisfies Reported
-  ]
+  const from = published.className ?? classNameOf(published.graph)
+  const isAlone = served.every((one) => one.graph.name === name)
+  const to = definition?.names.find((name) => name !== "default") ?? identifierOf(name)
+  return {
+    source,
+    before: published.graph,
+    now: graph,
+    names: { migration: isAlone ? `fromV${version}` : `from${from}`, from, to },
+    compared: compareWith(
+      published,
+      deployed,
+      served.some((one) => calls(one, name))
+    ),
+    isCovered: serves(deployed, version),
+    isOldFormat: published.format === 1,
+    ...asked
+  } satisfies Reported
 })
+
+const calls = ({ specs }: Deployed, workflow: string): boolean =>
+  [...(specs?.values() ?? [])].some(({ work }) => calleesOf(work).some(({ name }) => name === workflow))
 
 /** Returns the number of runs in progress by state, and the past decisions that the present code would take differently. */
 const askJournal = (place: Place, { specs, ...deployed }: Deployed) =>

@@ -1,5 +1,5 @@
 /** `sluice publish`: writes the definitions of a module's workflows to a file beside it. A later change can be checked against this file. */
-import { Console, Effect, FileSystem, Option, Schema } from "effect"
+import { Array, Console, Effect, FileSystem, Option, Schema } from "effect"
 import { Command, Flag } from "effect/cli"
 import { visible } from "../../core/base/visible.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
@@ -7,7 +7,7 @@ import type { Deployed } from "../deploy/compareDefinition.ts"
 import { type Published, publishedOf, writeDefinitions } from "../deploy/publishedDefinitions.ts"
 import { source } from "./loadModule.ts"
 import { findIn } from "./moduleExports.ts"
-import { publishedIn, publishedPath } from "./publishedFile.ts"
+import { definitionsOf, publishedIn, publishedPath } from "./publishedFile.ts"
 import { servedBy } from "./servedWorkflows.ts"
 import { refusal, userErrors } from "./userErrors.ts"
 
@@ -32,10 +32,10 @@ export const publish = Command.make(
       if (before !== undefined && !isSameDefinition(before, definition))
         yield* Console.error(warnOf(definition.graph, file))
     }
+    const text = writeDefinitions(definitions, isTypeScript(file))
+    yield* Effect.mapError(definitionsOf(text, { ...source, file }), (error) => refusal.notPublishable(file, error))
     const fs = yield* FileSystem.FileSystem
-    yield* Effect.mapError(fs.writeFileString(file, writeDefinitions(definitions, isTypeScript(file))), (cause) =>
-      refusal.writeFailed(file, cause)
-    )
+    yield* Effect.mapError(fs.writeFileString(file, text), (cause) => refusal.writeFailed(file, cause))
   }, userErrors)
 ).pipe(
   Command.withDescription("Writes the definitions of a module to a file beside it, for `sluice check --against`"),
@@ -49,22 +49,42 @@ export const publish = Command.make(
 export const definitionsToPublish = (
   served: ReadonlyArray<Deployed>,
   earlier: ReadonlyArray<Published>
-): ReadonlyArray<Published> =>
-  served
-    .filter(({ graph }) => graph.places.every(({ payload }) => Schema.isSchema(payload)))
-    .flatMap(({ graph, migrations }) => [
-      ...migrations
-        .toSorted((one, other) => one.from.version - other.from.version)
-        .map(({ from }) => ({ undone: {}, kept: {}, ...sameVersion(earlier, from), graph: from })),
-      publishedOf(graph)
-    ])
+): ReadonlyArray<Published> => {
+  const stored = served.filter(({ graph }) => graph.places.every(({ payload }) => Schema.isSchema(payload)))
+  const present = stored.map(({ graph, specs }) => publishedOf(graph, specs))
+  const all = stored.flatMap(({ graph, migrations }) => [
+    ...migrations.map(({ from }) => from).toSorted((one, other) => one.version - other.version),
+    graph
+  ])
+  return Array.dedupeWith(all, (one, other) => one.name === other.name && one.version === other.version).map(
+    (graph) => {
+      const before = sameVersion(earlier, graph)
+      const older: Published = { undone: {}, kept: {}, compensated: {}, format: 1, ...before, graph }
+      return { ...older, ...sameVersion(present, graph) }
+    }
+  )
+}
 
 const sameVersion = (definitions: ReadonlyArray<Published>, { name, version }: Graph): Published | undefined =>
   definitions.find(({ graph }) => graph.name === name && graph.version === version)
 
-/** Returns whether two published definitions have the same content, regardless of the format of their files. */
-export const isSameDefinition = (one: Published, other: Published): boolean =>
-  writeDefinitions([one], true) === writeDefinitions([other], true)
+/** Returns whether a definition has the content of a published one, as far as the format of that one shows it. */
+export const isSameDefinition = (published: Published, other: Published): boolean => {
+  const { format } = published
+  const write = (one: Published) =>
+    writeDefinitions(
+      [
+        {
+          ...one,
+          format,
+          className: "",
+          ...(format === 1 && { compensated: {}, graph: { ...one.graph, entries: [one.graph.start] } })
+        }
+      ],
+      true
+    )
+  return write(published) === write(other)
+}
 
 const isTypeScript = (file: string): boolean => /\.[cm]?ts$/.test(file)
 

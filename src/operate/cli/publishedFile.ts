@@ -1,9 +1,9 @@
 /** File beside a module that contains its published definitions, in its present form or as it was at a Git revision. */
 import { execFile } from "node:child_process"
-import { existsSync, rmSync, writeFileSync } from "node:fs"
+import { existsSync, rmSync } from "node:fs"
 import { basename, dirname, extname, join } from "node:path"
 import { promisify } from "node:util"
-import { Effect, Option, Predicate } from "effect"
+import { Effect, FileSystem, Option, Predicate } from "effect"
 import type { Published } from "../deploy/publishedDefinitions.ts"
 import { load, type Source } from "./loadModule.ts"
 import { graphOf } from "./moduleExports.ts"
@@ -20,24 +20,33 @@ export const publishedIn = Effect.fnUntraced(function* (source: Source) {
   return existsSync(source.file) ? definitionsIn(yield* load(source)) : []
 })
 
-/** Returns the published definitions of a module at a revision; none if the file did not exist then. */
+/**
+ * Returns the published definitions of a module at a revision; none if the file did not exist then. If Git cannot read the file, as in a
+ * partial clone, the result is `undefined`.
+ */
 export const publishedAt = Effect.fnUntraced(function* ({ file, timeout }: Source, revision: string) {
   const path = publishedPath(file)
   const [directory, name] = [dirname(path), basename(path)]
   const git = (...args: ReadonlyArray<string>) => Effect.promise(() => run(directory, args))
-  if (Option.isNone(yield* git("rev-parse", "--verify", "--quiet", "--end-of-options", `${revision}^{commit}`))) {
-    return yield* refusal.revisionNotFound(revision)
-  }
-  const text = yield* git("show", `${revision}:./${name}`)
-  if (Option.isNone(text)) return []
-  // The imports of the file can be resolved only from its own folder.
-  const copy = join(directory, `.${process.pid}.${name}`)
-  return yield* Effect.acquireUseRelease(
-    Effect.sync(() => writeFileSync(copy, text.value)),
+  const commit = yield* git("rev-parse", "--verify", "--quiet", "--end-of-options", `${revision}^{commit}`)
+  if (Option.isNone(commit)) return yield* refusal.revisionNotFound(revision)
+  if (Option.contains(yield* git("ls-tree", commit.value.trim(), "--", name), "")) return []
+  const text = yield* git("show", `${commit.value.trim()}:./${name}`)
+  return Option.isNone(text) ? undefined : yield* definitionsOf(text.value, { file: path, timeout })
+})
+
+/** Returns the definitions that a file would have with a text. */
+export const definitionsOf = (text: string, { file, timeout }: Source) => {
+  // The imports of the file can be resolved only from its own folder. Node loads a name only once.
+  const copy = join(dirname(file), `.${crypto.randomUUID()}.${basename(file)}`)
+  return Effect.acquireUseRelease(
+    FileSystem.FileSystem.use((fs) =>
+      Effect.mapError(fs.writeFileString(copy, text), (cause) => refusal.writeFailed(file, cause))
+    ),
     () => Effect.map(load({ file: copy, timeout }), definitionsIn),
     () => Effect.sync(() => rmSync(copy))
   )
-})
+}
 
 /** Returns the output of a Git command; none if it fails. */
 const run = async (cwd: string, args: ReadonlyArray<string>): Promise<Option.Option<string>> => {
@@ -56,7 +65,10 @@ const definitionsIn = (module: Readonly<Record<string, unknown>>): ReadonlyArray
     Option.toArray(graphOf(value)).map((graph) => ({
       graph,
       undone: known("undone", name),
-      kept: known("kept", name)
+      kept: known("kept", name),
+      compensated: known("compensated", name),
+      format: Predicate.hasProperty(module.formats, name) ? 2 : 1,
+      className: name
     }))
   )
 }

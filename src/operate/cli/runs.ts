@@ -18,7 +18,7 @@ import { actionsOf, Operator } from "../../durable/encoding/actions.ts"
 import { type Codecs, codecsOf, textCodec } from "../../durable/encoding/codecs.ts"
 import { hidden } from "../../durable/encoding/redaction.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
-import { checkRuns, type Stranded } from "../../durable/versions/checkRuns.ts"
+import { type Checked, checkRuns, type Stranded } from "../../durable/versions/checkRuns.ts"
 import { heardByWorkers } from "../../durable/worker/maintenance/waking.ts"
 import { actionLine, asideLines, dataLines, readData, runJson, runLine, visitLine, visitReader } from "./describeRun.ts"
 import { type Located, locate, place, readUrl, workflow } from "./journal.ts"
@@ -266,30 +266,46 @@ const check = Command.make(
     const exports = yield* findIn(source)
     const served = yield* servedBy(exports)
     const journal = yield* place.open
-    const { inFlight, stranded } = yield* refusing(checkRuns(journal, served, Option.getOrUndefined(workflow)))
-    yield* Console.log(json ? JSON.stringify({ inFlight, stranded }, null, 2) : report(inFlight, stranded))
-    if (stranded.length > 0) return yield* refusal.runsStranded(exports.file, stranded.length)
+    const checked = yield* refusing(checkRuns(journal, served, Option.getOrUndefined(workflow)))
+    const { notLookedAt, stranded } = checked
+    yield* Console.log(json ? JSON.stringify(checked, null, 2) : report(checked))
+    const stopping = stranded.filter(({ only }) => only === undefined)
+    if (stopping.length > 0) return yield* refusal.runsStranded(exports.file, stopping.length)
+    if (stranded.length > 0) return yield* refusal.runsHindered(exports.file, stranded.length)
+    if (notLookedAt.length > 0) return yield* refusal.notLookedAt([`${count(notLookedAt.length, "run")} in progress`])
   }, userErrors)
 ).pipe(
   Command.withDescription("Lists the runs in progress that would stop if you deployed a module, and why"),
   Command.withExamples([{ command: "sluice runs check src/orders.ts --db orders.db" }])
 )
 
-/** Describes runs in progress that would stop. Runs with the same version, state and problem are listed together. */
-const report = (inFlight: number, stranded: ReadonlyArray<Stranded>): string => {
-  const alike = Array.groupBy(stranded, ({ problem, state, version, workflow }) =>
+/** Describes the runs in progress that have problems, and those that were not checked in full. */
+const report = ({ inFlight, notLookedAt, stranded }: Checked): string => {
+  const having = (only: Stranded["only"]) => stranded.filter((run) => run.only === only)
+  const others = [
+    ["could not be undone", having("rollback")],
+    ["would continue without a signal", having("signal")],
+    ["not looked at", notLookedAt]
+  ] as const
+  return [
+    `${count(inFlight, "run")} in progress, ${having(undefined).length} would stop`,
+    ...listAlike(having(undefined)),
+    ...others.flatMap(([what, runs]) => (runs.length === 0 ? [] : [`${runs.length} ${what}`, ...listAlike(runs)]))
+  ].join("\n")
+}
+
+/** Lists runs with the same version, state and problem together. */
+const listAlike = (all: ReadonlyArray<Stranded>): ReadonlyArray<string> => {
+  const alike = Array.groupBy(all, ({ problem, state, version, workflow }) =>
     JSON.stringify([workflow, version, state, problem])
   )
-  return [
-    `${count(inFlight, "run")} in progress, ${stranded.length} would stop`,
-    ...Object.values(alike).flatMap((runs) => {
-      const [{ problem, state, version, workflow }] = runs
-      return [
-        `${visible(workflow)}, version ${version}, at ${visible(state)}: ${visible(problem)}`,
-        `  ${firstOf(runs, ({ id }) => visible(id)).join(", ")}`
-      ]
-    })
-  ].join("\n")
+  return Object.values(alike).flatMap((runs) => {
+    const [{ problem, state, version, workflow }] = runs
+    return [
+      `${visible(workflow)}, version ${version}, at ${visible(state)}: ${visible(problem)}`,
+      `  ${firstOf(runs, ({ id }) => visible(id)).join(", ")}`
+    ]
+  })
 }
 
 const upgrade = Command.make(

@@ -1,5 +1,5 @@
 /** Errors of the command, with messages for its user. */
-import { Duration, Effect, type PlatformError, type Scope } from "effect"
+import { Duration, Effect, type PlatformError, Runtime, type Scope } from "effect"
 import { CliError } from "effect/cli"
 import { messageOf, withReasons } from "../../core/base/errorLine.ts"
 import { visible, visibleLines } from "../../core/base/visible.ts"
@@ -99,6 +99,17 @@ export const refusal = {
     refuse(visibleLines(withReasons(`The migrations of '${workflow}' have these problems`, problems))),
   runsStranded: (file: string, runs: number): UserError =>
     refuse(`${count(runs, "run")} in progress would stop if you deployed '${visible(file)}'`),
+  runsHindered: (file: string, runs: number): UserError =>
+    refuse(
+      `${count(runs, "run")} in progress could not be undone, or would not take a signal, if you deployed '${visible(file)}'`
+    ),
+  /** The texts of `leftOut` are already escaped. */
+  notLookedAt: (leftOut: ReadonlyArray<string>): UserError =>
+    Object.assign(refuse(withReasons("No problem was found, but this was not looked at", leftOut)), {
+      [Runtime.errorExitCode]: incomplete
+    }),
+  notPublishable: (file: string, { message }: UserError): UserError =>
+    refuse(`'${visible(file)}' was not written, because \`sluice check\` could not load it. ${message}`),
   revisionNotFound: (revision: string): UserError =>
     refuse(`'${visible(revision)}' is neither a file nor a Git revision: fetch it first, or check its name`),
   nothingToPublish: (file: string): UserError =>
@@ -124,6 +135,9 @@ export const refusal = {
   runsWouldStop: (file: string, workflows: ReadonlyArray<string>): UserError =>
     refuse(`'${visible(file)}' could not continue runs of ${listOf(workflows)}`)
 }
+
+/** Exit code of a check that has left something out. */
+const incomplete = 3
 
 const otherSchema = "choose another schema with `?schema=NAME` at the end of the URL"
 

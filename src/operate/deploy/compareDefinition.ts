@@ -1,214 +1,182 @@
 /**
- * Checks a workflow against a published definition. It finds the runs of that definition that the present code could not continue. It
- * generates the parts of such runs from the published schemas, and reads them as a Layer reads stored ones.
+ * Checks a workflow against a published definition. It hands made-up runs of that definition to the code that continues and undoes stored
+ * runs. Each part of a run holds, breaks, or is not looked at.
  */
-import { Arbitrary, Effect, Option, Result, Schema, type SchemaAST } from "effect"
+import { Result, Schema, SchemaAST } from "effect"
 import { errorLine, isError, messageOf } from "../../core/base/errorLine.ts"
-import { findUndo } from "../../core/engine/compensations.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Policy, Spec } from "../../core/graph/Spec.ts"
-import { schemaOf } from "../../core/graph/Store.ts"
-import type { PayloadSchema } from "../../core/types/Place.ts"
-import { type Codecs, codecsOf, type TextCodec, textCodec } from "../../durable/encoding/codecs.ts"
-import type { Step, Visit } from "../../durable/journal/Journal.ts"
-import { checkValue } from "../../durable/versions/completedParts.ts"
-import type { AnyMigration } from "../../durable/versions/Migration.ts"
-import { Migrations } from "../../durable/versions/Migrations.ts"
+import { textCodec } from "../../durable/encoding/codecs.ts"
+import { NoCompensation } from "../../durable/versions/completedParts.ts"
+import type { Served } from "../../durable/versions/Rehearsal.ts"
 import { doubtsOf } from "./compareSchemas.ts"
+import { droppedFields } from "./droppedFields.ts"
+import { examplesOf } from "./examples.ts"
+import { MadeUpRuns, type PartName, type StoredPiece } from "./madeUpRuns.ts"
 import type { Published } from "./publishedDefinitions.ts"
+import { astOf, describeSchema } from "./schemaCode.ts"
+import { storedForm } from "./storedForm.ts"
 
 /** Workflow in the form that its Layer uses. */
-export interface Deployed {
-  readonly graph: Graph
-  readonly migrations: ReadonlyArray<AnyMigration>
+export interface Deployed extends Served {
   /** Handlers as data, by state; `undefined` for a definition alone. */
   readonly specs: ReadonlyMap<string, Spec> | undefined
   /** Policies that all handlers share. */
   readonly shared?: ReadonlyArray<Policy> | undefined
 }
 
-/** Part of a run that the present code cannot read. */
-export interface Problem {
-  readonly kind: "input" | "state" | "signal" | "cell" | "step" | "branch"
-  /** Name of the state, the signal or the store key. */
-  readonly name: string
-  /** Target of a step, or name of a branch. */
-  readonly part?: string
+/** Statement about a part of a run. */
+export interface Remark extends PartName {
   readonly problem: string
+}
+
+/** Part of a run that the present code cannot read. */
+export interface Problem extends Remark {
   /** Stored value that shows the problem, as JSON. */
   readonly example: string
+  readonly lacksCompensation: boolean
 }
 
 /** Result of a comparison. */
 export interface Compared {
   readonly problems: ReadonlyArray<Problem>
+  /** Parts about which the comparison can say nothing, with the reasons. */
+  readonly leftOut: ReadonlyArray<Remark>
+  /** Losses of data, and assumptions. The runs can continue. */
+  readonly warnings: ReadonlyArray<Remark>
   /** Number of parts that fit, by the structure of their schemas. */
   readonly known: number
   /** Number of parts that were tested with generated values. */
   readonly tried: number
-  /** Number of parts for which no value can be generated. */
-  readonly unknown: number
 }
 
-/** Compares a published definition with the code that will continue its runs. */
-export const compareWith = (published: Published, deployed: Deployed): Compared => {
-  const verdicts = partsOf(published, deployed).map(judge)
-  const number = (verdict: string) => verdicts.filter((one) => one === verdict).length
-  const problems = verdicts.filter((verdict) => typeof verdict !== "string")
-  return { problems, known: number("known"), tried: number("tried") + problems.length, unknown: number("unknown") }
-}
+type Verdict =
+  | { readonly _tag: "Known" | "Tried" }
+  | { readonly _tag: "Breaks"; readonly found: Problem }
+  | { readonly _tag: "LeftOut" | "Warning"; readonly found: Remark }
 
-/** Part of a run, and the function with which the present code reads it. */
-interface StoredPiece extends Omit<Problem, "problem" | "example"> {
-  readonly before: PayloadSchema
-  /** Schema that reads the part; absent if a conversion may come first. */
-  readonly now?: PayloadSchema | undefined
-  /** Reads a stored text. Throws if the text does not fit. */
-  readonly read: (text: string) => void
-}
-
-const judge = ({ before, now, read, ...part }: StoredPiece): Problem | "known" | "tried" | "unknown" => {
-  const doubts = now === undefined ? undefined : doubtsOf(astOf(before), astOf(now))
-  if (doubts?.length === 0) return "known"
-  const texts = [...(doubts ?? []).map(({ narrowed }) => narrowed), astOf(before)].flatMap(textsOf(textCodec(before)))
-  if (texts.length === 0) return "unknown"
-  const failures = texts.flatMap((example) => {
-    const failure = Result.getFailure(Result.try(() => read(example)))
-    return Option.isSome(failure) ? [{ example, problem: lineOf(failure.value) }] : []
+/** Compares a published definition with the code that will continue its runs. `isCalled` says whether other workflows await its exits. */
+export const compareWith = (published: Published, deployed: Deployed, isCalled = false): Compared => {
+  const verdicts = new MadeUpRuns(published, deployed).pieces.flatMap((piece) => {
+    const verdict = judge(piece, published, deployed)
+    if (piece.at.kind === "exit" && !isCalled) return ofUnawaited(piece, verdict)
+    return verdict._tag === "Breaks" ? [verdict] : [verdict, ...warningsOf(piece)]
   })
-  const [shortest] = failures.toSorted((one, other) => one.example.length - other.example.length)
-  return shortest === undefined ? "tried" : { ...part, ...shortest }
+  const remarks = (tag: "LeftOut" | "Warning") => verdicts.flatMap((one) => (one._tag === tag ? one.found : []))
+  const number = (tag: Verdict["_tag"]) => verdicts.filter(({ _tag }) => _tag === tag).length
+  return {
+    problems: verdicts.flatMap((verdict) => (verdict._tag === "Breaks" ? verdict.found : [])),
+    leftOut: [...remarks("LeftOut"), ...(published.format === 1 ? unrecordedWork(deployed.graph) : [])],
+    warnings: remarks("Warning"),
+    known: number("Known"),
+    tried: number("Tried") + number("Breaks")
+  }
 }
 
-/** Options that generate the same values each time. */
-const sample = { count: 60, seed: 1 }
-
-/** Returns the stored texts for generated values of a schema; none if no value can be generated. */
-const textsOf =
-  (codec: TextCodec) =>
-  (ast: SchemaAST.AST): ReadonlyArray<string> => {
-    const schema = Schema.make<Schema.Schema<unknown>>(ast)
-    const values = Result.try(() => Effect.runSync(Arbitrary.sampleEffect(Arbitrary.schema(schema), sample)))
-    return Result.getOrElse(values, () => []).flatMap((value) =>
-      // Not every value of a narrower schema is valid for the whole schema.
-      Option.toArray(Result.getSuccess(Result.try(() => codec.encode(value))))
-    )
+const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deployed): Verdict => {
+  const { at, before, isConverted, isUndone, now } = piece
+  const leftOut = (problem: string): Verdict => ({ _tag: "LeftOut", found: { ...at, problem } })
+  if (isUndone && deployed.specs === undefined) return leftOut("its compensation: export the result of `implement`")
+  const { hasOwn, text } = describeSchema(before, format)
+  const isSame = now !== undefined && describeSchema(now, format).text === text
+  const doubts = isSame || now === undefined ? [] : doubtsOf(storedForm(astOf(before)), storedForm(astOf(now)))
+  const fits = now !== undefined && doubts.length === 0
+  const isUnrecorded = format === 1 && now !== undefined && describeSchema(now, 1).text !== describeSchema(now, 2).text
+  const isDirect = graph.version === deployed.graph.version && !isUndone
+  if (fits && isDirect && !isUnrecorded) return { _tag: "Known" }
+  const examples = examplesOf(
+    before,
+    doubts.map(({ narrowed }) => narrowed)
+  )
+  // A missing compensation is found before its value is read, so any text shows it.
+  const failures = (examples.length === 0 ? ["null"] : examples).flatMap((example) => {
+    const obstacle = piece.rehearse(example)
+    return obstacle === undefined ? [] : [{ example, error: obstacle.error }]
+  })
+  // A made-up value may be one that the old code would have rejected, too: the file does not have its functions.
+  const certain = failures.filter(
+    ({ error, example }) =>
+      error instanceof NoCompensation ||
+      (examples.length > 0 && !(isUnrecorded ? fitsEncoded(piece, example) : hasOwn && fits))
+  )
+  const [shortest] = certain.toSorted((one, other) => one.example.length - other.example.length)
+  if (shortest !== undefined) {
+    const { error, example } = shortest
+    const lacksCompensation = error instanceof NoCompensation
+    return { _tag: "Breaks", found: { ...at, example, lacksCompensation, problem: problemOf(piece, error) } }
   }
+  if (isUnrecorded) return leftOut("an earlier release has published the file, so it does not show codecs and `oneOf`")
+  if (examples.length === 0 || failures.length === examples.length) {
+    const migrations = deployed.migrations.filter(({ from }) => from.version >= graph.version)
+    // A migration reads the value of a step before its compensation is looked for. A version in between may have another schema.
+    const isDecided = fits && !isConverted && migrations.length <= (isUndone ? 0 : 1)
+    return isDecided ? { _tag: "Known" } : leftOut("no valid value of its schema can be made up")
+  }
+  if (isConverted && failures.length > 0)
+    return leftOut("its migration fails for values that a function of the old code may have rejected")
+  if (!isConverted && doubts.length > 0)
+    return leftOut("its schema may reject more than before, but no example shows that")
+  return { _tag: "Tried" }
+}
 
-/** Returns an error as one line, without the name of the unreadable part. The report already contains this name. */
-const lineOf = (error: unknown): string => {
+/** Whether a text fits the present schema without its codecs. */
+const fitsEncoded = ({ now }: StoredPiece, text: string): boolean =>
+  now !== undefined &&
+  Result.isSuccess(Result.try(() => textCodec(Schema.make<Schema.Top>(SchemaAST.toEncoded(astOf(now)))).decode(text)))
+
+const problemOf = ({ at: { kind }, isConverted, now }: StoredPiece, error: unknown): string => {
+  if (error instanceof NoCompensation) {
+    const section = kind === "step" ? "undo" : "undoBranches"
+    const other = kind === "unfinished" ? "" : `, or add \`${section}\` to the migration`
+    return `the code has no compensation for it any more: restore it${other}`
+  }
+  const isGone = now === undefined && !isConverted && (kind === "state" || kind === "exit" || kind === "signal")
+  if (isGone) return `the ${kind} no longer exists`
+  // The report already contains the name of the unreadable part.
   const reason = isError(error) && error.cause !== undefined ? error.cause : error
   return (messageOf(reason) ?? errorLine(reason)).replace(/\s*\n\s*/g, " ")
 }
 
-// Definitions with payloads that have no schema are not published.
-const astOf = (payload: PayloadSchema): SchemaAST.AST => (payload as Schema.Top).ast
+/** No run in progress of this module reads an exit that none of its workflows awaits. Other programs may. */
+const ofUnawaited = ({ at, now }: StoredPiece, verdict: Verdict): ReadonlyArray<Verdict> => {
+  if (verdict._tag !== "Breaks") return []
+  return now === undefined
+    ? [{ _tag: "LeftOut", found: { ...at, problem: "it no longer exists, and code outside this module may await it" } }]
+    : [
+        {
+          _tag: "Warning",
+          found: { ...at, problem: `runs that have ended there cannot be read: ${verdict.found.problem}` }
+        }
+      ]
+}
 
-const partsOf = ({ graph, kept, undone }: Published, deployed: Deployed): ReadonlyArray<StoredPiece> => {
-  const now = deployed.graph
-  const { version } = graph
-  const codecs = codecsOf(now)
-  const migrations = migrationsFrom(graph, deployed, codecs)
-  const payloadOf = ({ places }: Graph, name: string) => places.find((place) => place.name === name)?.payload
-  /** Returns a schema for a comparison by structure, if both versions are equal. Otherwise a migration may read values that do not fit. */
-  const direct = (schema: PayloadSchema | undefined) => (version === now.version ? schema : undefined)
-  const visitOf = (place: string, payload: string): Visit => ({ seq: 0, place, payload, at: 0, version })
-  const partOf = (part: Omit<Step, "seq" | "n" | "undo">): Step => ({ seq: 0, n: 0, undo: true, ...part })
-  const inputSchema = payloadOf(graph, graph.start)!
-  const readInput = (input: string) =>
-    codecs.payload(now.start).decode(migrations.rest({ version, cells: {}, input }).input)
-  const input = textsOf(textCodec(inputSchema))(astOf(inputSchema)).find((text) =>
-    Result.isSuccess(Result.try(() => readInput(text)))
-  )
+const warningsOf = ({ at, before, isConverted, now }: StoredPiece): ReadonlyArray<Verdict> => {
+  const warning = (problem: string): Verdict => ({ _tag: "Warning", found: { ...at, problem } })
+  if (isConverted || at.kind === "step") return []
+  if (now === undefined)
+    return [
+      warning(
+        at.kind === "branch"
+          ? "its value is no longer kept, so it is executed again"
+          : "it no longer exists, so its stored data is dropped"
+      )
+    ]
   return [
-    {
-      kind: "input",
-      name: graph.start,
-      before: inputSchema,
-      now: direct(payloadOf(now, now.start)),
-      read: readInput
-    },
-    ...graph.places
-      .filter(({ kind }) => kind === "state")
-      .map(
-        ({ name, payload: before }): StoredPiece => ({
-          kind: "state",
-          name,
-          before,
-          now: direct(payloadOf(now, name)),
-          read: (text) => {
-            const { payload, place } = migrations.visit(visitOf(name, text))
-            if (payloadOf(now, place) === undefined) throw new Error("the state no longer exists")
-            codecs.payload(place).decode(payload)
-          }
-        })
-      ),
-    // Runs do not use signals and store keys that the present code has removed.
-    ...graph.signals.flatMap(({ name, payload: before }): ReadonlyArray<StoredPiece> => {
-      const signal = now.signals.find((signal) => signal.name === name)
-      const read = (payload: string) => {
-        const message = migrations.message({ n: 0, run: 0, kind: "signal", name, payload, at: 0 })
-        codecs.signal(name).decode(message!.payload)
-      }
-      return signal === undefined ? [] : [{ kind: "signal", name, before, now: direct(signal.payload), read }]
-    }),
-    ...Object.entries(graph.cells).flatMap(([name, cell]): ReadonlyArray<StoredPiece> => {
-      // Without a readable input, a run cannot continue, so its store does not matter.
-      if (now.cells[name] === undefined || input === undefined) return []
-      const read = (text: string) =>
-        codecs.cell(name).decode(migrations.rest({ version, cells: { [name]: text }, input }).cells[name]!)
-      return [{ kind: "cell", name, before: schemaOf(cell), now: direct(schemaOf(now.cells[name])), read }]
-    }),
-    ...Object.entries(undone).flatMap(([state, targets]) =>
-      targets.map(
-        (target): StoredPiece => ({
-          kind: "step",
-          name: state,
-          part: target,
-          before: payloadOf(graph, target)!,
-          read: (value) => {
-            const step = migrations.part(partOf({ state, kind: "target", name: target, value }), visitOf(state, "null"))
-            if ("produced" in step) return
-            const spec = deployed.specs?.get(step.state)
-            const hasUndo = spec !== undefined && findUndo(step.state, spec, "target", step.name) !== undefined
-            if (deployed.specs !== undefined && !hasUndo)
-              throw new Error(
-                "the code has no compensation for it any more: restore it, or add `undo` to the migration"
-              )
-            codecs.payload(step.name).decode(step.value)
-          }
-        })
-      )
+    ...droppedFields(storedForm(astOf(before)), storedForm(astOf(now))).map((path) =>
+      warning(`the field '${path}' no longer exists, so its stored data is dropped`)
     ),
-    ...Object.entries(kept).flatMap(([state, branches]) =>
-      Object.entries(branches).map(
-        ([name, before]): StoredPiece => ({
-          kind: "branch",
-          name: state,
-          ...(name === "" ? {} : { part: name }),
-          before,
-          read: (text) => {
-            // The journal stores the value of an item together with its index.
-            const part =
-              name === ""
-                ? partOf({ state, kind: "item", name, value: JSON.stringify({ index: 0, value: text }) })
-                : partOf({ state, kind: "branch", name, value: text })
-            checkValue(part, now.places.find((place) => place.name === state)?.work)
-          }
-        })
-      )
-    )
+    ...(describeSchema(now, 2).hasOwn
+      ? [warning("a function of the program reads it, and is assumed to be unchanged")]
+      : [])
   ]
 }
 
-/**
- * Returns the migrations of a workflow. If none leads from the published definition, an empty one is added. It fails at the parts that the
- * missing migration must convert.
- */
-const migrationsFrom = (from: Graph, { graph, migrations }: Deployed, codecs: Codecs): Migrations => {
-  const leads =
-    from.version === graph.version || migrations.some((migration) => migration.from.version === from.version)
-  // Only authors of migrations need their types, so the cast is safe.
-  const empty = { from, to: graph, cases: {} } as AnyMigration
-  return new Migrations(graph, leads ? migrations : [...migrations, empty], codecs)
-}
+/** Returns the states with branches. A file of format 1 does not show which of them had compensations. */
+const unrecordedWork = ({ places }: Graph): ReadonlyArray<Remark> =>
+  places
+    .filter(({ work }) => work?.kind === "split" || work?.kind === "forEach")
+    .map(({ name }) => ({
+      kind: "state",
+      name,
+      problem: "an earlier release has published the file, so it does not show the compensations of branches"
+    }))

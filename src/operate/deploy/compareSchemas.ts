@@ -15,17 +15,36 @@ export interface Doubt {
 export const doubtsOf = (before: AST, now: AST): ReadonlyArray<Doubt> => new Comparison().compare(before, now, 0)
 
 class Comparison {
-  /** Pairs of schemas that were already compared. They end the recursion, because a schema may contain itself. */
-  private readonly seen = new Map<AST, Set<AST>>()
+  /** Pairs of schemas that are being compared. They end the recursion, because a schema may contain itself. */
+  private readonly open = new Map<AST, Set<AST>>()
 
   /** Compares two schemas. `isChecked` says whether the checks of the later schema were already compared. */
   compare(before: AST, now: AST, depth: number, isChecked = false): ReadonlyArray<Doubt> {
-    if (before === now || this.isSeen(before, now)) return []
+    const open = this.open.get(before) ?? new Set()
+    if (before === now || open.has(now)) return []
+    this.open.set(before, open.add(now))
+    const doubts = this.differing(before, now, depth, isChecked)
+    open.delete(now)
+    return doubts
+  }
+
+  private differing(before: AST, now: AST, depth: number, isChecked: boolean): ReadonlyArray<Doubt> {
     if (SchemaAST.isSuspend(before)) return this.compare(before.thunk(), now, depth)
     if (SchemaAST.isSuspend(now)) return this.compare(before, now.thunk(), depth)
-    // Functions of the program convert these values, so the schemas can be compared only by their descriptions.
-    if (now.encoding !== undefined || before.encoding !== undefined) {
-      return isDescribedAlike(before, now) ? [] : this.encodings(before, now, depth)
+    // A value that fits a second member is rejected.
+    if (SchemaAST.isUnion(now) && now.options?.mode === "oneOf") {
+      const members = SchemaAST.isUnion(before) && before.options?.mode === "oneOf" ? before.types : []
+      const isSame =
+        members.length === now.types.length &&
+        members.every(
+          (had, n) =>
+            [...this.compare(had, now.types[n]!, depth), ...this.compare(now.types[n]!, had, depth)].length === 0
+        )
+      return isSame ? this.checks(before, now, depth) : [{ depth, narrowed: before }]
+    }
+    const isChoice = [before, now].some((ast) => SchemaAST.isUnion(ast) && ast.encoding === undefined)
+    if (!isChoice && (now.encoding !== undefined || before.encoding !== undefined)) {
+      return this.encodings(before, now, depth)
     }
     if (SchemaAST.isUnion(before) && before.checks === undefined) {
       return before.types.flatMap((type) => this.compare(type, now, depth, isChecked))
@@ -37,15 +56,9 @@ class Comparison {
     if (SchemaAST.isUnknown(now) || SchemaAST.isAny(now)) return refused
     if (SchemaAST.isUnion(now)) return [...refused, ...this.members(before, now.types, depth)]
     if (SchemaAST.isLiteral(before)) return literalFits(before, now) ? [] : [{ depth, narrowed: before }]
+    if (SchemaAST.isTemplateLiteral(before) && SchemaAST.isString(now)) return refused
     if (before._tag !== now._tag) return [{ depth, narrowed: before }]
     return [...refused, ...this.parts(before, now, depth)]
-  }
-
-  private isSeen(before: AST, now: AST): boolean {
-    const compared = this.seen.get(before) ?? new Set()
-    const isSeen = compared.has(now)
-    this.seen.set(before, compared.add(now))
-    return isSeen
   }
 
   private checks(before: AST, now: AST, depth: number): ReadonlyArray<Doubt> {
@@ -56,7 +69,10 @@ class Comparison {
   private encodings(before: AST, now: AST, depth: number): ReadonlyArray<Doubt> {
     const [had = [], has = []] = [before.encoding, now.encoding]
     const isSame = had.length === has.length && has.every((link, n) => link.transformation === had[n]!.transformation)
-    if (!isSame) return [{ depth, narrowed: before }]
+    const last = had.at(-1)
+    // The later schema reads the encoded values as they are.
+    if (last !== undefined && has.length === 0) return this.whole(before, this.compare(last.to, now, depth))
+    if (!isSame || before._tag !== now._tag) return [{ depth, narrowed: before }]
     return [...this.checks(before, now, depth), ...has.flatMap((link, n) => this.compare(had[n]!.to, link.to, depth))]
   }
 
@@ -114,7 +130,8 @@ class Comparison {
         // A record may contain a property of any name.
         return indexSignatures.flatMap((index) => this.whole(before, this.compare(index.type, type, depth)))
       }),
-      ...now.indexSignatures.flatMap(({ type }) => [
+      ...now.indexSignatures.flatMap(({ parameter, type }) => [
+        ...indexSignatures.flatMap((index) => this.whole(before, this.compare(index.parameter, parameter, depth))),
         ...indexSignatures.flatMap((index) => this.whole(before, this.compare(index.type, type, depth))),
         ...propertySignatures
           .filter(({ name }) => !now.propertySignatures.some((property) => property.name === name))
@@ -126,12 +143,21 @@ class Comparison {
   private arrays(before: SchemaAST.Arrays, now: SchemaAST.Arrays, depth: number): ReadonlyArray<Doubt> {
     const hadMore = before.rest.length > 0 || before.elements.length > now.elements.length
     if (now.rest.length === 0 && hadMore) return [{ depth, narrowed: before }]
+    if (now.rest.length > 1) {
+      const [had, has] = [
+        [...before.elements, ...before.rest],
+        [...now.elements, ...now.rest]
+      ]
+      if (before.rest.length !== now.rest.length || had.length !== has.length) return [{ depth, narrowed: before }]
+      return has.flatMap((type, n) => this.whole(before, this.compare(had[n]!, type, depth)))
+    }
     const [rest] = now.rest
     return [
       ...now.elements.flatMap((type, n) => {
         const had = before.elements[n]
-        if (had !== undefined) return this.whole(before, this.compare(had, type, depth))
-        return mayBeMissing(type) ? [] : [{ depth, narrowed: before }]
+        if ((had === undefined || mayBeMissing(had)) && !mayBeMissing(type)) return [{ depth, narrowed: before }]
+        const there = had === undefined ? before.rest : [had]
+        return there.flatMap((had) => this.whole(before, this.compare(had, type, depth)))
       }),
       ...(rest === undefined
         ? []

@@ -1,41 +1,47 @@
 /** Code for a missing migration, with a function for each part of a run that the present version cannot read. */
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Problem } from "./compareDefinition.ts"
-import { classNameOf } from "./publishedDefinitions.ts"
+import { writeKey } from "./schemaCode.ts"
 
-/** Writes a migration for some problems. `definition` is the exported name of the present definition. */
+/** Names in the code of a migration: its own, and those of the two definitions. */
+export interface MigrationNames {
+  readonly migration: string
+  readonly from: string
+  readonly to: string
+}
+
+/** Writes a migration for some problems. It compiles, and each of its functions throws until it is written. */
 export const writeMigration = (
   before: Graph,
   now: Graph,
-  definition: string,
+  names: MigrationNames,
   problems: ReadonlyArray<Problem>
 ): string => {
-  const isThere = (name: string) => now.places.some((place) => place.name === name)
-  const state = ({ name }: Problem): string =>
-    isThere(name)
-      ? `${name}: ({ payload, to }) => to.${name}({ ...payload /* and what is new */ })`
-      : `${name}: ({ payload, to }) => to./* the state where its runs continue */(payload)`
-  const value = (key: string) => (): string => `({ ${key} }) => ({ ...${key} /* and what is new */ })`
-  const named = (key: string) => (problem: Problem) => `${problem.name}: ${value(key)()}`
-  const sections = [
-    ["input", "input", value("input")],
-    ["state", "states", state],
-    ["signal", "signals", named("payload")],
-    ["cell", "cells", named("value")],
-    ["step", "undo", ({ name }: Problem) => `${name}: ({ payload, target }) => /* the effect that undoes the step */`]
-  ] as const
+  const statesOf = ({ places }: Graph) => places.filter(({ kind }) => kind === "state").map(({ name }) => name)
+  const named = (kind: Problem["kind"]) => problems.filter((problem) => problem.kind === kind).map(({ name }) => name)
+  const states = [...named("state"), ...statesOf(before).filter((name) => !statesOf(now).includes(name))]
   // The function for a state also converts the payloads of the steps that led to this state.
-  const unsolved = problems.filter(
-    ({ kind, part }) => kind !== "step" || !problems.some((other) => other.kind === "state" && other.name === part)
+  const steps = problems.filter(
+    ({ kind, lacksCompensation, part = "" }) => kind === "step" && (lacksCompensation || !states.includes(part))
   )
-  const cases = sections.flatMap(([kind, section, write]) => {
-    const lines = [...new Set(unsolved.filter((problem) => problem.kind === kind).map(write))]
-    if (lines.length === 0) return []
-    return [section === "input" ? `  input: ${lines[0]}` : `  ${section}: {\n    ${lines.join(",\n    ")}\n  }`]
-  })
-  return [
-    `export const fromV${before.version} = Durable.migrate(${classNameOf(before)}, ${definition}, {`,
-    cases.join(",\n"),
-    "})"
-  ].join("\n")
+  const branches = problems.filter(({ kind, lacksCompensation }) => kind === "branch" && lacksCompensation)
+  const signals = named("signal").filter((name) => now.signals.some((signal) => signal.name === name))
+  const sections = [
+    ["states", states, "({ payload, to }) => to.State(newPayload)"],
+    ["signals", signals, "({ payload }) => newPayload"],
+    ["cells", named("cell"), "({ value }) => newValue"],
+    ["undo", steps.map(({ name }) => name), "({ payload, target }) => effect"],
+    ["undoBranches", branches.map(({ name }) => name), "({ branch, value }) => effect"]
+  ] as const
+  const cases = [
+    ...named("input").map(() => `  input: ${unwritten("({ input }) => newInput")}`),
+    ...sections.flatMap(([section, keys, form]) => {
+      const lines = [...new Set(keys)].map((key) => `    ${writeKey(key)}: ${unwritten(form)}`)
+      return lines.length === 0 ? [] : [`  ${section}: {\n${lines.join(",\n")}\n  }`]
+    })
+  ]
+  const given = cases.length === 0 ? "" : `, {\n${cases.join(",\n")}\n}`
+  return `export const ${names.migration} = Durable.migrate(${names.from}, ${names.to}${given})`
 }
+
+const unwritten = (form: string): string => `() => { throw new Error("Write ${form}") }`

@@ -3,10 +3,12 @@
  * that a later change of the code changes no published definition.
  */
 import { Record } from "effect"
+import { findUndo } from "../../core/engine/compensations.ts"
 import type { Graph, GraphWork } from "../../core/graph/Graph.ts"
+import type { Spec } from "../../core/graph/Spec.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
-import { type SchemaCode, writeObject, writeSchemas } from "./schemaCode.ts"
+import { type Format, writeObject, writeSchemas } from "./schemaCode.ts"
 
 /** Definition whose runs may be in progress, with the steps and branches that they may have completed. */
 export interface Published {
@@ -15,20 +17,43 @@ export interface Published {
   readonly undone: Undone
   /** Schemas of the branches that a journal stores, by state and branch. The schema of all items has an empty name. */
   readonly kept: Kept
+  /** Other work of each state that has a compensation. */
+  readonly compensated: Readonly<Record<string, ReadonlyArray<CompensatedWork>>>
+  readonly format: Format
+  /** Name of its class, if it was read from a file. */
+  readonly className?: string
 }
+
+/** A completed or an unfinished branch. The items of a state have an empty name, and its whole work has none. */
+export type CompensatedWork = readonly [kind: "branch" | "unfinished", name?: string]
 
 export type Undone = Readonly<Record<string, ReadonlyArray<string>>>
 
 export type Kept = Readonly<Record<string, Readonly<Record<string, PayloadSchema>>>>
 
 /** Returns the definition of a workflow for publication. */
-export const publishedOf = (graph: Graph): Published => ({
+export const publishedOf = (graph: Graph, specs: ReadonlyMap<string, Spec> = new Map()): Published => ({
   graph,
+  format: 2,
+  compensated: Record.filter(
+    Object.fromEntries([...specs].map(([state, spec]) => [state, compensatedIn(state, spec)])),
+    ({ length }) => length > 0
+  ),
   undone: byState(graph, ({ policies }) =>
     policies.flatMap((policy) => (policy.kind === "compensate" ? policy.targets : [])).toSorted()
   ),
   kept: byState(graph, ({ kept = {} }) => kept)
 })
+
+const compensatedIn = (state: string, spec: Spec): ReadonlyArray<CompensatedWork> => {
+  const { work } = spec
+  const names = work._tag === "split" ? Object.keys(work.branches).toSorted() : work._tag === "forEach" ? [""] : []
+  const all: ReadonlyArray<CompensatedWork> = [
+    ...names.flatMap((name) => [["branch", name] as const, ["unfinished", name] as const]),
+    ["unfinished"]
+  ]
+  return all.filter(([kind, name]) => findUndo(state, spec, kind, name) !== undefined)
+}
 
 /** Reads data from the work of each state. States without such data are left out. */
 const byState = <A extends object>({ places }: Graph, read: (work: GraphWork) => A): Readonly<Record<string, A>> =>
@@ -41,20 +66,46 @@ const byState = <A extends object>({ places }: Graph, read: (work: GraphWork) =>
 
 /** Returns the name of the class for a published definition. */
 export const classNameOf = ({ name, version }: Pick<Graph, "name" | "version">): string =>
-  `${name.replace(/^(?=\d)|[^\p{L}\p{N}_$]/gu, "_")}${version}`
+  `${identifierOf(name)}${version}`
+
+/** Returns the name of a workflow as an identifier. */
+export const identifierOf = (name: string): string => name.replace(/^(?=\d)|^$|[^\p{ID_Continue}$]/gu, "_")
+
+/** Gives each definition a class name of its own. Definitions keep the names that they have, because migrations import them. */
+const withClassNames = (definitions: ReadonlyArray<Published>): ReadonlyArray<Required<Published>> => {
+  const taken = new Set(definitions.map(({ className }) => className))
+  return definitions.map((definition) => {
+    let className = definition.className ?? classNameOf(definition.graph)
+    while (definition.className === undefined && taken.has(className)) className += "_"
+    taken.add(className)
+    return { ...definition, className }
+  })
+}
 
 /** Writes a module with definitions. In JavaScript, it has no types. */
-export const writeDefinitions = (definitions: ReadonlyArray<Published>, isTyped: boolean): string => {
-  const { constants, write } = writeSchemas(definitions.flatMap(schemasIn), isTyped)
-  const undone = writeRecord(definitions, ({ undone }) => Record.map(undone, writeList))
-  const kept = writeRecord(definitions, ({ kept }) =>
-    Record.map(kept, (branches) => writeObject(Record.map(branches, write)))
+export const writeDefinitions = (given: ReadonlyArray<Published>, isTyped: boolean): string => {
+  const definitions = withClassNames(given)
+  const { constants, write } = writeSchemas(
+    definitions.flatMap((one) => schemasIn(one).map((schema) => ({ schema, format: one.format }))),
+    isTyped
   )
+  const record = (name: string, comment: string, read: (definition: Published) => string | undefined) => {
+    const lines = definitions.flatMap((one) => (read(one) === undefined ? [] : [`  ${one.className}: ${read(one)}`]))
+    return lines.length === 0 ? [] : [`// ${comment}\nexport const ${name} = {\n${lines.join(",\n")}\n}`]
+  }
   const code = [
     ...constants,
-    ...definitions.map(({ graph }) => writeClass(graph, write)),
-    ...(undone === undefined ? [] : [`// Transitions that have a compensation.\nexport const undone = ${undone}`]),
-    ...(kept === undefined ? [] : [`// Branches that the journal keeps.\nexport const kept = ${kept}`])
+    ...definitions.map(({ className, format, graph }) => writeClass(className, graph, (one) => write(one, format))),
+    ...record("undone", "Transitions that have a compensation.", ({ undone }) => writeStates(undone, writeList)),
+    ...record("kept", "Branches that the journal keeps.", ({ format, kept }) =>
+      writeStates(kept, (branches) => writeObject(Record.map(branches, (schema) => write(schema, format))))
+    ),
+    ...record("compensated", "Branches and unfinished work that have a compensation.", ({ compensated }) =>
+      writeStates(compensated, (all) => `[${all.map(writeList).join(", ")}]`)
+    ),
+    ...record("formats", "Format in which each definition was published.", ({ format }) =>
+      format === 1 ? undefined : String(format)
+    )
   ].join("\n\n")
   return `${introduction}\n\nimport { Schema } from "effect"\nimport { Workflow } from "sluice"\n\n${code}\n`
 }
@@ -70,11 +121,12 @@ const schemasIn = ({ graph: { cells, places, signals }, kept }: Published): Read
 ]
 
 const writeClass = (
-  { cells, fallback, name, places, signals, start, version }: Graph,
-  write: SchemaCode["write"]
+  className: string,
+  { cells, entries, fallback, name, places, signals, version }: Graph,
+  write: (schema: PayloadSchema) => string
 ): string =>
   [
-    `export class ${classNameOf({ name, version })} extends Workflow.define(${JSON.stringify(name)}, { version: ${version} })`,
+    `export class ${className} extends Workflow.define(${JSON.stringify(name)}, { version: ${version} })`,
     ...signals.map(({ name, payload }) => `  .signal(${JSON.stringify(name)}, ${write(payload)})`),
     ...(fallback.length === 0 ? [] : [`  .fallback(${writeList(fallback)})`]),
     ...(Record.isEmptyRecord(cells)
@@ -84,19 +136,12 @@ const writeClass = (
       const options = kind === "state" ? `, ${writeList(targets)}` : rollback ? ", { rollback: true }" : ""
       return `  .${kind}(${JSON.stringify(name)}, ${write(payload)}${options})`
     }),
-    `  .start(${JSON.stringify(start)}) {}`
+    `  .start(${writeList(entries).slice(1, -1)}) {}`
   ].join("\n")
 
-/** Writes one kind of data of all definitions, by their classes; `undefined` if no definition has such data. */
-const writeRecord = (
-  definitions: ReadonlyArray<Published>,
-  read: (definition: Published) => Readonly<Record<string, string>>
-): string | undefined => {
-  const lines = definitions.flatMap((definition) => {
-    const known = read(definition)
-    return Record.isEmptyRecord(known) ? [] : [`  ${classNameOf(definition.graph)}: ${writeObject(known)}`]
-  })
-  return lines.length === 0 ? undefined : `{\n${lines.join(",\n")}\n}`
-}
+/** Writes data by state; `undefined` if no state has any. */
+const writeStates = <A>(states: Readonly<Record<string, A>>, write: (data: A) => string): string | undefined =>
+  Record.isEmptyRecord(states) ? undefined : writeObject(Record.map(states, write))
 
-const writeList = (names: ReadonlyArray<string>): string => `[${names.map((name) => JSON.stringify(name)).join(", ")}]`
+const writeList = (names: ReadonlyArray<string | undefined>): string =>
+  `[${names.map((name) => JSON.stringify(name)).join(", ")}]`

@@ -5,8 +5,8 @@ import { count } from "../../core/base/words.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { drawChange } from "../../observe/diagram/changeDiagram.ts"
 import { type Decisions, type Difference, waysOf } from "./compareDecisions.ts"
-import type { Compared, Problem } from "./compareDefinition.ts"
-import { writeMigration } from "./missingMigration.ts"
+import type { Compared, Problem, Remark } from "./compareDefinition.ts"
+import { type MigrationNames, writeMigration } from "./missingMigration.ts"
 
 /** Published definition, and the result of its comparison with the present code. */
 export interface Reported {
@@ -14,11 +14,13 @@ export interface Reported {
   readonly source: string
   readonly before: Graph
   readonly now: Graph
-  /** Exported name of the present definition. */
-  readonly definition: string
+  /** Names for the code of a missing migration. */
+  readonly names: MigrationNames
   readonly compared: Compared
   /** Whether a migration leads from the version of the definition, or none is needed. */
   readonly isCovered: boolean
+  /** Whether the definition was published in format 1. */
+  readonly isOldFormat: boolean
   /** Number of runs in progress by state, if a journal was read. */
   readonly runs?: ReadonlyMap<string, number>
   /** Past decisions that the present code would take differently, if a journal was read. */
@@ -35,8 +37,9 @@ export const writeReport = (reported: Reported): string => {
     `${visible(before.name)}, version ${before.version} of ${visible(source)}: ${verdict(reported)}`,
     ...compared.problems.flatMap((problem) => [
       `  ${visible(partOf(problem)).padEnd(width)}  ${visible(problem.problem)}`,
-      `  ${"".padEnd(width)}  example: ${visible(problem.example)}`
+      `  ${"".padEnd(width)}  example: ${visible(shortened(problem.example))}`
     ]),
+    ...remarksOn(reported).map((line) => `  ${line}`),
     `  ${basis(compared)}`,
     ...adviceOn(reported).flatMap((paragraph) => ["", paragraph])
   ].join("\n")
@@ -65,12 +68,13 @@ export const writeMarkdown = (reported: Reported): string => {
               row([
                 code(partOf(problem)),
                 visible(problem.problem).replaceAll("|", "\\|"),
-                code(problem.example),
+                code(shortened(problem.example)),
                 ...(runs === undefined ? [] : [numberOf(problem)])
               ])
             )
           ].join("\n")
         ]),
+    ...remarksOn(reported).map((line) => `- ${line}`),
     ...waysOf(reported.decisions?.differences ?? []).map(
       (alike) =>
         `**${alike.length} of the last ${count(reported.decisions!.runs, "run")}** would now take a different transition: ${wayOf(alike[0])}.`
@@ -83,10 +87,24 @@ export const writeMarkdown = (reported: Reported): string => {
 const verdict = ({ before, compared, isCovered, now }: Reported): string => {
   const { length } = compared.problems
   if (length > 0) return `its runs could not continue, for ${count(length, "reason")}`
-  return isCovered
+  if (!isCovered)
+    return `its runs could not continue: there is no migration from version ${before.version} to ${now.version}`
+  return compared.leftOut.length === 0
     ? "all its runs can continue"
-    : `its runs could not continue: there is no migration from version ${before.version} to ${now.version}`
+    : `no problem found, but ${count(compared.leftOut.length, "part")} not looked at`
 }
+
+/** Describes what was not looked at, and the warnings. */
+const remarksOn = ({ compared: { leftOut, warnings }, isOldFormat }: Reported): ReadonlyArray<string> => {
+  const line = (label: string) => (remark: Remark) => visible(`${label}: ${partOf(remark)}: ${remark.problem}`)
+  return [...leftOut.map(line("not looked at")), ...warnings.map(line("warning")), ...(isOldFormat ? [oldFormat] : [])]
+}
+
+const oldFormat =
+  "warning: this definition was published without its codecs, and without the compensations of branches and of unfinished work. `sluice publish` adds them for the present version"
+
+const shortened = (example: string): string =>
+  example.length <= 300 ? example : `${example.slice(0, 300)}... (${example.length} characters)`
 
 /** Describes a decision that would be different. */
 export const wayOf = ({ is, state, was }: Difference): string =>
@@ -95,12 +113,16 @@ export const wayOf = ({ is, state, was }: Difference): string =>
     : `${visible(state)} to ${visible(is)}, not to ${visible(was)}`
 
 /** Describes the part of a run that has a problem. */
-const partOf = ({ kind, name, part }: Problem): string => {
+const partOf = ({ kind, name, part }: Remark): string => {
   switch (kind) {
     case "input":
       return "the input"
     case "state":
       return `at ${name}`
+    case "exit":
+      return `exit ${name}`
+    case "unfinished":
+      return `unfinished ${part === undefined ? "work" : `branch ${part}`} of ${name}`
     case "signal":
       return `signal ${name}`
     case "cell":
@@ -112,20 +134,20 @@ const partOf = ({ kind, name, part }: Problem): string => {
   }
 }
 
-const basis = ({ known, tried, unknown }: Compared): string =>
+const basis = ({ known, leftOut, tried }: Compared): string =>
   [
-    `${known} of ${count(known + tried + unknown, "part")} match by their schemas`,
+    `${known} of ${count(known + tried + leftOut.length, "part")} match by their schemas`,
     `${tried} ${tried === 1 ? "was" : "were"} tested with example values`,
-    ...(unknown === 0 ? [] : [`${unknown} could not be tested: run \`sluice runs check\``])
+    ...(leftOut.length === 0 ? [] : [`${leftOut.length} not looked at: \`sluice runs check\` reads the real runs`])
   ].join(", ")
 
 /** Returns advice on the change, with code. */
-const adviceOn = ({ before, compared, definition, isCovered, now }: Reported): ReadonlyArray<string> => {
+const adviceOn = ({ before, compared, isCovered, names, now }: Reported): ReadonlyArray<string> => {
   const isSame = before.version === now.version
   if (isCovered && !(isSame && compared.problems.length > 0)) return []
   const version = isSame ? `Give '${visible(now.name)}' \`{ version: ${now.version + 1} }\`, and add` : "Add"
   return [
     `${version} this migration to the option \`migrations\` of \`Durable.layer\`:`,
-    writeMigration(before, now, definition, compared.problems)
+    writeMigration(before, now, names, compared.problems)
   ]
 }

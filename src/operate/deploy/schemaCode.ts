@@ -1,32 +1,67 @@
 /** Schemas as code, with an expression for the stored form of each schema. */
-import { Array, Predicate, Schema, SchemaRepresentation } from "effect"
+import { Array, Predicate, Record, Schema, type SchemaAST, SchemaRepresentation } from "effect"
 import type { PayloadSchema } from "../../core/types/Place.ts"
+import { copy, makeStoredForm } from "./storedForm.ts"
 
 /** Code of some schemas, and the constants that must come before it. */
 export interface SchemaCode {
-  readonly write: (schema: PayloadSchema) => string
+  readonly write: (schema: PayloadSchema, format: Format) => string
   readonly constants: ReadonlyArray<string>
 }
 
+/** Format of a published definition. Format 1 has no codecs, no `oneOf`, and only the compensations of transitions. */
+export type Format = 1 | 2
+
+const codecId = "sluice/codec/"
+
+/** Replaces each codec of Effect by a text whose first check has the name of the codec. */
+const withNamedCodecs = makeStoredForm((ast, codec) => {
+  const name = Schema.makeFilter(() => true, { representation: { id: codecId + codec.name, payload: null } })
+  const added = (ast.checks ?? []).filter((check) => !codec.ast.checks?.includes(check))
+  return copy<SchemaAST.AST>(Schema.String.ast, { checks: [name, ...added], context: ast.encoding?.at(-1)?.to.context })
+})
+
+/** Returns the code of one schema, and whether it depends on functions of the program. */
+export const describeSchema = (schema: PayloadSchema, format: Format): { text: string; hasOwn: boolean } => {
+  const { constants, write } = writeSchemas([{ schema, format }], false)
+  return { text: [...constants, write(schema, format)].join("\n"), hasOwn: constants.includes(ownCheck) }
+}
+
 /** Writes schemas as code. In JavaScript, it has no types. */
-export const writeSchemas = (payloads: ReadonlyArray<PayloadSchema>, isTyped: boolean): SchemaCode => {
-  // Published definitions contain only payloads with a schema.
-  const schemas = Array.dedupe(payloads) as ReadonlyArray<unknown> as ReadonlyArray<Schema.Top>
-  const asts = schemas.map(({ ast }) => ast)
+export const writeSchemas = (
+  schemas: ReadonlyArray<{ readonly schema: PayloadSchema; readonly format: Format }>,
+  isTyped: boolean
+): SchemaCode => {
+  const formOf = (schema: PayloadSchema, format: Format) =>
+    format === 1 ? astOf(schema) : withNamedCodecs(astOf(schema))
+  const asts = [...new Set(schemas.map(({ format, schema }) => formOf(schema, format)))]
   if (!Array.isReadonlyArrayNonEmpty(asts)) return { write: () => "", constants: [] }
   // Only a schema that contains itself gets a name. All others are inline, so that each state or exit has one line in the file.
   const { references, representations } = SchemaRepresentation.toRepresentations(asts, {
     referencePolicy: () => undefined
   })
-  const code = new Code(isTyped)
-  const written = new Map<unknown, string>(schemas.map((schema, n) => [schema, code.write(representations[n]!)]))
+  const code = new Code(
+    isTyped,
+    schemas.some(({ format }) => format > 1)
+  )
+  const written = new Map(asts.map((ast, n) => [ast, code.write(representations[n]!)]))
   const constants = Object.entries(references).map(
-    ([name, representation]) => `const ${name}${code.type} = ${code.write(representation)}`
+    ([name, representation]) => `const ${constantOf(name)}${code.type} = ${code.write(representation)}`
   )
   return {
-    write: (schema) => written.get(schema)!,
+    write: (schema, format) => written.get(formOf(schema, format))!,
     constants: [...(code.hasOwnCheck ? [ownCheck] : []), ...constants]
   }
+}
+
+// Definitions with payloads that have no schema are not published.
+export const astOf = (payload: PayloadSchema): SchemaAST.AST => (payload as Schema.Top).ast
+
+/** Returns a name for the constant of a schema that is valid, and that nothing else in the file has. */
+const constantOf = (identifier: string): string => {
+  const name = identifier.replace(/[^\p{L}\p{N}_]/gu, (letter) => `$${letter.codePointAt(0)}_`)
+  const isFree = /^\p{Lu}.*\D$/u.test(name) && !["Schema", "Workflow", "RegExp", "Date", "BigInt"].includes(name)
+  return isFree || /^_.*_$/.test(name) ? name : `_${name}_`
 }
 
 const ownCheck =
@@ -39,14 +74,21 @@ class Code {
   readonly type: string
   hasOwnCheck = false
 
-  constructor(isTyped: boolean) {
+  /** Whether it writes what format 1 leaves out. */
+  private readonly isExact: boolean
+
+  constructor(isTyped: boolean, isExact: boolean) {
+    this.isExact = isExact
     this.type = isTyped ? ": Schema.Codec<unknown>" : ""
   }
 
   write(node: Node): string {
-    if (node._tag === "Reference") return `Schema.suspend(()${this.type} => ${node.$ref})`
+    if (node._tag === "Reference") return `Schema.suspend(()${this.type} => ${constantOf(node.$ref)})`
     if (node._tag === "Suspend") return this.write(node.thunk)
-    const checks = node.checks.flatMap((check) => this.check(check))
+    const id = node.checks[0]?.representation?.id
+    const codec = id?.startsWith(codecId) ? id.slice(codecId.length) : undefined
+    const checks = node.checks.slice(codec === undefined ? 0 : 1).flatMap((check) => this.check(check))
+    if (codec !== undefined) return withChecks(`Schema.${codec}`, checks)
     const [first, ...rest] = checks
     if (node._tag === "Number" && first === "Schema.isInt()") return withChecks("Schema.Int", rest)
     if (node._tag === "Number" && first === "Schema.isFinite()") return withChecks("Schema.Finite", rest)
@@ -63,6 +105,8 @@ class Code {
       case "TemplateLiteral":
         return `Schema.TemplateLiteral(${list(node.parts)})`
       case "Union": {
+        if (this.isExact && node.options?.mode === "oneOf")
+          return `Schema.Union(${list(node.types)}, { mode: "oneOf" })`
         const literals = node.types.flatMap((type) => (type._tag === "Literal" ? literal(type.literal) : []))
         if (literals.length === node.types.length) return `Schema.Literals([${literals.join(", ")}])`
         return `Schema.Union(${list(node.types)})`
@@ -108,7 +152,8 @@ class Code {
   /** Returns the code of a check. A check without a name is a function of the program. */
   private check(check: SchemaRepresentation.Check): string | ReadonlyArray<string> {
     const name = check.representation?.id.split("/").at(-1) ?? ""
-    const given = argumentsOf(name, check.representation?.payload)
+    const payload = check.representation?.payload
+    const given = argumentsOf(name, payload) ?? (this.isExact ? limitsOf(name, payload) : undefined)
     if (given !== undefined && name in Schema) return `Schema.${name}(${given})`
     if (check._tag === "FilterGroup") return check.checks.flatMap((one) => this.check(one))
     this.hasOwnCheck = true
@@ -132,11 +177,27 @@ const argumentsOf = (name: string, payload: unknown): string | undefined => {
   return name === "isBetween" ? JSON.stringify(payload) : values.map((value) => JSON.stringify(value)).join(", ")
 }
 
+/** Returns the arguments of a check that limits a date or a bigint. */
+const limitsOf = (name: string, payload: unknown): string | undefined => {
+  if (!Predicate.isObject(payload) || !/Date$|BigInt$/.test(name)) return undefined
+  const make = name.endsWith("Date") ? "new Date" : "BigInt"
+  const limits = Record.map(payload, (value) =>
+    Predicate.isBoolean(value) ? String(value) : `${make}(${JSON.stringify(value)})`
+  )
+  return name.startsWith("isBetween") ? writeObject(limits) : Object.values(limits).join(", ")
+}
+
 const literal = (value: string | number | boolean | bigint): string =>
   typeof value === "bigint" ? `${value}n` : JSON.stringify(value)
+
+/** Writes the name of a property. */
+export const writeKey = (name: string): string => {
+  if (name === "__proto__") return '["__proto__"]'
+  return /^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name)
+}
 
 /** Writes an object, from the code of each property. */
 export const writeObject = (properties: Readonly<Record<string, string>>): string =>
   `{ ${Object.entries(properties)
-    .map(([name, code]) => `${/^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name)}: ${code}`)
+    .map(([name, code]) => `${writeKey(name)}: ${code}`)
     .join(", ")} }`

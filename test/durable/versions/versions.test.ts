@@ -9,6 +9,7 @@ import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal
 import { firstSignals } from "../../../src/durable/journal/Journal.ts"
 import { checkRuns } from "../../../src/durable/versions/checkRuns.ts"
 import { called } from "../../support/keys.ts"
+import { define, untyped } from "../../support/loose.ts"
 
 const Sum = Schema.Struct({ sum: Schema.Number })
 const Money = Schema.Struct({ sum: Schema.Number, currency: Schema.String })
@@ -692,6 +693,36 @@ it.effect("a Layer warns once of runs of older versions that no migration leads 
       [
         "This process cannot continue 3 runs of version 1 of workflow 'Order': add a migration to `migrations` of `Durable.layer`, or run a process with the old version until they end"
       ]
+    ])
+  })
+)
+
+it.effect("a Layer warns of runs of a later version, as after a deploy that is taken back", () =>
+  Effect.gen(function* () {
+    const messages: Array<unknown> = []
+    const logger = Logger.layer([
+      Logger.make(({ logLevel, message }) => void (logLevel === "Warn" && messages.push(message)))
+    ])
+    const memory = new Memory()
+    const journal = Layer.fresh(Layer.sync(Durable.Journal, () => make(memory)))
+    const at = (version: number) =>
+      define("Lamp", { version })
+        .signal("Go", Schema.Void)
+        .state("On", Schema.Void, ["Off"])
+        .exit("Off", Schema.Void)
+        .start("On")
+    const live = (lamp: ReturnType<typeof at>) =>
+      Durable.layer(untyped<typeof order>(lamp.implement({ On: lamp.wait("On", { Go: () => Effect.never }) }))).pipe(
+        Layer.provide([journal, logger])
+      )
+    const later = at(2)
+    yield* Effect.provide(
+      Durable.start(untyped<typeof OrderV1>(later), untyped(undefined)),
+      untyped<Layer.Layer<unknown>>(live(later))
+    )
+    yield* Effect.provide(TestClock.adjust(1), live(at(1)))
+    assert.deepStrictEqual(messages.flat(), [
+      "This process cannot continue 1 run of version 2 of workflow 'Lamp', because it has version 1: run a process with the later version until they end"
     ])
   })
 )

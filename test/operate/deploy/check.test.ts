@@ -85,6 +85,11 @@ export class Order1 extends Workflow.define("Order", { version: 1 })
 export const undone = {
   Order1: { Check: ["Approve"] }
 }
+
+// Format in which each definition was published.
+export const formats = {
+  Order1: 2
+}
 `)
   })
 
@@ -146,11 +151,11 @@ describe("a change", () => {
 
       export const fromV1 = Durable.migrate(Order1, Order, {
         states: {
-          Approve: ({ payload, to }) => to.Approve({ ...payload /* and what is new */ }),
-          Charge: ({ payload, to }) => to./* the state where its runs continue */(payload)
+          Approve: () => { throw new Error("Write ({ payload, to }) => to.State(newPayload)") },
+          Charge: () => { throw new Error("Write ({ payload, to }) => to.State(newPayload)") }
         },
         signals: {
-          Approval: ({ payload }) => ({ ...payload /* and what is new */ })
+          Approval: () => { throw new Error("Write ({ payload }) => newPayload") }
         }
       })
       "

@@ -1,22 +1,24 @@
-/** Open runs of older versions that this process cannot continue. */
+/** Open runs of other versions that this process cannot continue. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../../core/base/status.ts"
 import { count } from "../../../core/base/words.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import type { Journal, VersionCount } from "../../journal/Journal.ts"
+import { fingerprintName } from "../../journal/names.ts"
 
 /** Number of runs that one transaction reads. */
 const page = 1000
 
-/** Warns of open runs of older versions that have no migration. They do not continue until a process has the code for them. */
+/** Warns of open runs of later versions, and of older ones without a migration. They wait for a process that has the code for them. */
 export const warnOfOlder = (
   journal: Journal,
   { name, version: present }: Graph,
   served: ReadonlyArray<number>
 ): Effect.Effect<void, JournalUnavailable> =>
   Effect.gen(function* () {
-    if (new Set(served.filter((version) => version < present)).size === present - 1) return
+    const servesAllOlder = new Set(served.filter((version) => version < present)).size === present - 1
+    if (servesAllOlder && !(yield* mayHaveLater(journal, name, present))) return
     const counts = new Map<number, number>()
     for (const status of openStatuses)
       for (let last = 0, rest = true; rest; ) {
@@ -25,12 +27,31 @@ export const warnOfOlder = (
         last = Math.max(...found.map(({ last }) => last))
         rest = found.reduce((sum, { count }) => sum + count, 0) === page
       }
-    const left = [...counts]
-      .filter(([version]) => version < present && !served.includes(version))
-      .sort(([one], [other]) => one - other)
-      .map(([version, runs]) => `${count(runs, "run")} of version ${version}`)
-    if (left.length > 0)
+    const left = (isMeant: (version: number) => boolean) =>
+      [...counts]
+        .filter(([version]) => isMeant(version) && !served.includes(version))
+        .sort(([one], [other]) => one - other)
+        .map(([version, runs]) => `${count(runs, "run")} of version ${version}`)
+        .join(", ")
+    const [older, later] = [left((version) => version < present), left((version) => version > present)]
+    if (older !== "")
       yield* Effect.logWarning(
-        `This process cannot continue ${left.join(", ")} of workflow '${name}': add a migration to \`migrations\` of \`Durable.layer\`, or run a process with the old version until they end`
+        `This process cannot continue ${older} of workflow '${name}': add a migration to \`migrations\` of \`Durable.layer\`, or run a process with the old version until they end`
       )
+    if (later !== "")
+      yield* Effect.logWarning(
+        `This process cannot continue ${later} of workflow '${name}', because it has version ${present}: run a process with the later version until they end`
+      )
+  })
+
+/** Whether a process has had the next version, or the newest open run has a later one. It saves most starts from counting all runs. */
+const mayHaveLater = (
+  journal: Journal,
+  workflow: string,
+  present: number
+): Effect.Effect<boolean, JournalUnavailable> =>
+  Effect.gen(function* () {
+    if ((yield* journal.note(fingerprintName(workflow, present + 1))) !== undefined) return true
+    const [newest] = yield* journal.list({ workflow, statuses: openStatuses }, undefined, 1)
+    return newest !== undefined && newest.version > present
   })

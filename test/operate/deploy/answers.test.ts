@@ -1,0 +1,240 @@
+/** The three answers of the checks before a deploy: holds, breaks, and not looked at. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { dirname, join } from "node:path"
+import { Effect, Layer } from "effect"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { afterAll, describe, expect, it } from "vitest"
+import { until } from "../../durable/postgres.ts"
+import { executeSync } from "../../support/children.ts"
+import { makeShop, orderModule, removeShops, type Shop } from "./shop.ts"
+
+afterAll(removeShops)
+
+const imports = `import { Effect, Schema, SchemaGetter } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+class Point extends Schema.Class<Point>("Point")({ x: Schema.Int, at: Schema.DateFromString }) {}
+const Tree = Schema.Struct({ all: Schema.Array(Schema.suspend(() => Tree)) }).annotate({ identifier: "my/tree" })
+const Odd = Schema.String.check(Schema.makeFilter((text) => text.startsWith("DE89")))
+const Cents = Schema.String.pipe(Schema.decodeTo(Schema.Int, { decode: SchemaGetter.transform(Number), encode: SchemaGetter.transform(String) }))
+`
+
+/** Module of a workflow whose second state has a field. From version 2, it has a migration without functions. */
+const holding = (field: string, version = 1, name = "Order") => `${imports}
+export class Order extends Workflow.define("${name}", { version: ${version} })
+  .state("Open", Schema.Void, ["Hold"]).state("Hold", Schema.Struct({ note: Schema.NullOr(Schema.String), ${field} }), ["Done"])
+  .exit("Done", Schema.Void).start("Open") {}
+${version === 1 ? "" : 'import { Order1 } from "./order.published.ts"\nexport const fromV1 = Durable.migrate(Order1, Order)'}`
+
+const publishedOf = ({ file }: Shop) => file.replace(/ts$/, "published.ts")
+
+const published = async (module: string) => {
+  const shop = makeShop(module)
+  expect(await shop.sluice("publish", "order.ts")).toEqual({ code: 0, stdout: "", stderr: "" })
+  shop.commit()
+  return shop
+}
+
+const check = (shop: Shop) => shop.sluice("check", "order.ts", "--against", "HEAD")
+
+/** Publishes and checks a change, as a pull request does. */
+const change = async (before: string, now: string) => {
+  const changed = (await published(before)).change(now)
+  await changed.sluice("publish", "order.ts")
+  return check(changed.change(now))
+}
+
+describe.each([1, 2])("a field in version %i", (version) => {
+  it.each([
+    ["Schema.NullOr(Schema.String)", "Schema.String", 1],
+    ["Schema.String", "Schema.DateTimeUtcFromString", 1],
+    ["Schema.String", "Schema.FiniteFromString", 1],
+    ["Schema.String", "Schema.String.check(Schema.isMaxLength(500))", 1],
+    ["Schema.String", "Odd", 1],
+    ["Schema.String", "Cents", 1],
+    ["Schema.Struct({ x: Schema.Int, at: Schema.String })", "Point", 1],
+    ["Schema.Tuple([Schema.Int, Schema.optionalKey(Schema.String)])", "Schema.Tuple([Schema.Int, Schema.String])", 1],
+    ["Schema.Int", 'Schema.Union([Schema.Int, Schema.Finite], { mode: "oneOf" })', 1],
+    ["Schema.String", 'Schema.String.check(Schema.makeFilter((text) => text !== "rare"))', 3],
+    ["Schema.FiniteFromString", "Schema.String", 0],
+    ["Schema.Struct({ x: Schema.Int, at: Schema.DateFromString })", "Point", 0],
+    ["Schema.Int", "Schema.Int.pipe(Schema.withDecodingDefault(Effect.succeed(1)))", 0],
+    ["Schema.URLFromString", "Schema.NullOr(Schema.URLFromString)", 0]
+  ])("that changes from %s to %s gives the exit code %i", async (before, now, code) => {
+    const result = await change(holding(`it: ${before}`), holding(`it: ${now}`, version))
+    expect(result.code, result.stdout + result.stderr).toBe(code)
+    expect(result.stdout).toContain(code === 0 ? "all its runs can continue" : "at Hold")
+  })
+
+  it.each([
+    "Point",
+    "Tree",
+    "Odd",
+    "Cents",
+    "Schema.optional(Schema.DateTimeUtcFromString)",
+    "Schema.optionalKey(Schema.FiniteFromString.check(Schema.isGreaterThan(0)))",
+    "Schema.OptionFromNullOr(Schema.BigDecimalFromString)",
+    "Schema.Redacted(Schema.String)",
+    "Schema.ReadonlyMap(Schema.String, Schema.Duration)",
+    "Schema.Date.check(Schema.isGreaterThanDate(new Date(0)))",
+    "Schema.fromJsonString(Point)",
+    "Schema.Defect()",
+    "Schema.Cause(Schema.String, Schema.Defect())",
+    "Schema.Json",
+    "Schema.BigInt.check(Schema.isBetweenBigInt({ minimum: 0n, maximum: 9n, exclusiveMaximum: true }))",
+    "Schema.String.check(Schema.isUUID())",
+    "Schema.Array(Schema.Trim).check(Schema.isUnique())",
+    "Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 1 }), Schema.isMultipleOf(0.5))",
+    'Schema.TemplateLiteral(["a-", Schema.Int])',
+    'Schema.Union([Schema.Int, Schema.String], { mode: "oneOf" })'
+  ])("of %s is published, and holds if only its neighbours change", async (schema) => {
+    const result = await change(
+      holding(`it: ${schema}`),
+      holding(`it: ${schema}, more: Schema.optionalKey(Schema.Int)`, version)
+    )
+    expect(result.code, result.stdout + result.stderr).toBe(0)
+  })
+
+  it("that is renamed gives a warning", async () => {
+    const optional = "Schema.optionalKey(Schema.String)"
+    const { code, stdout } = await change(holding(`iban: ${optional}`), holding(`account: ${optional}`, version))
+    expect(code).toBe(0)
+    expect(stdout).toContain("warning: at Hold: the field 'iban' no longer exists, so its stored data is dropped")
+  })
+})
+
+const trip = `${imports}
+export class Pay extends Workflow.define("Pay").state("Charge", Schema.Int, ["Paid"]).exit("Paid", Schema.Int).start("Charge") {}
+export const pay = Pay.implement({ Charge: ({ payload, to }) => to.Paid(payload) })
+export class Trip extends Workflow.define("Trip").failure(CompensationFailed).signal("Go", Schema.Void).signal("Stop", Schema.Void)
+  .state("Book", Schema.Int, ["Seat"]).state("Seat", Schema.Int, ["Wait"]).state("Wait", Schema.Int, ["Bill"])
+  .state("Bill", Schema.Int, ["Done"]).exit("Done", Schema.Void).start("Book") {}
+export const trip = Trip.implement({
+  Book: Trip.split("Book", { hotel: () => Effect.succeed(1) }).journal({ hotel: Schema.Int }).compensate({ hotel: () => {} })
+    .join(Join.all, ({ to }) => to.Seat(1)),
+  Seat: Trip.forEach("Seat", () => [1], () => Effect.succeed(1)).journal(Schema.Int).compensate(() => {})
+    .join(Join.all, ({ to }) => to.Wait(1)),
+  Wait: Trip.wait("Wait", { Go: ({ to }) => to.Bill(1) }),
+  Bill: Workflow.call(Pay, ({ payload }) => payload, { Paid: ({ to }) => to.Done() })
+})`
+
+describe("a workflow", () => {
+  it.each([
+    ['"Trip"', '"Journey"', 1, "the module exports no workflow of this name"],
+    ['.signal("Stop", Schema.Void)', "", 1, "signal Stop  the signal no longer exists"],
+    ["Paid", "Settled", 1, "exit Paid  the exit no longer exists"],
+    ["hotel", "room", 1, "branch hotel of Book  the code has no compensation for it any more"],
+    [".compensate(() => {})", "", 1, "items of Seat  the code has no compensation for it any more"],
+    ["Done", "Ended", 3, "not looked at: exit Done"],
+    ["export const trip", "const trip", 3, "not looked at: branch hotel of Book"],
+    ["to.Seat(1)", "to.Seat(2)", 0, "Trip, version 1 of HEAD: all its runs can continue"]
+  ])("in which %s becomes '%s' gives the exit code %i", async (before, now, code, text) => {
+    const result = await change(trip, trip.replaceAll(before, now))
+    expect(result.stdout).toContain(text)
+    expect(result.code).toBe(code)
+  })
+
+  it("gets a migration with a name of its own, which loads, and fails until it is written", async () => {
+    const next = trip.replaceAll('define("Pay")', 'define("Pay", { version: 2 })').replaceAll("Charge", "Debit")
+    const changed = (await published(trip)).change(next.replace('define("Trip")', 'define("Trip", { version: 2 })'))
+    const proposed = (await check(changed)).stdout.match(/^export const .*\{\n[\s\S]*?^\}\)|^export const .*\)$/gm)!
+    expect(proposed.map((code) => code.split(" ")[2])).toEqual(["fromPay1", "fromTrip1"])
+    const module = [readFileSync(changed.file), 'import { Pay1, Trip1 } from "./order.published.ts"', ...proposed]
+    const { code, stdout } = await check(changed.change(module.join("\n")))
+    expect({ code, stdout }).toEqual({ code: 1, stdout: expect.stringContaining("at Charge  Write (") })
+  })
+})
+
+describe("a published file", () => {
+  it("has one class for each definition, whatever their names", async () => {
+    const define = (name: string, version: number, n: number) =>
+      `export const w${n} = Workflow.define("${name}", { version: ${version} }).state("A", Schema.Void, ["B"]).state("C", Schema.Void, ["B"]).exit("B", Schema.Void).start("A", "C")`
+    const names = [
+      ["a-b", 1],
+      ["a_b", 1],
+      ["a", 11],
+      ["a1", 1],
+      ["a1", 1],
+      ["1 €", 1]
+    ] as const
+    const shop = await published(imports + names.map(([name, version], n) => define(name, version, n)).join("\n"))
+    const { code, stdout } = await check(shop)
+    expect({ code, holding: stdout.match(/all its runs can continue/g)?.length }).toEqual({ code: 0, holding: 5 })
+  })
+
+  /** Publishes a module in the form of an earlier release. */
+  const earlier = async (field: string) => {
+    const shop = await published(holding(field))
+    const text = readFileSync(publishedOf(shop), "utf8")
+    writeFileSync(
+      publishedOf(shop),
+      text.replace(/\n\/\/ Format[\s\S]*/, "").replace("Schema.URLFromString", "Schema.String")
+    )
+    shop.commit()
+    return shop
+  }
+
+  it("of an earlier release says what it cannot show", async () => {
+    const plain = await check((await earlier("it: Schema.Int")).change(holding("it: Schema.Int")))
+    expect(plain).toMatchObject({ code: 0, stdout: expect.stringContaining("published without its codecs") })
+    const shop = await earlier("it: Schema.URLFromString")
+    const same = await check(shop.change(holding("it: Schema.URLFromString")))
+    expect(same).toMatchObject({
+      code: 3,
+      stdout: expect.stringContaining("not looked at: at Hold: an earlier release")
+    })
+    const broken = await check(shop.change(holding("it: Schema.URLFromString, more: Schema.Int")))
+    expect(broken).toMatchObject({ code: 1, stdout: expect.stringContaining("could not continue") })
+  })
+
+  it("that the revision lacks is not looked at", async () => {
+    const shop = makeShop(orderModule(1))
+    shop.commit()
+    await shop.sluice("publish", "order.ts")
+    expect(await check(shop)).toMatchObject({ code: 3, stdout: expect.stringContaining("no published definitions") })
+  })
+
+  it("that Git cannot show is not looked at", async () => {
+    const shop = await published(orderModule(1))
+    const cwd = dirname(shop.file)
+    const blob = executeSync("git", ["rev-parse", "HEAD:order.published.ts"], { cwd }).trim()
+    rmSync(join(cwd, ".git/objects", blob.slice(0, 2), blob.slice(2)))
+    expect(await check(shop)).toMatchObject({ code: 3, stdout: expect.stringContaining("Git cannot show") })
+  })
+
+  it("is not written if it could not be loaded", async () => {
+    const shop = makeShop(orderModule(1))
+    const { code, stderr } = await shop.sluice("publish", "order.ts", "--out", "order.json")
+    expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining("was not written") })
+    expect(existsSync(join(dirname(shop.file), "order.json"))).toBe(false)
+  })
+})
+
+it("`runs check` tells runs that could not be undone from those that lose a signal, and from those not looked at", async () => {
+  const shop = makeShop(orderModule(1))
+  const filename = join(dirname(shop.file), "orders.db")
+  const { Order, order } = await import(shop.file)
+  const within = (layer: unknown) =>
+    Effect.provide(Layer.provide(layer as Layer.Layer<unknown>, SqliteJournal.layer({ filename })))
+  await Durable.start(Order, { cents: 1 } as never, { id: "o-1" }).pipe(
+    Effect.andThen(until(Durable.get(Order, "o-1"), ({ status }) => status === "waiting")),
+    within(Durable.layer(order as never)),
+    Effect.andThen(within(Durable.client(Order))(Order.signal("o-1", "Approval", { upTo: 1 }))),
+    Effect.runPromise
+  )
+  const answer = async (before: string, now: string) => {
+    const changed = shop.change(orderModule(1, { [before]: now }))
+    const { code, stdout } = await changed.sluice("runs", "check", "order.ts", "--db", filename)
+    return [code, ...stdout.split("\n").slice(0, 2)]
+  }
+  const head = "1 run in progress, 0 would stop"
+  expect(await answer("900", "800")).toEqual([0, head, ""])
+  expect(await answer(".compensate({ Approve: () => Effect.void })", "")).toEqual([1, head, "1 could not be undone"])
+  expect(await answer("upTo: Schema.Int", "upTo: Schema.String")).toEqual([
+    1,
+    head,
+    "1 would continue without a signal"
+  ])
+  expect(await answer("export const order", "const order")).toEqual([3, head, "1 not looked at"])
+})
