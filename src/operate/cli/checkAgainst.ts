@@ -109,7 +109,7 @@ const reportOn = Effect.fnUntraced(function* (
       served.some((one) => calls(one, name))
     ),
     isCovered: serves(deployed, version),
-    isOldFormat: published.format === 1,
+    isOldFormat: !published.format.isExact,
     ...asked
   } satisfies Reported
 })

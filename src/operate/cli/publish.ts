@@ -4,6 +4,7 @@ import { Command, Flag } from "effect/cli"
 import { visible } from "../../core/base/visible.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Deployed } from "../deploy/compareDefinition.ts"
+import { firstFormat } from "../deploy/PublishedFormat.ts"
 import { type Published, publishedOf, writeDefinitions } from "../deploy/publishedDefinitions.ts"
 import { source } from "./loadModule.ts"
 import { findIn } from "./moduleExports.ts"
@@ -59,7 +60,7 @@ export const definitionsToPublish = (
   return Array.dedupeWith(all, (one, other) => one.name === other.name && one.version === other.version).map(
     (graph) => {
       const before = sameVersion(earlier, graph)
-      const older: Published = { undone: {}, kept: {}, compensated: {}, format: 1, ...before, graph }
+      const older: Published = { undone: {}, kept: {}, compensated: {}, format: firstFormat, ...before, graph }
       return { ...older, ...sameVersion(present, graph) }
     }
   )
@@ -78,7 +79,7 @@ export const isSameDefinition = (published: Published, other: Published): boolea
           ...one,
           format,
           className: "",
-          ...(format === 1 && { compensated: {}, graph: { ...one.graph, entries: [one.graph.start] } })
+          ...(!format.isExact && { compensated: {}, graph: { ...one.graph, entries: [one.graph.start] } })
         }
       ],
       true

@@ -4,6 +4,7 @@ import { existsSync, rmSync } from "node:fs"
 import { basename, dirname, extname, join } from "node:path"
 import { promisify } from "node:util"
 import { Effect, FileSystem, Option, Predicate } from "effect"
+import { firstFormat, presentFormat } from "../deploy/PublishedFormat.ts"
 import type { Published } from "../deploy/publishedDefinitions.ts"
 import { load, type Source } from "./loadModule.ts"
 import { graphOf } from "./moduleExports.ts"
@@ -67,7 +68,7 @@ const definitionsIn = (module: Readonly<Record<string, unknown>>): ReadonlyArray
       undone: known("undone", name),
       kept: known("kept", name),
       compensated: known("compensated", name),
-      format: Predicate.hasProperty(module.formats, name) ? 2 : 1,
+      format: Predicate.hasProperty(module.formats, name) ? presentFormat : firstFormat,
       className: name
     }))
   )

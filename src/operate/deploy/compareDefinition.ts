@@ -13,6 +13,7 @@ import { doubtsOf } from "./compareSchemas.ts"
 import { droppedFields } from "./droppedFields.ts"
 import { examplesOf } from "./examples.ts"
 import { MadeUpRuns, type PartName, type StoredPiece } from "./madeUpRuns.ts"
+import { firstFormat, presentFormat } from "./PublishedFormat.ts"
 import type { Published } from "./publishedDefinitions.ts"
 import { astOf, describeSchema } from "./schemaCode.ts"
 import { storedForm } from "./storedForm.ts"
@@ -66,7 +67,7 @@ export const compareWith = (published: Published, deployed: Deployed, isCalled =
   const number = (tag: Verdict["_tag"]) => verdicts.filter(({ _tag }) => _tag === tag).length
   return {
     problems: verdicts.flatMap((verdict) => (verdict._tag === "Breaks" ? verdict.found : [])),
-    leftOut: [...remarks("LeftOut"), ...(published.format === 1 ? unrecordedWork(deployed.graph) : [])],
+    leftOut: [...remarks("LeftOut"), ...(published.format.isExact ? [] : unrecordedWork(deployed.graph))],
     warnings: remarks("Warning"),
     known: number("Known"),
     tried: number("Tried") + number("Breaks")
@@ -81,7 +82,10 @@ const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deplo
   const isSame = now !== undefined && describeSchema(now, format).text === text
   const doubts = isSame || now === undefined ? [] : doubtsOf(storedForm(astOf(before)), storedForm(astOf(now)))
   const fits = now !== undefined && doubts.length === 0
-  const isUnrecorded = format === 1 && now !== undefined && describeSchema(now, 1).text !== describeSchema(now, 2).text
+  const isUnrecorded =
+    !format.isExact &&
+    now !== undefined &&
+    describeSchema(now, firstFormat).text !== describeSchema(now, presentFormat).text
   const isDirect = graph.version === deployed.graph.version && !isUndone
   if (fits && isDirect && !isUnrecorded) return { _tag: "Known" }
   const examples = examplesOf(
@@ -165,7 +169,7 @@ const warningsOf = ({ at, before, isConverted, now }: StoredPiece): ReadonlyArra
     ...droppedFields(storedForm(astOf(before)), storedForm(astOf(now))).map((path) =>
       warning(`the field '${path}' no longer exists, so its stored data is dropped`)
     ),
-    ...(describeSchema(now, 2).hasOwn
+    ...(describeSchema(now, presentFormat).hasOwn
       ? [warning("a function of the program reads it, and is assumed to be unchanged")]
       : [])
   ]

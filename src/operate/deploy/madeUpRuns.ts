@@ -144,8 +144,11 @@ export class MadeUpRuns {
   /** A branch, an item or unfinished work. The run is still in its state. */
   private work(state: string, [kind, name]: CompensatedWork, isUndone: boolean): StoredPiece {
     const { before, rehearse } = this.place("state", state)
-    const payloads = examplesOf(before)
-    const visit = this.visit(state, payloads.find((text) => rehearse(text) === undefined) ?? payloads[0] ?? "null")
+    const payload = examplesOf(before).find((text) => rehearse(text) === undefined)
+    const visit = this.visit(state, payload ?? "null")
+    // Without a readable payload, the state accepts any. But a function of a migration needs one: then only the state is reported.
+    const isMasked = payload === undefined && this.converts("states", state)
+    const rehearsal = payload === undefined ? new Rehearsal(withBlank(this.served, false, state)) : this.withoutInput
     const isDone = kind === "branch" && name !== undefined
     const work = this.served.graph.places.find((place) => place.name === this.placeAfter(visit))?.work
     return {
@@ -156,7 +159,8 @@ export class MadeUpRuns {
       isUndone,
       rehearse: (text) => {
         const step: Step = { seq: 0, n: 0, undo: isUndone, state, ...storedWork([kind, name], text) }
-        return this.withoutInput.obstacleOf(this.run({ visit, parts: [step] }), isUndone ? [{ step, visit }] : [])
+        if (isMasked) return undefined
+        return rehearsal.obstacleOf(this.run({ visit, parts: [step] }), isUndone ? [{ step, visit }] : [])
       }
     }
   }
@@ -222,12 +226,15 @@ const storedWork = (
 const payloadOf = ({ places }: Graph, name: string): PayloadSchema | undefined =>
   places.find((place) => place.name === name)?.payload
 
-/** Adds the blank state to all versions. Without `hasInput`, it is also their start state. */
-const withBlank = ({ graph, migrations, specs }: Served, hasInput: boolean): Served => {
+/** Adds the blank state to all versions. Without `hasInput`, it is also their start state. The state `open` accepts any payload. */
+const withBlank = ({ graph, migrations, specs }: Served, hasInput: boolean, open?: string): Served => {
   const extend = (graph: Graph): Graph => ({
     ...graph,
     start: hasInput ? graph.start : blank,
-    places: [...graph.places, { kind: "state", name: blank, payload: Schema.Unknown, targets: [] }]
+    places: [
+      ...graph.places.map((place) => (place.name === open ? { ...place, payload: Schema.Unknown } : place)),
+      { kind: "state", name: blank, payload: Schema.Unknown, targets: [] }
+    ]
   })
   return {
     graph: extend(graph),

@@ -8,7 +8,8 @@ import type { Graph, GraphWork } from "../../core/graph/Graph.ts"
 import type { Spec } from "../../core/graph/Spec.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
-import { type Format, writeObject, writeSchemas } from "./schemaCode.ts"
+import { type PublishedFormat, presentFormat } from "./PublishedFormat.ts"
+import { writeObject, writeSchemas } from "./schemaCode.ts"
 
 /** Definition whose runs may be in progress, with the steps and branches that they may have completed. */
 export interface Published {
@@ -19,7 +20,7 @@ export interface Published {
   readonly kept: Kept
   /** Other work of each state that has a compensation. */
   readonly compensated: Readonly<Record<string, ReadonlyArray<CompensatedWork>>>
-  readonly format: Format
+  readonly format: PublishedFormat
   /** Name of its class, if it was read from a file. */
   readonly className?: string
 }
@@ -34,7 +35,7 @@ export type Kept = Readonly<Record<string, Readonly<Record<string, PayloadSchema
 /** Returns the definition of a workflow for publication. */
 export const publishedOf = (graph: Graph, specs: ReadonlyMap<string, Spec> = new Map()): Published => ({
   graph,
-  format: 2,
+  format: presentFormat,
   compensated: Record.filter(
     Object.fromEntries([...specs].map(([state, spec]) => [state, compensatedIn(state, spec)])),
     ({ length }) => length > 0
@@ -104,7 +105,7 @@ export const writeDefinitions = (given: ReadonlyArray<Published>, isTyped: boole
       writeStates(compensated, (all) => `[${all.map(writeList).join(", ")}]`)
     ),
     ...record("formats", "Format in which each definition was published.", ({ format }) =>
-      format === 1 ? undefined : String(format)
+      format.isExact ? String(format.number) : undefined
     )
   ].join("\n\n")
   return `${introduction}\n\nimport { Schema } from "effect"\nimport { Workflow } from "sluice"\n\n${code}\n`

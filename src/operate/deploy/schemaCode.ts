@@ -1,16 +1,14 @@
 /** Schemas as code, with an expression for the stored form of each schema. */
 import { Array, Predicate, Record, Schema, type SchemaAST, SchemaRepresentation } from "effect"
 import type { PayloadSchema } from "../../core/types/Place.ts"
+import type { PublishedFormat } from "./PublishedFormat.ts"
 import { copy, makeStoredForm } from "./storedForm.ts"
 
 /** Code of some schemas, and the constants that must come before it. */
 export interface SchemaCode {
-  readonly write: (schema: PayloadSchema, format: Format) => string
+  readonly write: (schema: PayloadSchema, format: PublishedFormat) => string
   readonly constants: ReadonlyArray<string>
 }
-
-/** Format of a published definition. Format 1 has no codecs, no `oneOf`, and only the compensations of transitions. */
-export type Format = 1 | 2
 
 const codecId = "sluice/codec/"
 
@@ -22,18 +20,18 @@ const withNamedCodecs = makeStoredForm((ast, codec) => {
 })
 
 /** Returns the code of one schema, and whether it depends on functions of the program. */
-export const describeSchema = (schema: PayloadSchema, format: Format): { text: string; hasOwn: boolean } => {
+export const describeSchema = (schema: PayloadSchema, format: PublishedFormat): { text: string; hasOwn: boolean } => {
   const { constants, write } = writeSchemas([{ schema, format }], false)
   return { text: [...constants, write(schema, format)].join("\n"), hasOwn: constants.includes(ownCheck) }
 }
 
 /** Writes schemas as code. In JavaScript, it has no types. */
 export const writeSchemas = (
-  schemas: ReadonlyArray<{ readonly schema: PayloadSchema; readonly format: Format }>,
+  schemas: ReadonlyArray<{ readonly schema: PayloadSchema; readonly format: PublishedFormat }>,
   isTyped: boolean
 ): SchemaCode => {
-  const formOf = (schema: PayloadSchema, format: Format) =>
-    format === 1 ? astOf(schema) : withNamedCodecs(astOf(schema))
+  const formOf = (schema: PayloadSchema, format: PublishedFormat) =>
+    format.isExact ? withNamedCodecs(astOf(schema)) : astOf(schema)
   const asts = [...new Set(schemas.map(({ format, schema }) => formOf(schema, format)))]
   if (!Array.isReadonlyArrayNonEmpty(asts)) return { write: () => "", constants: [] }
   // Only a schema that contains itself gets a name. All others are inline, so that each state or exit has one line in the file.
@@ -42,7 +40,7 @@ export const writeSchemas = (
   })
   const code = new Code(
     isTyped,
-    schemas.some(({ format }) => format > 1)
+    schemas.some(({ format }) => format.isExact)
   )
   const written = new Map(asts.map((ast, n) => [ast, code.write(representations[n]!)]))
   const constants = Object.entries(references).map(

@@ -135,6 +135,18 @@ describe("a workflow", () => {
     expect(result.code).toBe(code)
   })
 
+  it("whose branches have a payload that only the program can check holds, unless a compensation is gone", async () => {
+    const odd = trip.replace('"Book", Schema.Int', '"Book", Odd')
+    expect(await change(odd, odd)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("assumed to be unchanged")
+    })
+    expect(await change(odd, odd.replaceAll("hotel", "room"))).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining("branch hotel of Book  the code has no compensation")
+    })
+  })
+
   it("gets a migration with a name of its own, which loads, and fails until it is written", async () => {
     const next = trip.replaceAll('define("Pay")', 'define("Pay", { version: 2 })').replaceAll("Charge", "Debit")
     const changed = (await published(trip)).change(next.replace('define("Trip")', 'define("Trip", { version: 2 })'))

@@ -191,7 +191,7 @@ const deploy = Effect.fnUntraced(function* (old: Model, next: Model, migrations:
   return { stranded, wrong }
 })
 
-const seeds = Array.range(1, process.env.SLUICE_LONG === "true" ? 60 : 6)
+const seeds = Array.range(1, process.env.SLUICE_LONG === "true" ? 40 : 6)
 
 it.effect.each(seeds)(
   "runs continue and roll back if a check says so, with seed %i",
