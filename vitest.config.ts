@@ -15,7 +15,8 @@ const packaged = [
 const downloading = process.env.SLUICE_LONG === "true" ? [] : ["test/setups/runtimes.test.ts"]
 
 /** Short files whose tests take long, most of it because they start other programs or wait for them. */
-const long = /\/(torture|crashes|postgres-(dropped|failover|pooler)|proxy|browser|onboarding|explorer|laws|property)\.test\.ts$/
+const long =
+  /\/(torture|crashes|postgres-(dropped|failover|pooler)|proxy|browser|onboarding|explorer|laws|property)\.test\.ts$/
 
 /** Begins with what takes long, so that none of it is left alone at the end. Those of the package come first: one of them installs it. */
 class LongestFirst extends BaseSequencer {
