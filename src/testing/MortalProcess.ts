@@ -75,7 +75,7 @@ export class MortalProcess {
   die(): void {
     if (this.isDead) return
     // The operating system also frees the locks of a dead process.
-    Effect.runSync(Scope.close(this.turn, Exit.void))
+    Effect.runSyncExit(Scope.close(this.turn, Exit.void))
     this.isDead = true
     for (const sleep of this.sleeps) sleep.interruptUnsafe()
     Deferred.doneUnsafe(this.died, Exit.void)

@@ -9,6 +9,8 @@ export type Reached = "end" | "standstill" | "limit"
 export interface Until {
   readonly limit: number
   readonly patience: () => Duration.Duration
+  /** Open Promises of the run. Time does not pass before they have settled, or `patience` is over. */
+  readonly promises?: Set<object>
 }
 
 export class VirtualTime {
@@ -37,9 +39,13 @@ export class VirtualTime {
   }
 
   /** Lets time pass, from one timer to the next. */
-  pass(run: Fiber.Fiber<unknown, unknown>, { limit, patience }: Until): Effect.Effect<Reached> {
+  pass(run: Fiber.Fiber<unknown, unknown>, { limit, patience, promises }: Until): Effect.Effect<Reached> {
     return Effect.gen({ self: this }, function* () {
       while (run.pollUnsafe() === undefined) {
+        if (promises !== undefined && promises.size > 0) {
+          if (!(yield* this.stirs(run, patience(), () => promises.size === 0))) promises.clear()
+          continue
+        }
         const next = [...this.due].reduce((next, { time }) => Math.min(next, time), Number.POSITIVE_INFINITY)
         if (next === Number.POSITIVE_INFINITY) {
           if (!(yield* this.stirs(run, patience()))) return "standstill"
@@ -55,9 +61,13 @@ export class VirtualTime {
   }
 
   /** Returns whether a run without a timer continues within a limit of real time. Its work may need real time. */
-  private stirs(run: Fiber.Fiber<unknown, unknown>, patience: Duration.Duration): Effect.Effect<boolean> {
+  private stirs(
+    run: Fiber.Fiber<unknown, unknown>,
+    patience: Duration.Duration,
+    isOver = () => false
+  ): Effect.Effect<boolean> {
     const { changes, inner } = this
-    const hasStirred = () => this.changes !== changes || run.pollUnsafe() !== undefined
+    const hasStirred = () => isOver() || this.changes !== changes || run.pollUnsafe() !== undefined
     return Effect.gen(function* () {
       while (!hasStirred()) yield* Effect.sleep(1)
       return true

@@ -146,8 +146,14 @@ export const crashes = <
       return [{ ...death, isSame: isSameEnd, run, effects, replies, repeated: without(steps, calm.steps) }]
     })
     const report = { run: calm.run, effects: calm.effects, replies: calm.replies, crashes }
-    if ((workflow as unknown as AnyWorkflow)[PartsKey].definition.places.every(({ kind }) => kind === "state"))
-      endless.add(report.run)
+    const { name, places } = (workflow as unknown as AnyWorkflow)[PartsKey].definition
+    if (places.some(({ kind }) => kind === "exit")) return report
+    endless.add(report.run)
+    const unseen = places.flatMap(({ name }) => (calm.visited.includes(name) ? [] : `'${name}'`))
+    if (unseen.length > 0)
+      yield* Effect.logWarning(
+        `The crash test of workflow '${name}' has not looked at ${unseen.join(", ")}, where the run did not come. Send \`signals\`, or raise \`limit\``
+      )
     return report
   })
   return report as unknown as Effect.Effect<CrashReport<D, Effects>>
@@ -177,7 +183,10 @@ export const assertSurvives = <D extends AnyDefinition, Effects>(report: CrashRe
   const lines = [
     `${wrong.length} of ${crashes.length} crashes changed the result of the run:`,
     ...new Set(wrong.map(describeCrash)),
-    `  Without a crash: ${describeEnd(report)}`
+    `  Without a crash: ${describeEnd(report)}`,
+    ...(wrong.some(({ run }) => run.status === "running")
+      ? ["  A repeated step takes its time again, so `limit` may be too short"]
+      : [])
   ]
   throw new AssertionError(lines.join("\n"), endOf(first), endOf(report))
 }

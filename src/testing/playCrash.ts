@@ -2,7 +2,8 @@
  * Runs one scenario several times with a journal in memory. The first run has no crash. In the others, the process dies at one moment
  * after another.
  */
-import { Clock, DateTime, Deferred, Duration, Effect, Exit, Fiber, Layer, type Scope } from "effect"
+
+import { Clock, Context, DateTime, Deferred, Duration, Effect, Exit, Fiber, Layer, type Scope } from "effect"
 import { TestClock } from "effect/testing"
 import { isEnded } from "../core/base/status.ts"
 import { type AnyWorkflow, assemble, PartsKey, type WorkflowParts } from "../core/builder/Implementation.ts"
@@ -12,6 +13,7 @@ import { Client } from "../durable/client/Client.ts"
 import * as Durable from "../durable/index.ts"
 import type { Journal, LoadedRun } from "../durable/journal/Journal.ts"
 import type { Boundary } from "./MortalProcess.ts"
+import { OpenPromises, watchingPromises } from "./OpenPromises.ts"
 import { keepUp } from "./processes.ts"
 import { type RecordedStep, recordingSteps, Steps } from "./recordSteps.ts"
 import { withStubs } from "./stubs.ts"
@@ -35,6 +37,8 @@ export interface Moment {
 /** Course of a run. */
 export interface Played {
   readonly run: Durable.Run<AnyDefinition>
+  /** States and exits that the run has entered. */
+  readonly visited: ReadonlyArray<string>
   readonly effects: unknown
   /** Replies to the signals, or their failures; `undefined` for a signal without a reply. */
   readonly replies: ReadonlyArray<Exit.Exit<unknown, unknown> | undefined>
@@ -73,7 +77,7 @@ export const play = (
     const time = new VirtualTime(clock)
     const { parts } = withStubs(workflow[PartsKey], settings.stubs ?? {})
     return Effect.provideService(new Play(parts, settings, moment).run(input, time), Clock.Clock, time.clock)
-  }).pipe(Effect.scoped, Effect.provide(TestClock.layer({ warningDelay: "1 hour" })))
+  }).pipe(Effect.scoped, watchingPromises, Effect.provide(TestClock.layer({ warningDelay: "1 hour" })))
 
 class Play {
   private readonly parts: WorkflowParts
@@ -106,7 +110,8 @@ class Play {
     return Effect.gen({ self: this }, function* () {
       const outside = yield* Layer.build(world)
       yield* time.set(begin - 1)
-      yield* Effect.provide(this.processes, outside)
+      const promises = new Set<object>()
+      yield* Effect.provide(this.processes, Context.add(outside, OpenPromises, promises))
       yield* after(0, client.start(start, input, input, { id, origin: id, compensationTimeout, timeout }))
       const sent = new Map<number, Fiber.Fiber<unknown, unknown>>()
       for (const [n, { at, payload, signal }] of signals.entries()) {
@@ -124,12 +129,22 @@ class Play {
       const end = yield* Effect.forkScoped(all, { startImmediately: true })
       yield* time.pass(end, {
         limit: begin + Duration.toMillis(Duration.fromInputUnsafe(limit)),
-        patience: () => (this.steps.atWork > 0 ? patience.atWork : patience.waiting)
+        patience: () => (this.steps.atWork > 0 ? patience.atWork : patience.waiting),
+        promises
       })
       const run = client.views.run<AnyDefinition>(yield* this.kept)
       const { death, moments, steps } = this
       const replies = signals.map((_, n) => sent.get(n)?.pollUnsafe())
-      return { run, effects: yield* Effect.provide(effects, outside), replies, steps: steps.done, moments, death }
+      const visited = [...this.memory.runs.values()][0]!.visits.map(({ place }) => place)
+      return {
+        run,
+        visited,
+        effects: yield* Effect.provide(effects, outside),
+        replies,
+        steps: steps.done,
+        moments,
+        death
+      }
     })
   }
 

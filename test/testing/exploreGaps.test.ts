@@ -18,6 +18,8 @@ const charge = world.ask("charge", {
 })
 const confirm = world.ask("confirm", { done: () => Effect.void })
 
+const later = (millis: number) => Effect.promise(() => new Promise((resolve) => setTimeout(resolve, millis)))
+
 const paying = (work: Effect.Effect<unknown>) =>
   Order.task("Pay", ({ to }) => Effect.as(work, to.Paid())).on({ Abort: ({ to }) => to.Declined() })
 
@@ -59,7 +61,7 @@ describe("a search", () => {
     { what: "sleeps a minute", wait: Effect.sleep("1 minute") },
     { what: "sleeps a month", wait: Effect.sleep("30 days") },
     { what: "awaits a Promise", wait: Effect.promise(async () => 1) },
-    { what: "awaits a real timer", wait: Effect.promise(() => new Promise((resolve) => setTimeout(resolve, 5))) },
+    { what: "awaits a real timer", wait: later(5) },
     {
       what: "awaits a Promise under a timeout",
       wait: Effect.orDie(
@@ -69,15 +71,35 @@ describe("a search", () => {
         )
       )
     }
-  ])("follows a run that $what", async ({ wait }) => {
+  ])("follows a run that $what", async ({ wait, what }) => {
     const order = Order.implement({ Pay: paying(Effect.all([wait, charge, wait])) })
     const explore = (invariant: Testing.ExploreOptions<typeof Order, typeof world.initial, never>["invariant"]) =>
       outcomeOf(Testing.explore(order, undefined, { world, invariant }))
     expect(await explore(({ run }) => (run.status === "done" && run.state === "Paid") || run.status)).toMatchObject({
-      log: [],
-      answer: { leftOut: [] }
+      answer: { leftOut: what.startsWith("awaits") ? [expect.stringMatching(/while a run awaits a Promise/)] : [] }
     })
     expect((await explore(({ world }) => world.charges.get("card") === 1n || "too much")).answer).toMatch(/^too much/)
+  })
+
+  it("sees what follows a slow Promise under a timeout", async () => {
+    const Pay = paying(Effect.andThen(later(150), charge))
+      .timeout("1 hour")
+      .catch(({ to }) => to.Declined())
+    const options = { world, deaths: 0, surprises: 0 }
+    const search = Testing.explore(Order.implement({ Pay }), undefined, {
+      ...options,
+      invariant: ({ run }) => run.state
+    })
+    expect((await outcomeOf(search)).answer).toBe("Paid:\n  charge: small")
+  })
+
+  it("says that no run has succeeded", async () => {
+    const order = Order.implement({ Pay: paying(Effect.die("a bug")) })
+    expect((await outcomeOf(Testing.explore(order, undefined, { world, invariant: () => true }))).answer).toMatchObject(
+      {
+        leftOut: ["any run that succeeds: all have failed or were cancelled"]
+      }
+    )
   })
 
   it("says that work never ends, unless a signal ends it", async () => {
@@ -124,6 +146,29 @@ describe("a workflow without exits", () => {
 })
 
 describe("a crash test", () => {
+  it("lets no timeout overtake a Promise", async () => {
+    const Pay = Order.task("Pay", ({ to }) => Effect.as(later(20), to.Paid()))
+      .timeout("1 hour")
+      .catch(({ to }) => to.Declined())
+      .on({ Abort: ({ to }) => to.Declined() })
+    const { crashes, run } = await Effect.runPromise(Testing.crashes(Order.implement({ Pay }), undefined))
+    expect(new Set([run, ...crashes.map(({ run }) => run)].map(({ state }) => state))).toEqual(new Set(["Paid"]))
+  })
+
+  it("names the states that a run without exits has not come to", async () => {
+    class Plan extends Workflow.define("Plan")
+      .state("Try", Schema.Void, ["Bill"])
+      .state("Bill", Schema.Void, ["Try"])
+      .start("Try") {}
+    const plan = Plan.implement({
+      Try: Plan.wait("Try", {}).after("31 days", ({ to }) => to.Bill()),
+      Bill: ({ to }) => to.Try()
+    })
+    expect((await outcomeOf(Testing.crashes(plan, undefined))).log).toEqual([
+      expect.stringMatching(/has not looked at 'Bill'/)
+    ])
+  })
+
   it("fails if the run does not end", async () => {
     const order = Order.implement({
       Pay: Order.wait("Pay", { Abort: ({ attempt, to }) => (attempt > 1 ? to.Paid() : to.Declined()) })

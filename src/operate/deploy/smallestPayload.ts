@@ -113,6 +113,8 @@ const patternOf = (error: string, data: unknown): RegExp => {
   const texts = textsIn(data, "", false).flatMap(({ text }) => (text.length > 2 ? text : []))
   const longestFirst = texts.toSorted((one, other) => other.length - one.length)
   const rest = longestFirst.reduce((parts, text) => parts.flatMap((part) => part.split(text)), [error])
+  // An error that is only a quotation would match any other one.
+  if (!/\w/.test(rest.join(""))) return new RegExp(`^${EffectRegExp.escape(error)}$`)
   return new RegExp(`^${rest.map((part) => EffectRegExp.escape(part).trim()).join(".*")}$`, "s")
 }
 
@@ -125,7 +127,7 @@ const stock = [
   "https://example.com/"
 ]
 
-const isMadeUp = (text: string): boolean => stock.includes(text) || !/[\p{L}\p{N}]/u.test(text.replace(/[aA0]/g, ""))
+const isMadeUp = (text: string): boolean => stock.includes(text) || /^[aA0\s.,:@/_+-]*$/.test(text)
 
 const no = Effect.succeed(false)
 

@@ -12,6 +12,7 @@ import { isEnded } from "../../core/base/status.ts"
 import { count } from "../../core/base/words.ts"
 import { Memory, make } from "../../durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
+import { OpenPromises, watchingPromises } from "../OpenPromises.ts"
 import { copyOf, type EndedRun, endedRun, keyOf, type Situation, storyOf } from "./Situation.ts"
 import { type Option, Stage } from "./Stage.ts"
 
@@ -97,8 +98,8 @@ const epoch = 1_700_000_000_000
 const longestOtherTimer = 3_599_999
 
 /**
- * Real time for which the search waits for a Promise, in milliseconds. If a run has a timer, it may wait for nothing else. The search then
- * tries briefly, once for each such place.
+ * Real time for which the search waits for a Promise, in milliseconds. If a run has a timer and no known Promise, it may wait for nothing
+ * else. The search then tries briefly, once for each such place.
  */
 const patience = { sure: 2000, unsure: 100 }
 
@@ -128,7 +129,7 @@ export const explorePatiently = <W>(explored: Explored<W>, bounds: Bounds): Effe
     let step = searching.next(false)
     while (!step.done) step = searching.next(yield* Effect.promise(step.value))
     return step.value
-  })
+  }).pipe(watchingPromises)
 
 class Search<W> {
   private readonly explored: Explored<W>
@@ -141,6 +142,7 @@ class Search<W> {
   private readonly moments = new Set<string>()
   private processes = 0
   private ends = 0
+  private hasSucceeded = false
   private found: Found | undefined
   /** Situations in which an endless run waits for a time, too. They are checked if it never waits for signals alone. */
   private readonly timedRests: Array<Situation<W>> = []
@@ -174,6 +176,10 @@ class Search<W> {
       this.tasks[n] = []
     }
     if (this.ends === 0) for (const situation of this.timedRests) this.check(situation)
+    else if (this.timedRests.length > 0)
+      this.leftOut.add("the rule at waits with a deadline, because other waits have none")
+    if (this.ends > 0 && !this.hasSucceeded)
+      this.leftOut.add("any run that succeeds: all have failed or were cancelled")
     const { ends, found, leftOut, processes, situations } = this
     return { found, situations: situations.size, processes, ends, leftOut: [...leftOut] }
   }
@@ -181,7 +187,9 @@ class Search<W> {
   private check(situation: Situation<W>): void {
     if (this.found !== undefined) return
     this.ends++
-    const problem = this.explored.problem(situation.world, [...situation.memory.runs.values()].map(endedRun))
+    const runs = [...situation.memory.runs.values()].map(endedRun)
+    this.hasSucceeded ||= runs[0]?.status !== "failed" && runs[0]?.status !== "cancelled"
+    const problem = this.explored.problem(situation.world, runs)
     if (problem !== undefined) this.found = { problem, story: storyOf(situation) }
   }
 
@@ -263,11 +271,15 @@ class Search<W> {
   private *awaitPromise(stage: Stage, memory: Memory, hasTimer: boolean): Searching<boolean> {
     const held = [...memory.runs.values()].filter(({ holder }) => holder !== undefined)
     const places = held.map(({ record, standing, visits }) => [record.workflow, visits.at(-1)!.place, standing.status])
-    const place = JSON.stringify([places, hasTimer, stage.lastEvents])
+    const hasPromise = stage.promises.size > 0
+    const place = JSON.stringify([places, hasTimer, hasPromise, stage.lastEvents])
     const known = this.stirs.get(place)
     if (held.length === 0 || known === false) return false
-    const isStirred = yield () => stage.stirs(known === undefined && hasTimer ? patience.unsure : patience.sure)
+    const isStirred = yield () =>
+      stage.stirs(known === undefined && hasTimer && !hasPromise ? patience.unsure : patience.sure)
     this.stirs.set(place, isStirred)
+    if (isStirred) this.leftOut.add("what can happen while a run awaits a Promise: ask the world in its place")
+    else if (hasPromise) this.leftOut.add(`what follows a Promise that takes more than ${patience.sure} ms`)
     return isStirred
   }
 
@@ -281,7 +293,10 @@ class Search<W> {
     const memory = copyOf(from.memory)
     const world = structuredClone(from.world)
     const scope = Scope.makeUnsafe()
-    const outside = Context.make(Clock.Clock, stage.clock).pipe(Context.add(Scheduler.Scheduler, stage.scheduler))
+    const outside = Context.make(Clock.Clock, stage.clock).pipe(
+      Context.add(Scheduler.Scheduler, stage.scheduler),
+      Context.add(OpenPromises, stage.promises)
+    )
     const run = <A, E>(effect: Effect.Effect<A, E>) => Effect.runForkWith(outside)(effect)
     const quiet = Logger.layer([])
     const journal = make(memory)

@@ -46,6 +46,7 @@ export class Stage {
   /** Whether the process is gone. A Promise may still try to continue one of its fibers. */
   isOver = false
   lastEvents: ReadonlyArray<string> = []
+  readonly promises = new Set<object>()
   private whenStirred: (() => void) | undefined
 
   constructor(now: number) {
