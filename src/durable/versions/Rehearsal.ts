@@ -1,9 +1,10 @@
 /** Reads a whole run with the code that continues and undoes runs, and executes nothing. Both checks before a deploy use it. */
 import { Effect } from "effect"
+import { formatOf } from "../../core/engine/run/RunFormat.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Spec } from "../../core/graph/Spec.ts"
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
-import type { LoadedRun, Step, Visit } from "../journal/Journal.ts"
+import type { LoadedRun, Part, Step, Visit } from "../journal/Journal.ts"
 import { type Ending, Parts } from "./completedParts.ts"
 import type { AnyMigration } from "./Migration.ts"
 import { Migrations } from "./Migrations.ts"
@@ -21,6 +22,22 @@ export interface Served {
 export interface StepInVisit {
   readonly step: Step
   readonly visit: Visit | undefined
+}
+
+/** Signal that a branch of the present visit has taken. The journal has it only as the value of that branch. */
+export interface TakenSignal {
+  readonly signal: string
+  readonly part: Part
+}
+
+/** Error of a run whose branch has taken a signal, if the present code lacks that branch. */
+export class LostSignal extends Error {
+  constructor({ part: { kind, name, state }, signal }: TakenSignal) {
+    const branch = kind === "item" ? "An item" : `Branch '${name}'`
+    super(
+      `${branch} of state '${state}' has taken the signal '${signal}', which would be lost: keep the branch until its runs have left the state`
+    )
+  }
 }
 
 /** What a run could not do: continue, roll back, or take a signal that it has received. */
@@ -53,19 +70,31 @@ export class Rehearsal {
     this.parts = specs && new Parts(specs, this.codecs, migrations, () => noEnding)
   }
 
-  /** Returns the gravest obstacle of a run. Without handlers, its steps are not read. */
-  obstacleOf(loaded: LoadedRun, steps: ReadonlyArray<StepInVisit> = []): Obstacle | undefined {
+  /** Returns the gravest obstacle of a run. Without handlers, its steps and taken signals are not read. */
+  obstacleOf(
+    loaded: LoadedRun,
+    steps: ReadonlyArray<StepInVisit> = [],
+    taken: ReadonlyArray<TakenSignal> = []
+  ): Obstacle | undefined {
     let to: Obstacle["to"] = "continue"
     try {
-      const { inbox } = this.reader.decode(loaded).run
+      const { inbox, visit: present } = this.reader.decode(loaded).run
       to = "rollback"
-      for (const { step, visit } of steps) this.parts?.check(step, visit)
+      for (const { step, visit } of steps) this.parts?.check(step, visit, formatOf(loaded.origin))
       to = "signal"
       for (const { kind, name, payload } of inbox) if (kind === "signal") this.codecs.signal(name).decode(payload)
-      return undefined
+      const lost = this.parts && taken.find((one) => this.loses(one, present, loaded))
+      return lost && { to, error: new LostSignal(lost) }
     } catch (error) {
       return { to, error }
     }
+  }
+
+  /** Whether no branch would read a taken signal. A signal that no longer exists is not missed. */
+  private loses({ part, signal }: TakenSignal, { place }: Visit, run: LoadedRun): boolean {
+    const { places, signals } = this.graph
+    const { kept = {} } = places.find(({ name }) => name === place)?.work ?? {}
+    return signals.some(({ name }) => name === signal) && !Object.hasOwn(kept, keptNameOf(part, run))
   }
 
   /** Returns the obstacle of a caller that awaits a run with this last visit. */
@@ -78,5 +107,9 @@ export class Rehearsal {
     }
   }
 }
+
+/** Returns the name under which a state has the schema of a branch. In runs that store no items, an item is a branch named by its index. */
+export const keptNameOf = ({ kind, name }: Part, { origin }: LoadedRun): string =>
+  kind === "item" || (!formatOf(origin).storesItems && /^\d+$/.test(name)) ? "" : name
 
 const noEnding: Ending = { undo: () => Effect.void, terminate: () => Effect.void }

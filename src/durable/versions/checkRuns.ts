@@ -1,12 +1,14 @@
 /** Check before a deploy: it finds the runs in flight that new code could not continue or undo, or whose signals it could not read. */
-import { Array, Effect } from "effect"
+import { Array, Effect, Equal } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../core/base/status.ts"
+import { isDone } from "../encoding/keptItems.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import { forEachPage } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { readFingerprint } from "./fingerprint.ts"
 import { describe } from "./Reader.ts"
-import { Rehearsal, type Served, type StepInVisit, servingOf } from "./Rehearsal.ts"
+import { keptNameOf, Rehearsal, type Served, type StepInVisit, servingOf, type TakenSignal } from "./Rehearsal.ts"
 
 export type { Served }
 
@@ -47,6 +49,19 @@ export const checkRuns = (
     return { inFlight, stranded: check.stranded, notLookedAt: check.notLookedAt }
   })
 
+/** Callee that has ended, with the steps that a rollback of its caller would undo. */
+interface EndedCallee {
+  readonly run: LoadedRun
+  readonly steps: ReadonlyArray<StepInVisit>
+}
+
+const encoded = "its data is encoded, and the command cannot decode it"
+
+const exportHandlers = "export the result of `implement` from the module"
+
+/** Whether some steps need a compensation of the workflow itself. */
+const hasOwn = (steps: ReadonlyArray<StepInVisit>): boolean => steps.some(({ step }) => step.kind !== "run")
+
 class RunsCheck {
   readonly stranded: Array<Stranded> = []
   readonly notLookedAt: Array<Stranded> = []
@@ -65,17 +80,85 @@ class RunsCheck {
         void list.push({ workflow, id, version, state: visit.place, problem, ...more })
       const serving = servingOf(this.served, workflow, version)
       if (serving === undefined) return note(this.stranded, `the module exports no workflow '${workflow}'`)
-      if (isEncoded(run.input) || isEncoded(visit.payload))
-        return note(this.notLookedAt, "its data is encoded, and the command cannot decode it")
+      if (isEncoded(run.input) || isEncoded(visit.payload)) return note(this.notLookedAt, encoded)
       const steps = yield* this.stepsOf(run)
-      const obstacle = serving.rehearsal.obstacleOf(run, steps)
+      const { perhaps, taken } = yield* this.signalsOf(run)
+      const obstacle = serving.rehearsal.obstacleOf(run, steps, taken)
       if (obstacle?.to === "continue") return note(this.stranded, describe(obstacle.error))
       const ofCallee = yield* this.problemOfCallees(run, steps)
       if (ofCallee !== undefined) return note(this.stranded, ofCallee)
+      const ended = yield* this.endedCallees(steps)
+      const doubts = ended.flatMap((callee) => this.doubtOfUndoing(callee) ?? [])
+      const broken = doubts.find(({ isCertain }) => isCertain)
+      if (broken !== undefined && obstacle?.to !== "rollback")
+        return note(this.stranded, broken.problem, { only: "rollback" })
       if (obstacle !== undefined) return note(this.stranded, describe(obstacle.error), { only: obstacle.to })
-      if (serving.specs === undefined && steps.some(({ step }) => step.kind !== "run"))
-        note(this.notLookedAt, "its compensations: export the result of `implement` from the module")
+      if (serving.specs === undefined && hasOwn(steps))
+        return note(this.notLookedAt, `its compensations: ${exportHandlers}`)
+      if (serving.specs === undefined && taken.length > 0)
+        return note(this.notLookedAt, `the signals of its branches: ${exportHandlers}`)
+      if (doubts[0] !== undefined) return note(this.notLookedAt, doubts[0].problem)
+      if (perhaps.length > 0 && serving.rehearsal.obstacleOf(run, [], perhaps) !== undefined)
+        note(
+          this.notLookedAt,
+          "one of its branches is gone, and an earlier release has not stored whether it took a signal"
+        )
     })
+  }
+
+  /** Returns the signals that the branches of a run have taken. The fingerprint of an earlier release shows only their schemas. */
+  private signalsOf(
+    run: LoadedRun
+  ): Effect.Effect<Readonly<Record<"taken" | "perhaps", ReadonlyArray<TakenSignal>>>, JournalUnavailable> {
+    const { parts, version, visit, workflow } = run
+    const done = parts.filter(isDone)
+    if (done.length === 0) return Effect.succeed({ taken: [], perhaps: [] })
+    return Effect.map(readFingerprint(this.journal, workflow, version), (stored) => {
+      const taken: Array<TakenSignal> = []
+      const perhaps: Array<TakenSignal> = []
+      for (const part of done) {
+        const kept = stored?.places[visit.place]?.kept?.[keptNameOf(part, run)]
+        if (typeof kept?.signal === "string") taken.push({ part, signal: kept.signal })
+        if (kept?.signal !== undefined) continue
+        for (const [signal, { schema }] of Object.entries(stored?.signals ?? {}))
+          if (kept === undefined || Equal.equals(schema, kept.schema)) perhaps.push({ part, signal })
+      }
+      return { taken, perhaps }
+    })
+  }
+
+  /** Returns the callees at any depth that have ended with steps to undo. The others are in flight, and checked as such. */
+  private endedCallees(
+    steps: ReadonlyArray<StepInVisit>
+  ): Effect.Effect<ReadonlyArray<EndedCallee>, JournalUnavailable> {
+    return Effect.gen({ self: this }, function* () {
+      const ended: Array<EndedCallee> = []
+      for (const { step } of steps) {
+        if (step.kind !== "run") continue
+        const run = yield* this.journal.find(JSON.parse(step.value), step.name)
+        if (run?.status !== "done") continue
+        const own = yield* this.stepsOf(run)
+        if (own.length > 0) ended.push({ run, steps: own }, ...(yield* this.endedCallees(own)))
+      }
+      return ended
+    })
+  }
+
+  /** Returns why an ended callee could not be undone, or why that is not known. */
+  private doubtOfUndoing({
+    run,
+    steps
+  }: EndedCallee): { readonly problem: string; readonly isCertain: boolean } | undefined {
+    const doubt = (reason: string, isCertain = false) => ({
+      problem: `its ended callee of '${run.workflow}': ${reason}`,
+      isCertain
+    })
+    const serving = servingOf(this.served, run.workflow, run.version)
+    if (serving === undefined) return doubt(exportHandlers)
+    if (isEncoded(run.input) || isEncoded(run.visit.payload)) return doubt(encoded)
+    const obstacle = serving.rehearsal.obstacleOf(run, steps)
+    if (obstacle !== undefined) return doubt(describe(obstacle.error), true)
+    return serving.specs === undefined && hasOwn(steps) ? doubt(exportHandlers) : undefined
   }
 
   private stepsOf({ key }: LoadedRun): Effect.Effect<ReadonlyArray<StepInVisit>, JournalUnavailable> {

@@ -8,6 +8,7 @@ import { StateVisit } from "../../core/engine/contexts.ts"
 import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
 import { restored } from "../../core/engine/run/frame.ts"
 import { first, type Generation, generationOfCallee } from "../../core/engine/run/idempotencyKeys.ts"
+import type { RunFormat } from "../../core/engine/run/RunFormat.ts"
 import { itemAgain, labelItem } from "../../core/engine/split/items.ts"
 import type { GraphWork } from "../../core/graph/Graph.ts"
 import type { Callee, Compensation, Spec } from "../../core/graph/Spec.ts"
@@ -111,11 +112,11 @@ export class Parts {
   }
 
   /** Throws if a rollback could not call the compensation of a step. It calls no function of a handler. */
-  check(stored: Step, visit: Visit | undefined): void {
+  check(stored: Step, visit: Visit | undefined, format: RunFormat): void {
     if (stored.kind === "run") return
     const part = this.migrated(stored, visit)
     if ("produced" in part) return
-    if (this.findUndoOf(part) === undefined) throw new NoCompensation(part)
+    if (this.findUndoOf(part) === undefined || this.isBranchAmongItems(part, format)) throw new NoCompensation(part)
     this.decode(part, visit)
   }
 
@@ -128,11 +129,20 @@ export class Parts {
       const target = kind === "target" ? stored.name : undefined
       return { undo: { kind: kindOf(stored), state: stored.state, target, compensation: plain(undo) }, produced }
     }
+    if (this.isBranchAmongItems(part, run.keys.format)) throw new NoCompensation(part)
     const undo = this.undoOf(part)
     const { payload, value } = this.decode(part, visit)
     if (kind === "target") return { undo, produced: payload }
     const called = isWhole(part) ? { named: undefined, label: {} } : this.branchOf(part, payload, run)
     return { undo, produced: { payload, value, ...called } satisfies CompletedBranch }
+  }
+
+  /** Whether a step is a branch of a split that has become a forEach. The compensation of the items cannot undo it: it has no item. */
+  private isBranchAmongItems(part: Step, { storesItems }: RunFormat): boolean {
+    const { kind, name, state, value } = part
+    if (this.specs.get(state)?.work._tag !== "forEach" || kind === "target" || isWhole(part)) return false
+    if (!storesItems) return !/^\d+$/.test(name)
+    return kind === "branch" || (kind === "unfinished" && value === JSON.stringify(name))
   }
 
   private migrated(stored: Step, visit: Visit | undefined): Step | MigratedUndo {
@@ -199,10 +209,16 @@ export class Parts {
 
 /** Error of a step whose compensation the present code lacks. */
 export class NoCompensation extends Error {
-  constructor({ name, state }: Step) {
-    super(
-      `The code has no compensation for '${name}' of state '${state}' any more: restore it, or add \`undo\` to the migration`
-    )
+  constructor(step: Step) {
+    const { kind, name, state } = step
+    const work = isWhole(step)
+      ? "the unfinished work"
+      : kind === "unfinished"
+        ? `the unfinished branch '${name}'`
+        : `'${name}'`
+    const other =
+      kind === "unfinished" ? "" : `, or add \`${kind === "target" ? "undo" : "undoBranches"}\` to the migration`
+    super(`The code has no compensation for ${work} of state '${state}' any more: restore it${other}`)
   }
 }
 

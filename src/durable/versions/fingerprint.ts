@@ -5,7 +5,7 @@
 
 import { Effect, Equal, Record, Schema } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { Graph } from "../../core/graph/Graph.ts"
+import type { Graph, GraphWork } from "../../core/graph/Graph.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { hasRedacted } from "../encoding/redaction.ts"
@@ -25,7 +25,10 @@ export interface Fingerprint {
   readonly places: Schemas<{
     readonly targets: ReadonlyArray<string>
     readonly redacted: boolean
-    readonly kept?: Schemas
+    readonly kept?: Schemas<{
+      /** Signal that the branch takes, or `null`. Earlier releases do not write it. */
+      readonly signal?: string | null
+    }>
     /** Present if the place is final. Stored runs fit the place with and without it. */
     readonly final?: true
   }>
@@ -79,7 +82,12 @@ export const fingerprint = ({
         targets: [...targets].sort(),
         redacted: hasRedacted(payload),
         ...(final && { final }),
-        ...(work?.kept && { kept: Record.map(work.kept, (schema) => ({ schema: jsonSchema(schema) })) })
+        ...(work?.kept && {
+          kept: Record.map(work.kept, (schema, branch) => ({
+            schema: jsonSchema(schema),
+            signal: signalOfBranch(work, branch) ?? null
+          }))
+        })
       }
     ])
   ),
@@ -103,6 +111,10 @@ export const fingerprint = ({
   tags: Object.fromEntries(tags.map(({ name, schema }) => [name, { schema: jsonSchema(schema) }])),
   failure: failure === undefined ? null : jsonSchema(failure)
 })
+
+/** Returns the signal that a branch takes. The items of a state have an empty name. */
+export const signalOfBranch = ({ branchSignals = {}, kind, signals }: GraphWork, branch: string): string | undefined =>
+  kind === "forEach" ? signals?.[0] : Object.hasOwn(branchSignals, branch) ? branchSignals[branch] : undefined
 
 const codecsIn = (payload: PayloadSchema): { readonly codecs?: Outline } => {
   // A payload without a schema was rejected before, because it cannot be stored.

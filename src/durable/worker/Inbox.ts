@@ -102,7 +102,7 @@ export class Inbox implements JournalInbox {
     if (declared === undefined && kind === "signal") return true
     const isWanted = declared !== undefined && (kind === "signal" || signals.keeps(name))
     const read = isWanted ? Result.try(() => textCodec(declared.payload).decode(payload)) : undefined
-    const signal = { name, payload: read && Result.getOrUndefined(read), number: n, at }
+    const signal = { name, payload: read && Result.getOrUndefined(read), number: n, at, isForLater: kind === "signal" }
     if (declared === undefined || read === undefined) {
       this.settle(signal, Option.none(), undefined)
       return false
@@ -110,7 +110,8 @@ export class Inbox implements JournalInbox {
     if (Result.isSuccess(read)) {
       signals.mailbox.putBack(signal)
       hooks?.signalled(name, signal.payload)
-    } else if (declared.reply === undefined) host.intake.unreadable.setAside(owner, message, declared, read.failure)
+    } else if (signal.isForLater || declared.reply === undefined)
+      host.intake.unreadable.setAside(owner, message, declared, read.failure)
     else {
       // The sender of a request gets `NotWaiting`, so no later code may take it.
       this.settle(signal, Option.none(), undefined)

@@ -60,10 +60,17 @@ export const definitionsToPublish = (
   return Array.dedupeWith(all, (one, other) => one.name === other.name && one.version === other.version).map(
     (graph) => {
       const before = sameVersion(earlier, graph)
-      const older: Published = { undone: {}, kept: {}, compensated: {}, format: firstFormat, ...before, graph }
+      const older: Published = { undone: {}, kept: {}, ...unrecorded, format: firstFormat, ...before, graph }
       return { ...older, ...sameVersion(present, graph) }
     }
   )
+}
+
+/** What a file of the first format does not show. */
+const unrecorded: Pick<Published, "compensated" | "signalled" | "initialized"> = {
+  compensated: {},
+  signalled: {},
+  initialized: []
 }
 
 const sameVersion = (definitions: ReadonlyArray<Published>, { name, version }: Graph): Published | undefined =>
@@ -79,7 +86,7 @@ export const isSameDefinition = (published: Published, other: Published): boolea
           ...one,
           format,
           className: "",
-          ...(!format.isExact && { compensated: {}, graph: { ...one.graph, entries: [one.graph.start] } })
+          ...(!format.isExact && { ...unrecorded, graph: { ...one.graph, entries: [one.graph.start] } })
         }
       ],
       true

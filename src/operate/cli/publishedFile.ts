@@ -68,6 +68,8 @@ const definitionsIn = (module: Readonly<Record<string, unknown>>): ReadonlyArray
       undone: known("undone", name),
       kept: known("kept", name),
       compensated: known("compensated", name),
+      signalled: known("signalled", name),
+      initialized: Object.values(known<string>("initialized", name)),
       format: Predicate.hasProperty(module.formats, name) ? presentFormat : firstFormat,
       className: name
     }))

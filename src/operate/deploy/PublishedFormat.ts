@@ -1,7 +1,7 @@
 /** What a published definition shows, by the release that has written it. */
 export interface PublishedFormat {
   readonly number: number
-  /** Whether it has codecs, `oneOf`, all start states, and the compensations of branches and of unfinished work. */
+  /** Whether it has codecs, `oneOf`, all start states, the signals of branches, the keys with initial values, and the compensations of branches and of unfinished work. */
   readonly isExact: boolean
 }
 

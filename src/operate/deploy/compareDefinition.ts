@@ -6,9 +6,10 @@ import { Result, Schema, SchemaAST } from "effect"
 import { errorLine, isError, messageOf } from "../../core/base/errorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Policy, Spec } from "../../core/graph/Spec.ts"
+import { isCell } from "../../core/graph/Store.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
 import { NoCompensation } from "../../durable/versions/completedParts.ts"
-import type { Served } from "../../durable/versions/Rehearsal.ts"
+import { LostSignal, type Served } from "../../durable/versions/Rehearsal.ts"
 import { doubtsOf } from "./compareSchemas.ts"
 import { droppedFields } from "./droppedFields.ts"
 import { examplesOf } from "./examples.ts"
@@ -68,16 +69,17 @@ export const compareWith = (published: Published, deployed: Deployed, isCalled =
   return {
     problems: verdicts.flatMap((verdict) => (verdict._tag === "Breaks" ? verdict.found : [])),
     leftOut: [...remarks("LeftOut"), ...(published.format.isExact ? [] : unrecordedWork(deployed.graph))],
-    warnings: remarks("Warning"),
+    warnings: [...remarks("Warning"), ...lostInitialValues(published, deployed.graph)],
     known: number("Known"),
     tried: number("Tried") + number("Breaks")
   }
 }
 
 const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deployed): Verdict => {
-  const { at, before, isConverted, isUndone, now } = piece
+  const { at, before, isConverted, isTaken, isUndone, now } = piece
   const leftOut = (problem: string): Verdict => ({ _tag: "LeftOut", found: { ...at, problem } })
   if (isUndone && deployed.specs === undefined) return leftOut("its compensation: export the result of `implement`")
+  if (isTaken && deployed.specs === undefined) return leftOut("its signal: export the result of `implement`")
   const { hasOwn, text } = describeSchema(before, format)
   const isSame = now !== undefined && describeSchema(now, format).text === text
   const doubts = isSame || now === undefined ? [] : doubtsOf(storedForm(astOf(before)), storedForm(astOf(now)))
@@ -92,7 +94,7 @@ const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deplo
     before,
     doubts.map(({ narrowed }) => narrowed)
   )
-  // A missing compensation is found before its value is read, so any text shows it.
+  // A missing compensation or branch is found without its value, so any text shows it.
   const failures = (examples.length === 0 ? ["null"] : examples).flatMap((example) => {
     const obstacle = piece.rehearse(example)
     return obstacle === undefined ? [] : [{ example, error: obstacle.error }]
@@ -101,6 +103,7 @@ const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deplo
   const certain = failures.filter(
     ({ error, example }) =>
       error instanceof NoCompensation ||
+      error instanceof LostSignal ||
       (examples.length > 0 && !(isUnrecorded ? fitsEncoded(piece, example) : hasOwn && fits))
   )
   const [shortest] = certain.toSorted((one, other) => one.example.length - other.example.length)
@@ -134,6 +137,8 @@ const problemOf = ({ at: { kind }, isConverted, now }: StoredPiece, error: unkno
     const other = kind === "unfinished" ? "" : `, or add \`${section}\` to the migration`
     return `the code has no compensation for it any more: restore it${other}`
   }
+  if (error instanceof LostSignal)
+    return "the signal that it has taken would be lost: keep the branch until its runs have left the state"
   const isGone = now === undefined && !isConverted && (kind === "state" || kind === "exit" || kind === "signal")
   if (isGone) return `the ${kind} no longer exists`
   // The report already contains the name of the unreadable part.
@@ -174,6 +179,15 @@ const warningsOf = ({ at, before, isConverted, now }: StoredPiece): ReadonlyArra
       : [])
   ]
 }
+
+const lostInitialValues = ({ initialized }: Published, { cells }: Graph): ReadonlyArray<Remark> =>
+  initialized
+    .filter((name) => Object.hasOwn(cells, name) && !isCell(cells[name]!))
+    .map((name) => ({
+      kind: "cell",
+      name,
+      problem: "it has no initial value any more, so runs that have not set it find it empty"
+    }))
 
 /** Returns the states with branches. A file of format 1 does not show which of them had compensations. */
 const unrecordedWork = ({ places }: Graph): ReadonlyArray<Remark> =>

@@ -34,6 +34,8 @@ export interface StoredPiece {
   readonly isConverted: boolean
   /** Whether a rollback reads the part. */
   readonly isUndone: boolean
+  /** Whether the part is a signal that a branch has taken. */
+  readonly isTaken?: boolean
   /** Hands a run with this stored text to the present code. */
   readonly rehearse: (text: string) => Obstacle | undefined
 }
@@ -150,6 +152,7 @@ export class MadeUpRuns {
     const isMasked = payload === undefined && this.converts("states", state)
     const rehearsal = payload === undefined ? new Rehearsal(withBlank(this.served, false, state)) : this.withoutInput
     const isDone = kind === "branch" && name !== undefined
+    const signal = isDone ? this.published.signalled[state]?.[name] : undefined
     const work = this.served.graph.places.find((place) => place.name === this.placeAfter(visit))?.work
     return {
       at: { kind, name: state, ...(name ? { part: name } : {}) },
@@ -157,10 +160,12 @@ export class MadeUpRuns {
       now: isDone ? work?.kept?.[name] : Schema.Void,
       isConverted: this.converts("undoBranches", state),
       isUndone,
+      isTaken: signal !== undefined,
       rehearse: (text) => {
         const step: Step = { seq: 0, n: 0, undo: isUndone, state, ...storedWork([kind, name], text) }
         if (isMasked) return undefined
-        return rehearsal.obstacleOf(this.run({ visit, parts: [step] }), isUndone ? [{ step, visit }] : [])
+        const taken = signal === undefined ? [] : [{ signal, part: step }]
+        return rehearsal.obstacleOf(this.run({ visit, parts: [step] }), isUndone ? [{ step, visit }] : [], taken)
       }
     }
   }
@@ -192,6 +197,7 @@ export class MadeUpRuns {
 const blankRun: Omit<LoadedRun, "workflow" | "version" | "visit"> = {
   key: 0,
   id: "",
+  origin: "",
   input: "null",
   startedAt: 0,
   deadline: undefined,

@@ -10,6 +10,10 @@ export interface MigrationNames {
   readonly to: string
 }
 
+/** Returns whether a migration can solve a problem. None converts exits, unfinished work, or the stored value of a branch. */
+export const isMigratable = ({ kind, lacksCompensation }: Problem): boolean =>
+  kind === "branch" ? lacksCompensation : kind !== "exit" && kind !== "unfinished"
+
 /** Writes a migration for some problems. It compiles, and each of its functions throws until it is written. */
 export const writeMigration = (
   before: Graph,

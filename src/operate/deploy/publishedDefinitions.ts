@@ -2,12 +2,13 @@
  * Published definitions, whose runs may be in progress, as a module beside the code. The module contains each schema in full, so
  * that a later change of the code changes no published definition.
  */
-import { Record } from "effect"
+import { Record, Result } from "effect"
 import { findUndo } from "../../core/engine/compensations.ts"
 import type { Graph, GraphWork } from "../../core/graph/Graph.ts"
 import type { Spec } from "../../core/graph/Spec.ts"
-import { schemaOf } from "../../core/graph/Store.ts"
+import { isCell, schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
+import { signalOfBranch } from "../../durable/versions/fingerprint.ts"
 import { type PublishedFormat, presentFormat } from "./PublishedFormat.ts"
 import { writeObject, writeSchemas } from "./schemaCode.ts"
 
@@ -20,6 +21,10 @@ export interface Published {
   readonly kept: Kept
   /** Other work of each state that has a compensation. */
   readonly compensated: Readonly<Record<string, ReadonlyArray<CompensatedWork>>>
+  /** Signals that branches take, by state and branch. */
+  readonly signalled: Readonly<Record<string, Readonly<Record<string, string>>>>
+  /** Store keys that have an initial value. A journal does not store that value. */
+  readonly initialized: ReadonlyArray<string>
   readonly format: PublishedFormat
   /** Name of its class, if it was read from a file. */
   readonly className?: string
@@ -43,7 +48,11 @@ export const publishedOf = (graph: Graph, specs: ReadonlyMap<string, Spec> = new
   undone: byState(graph, ({ policies }) =>
     policies.flatMap((policy) => (policy.kind === "compensate" ? policy.targets : [])).toSorted()
   ),
-  kept: byState(graph, ({ kept = {} }) => kept)
+  kept: byState(graph, ({ kept = {} }) => kept),
+  signalled: byState(graph, (work) =>
+    Record.filterMap(work.kept ?? {}, (_, branch) => Result.fromNullishOr(signalOfBranch(work, branch), () => branch))
+  ),
+  initialized: Object.keys(Record.filter(graph.cells, isCell)).toSorted()
 })
 
 const compensatedIn = (state: string, spec: Spec): ReadonlyArray<CompensatedWork> => {
@@ -103,6 +112,12 @@ export const writeDefinitions = (given: ReadonlyArray<Published>, isTyped: boole
     ),
     ...record("compensated", "Branches and unfinished work that have a compensation.", ({ compensated }) =>
       writeStates(compensated, (all) => `[${all.map(writeList).join(", ")}]`)
+    ),
+    ...record("signalled", "Signals that branches take.", ({ signalled }) =>
+      writeStates(signalled, (branches) => writeObject(Record.map(branches, (signal) => JSON.stringify(signal))))
+    ),
+    ...record("initialized", "Store keys that have an initial value.", ({ initialized }) =>
+      initialized.length === 0 ? undefined : writeList(initialized)
     ),
     ...record("formats", "Format in which each definition was published.", ({ format }) =>
       format.isExact ? String(format.number) : undefined

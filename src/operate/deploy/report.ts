@@ -6,7 +6,7 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import { drawChange } from "../../observe/diagram/changeDiagram.ts"
 import { type Decisions, type Difference, waysOf } from "./compareDecisions.ts"
 import type { Compared, Problem, Remark } from "./compareDefinition.ts"
-import { type MigrationNames, writeMigration } from "./missingMigration.ts"
+import { isMigratable, type MigrationNames, writeMigration } from "./missingMigration.ts"
 
 /** Published definition, and the result of its comparison with the present code. */
 export interface Reported {
@@ -144,7 +144,7 @@ const basis = ({ known, leftOut, tried }: Compared): string =>
 /** Returns advice on the change, with code. */
 const adviceOn = ({ before, compared, isCovered, names, now }: Reported): ReadonlyArray<string> => {
   const isSame = before.version === now.version
-  if (isCovered && !(isSame && compared.problems.length > 0)) return []
+  if (isCovered && !(isSame && compared.problems.some(isMigratable))) return []
   const version = isSame ? `Give '${visible(now.name)}' \`{ version: ${now.version + 1} }\`, and add` : "Add"
   return [
     `${version} this migration to the option \`migrations\` of \`Durable.layer\`:`,

@@ -5,6 +5,9 @@ import { Effect, Layer } from "effect"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { afterAll, describe, expect, it } from "vitest"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { fingerprintName } from "../../../src/durable/journal/names.ts"
+import { NoCompensation } from "../../../src/durable/versions/completedParts.ts"
 import { until } from "../../durable/postgres.ts"
 import { executeSync } from "../../support/children.ts"
 import { makeShop, orderModule, removeShops, type Shop } from "./shop.ts"
@@ -220,6 +223,135 @@ describe("a published file", () => {
     const { code, stderr } = await shop.sluice("publish", "order.ts", "--out", "order.json")
     expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining("was not written") })
     expect(existsSync(join(dirname(shop.file), "order.json"))).toBe(false)
+  })
+})
+
+/** The run of `Tour` waits in `Meet`, where a branch has taken `Name`. `Note` is stored for `Last`. Its callees have ended. */
+const meet = `Tour.split("Meet", { name: Workflow.signal("Name"), go: Workflow.signal("Go") }).join(Join.all, ({ to }) => to.Last())`
+const book = `Tour.split("Book", { hotel: () => Effect.succeed(1) }).journal({ hotel: Schema.Int }).compensate({ hotel: () => {} })`
+const tour = `${imports}
+export class Card extends Workflow.define("Card").failure(CompensationFailed)
+  .state("Charge", Schema.Void, ["Paid"]).exit("Paid", Schema.Literal("old")).start("Charge") {}
+export const card = Card.implement({ Charge: Card.task("Charge", ({ to }) => to.Paid("old")).compensate({ Paid: () => {} }) })
+export class Till extends Workflow.define("Till").failure(CompensationFailed)
+  .state("Ask", Schema.Void, ["Ok"]).exit("Ok", Schema.Void).start("Ask") {}
+export const till = Till.implement({ Ask: Workflow.call(Card, () => undefined, { Paid: ({ to }) => to.Ok() }) })
+export class Tour extends Workflow.define("Tour").failure(CompensationFailed).store({ seats: Schema.Int }, { seats: 5 })
+  .signal("Go", Schema.Void).signal("Name", Schema.String).signal("Note", Schema.String)
+  .state("Bill", Schema.Void, ["Book"]).state("Book", Schema.Void, ["Meet"]).state("Meet", Schema.Void, ["Last"])
+  .state("Last", Schema.Void, ["Done"]).exit("Done", Schema.String).start("Bill") {}
+export const tour = Tour.implement({
+  Bill: Workflow.call(Till, () => undefined, { Ok: ({ to }) => to.Book() }),
+  Book: ${book}.join(Join.all, ({ to }) => to.Meet()),
+  Meet: ${meet},
+  Last: Tour.wait("Last", { Note: ({ signal, to }) => to.Done(signal) })
+})`
+
+describe("a run with ended callees, branches and signals", () => {
+  /** Executes `use` with the workflows of a module, on the file of a shop. */
+  const serve = async <A>(
+    { file }: Shop,
+    filename: string,
+    use: (Tour: never) => Effect.Effect<A, unknown, unknown>
+  ) => {
+    const { card, till, tour, Tour } = await import(file)
+    const layer = [tour, till, card]
+      .map((one) => Durable.layer(one as never) as Layer.Layer<unknown>)
+      .reduce((caller, callee) => Layer.provideMerge(caller, callee))
+    return Effect.runPromise(
+      Effect.provide(use(Tour as never), Layer.provide(layer, SqliteJournal.layer({ filename })))
+    )
+  }
+  type Sender = { signal: (id: string, name: string, payload?: string) => Effect.Effect<void> }
+
+  const waiting = async () => {
+    const shop = await published(tour)
+    const filename = join(dirname(shop.file), "tours.db")
+    await serve(shop, filename, (Tour) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Tour, undefined as never, { id: "t-1" })
+        yield* (Tour as Sender).signal("t-1", "Note", "window")
+        yield* (Tour as Sender).signal("t-1", "Name", "Ada")
+        yield* until(Durable.get(Tour, "t-1"), ({ waitsFor }) => waitsFor.join() === "Go")
+      })
+    )
+    return { shop, filename }
+  }
+
+  const undone = "1 could not be undone"
+  const signal = "1 would continue without a signal"
+  const items = `Tour.forEach("Book", () => [1], () => Effect.succeed(1)).journal(Schema.Int).compensate(() => {})`
+  const wait = `Tour.wait("Meet", { Name: ({ to }) => to.Last(), Go: ({ to }) => to.Last() })`
+  const lost = "branch name of Meet  the signal that it has taken would be lost"
+
+  it.each([
+    ["a callee loses a compensation", ".compensate({ Paid: () => {} })", "", 1, "from Charge to Paid", 1, undone],
+    ["the exit of a callee changes", '"old"', '"new"', 1, "exit Paid", 1, undone],
+    ["the handlers of a callee are hidden", "export const card", "const card", 3, "not looked at", 3, "of 'Card'"],
+    ["a split becomes a forEach", book, items, 1, "branch hotel of Book  the code has no compensation", 1, undone],
+    ["a branch with a signal is renamed", "{ name:", "{ who:", 1, lost, 1, signal],
+    ["a split becomes a wait", meet, wait, 1, lost, 1, signal],
+    ["a branch that still waits is renamed", " go:", " on:", 1, "branch go of Meet", 0, "0 would stop"],
+    [
+      "a key loses its initial value",
+      ", { seats: 5 }",
+      "",
+      0,
+      "warning: store key seats: it has no initial",
+      0,
+      "0 would stop"
+    ]
+  ])("is judged by both checks if %s", async (_, before, now, code, text, runsCode, runsText) => {
+    const { filename, shop } = await waiting()
+    const changed = shop.change(tour.replaceAll(before, now))
+    await changed.sluice("publish", "order.ts")
+    const against = await check(changed.change(tour.replaceAll(before, now)))
+    expect(against).toMatchObject({ code, stdout: expect.stringContaining(text) })
+    expect(against.stdout).not.toMatch(/Durable\.migrate\(\w+, \w+\)/)
+    expect(await changed.sluice("runs", "check", "order.ts", "--db", filename)).toMatchObject({
+      code: runsCode,
+      stdout: expect.stringContaining(runsText)
+    })
+  })
+
+  it("is not looked at if a branch is gone, and an earlier release has not stored its signal", async () => {
+    const { filename, shop } = await waiting()
+    await Effect.gen(function* () {
+      const journal = yield* Journal
+      const name = fingerprintName("Tour", 1)
+      const text = yield* journal.note(name)
+      yield* journal.note(name, text!.replace(/,"signal":(null|"\w+")/g, ""))
+    }).pipe(Effect.provide(SqliteJournal.layer({ filename })), Effect.runPromise)
+    const answer = (module: string) => shop.change(module).sluice("runs", "check", "order.ts", "--db", filename)
+    expect(await answer(tour)).toMatchObject({ code: 0 })
+    expect(await answer(tour.replace("{ name:", "{ who:"))).toMatchObject({
+      code: 3,
+      stdout: expect.stringContaining("an earlier release")
+    })
+  })
+
+  it("is told which unfinished work has lost its compensation", () => {
+    const step = { seq: 0, n: 0, undo: true, state: "Book", kind: "unfinished", name: "", value: "null" } as const
+    expect(new NoCompensation(step).message).toBe(
+      "The code has no compensation for the unfinished work of state 'Book' any more: restore it"
+    )
+  })
+
+  it.each([
+    ["{ reply: Schema.String }", '.reply("ok")'],
+    ['{ early: "drop" }', ""]
+  ])("takes a stored signal that is now declared with %s", async (options, reply) => {
+    const { filename, shop } = await waiting()
+    const next = tour
+      .replace('"Note", Schema.String', `"Note", Schema.String, ${options}`)
+      .replace("to.Done(signal)", `to.Done(signal)${reply}`)
+    const ended = await serve(shop.change(next), filename, (Tour) =>
+      Effect.andThen(
+        (Tour as Sender).signal("t-1", "Go"),
+        until(Durable.get(Tour, "t-1"), ({ status }) => status === "done")
+      )
+    )
+    expect(JSON.stringify(ended)).toContain("window")
   })
 })
 

@@ -81,7 +81,10 @@ export class RunSignals implements Signals {
       (name) => early?.has(name) || (droppedSignals.has(name) && !heard.has(name))
     )
     if (names.length === 0) return []
-    const dropped = this.mailbox.drop(new Set(names))
+    const dropped = this.mailbox.drop(
+      new Set(names),
+      ({ isForLater, name }) => isForLater === true && !early?.has(name)
+    )
     for (const signal of dropped) this.drop(signal)
     return dropped
   }

@@ -16,6 +16,8 @@ export interface Sent {
 export interface Received extends Sent {
   /** Number of signals before this one, of all names. */
   readonly number: number
+  /** Whether the signal was sent to be kept for a later state. Its declaration may have changed since. */
+  readonly isForLater?: boolean
 }
 
 /** Signals of one run that no state has taken yet, the oldest first. */
@@ -55,12 +57,13 @@ export class Mailbox {
     return this.oldest(names)?.take()
   }
 
-  /** Removes all signals of these names, and returns them. */
-  drop(names: ReadonlySet<string>): ReadonlyArray<Received> {
+  /** Removes the signals of these names, except those to spare, and returns them. */
+  drop(names: ReadonlySet<string>, spares: (signal: Received) => boolean = () => false): ReadonlyArray<Received> {
     return [...names].flatMap((name) => {
-      const queue = this.queues.get(name)
+      const all = this.queues.get(name)?.all ?? []
       this.queues.delete(name)
-      return queue?.all ?? []
+      for (const signal of all) if (spares(signal)) this.enqueue(signal)
+      return all.filter((signal) => !spares(signal))
     })
   }
 
@@ -70,10 +73,14 @@ export class Mailbox {
   }
 
   private add(signal: Received): void {
+    this.enqueue(signal)
+    this.arrived()
+  }
+
+  private enqueue(signal: Received): void {
     const queue = this.queues.get(signal.name)
     if (queue === undefined) this.queues.set(signal.name, new Queue(signal))
     else queue.add(signal)
-    this.arrived()
   }
 
   /** Returns the queue with the oldest signal of these names. */
