@@ -127,7 +127,7 @@ class RunsCheck {
     })
   }
 
-  /** Returns the callees at any depth that have ended with steps to undo. The others are in flight, and checked as such. */
+  /** Returns the callees at any depth that have ended at an exit. The others are in flight, and checked as such. */
   private endedCallees(
     steps: ReadonlyArray<StepInVisit>
   ): Effect.Effect<ReadonlyArray<EndedCallee>, JournalUnavailable> {
@@ -138,7 +138,7 @@ class RunsCheck {
         const run = yield* this.journal.find(JSON.parse(step.value), step.name)
         if (run?.status !== "done") continue
         const own = yield* this.stepsOf(run)
-        if (own.length > 0) ended.push({ run, steps: own }, ...(yield* this.endedCallees(own)))
+        ended.push({ run, steps: own }, ...(yield* this.endedCallees(own)))
       }
       return ended
     })
@@ -154,7 +154,9 @@ class RunsCheck {
       isCertain
     })
     const serving = servingOf(this.served, run.workflow, run.version)
-    if (serving === undefined) return doubt(exportHandlers)
+    if (serving === undefined) return steps.length === 0 ? undefined : doubt(exportHandlers)
+    // A rollback reads a callee even if it has no steps, unless its exit is final.
+    if (serving.graph.places.some(({ final, name }) => final && name === run.visit.place)) return undefined
     if (isEncoded(run.input) || isEncoded(run.visit.payload)) return doubt(encoded)
     const obstacle = serving.rehearsal.obstacleOf(run, steps)
     if (obstacle !== undefined) return doubt(describe(obstacle.error), true)

@@ -264,8 +264,8 @@ describe("a run with ended callees, branches and signals", () => {
   }
   type Sender = { signal: (id: string, name: string, payload?: string) => Effect.Effect<void> }
 
-  const waiting = async () => {
-    const shop = await published(tour)
+  const waiting = async (module = tour) => {
+    const shop = await published(module)
     const filename = join(dirname(shop.file), "tours.db")
     await serve(shop, filename, (Tour) =>
       Effect.gen(function* () {
@@ -312,6 +312,16 @@ describe("a run with ended callees, branches and signals", () => {
       code: runsCode,
       stdout: expect.stringContaining(runsText)
     })
+  })
+
+  it("could not be undone if a callee without steps cannot be read, unless its exit is final", async () => {
+    const answer = async (module: string) => {
+      const { filename, shop } = await waiting(module)
+      return shop.change(module.replaceAll('"old"', '"new"')).sluice("runs", "check", "order.ts", "--db", filename)
+    }
+    const plain = tour.replace(".compensate({ Paid: () => {} })", "")
+    expect(await answer(plain)).toMatchObject({ code: 1, stdout: expect.stringContaining(undone) })
+    expect(await answer(plain.replace('Literal("old")', 'Literal("old"), { final: true }'))).toMatchObject({ code: 0 })
   })
 
   it("is not looked at if a branch is gone, and an earlier release has not stored its signal", async () => {
