@@ -235,7 +235,8 @@ export class Execution implements RunJournal {
     const callee = forgotten === undefined ? run.rollback?.adopted : undefined
     if (callee !== undefined) throw new StepsNotKept({ workflow: run.workflow, callee })
     // A cancellation or termination is taken only when the run has ended. Until then, it applies to every process.
-    const commands = this.stop.isToEnd ? [] : this.inbox.commands.splice(0)
+    const commands = this.stop.isToEnd ? [] : this.inbox.commands
+    if (commands.length > 0) this.inbox.commands = []
     const isNext = transition.after === undefined && !isPaused
     const heard = isNext ? node.acceptedSignals : node.policySignals
     run.signalsIfAny?.forget(node, heard)

@@ -47,8 +47,8 @@ export interface Settled {
 export class Inbox implements JournalInbox {
   private readonly host: Host
   private readonly owner: Recipient
-  /** Numbers of the messages that have arrived and are not signals. */
-  readonly commands: Array<number> = []
+  /** Numbers of the messages that have arrived and are not signals. A list never changes: a write that has it may still be on its way. */
+  commands: ReadonlyArray<number> = []
   /** Numbers of the messages that have arrived. The same message may arrive twice: with the inbox, and by a delivery. */
   private received: Set<number> | undefined
   /** Whether the journal may have signals that the run has not received here. New signals are behind them, and wait in the journal. */
@@ -86,7 +86,7 @@ export class Inbox implements JournalInbox {
     this.received.add(n)
     if (kind === "signal" || kind === "ask") return this.receiveSignal(message)
     const { cells, isLeft, stop } = this.owner
-    this.commands.push(n)
+    this.commands = [...this.commands, n]
     cells.addAction(cellOfMessage(message))
     // The process that continues the run gets this message, too.
     if (kind !== "ended" && !isLeft) stop.obey(kind)
