@@ -6,6 +6,7 @@ import { isSameGeneration } from "../../core/engine/run/idempotencyKeys.ts"
 import type { Received } from "../../core/engine/run/mailbox.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
 import type { Happening } from "../../core/engine/run/Taker.ts"
+import { isFleeting } from "../../core/graph/heardSignals.ts"
 import { cellOfMessage } from "../encoding/actions.ts"
 import { textCodec } from "../encoding/codecs.ts"
 import type { RunEncoder } from "../encoding/RunEncoder.ts"
@@ -110,7 +111,7 @@ export class Inbox implements JournalInbox {
     if (Result.isSuccess(read)) {
       signals.mailbox.putBack(signal)
       hooks?.signalled(name, signal.payload)
-    } else if (signal.isForLater || declared.reply === undefined)
+    } else if (declared.reply === undefined || (signal.isForLater && isFleeting(declared)))
       host.intake.unreadable.setAside(owner, message, declared, read.failure)
     else {
       // The sender of a request gets `NotWaiting`, so no later code may take it.
