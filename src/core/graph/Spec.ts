@@ -147,6 +147,8 @@ export interface Callee {
 export interface CallOptions extends RunOptions {
   /** State of the caller's run that calls this one. */
   readonly caller: Caller
+  /** The caller's run, as the engine has it. */
+  readonly callingRun: object
   /** Text with which all idempotency keys of the run begin. For a run in a journal, it is the id of the run. */
   readonly origin: string
   /** For a run in memory: returns the origin of an earlier callee whose keys it keeps, if any. */

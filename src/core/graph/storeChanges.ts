@@ -103,10 +103,10 @@ export class Draft implements Values {
     else this.changed.set(key, Option.none())
   }
 
-  /** Returns what the changes so far make of another value of a key. */
-  repeatOn(key: string, value: Value): Value {
-    const change = this.own.changes.get(key)
-    return Array.isArray(change) ? repeat(change, value) : (this.changed?.get(key) ?? value)
+  /** Returns the function that makes the changes so far to another value of a key. */
+  updateOf(key: string): Update {
+    const [change, replaced] = [this.own.changes.get(key), this.changed?.get(key)]
+    return (value) => (Array.isArray(change) ? repeat(change, value) : (replaced ?? value))
   }
 
   /** Drops the changes so far. */

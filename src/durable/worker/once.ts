@@ -4,8 +4,9 @@
 
 import { Clock, Effect, Random } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
+import { StayResult } from "../../core/engine/contexts.ts"
 import type { RunJournal, Targets } from "../../core/engine/model.ts"
-import { toEffect } from "../../core/engine/result.ts"
+import { tagOf, toEffect } from "../../core/engine/result.ts"
 import { type Run, runOf } from "../../core/engine/run/Run.ts"
 import { valuesOf } from "../../core/graph/Store.ts"
 import type { RunInfo } from "../../core/types/Context.ts"
@@ -17,9 +18,20 @@ import { withTransaction } from "../journal/transaction.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import type { Execution } from "./Execution.ts"
 import { type NotedResult, OnceResults } from "./OnceResults.ts"
+import { isCountedTime, mayRepeat, needOf, type Progress, repeaterOf, signalOfKey } from "./onceNeeds.ts"
 import { earlierResult, workWithKey } from "./onceRepeated.ts"
 import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "./onceResult.ts"
-import { deleteEnded, deleteLater, onceTable, rowNameOf, slotOf, slotsOf } from "./onceRows.ts"
+import {
+  deleteEnded,
+  deleteLater,
+  keptNameOf,
+  onceTable,
+  readRows,
+  replaceRow,
+  rowNameOf,
+  slotOf,
+  slotsOf
+} from "./onceRows.ts"
 
 /** Parts of a task's context that `once` reads. */
 interface OnceContext {
@@ -28,9 +40,12 @@ interface OnceContext {
   readonly to: Targets
 }
 
-/** Result of a transaction, with the name of its row. */
+/** Result of a transaction. */
 interface Done {
-  readonly row: string
+  /** Names that the rows of the result have, or may get. */
+  readonly names: ReadonlyArray<string>
+  /** Row of another key that the transaction has moved. */
+  readonly moved?: { readonly key: string; readonly names: ReadonlyArray<string> } | undefined
   readonly chosen: OnceResult
   readonly stored: StoredResult
   readonly before: Changes | undefined
@@ -48,7 +63,21 @@ class Repeat {
 /** Longest time for which a transaction waits for the journal, in milliseconds. */
 const longestCheck = 3000
 
+/** Number of times that a transaction is repeated because others have written its row. */
+const mostConflicts = 3
+
+/** Key of the last work whose changes the store of a run in memory has. A failed attempt leaves them there. */
+const applied = new WeakMap<Run, string>()
+
 const realTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
+
+interface CheckedStep {
+  readonly seq: number
+  readonly key: string
+  /** Number of the signal in the journal, if the function is called for one. */
+  readonly signal: number | undefined
+  readonly readsInbox: boolean
+}
 
 /**
  * Interrupts a step that the journal has ended. A process that was frozen beyond its lease may still execute such a step, whose row the
@@ -57,26 +86,27 @@ const realTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
 const checkStep = (
   { id, workflow }: Run,
   { address }: RunJournal,
-  seq: number,
-  signal: number | undefined
-): Effect.Effect<void, Repeat> => {
+  { key, readsInbox, seq, signal }: CheckedStep
+): Effect.Effect<Progress, Repeat> => {
   // The engine does not know the type of the journal in an address.
   const journal = address.journal as Journal
   const findBy = (reader: Pick<Journal, "find" | "inbox"> = journal) => {
-    // A function that stays ends no visit. Its signal is taken then.
-    const isTaken =
-      signal === undefined
-        ? Effect.succeed(false)
-        : Effect.map(reader.inbox([address.run]), (all) => all.every(({ n }) => n !== signal))
-    return Effect.zip(reader.find(workflow, id), isTaken)
+    const inbox = readsInbox ? reader.inbox([address.run]) : Effect.succeed([])
+    return Effect.zip(reader.find(workflow, id), inbox)
   }
   const finding = Effect.flatMap(journal.inTransaction ?? Effect.undefined, findBy)
   // No transaction stays open while the run waits for the journal. The journal may need the connection that this transaction has.
   const pause = Effect.flatMap(Random.nextIntBetween(0, 1000), (millis) => realTime(Effect.sleep(millis)))
   return Effect.matchEffect(realTime(Effect.timeout(finding, longestCheck)), {
     onFailure: () => Effect.fail(new Repeat(Effect.andThen(pause, whenAvailable(journal, workflow, finding)))),
-    onSuccess: ([found, isTaken]) =>
-      found?.key === address.run && found.visit.seq === seq && !isTaken ? Effect.void : Effect.interrupt
+    onSuccess: ([found, inbox]) => {
+      if (found?.key !== address.run || found.visit.seq !== seq) return Effect.interrupt
+      const { notes } = found
+      const untaken = inbox.map(({ n }) => n)
+      // A function that stays ends no visit. Its signal is taken then, or its time is counted.
+      const hasStayed = signal === undefined ? isCountedTime(key, notes) : !untaken.includes(signal)
+      return hasStayed ? Effect.interrupt : Effect.succeed({ notes, untaken })
+    }
   })
 }
 
@@ -86,9 +116,8 @@ const checkStep = (
  * the function. So the SQL of the function is written exactly once.
  *
  * If the function fails, nothing is written, and the task fails with the same error. The task can also fail with `SqlError`. The table
- * `sluice_once` is created if it is missing, and has a row for the work of a run, and one for the functions beside it. When the transition
- * of a durable run is in the journal, a later `once` of the same process deletes the row. `Durable.retry` does not repeat the SQL, unless
- * the step was undone.
+ * `sluice_once` is created if it is missing, and has a row for each result that may be needed again. When nothing can repeat the step, a
+ * later `once` deletes the row. `Durable.retry` does not repeat the SQL, unless the step was undone. A branch cannot use `once`.
  *
  * ```ts
  * import { Effect, Schema } from "effect"
@@ -140,7 +169,11 @@ export const once =
     const repeated = journal?.earlier?.workOf(seq)
     const earlier = workWithKey(repeated, key)
     const isRepeating = repeated !== undefined || (journal?.earlier?.rest.length ?? 0) > 0
-    const slot = slotOf({ origin, seq }, turn !== undefined && running.signals.taker.isBeside(turn), isRepeating)
+    const isBeside = turn !== undefined && running.signals.taker.isBeside(turn)
+    const slot = slotOf({ origin, seq }, isBeside, isRepeating)
+    const repeater = repeaterOf(running)
+    const visitOfRepeater = repeater.seq
+    const ofWork = turn === undefined ? results : undefined
     const slots = [{ origin, seq }, ...earlier.map(({ id, origin = id, seq }) => ({ origin, seq }))].flatMap(slotsOf)
     const step = `State '${running.state}' of run '${running.id}' (workflow '${running.workflow}')`
     const textsOf = (values: ReadonlyMap<string, unknown>, names: ReadonlyArray<string>): Changes =>
@@ -151,6 +184,7 @@ export const once =
     let conflicts = 0
     const replaying = Effect.fnUntraced(function* (stored: StoredResult, before: Changes | undefined) {
       const { changes, result } = readResult(stored, to, codecs, answered)
+      if (applied.get(running) === key) return { chosen: result, stored, before }
       const present = textsOf(yield* valuesOf(store), Object.keys(changes))
       for (const [name, text] of Object.entries(changes)) {
         if (before !== undefined && present[name] !== before[name] && present[name] !== text)
@@ -161,41 +195,78 @@ export const once =
       }
       return { chosen: result, stored, before: present }
     })
+    /** Writes the row of the function. Returns where it has written, and what it has moved. */
+    const writing = Effect.fnUntraced(function* (
+      sql: SqlClient.SqlClient,
+      row: string,
+      kept: string,
+      stored: StoredResult
+    ) {
+      // Releases up to a0f98d6 look for each result in the slot of the work.
+      const copy = journal !== undefined && isBeside && !isRepeating ? [yield* rowNameOf(sql, origin)] : []
+      const rows = yield* readRows(sql, [row, kept, ...copy])
+      // The next transaction finds the row that another process has written meanwhile.
+      if (rows.some(({ visit }) => visit === key)) return yield* Effect.fail(new Repeat())
+      const rowIn = (name: string) => rows.find(({ run }) => run === name)
+      const former = rowIn(row)
+      yield* Effect.mapError(replaceRow(sql, { ...stored, run: row, visit: key }, former), (error) =>
+        error.reason._tag === "UniqueViolation" && ++conflicts <= mostConflicts ? new Repeat() : error
+      )
+      const number = journal && signal?.number
+      const readsInbox =
+        number !== undefined ||
+        (journal !== undefined && rows.some(({ visit }) => signalOfKey(visit, origin) !== undefined))
+      const checked = { seq: visitOfRepeater, key, signal: number, readsInbox }
+      const progress = repeater.journal && (yield* checkStep(repeater, repeater.journal, checked))
+      for (const run of copy) {
+        const other = rowIn(run)
+        if (other === undefined || !mayRepeat(running, other.visit, isRepeating, progress))
+          yield* Effect.ignore(withTransaction(sql, replaceRow(sql, { ...stored, run, visit: key }, other)))
+      }
+      const names = [row, kept, ...copy]
+      if (former === undefined || !mayRepeat(running, former.visit, isRepeating, progress)) return { names }
+      const run = yield* rowNameOf(sql, keptNameOf(former.visit))
+      // The row may have been moved from another slot before.
+      yield* replaceRow(sql, { ...former, run }, former)
+      return { names, moved: { key: former.visit, names: [run] } }
+    })
     const working = Effect.fnUntraced(function* (
       sql: SqlClient.SqlClient,
       before: ReadonlyMap<string, unknown>,
       noted: NotedResult | "unknown" | undefined
     ) {
       const row = yield* rowNameOf(sql, slot)
-      const names = new Set([...slots, ...(yield* Effect.forEach(slots, (name) => rowNameOf(sql, name)))])
-      const [known] = yield* sql<
-        StoredResult & { readonly run: string }
-      >`select run, target, payload, later, cells from sluice_once where run in ${sql.in([...names])} and visit = ${key}`
-
+      const kept = yield* rowNameOf(sql, keptNameOf(key))
+      const places = new Set([kept, ...slots, ...(yield* Effect.forEach(slots, (name) => rowNameOf(sql, name)))])
+      const rows = (yield* readRows(sql, [...places])).filter(({ visit }) => visit === key)
       hasRead = true
+      const names = [kept, ...rows.map(({ run }) => run)]
       if (noted !== "unknown" && noted?.stored !== undefined)
-        return { row: known?.run ?? row, ...(yield* replaying(noted.stored, noted.before)) }
-      if (known !== undefined) {
-        const { run, ...stored } = known
-        return { row: run, ...(yield* replaying(stored, undefined)) }
+        return { names, ...(yield* replaying(noted.stored, noted.before)) }
+      if (rows[0] !== undefined) {
+        const { run: _, visit: __, ...stored } = rows[0]
+        const latest = ofWork?.upToDate(key, stored, codecs) ?? stored
+        return { names, ...(yield* replaying(latest, undefined)) }
       }
       if (noted === "unknown")
         yield* Effect.logWarning(
           `${step} may write the SQL of \`Durable.once\` a second time: a retry repeats the step, and the journal has no result of it. Check the data of this run`
         )
       const chosen = (yield* toEffect(work(context))) as OnceResult
+      if (!(chosen instanceof StayResult) && !machine.nodes.has(tagOf(chosen)))
+        throw new Error(
+          `${step} has written nothing: the function of \`Durable.once\` has returned no transition and no \`stay()\`. A branch has neither, so let the branch call a workflow whose task uses \`once\``
+        )
       const values = yield* valuesOf(store)
       const written = Object.keys(machine.graph.cells).filter((name) => before.get(name) !== values.get(name))
       const stored = writeResult(chosen, textsOf(values, written), codecs, answered, yield* Clock.currentTimeMillis)
-      // If another process has written the row of this step meanwhile, that row stays, and the insert fails.
-      yield* sql`delete from sluice_once where run = ${row} and visit <> ${key}`
-      const inserting = sql`insert into sluice_once ${sql.insert({ run: row, visit: key, ...stored })}`
-      // The next transaction finds the row of the other process.
-      yield* Effect.mapError(inserting, (error) =>
-        error.reason._tag === "UniqueViolation" && ++conflicts === 1 ? new Repeat() : error
-      )
-      if (journal !== undefined) yield* checkStep(running, journal, seq, signal?.number)
-      return { row, chosen, stored, before: results && textsOf(before, written) }
+      ofWork?.expect(key, stored)
+      return {
+        ...(yield* writing(sql, row, kept, stored)),
+        chosen,
+        stored,
+        before: results && textsOf(before, written)
+      }
     })
     return Effect.gen(function* () {
       const sql = yield* SqlClient.SqlClient
@@ -205,7 +276,8 @@ export const once =
         const source = journal.address.journal as Journal
         noted = yield* whenAvailable(source, running.workflow, earlierResult(source, running.workflow, earlier, key))
       }
-      const before = yield* valuesOf(store)
+      const before = new Map(yield* valuesOf(store))
+      if (ofWork !== undefined) ofWork.base = before
       const done: Effect.Effect<Done, unknown, unknown> = Effect.catch(
         withTransaction(sql, working(sql, before, noted)),
         (error) =>
@@ -214,14 +286,17 @@ export const once =
             : Effect.fail(error)
       )
       // If the first statement fails, the table may be missing. The function was not called then.
-      const { chosen, row, ...result } = yield* done.pipe(
+      const { chosen, moved, names, ...result } = yield* done.pipe(
         Effect.catch((error) => (hasRead ? Effect.fail(error) : Effect.andThen(onceTable, done))),
         Effect.tapError(() => Effect.sync(() => hasRead && noted === undefined && results?.note(key, {})))
       )
-      results?.note(key, { ...result, isWork: turn === undefined })
-      // A signal that is put back has the same key in a later step.
-      if (journal !== undefined && !key.startsWith(`${origin}/signal/`))
-        deleteLater(sql, { name: row, key, journal, seq })
+      const stored = ofWork?.committed(key, result.stored) ?? result.stored
+      results?.note(key, { ...result, stored, isWork: turn === undefined })
+      if (journal === undefined && turn === undefined) applied.set(running, key)
+      // The next step replaces the other rows.
+      if (repeater !== running || (journal !== undefined && signalOfKey(key, origin) === undefined))
+        deleteLater(sql, { names, key, need: needOf(running, key) })
+      if (moved !== undefined && repeater === running) deleteLater(sql, { ...moved, need: needOf(running, moved.key) })
       return chosen
     }) as never
   }

@@ -3,8 +3,9 @@
  */
 import { Array, Clock, Effect } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
-import type { RunJournal } from "../../core/engine/model.ts"
 import { withTransaction } from "../journal/transaction.ts"
+import type { Need } from "./onceNeeds.ts"
+import type { StoredResult } from "./onceResult.ts"
 
 /** Creates the table of stored transitions in the database of the program, unless it exists. Only the creation needs a right to create. */
 export const onceTable: Effect.Effect<unknown, SqlError.SqlError, SqlClient.SqlClient> = SqlClient.SqlClient.use(
@@ -51,12 +52,37 @@ export const slotOf = ({ origin, seq }: VisitOfRun, isBeside: boolean, isRepeati
 export const slotsOf = (visit: VisitOfRun): ReadonlyArray<string> =>
   [false, true].flatMap((isBeside) => [slotOf(visit, isBeside, false), slotOf(visit, isBeside, true)])
 
-/** Row that this process has written or read, with the step that needs it. */
+/** Returns the name to which the row for a key moves if another step takes its slot while it is needed. */
+export const keptNameOf = (key: string): string => `${key} kept`
+
+/** Row of the table. `run` is its name, and `visit` the idempotency key of its function. */
+export interface Row extends StoredResult {
+  readonly run: string
+  readonly visit: string
+}
+
+export const readRows = (
+  sql: SqlClient.SqlClient,
+  names: ReadonlyArray<string>
+): Effect.Effect<ReadonlyArray<Row>, SqlError.SqlError> =>
+  sql<Row>`select run, visit, target, payload, later, cells from sluice_once where run in ${sql.in(names)}`
+
+/** Writes a row in place of the one that was read under its name. Fails if another transaction has written a row there since. */
+export const replaceRow = (
+  sql: SqlClient.SqlClient,
+  row: Row,
+  former: Row | undefined
+): Effect.Effect<unknown, SqlError.SqlError> =>
+  Effect.gen(function* () {
+    if (former !== undefined) yield* sql`delete from sluice_once where run = ${row.run} and visit = ${former.visit}`
+    yield* sql`insert into sluice_once ${sql.insert({ ...row })}`
+  })
+
+/** Rows for a key that this process has written or read. */
 interface UsedRow {
-  readonly name: string
+  readonly names: ReadonlyArray<string>
   readonly key: string
-  readonly journal: RunJournal
-  readonly seq: number
+  readonly need: () => Need
 }
 
 /** Rows of each client that are not deleted yet, and the time of the last deletion. */
@@ -68,27 +94,31 @@ const deleteEvery = 1000
 /** Number of rows that one statement deletes. */
 const batch = 200
 
-/** Notes a row for deletion after the end of its step. */
+/** Number of rows after which a client forgets the oldest ones. These stay in the table. */
+const mostUsed = 20_000
+
+/** Notes a row for deletion when it is no longer needed. */
 export const deleteLater = (sql: SqlClient.SqlClient, row: UsedRow): void => {
   if (!used.has(sql)) used.set(sql, { rows: [], deletedAt: Number.NEGATIVE_INFINITY })
-  used.get(sql)!.rows.push(row)
+  const { rows } = used.get(sql)!
+  if (rows.push(row) > mostUsed) rows.shift()
 }
 
 /**
- * Deletes the rows whose steps have a transition in the journal. This is a transaction of its own, because locks on the rows of other runs
+ * Deletes the rows whose steps nothing can repeat. This is a transaction of its own, because locks on the rows of other runs
  * could cause deadlocks with the SQL of the program. A row that stays does no harm, so failures are ignored.
  */
 export const deleteEnded = (sql: SqlClient.SqlClient): Effect.Effect<void> =>
   Effect.flatMap(Clock.currentTimeMillis, (now) => {
     const known = used.get(sql)
     if (known === undefined || Math.abs(now - known.deletedAt) < deleteEvery) return Effect.void
-    const ended = known.rows.filter(({ journal, seq }) => journal.seq > seq)
+    const ended = known.rows.filter(({ need }) => need() === "over")
     // The step of a run that was left may restart. The process that restarts it reads the row, and notes it again.
-    known.rows = known.rows.filter(({ journal, seq }) => journal.seq === seq && !journal.isLeft)
+    known.rows = known.rows.filter(({ need }) => need() === "needed")
     if (ended.length === 0) return Effect.void
     known.deletedAt = now
     const deleting = Effect.forEach(Array.chunksOf(ended, batch), (rows) => {
-      const [names, keys] = Array.unzip(rows.map(({ key, name }) => [name, key] as const))
+      const [names, keys] = [rows.flatMap(({ names }) => names), rows.map(({ key }) => key)]
       return sql`delete from sluice_once where run in ${sql.in(names)} and visit in ${sql.in(keys)}`
     })
     return Effect.ignore(withTransaction(sql, deleting))

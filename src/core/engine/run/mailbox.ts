@@ -72,6 +72,16 @@ export class Mailbox {
     return this.oldest(names) !== undefined
   }
 
+  /** Whether the signal with a number is here. */
+  includes(number: number): boolean {
+    return [...this.queues.values()].some(
+      (queue) =>
+        queue.first !== undefined &&
+        queue.first.number <= number &&
+        queue.all.some((signal) => signal.number === number)
+    )
+  }
+
   private add(signal: Received): void {
     this.enqueue(signal)
     this.arrived()

@@ -63,6 +63,7 @@ const running = (
     keptOrigin: run.keys.originFor(given, generation),
     repeats: repeatedCall(visit, generation),
     caller: { workflow: run.workflow, runId: run.id, state },
+    callingRun: run,
     compensationTimeout: run.compensationTimeout,
     // If a callee undoes its own steps, the present generation of the caller's work ends.
     undoing: (cause) => run.keys.endGeneration(generation, cause),
