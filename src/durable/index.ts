@@ -49,7 +49,7 @@ import { type RunIdInUse, type RunNotFound, WorkflowDefinitionError } from "../c
 import type { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
 import { runStatuses } from "../core/base/status.ts"
 import { calleesOf, warnOfCopies } from "../core/builder/copies.ts"
-import { type AnyWorkflow, CalleeKey, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
+import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
 import { serviceOf } from "../core/builder/service.ts"
 import { makeRunId } from "../core/engine/run/runId.ts"
 import { watchOf } from "../core/engine/watch/Observation.ts"
@@ -146,7 +146,7 @@ export const layer = <D extends AnyDefinition, E, R, const M extends ReadonlyArr
   ...[options]: DurableArguments<D, M>
 ): Layer.Layer<ServiceOf<D>, never, Journal | Exclude<R | ServicesOfMigrations<M>, ServiceOf<D>>> => {
   // The code that executes workflows does not use their types.
-  const { [CalleeKey]: callee, [PartsKey]: parts } = workflow as unknown as AnyWorkflow
+  const { [PartsKey]: parts } = workflow as unknown as AnyWorkflow
   const { definition } = parts
   const given: DurableOptions & Partial<TagOptions<D>> = options ?? {}
   const problems = [
@@ -169,7 +169,7 @@ export const layer = <D extends AnyDefinition, E, R, const M extends ReadonlyArr
       clock
     )
     const client = new Client(definition, journal, tagsOf(given), worker)
-    const self = makeService(client, (asked) => Effect.provideContext(callee.callsFinal(asked), outer))
+    const self = makeService(client)
     // The handlers receive the service of their own workflow, as a workflow can call itself.
     yield* worker.start(Context.add(outer, serviceOf(definition), self))
     yield* warnOfCopies([definition, ...calleesOf(parts)])

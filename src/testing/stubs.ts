@@ -195,8 +195,6 @@ const nothing: Callee = {
   name: "nothing",
   exits: [done._tag],
   finalExits: [],
-  hasFinalPlace: false,
-  callsFinal: () => Effect.succeed(false),
   run: () => Effect.succeed(done),
   within: Function.identity,
   undo: () => Effect.void,

@@ -126,6 +126,13 @@ export const places = {
         })
       )
   },
+  "hedged callee": {
+    ...{ endedBy: "work", refundsItself: true },
+    handler: ({ Callee, Order, work }) =>
+      Order.call("Pay", Callee, () => undefined, {
+        Charged: (context) => work(context, Effect.succeed(context.to.Ship()))
+      }).guard((start) => Effect.raceFirst(start, Effect.delay(start, "200 millis")))
+  },
   "branch that calls": {
     ...{ endedBy: "work", refundsItself: true },
     handler: ({ Callee, Order, work }) =>
@@ -159,7 +166,7 @@ export const kinds: Record<Kind, readonly [keyof typeof places, ...Array<keyof t
   forEach: ["item", "within of a join"],
   wait: ["first signal of a wait", "later signal of a wait", "deadline of a wait"],
   poll: ["poll"],
-  call: ["callee"],
+  call: ["callee", "hedged callee"],
   "branch call": ["branch that calls"],
   "branch signal": ["branch that waits for a signal"],
   on: [".on"],

@@ -359,12 +359,6 @@ export const makeDefinition = (graph: Graph): object => {
     name: graph.name,
     exits: graph.places.filter((place) => place.kind === "exit").map((place) => place.name),
     finalExits: graph.places.filter((place) => place.kind === "exit" && place.final).map((place) => place.name),
-    hasFinalPlace: graph.places.some((place) => place.final),
-    callsFinal: (asked) =>
-      // Without its Layer, a workflow calls nothing.
-      Effect.flatMap(Effect.serviceOption(service), (workflow) =>
-        workflow._tag === "Some" ? workflow.value[CalleeKey].callsFinal(asked) : Effect.succeed(false)
-      ),
     run: (input, options) => use((workflow) => workflow[CalleeKey].run(input, options)),
     within: (effect) => use((workflow) => workflow[CalleeKey].within(effect)),
     undo: (...given) => use((workflow) => workflow[CalleeKey].undo(...given)),

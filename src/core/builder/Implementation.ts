@@ -9,7 +9,6 @@ import { sendSignal } from "../engine/run/signalDelivery.ts"
 import { start as startRun, startStep } from "../engine/run/start.ts"
 import { checkDuration } from "../engine/time.ts"
 import { watchOf } from "../engine/watch/Observation.ts"
-import { canBeFinal } from "../engine/work/concurrentStarts.ts"
 import { withWork } from "../graph/fromHandlers.ts"
 import type { Graph } from "../graph/Graph.ts"
 import type { AnyEffect, Callee, CallOptions, HandlerValue, SharedPolicy, Spec } from "../graph/Spec.ts"
@@ -185,7 +184,7 @@ export interface WorkflowParts {
 
 /** Workflow as the definition sees it, without knowledge of its type parameters. */
 export interface AnyWorkflow extends Workflow<AnyDefinition, unknown, never> {
-  readonly [CalleeKey]: Pick<Callee, "run" | "within" | "undo" | "failAgain" | "terminate" | "callsFinal">
+  readonly [CalleeKey]: Pick<Callee, "run" | "within" | "undo" | "failAgain" | "terminate">
   readonly [PartsKey]: WorkflowParts
 }
 
@@ -259,11 +258,6 @@ export const assemble = (parts: WorkflowParts): AnyWorkflow => {
     [CalleeKey]: {
       run: (input: unknown, options: CallOptions) => run(start, input, input, options),
       within: (effect: AnyEffect) => effect,
-      callsFinal: (asked: Set<Callee>) =>
-        canBeFinal(
-          [...machine.nodes.values()].flatMap((node) => node.callees(undefined)),
-          asked
-        ),
       // A run in memory passes its completed steps to its caller, and its id is unknown outside.
       undo: () => Effect.void,
       failAgain: () => Effect.void,

@@ -29,4 +29,4 @@ export const warnOfCopies = (used: ReadonlyArray<Graph | Callee>): Effect.Effect
 
 /** Returns the workflows that the handlers call. */
 export const calleesOf = ({ definition, shared, specs }: WorkflowParts): ReadonlyArray<Callee> =>
-  [...compile(definition, specs, shared).nodes.values()].flatMap((node) => node.callees(undefined))
+  [...compile(definition, specs, shared).nodes.values()].flatMap((node) => node.callees)

@@ -39,7 +39,6 @@ export const workflowLayer = (service: ServiceTag, workflow: AnyWorkflow): Layer
       [CalleeKey]: {
         ...workflow[CalleeKey],
         run: (input, options) => provide(workflow[CalleeKey].run(input, options)),
-        callsFinal: (asked) => provide(workflow[CalleeKey].callsFinal(asked)),
         within: provide
       }
     }

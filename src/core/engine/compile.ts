@@ -25,6 +25,7 @@ import { Checks } from "./schemaChecks.ts"
 import { joinItems, joinNamed } from "./split/branches.ts"
 import { checkLimit, instantOf } from "./time.ts"
 import { callWorkflow } from "./work/calling.ts"
+import { startsOf } from "./work/concurrentStarts.ts"
 import { type Heard, type HeardTime, listening } from "./work/listening.ts"
 import { pollForAnswer } from "./work/polling.ts"
 import { allOrNoChanges } from "./work/turns.ts"
@@ -73,17 +74,6 @@ const compensates = ({ policies, work }: Spec): boolean =>
     .exhaustive() ||
   calleesOf(work).length > 0
 
-/** Whether a handler undoes some work only if that work has finished. */
-const leavesUnfinished = ({ policies, work }: Spec): boolean => {
-  const own = policies.filter((policy) => policy._tag === "compensate")
-  if (own.some(({ unfinished }) => unfinished !== undefined)) return false
-  const ofBranches =
-    work._tag === "split" ? Object.values(work.compensations) : work._tag === "forEach" ? [work.compensation] : []
-  return [...own.flatMap(({ cases }) => Object.values(cases)), ...ofBranches].some(
-    (compensation) => compensation && !compensation.unfinished && !compensation.uninterruptible
-  )
-}
-
 /** Compiled handler. */
 interface Compiled extends Pick<Node, "perform" | "watched" | "layers" | "policySignals"> {
   /** Compensations by target, if the state loop registers them; otherwise `undefined`. */
@@ -123,9 +113,8 @@ const makeNode = (
     rollsBack: place.rollback === true,
     isFinal: place.final === true,
     compensates: spec !== undefined && compensates(spec),
-    leavesUnfinished: spec !== undefined && leavesUnfinished(spec),
-    calls: work !== undefined && calleesOf(work).length > 0,
-    callees: (branch) => (work === undefined ? [] : calleesOf(work, branch?.name)),
+    callees: work === undefined ? [] : calleesOf(work),
+    starts: (branch) => (spec === undefined ? "oneKey" : startsOf(spec, branch?.name)),
     layers
   }
 }

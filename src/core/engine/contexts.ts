@@ -8,7 +8,7 @@ import type { LimitInput } from "../base/numbersAndTimes.ts"
 import type { Pending, RunInfo, Stay, StayFor } from "../types/Context.ts"
 import type { AnyStore } from "../types/Store.ts"
 import type { Emit, Node, Run, Targets, Transition, Visit } from "./model.ts"
-import type { Frame } from "./run/frame.ts"
+import { type Frame, noteGivenKey } from "./run/frame.ts"
 import type { Named } from "./run/idempotencyKeys.ts"
 import type { KeyUse } from "./run/keyUses.ts"
 
@@ -40,6 +40,7 @@ export class StateVisit implements Visit {
 
   get run(): RunInfo {
     const { frame, named, runtime } = this
+    noteGivenKey(frame)
     const key = runtime.keys.keyOf(named, frame)
     return { id: runtime.id, idempotencyKey: key, key }
   }
@@ -131,6 +132,7 @@ class UsingVisit extends GivenVisit {
 
   override get run(): RunInfo {
     const { frame, named, runtime, use } = this
+    noteGivenKey(frame)
     const keyOf = runtime.keys.keyFor(use, named, frame)
     return {
       id: runtime.id,

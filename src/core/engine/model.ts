@@ -97,15 +97,16 @@ export interface Node {
   readonly isFinal: boolean
   /** Whether the state may have steps to undo, including steps of its callees. */
   readonly compensates: boolean
-  /** Whether the state has a compensation that does not apply to interrupted work. */
-  readonly leavesUnfinished: boolean
-  /** Whether the state or one of its branches calls a workflow. */
-  readonly calls: boolean
-  /** Returns the workflows that a branch calls, or without one, those of the whole state. */
-  readonly callees: (branch: Named | undefined) => ReadonlyArray<Callee>
+  /** Workflows that the state or its branches call. */
+  readonly callees: ReadonlyArray<Callee>
+  /** Returns how a guard may start the work of a branch, or without one, that of the whole state. */
+  readonly starts: (branch: Named | undefined) => Starts
   /** Layers of timeouts and retries, by name. The notes of a visit use these names, because a deploy may add other policies. */
   readonly layers: Layers
 }
+
+/** How several starts of the same work by a guard run: side by side with one key or with their own keys, or one after the other. */
+export type Starts = "oneKey" | "ownKeys" | "inTurns" | "callsInTurns"
 
 /** A compiled workflow. */
 export interface Machine {

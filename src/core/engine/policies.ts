@@ -10,9 +10,9 @@ import { failed, StayResult } from "./contexts.ts"
 import type { Hooks, Perform, Undo, Undos, Visit } from "./model.ts"
 import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { begunAround, type Frame, guardStartOf } from "./run/frame.ts"
-import { first, type Generation } from "./run/idempotencyKeys.ts"
+import { first, type Generation, type GuardStart } from "./run/idempotencyKeys.ts"
 import { checkLimit, durationOf } from "./time.ts"
-import { inTurns, warnOfSecondStart } from "./work/concurrentStarts.ts"
+import { inTurns, Started } from "./work/concurrentStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
 
 /**
@@ -86,7 +86,7 @@ export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Aro
           })
       })
       .with({ _tag: "retry" }, ({ options: given }) => (visit) => {
-        const options = visit.node.calls ? unlessFinal(visit, given) : given
+        const options = visit.node.callees.length > 0 ? unlessFinal(visit, given) : given
         const { hooks, journal } = visit.runtime
         return retries(visit, inner(visit), (attempts) => {
           // While a branch waits for its retry, the other branches work. The wait therefore stays in memory.
@@ -187,17 +187,6 @@ export const finished = (inner: Around, visit: Visit, undo: Undo): AnyEffect => 
   )
 }
 
-/** Result of work that a guard has started, with its frame. The frame shows which of several results the guard returns. */
-class Started {
-  readonly result: unknown
-  readonly frame: Frame
-
-  constructor(result: unknown, frame: Frame) {
-    this.result = result
-    this.frame = frame
-  }
-}
-
 /**
  * Executes work within a guard. A guard is any function from Effect to Effect. It may interrupt the work, restart it, or start it several
  * times at once. The result that the guard returns is kept. The results of all other starts are discarded.
@@ -206,29 +195,31 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
   Effect.suspend(() => {
     const { node, runtime: run } = visit
     const all = run.frame(visit.frame)
-    const begun = begunAround(visit.frame)
+    const starts = node.starts(visit.named)
+    // The unfinished work of a branch lies within its guards.
+    const begun = visit.named === undefined ? begunAround(visit.frame) : undefined
     const isOther = (frame: Frame) =>
       begun !== undefined && !isSame(begun.generation, run.keys.generationOf(visit.named, frame))
     // Frames of starts that ended without a result, and that are not discarded yet.
     let cutOff: ReadonlyArray<readonly [frame: Frame, cause: Cause.Cause<unknown>]> = []
     let isOver = false
-    let open = 0
+    // Generations of all starts, if they have one key.
+    let common: GuardStart | undefined
     const throwAwayCutOff = () => {
       const undone = cutOff.map(([frame, cause]) => run.discard(frame, cause) ?? Effect.void)
       cutOff = []
       return Effect.all(undone, { discard: true })
     }
     const once = Effect.suspend(() => {
-      // The guard may start the work several times at once. If one start can be undone, the others need other keys.
-      const start = run.keys.generations.openStart(guardStartOf(visit.frame))
+      const start = common ?? run.keys.generations.openStart(guardStartOf(visit.frame))
+      if (starts === "oneKey") common = start
+      // An open start keeps its keys from other starts.
       if (!node.compensates) run.keys.generations.closeStart(start)
       const frame = { ...run.frame(all), start }
       // The compensation of unfinished work knows only one key, so a start with another key needs its own.
       const work = isOther(frame) ? finished(inner, visit.within(frame), begun!.undo) : inner(visit.within(frame))
       const started = Effect.map(work, (result) => new Started(result, frame))
-      const warning = open++ > 0 ? warnOfSecondStart(visit) : undefined
-      return Effect.onExitPrimitive(warning === undefined ? started : Effect.andThen(warning, started), (exit) => {
-        open--
+      return Effect.onExitPrimitive(started, (exit) => {
         if (Exit.isFailure(exit)) run.keys.generations.closeStart(start)
         if (isOver) return run.discard(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
         // The end of the guard shows why this start has ended. If the guard starts the work again, this start is undone first.
@@ -237,7 +228,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       })
     })
     const start = Effect.suspend(() => (cutOff.length === 0 ? once : Effect.andThen(throwAwayCutOff(), once)))
-    const given: unknown = guard(inTurns(visit, start))
+    const given: unknown = guard(inTurns(visit, starts, start))
     if (!Effect.isEffect(given)) throw invalidResult(run.workflow, node.name, "the guard", given)
     const settled = Effect.onExitPrimitive(given as AnyEffect, (exit) => {
       isOver = true

@@ -125,9 +125,6 @@ export interface Callee {
   readonly exits: ReadonlyArray<string>
   /** Exits after which the caller has nothing of the run to undo. */
   readonly finalExits: ReadonlyArray<string>
-  readonly hasFinalPlace: boolean
-  /** Returns whether a workflow that it calls can enter a final place, at any depth. It skips those in `asked`, and adds the others. */
-  readonly callsFinal: (asked: Set<Callee>) => Effect.Effect<boolean>
   /** Runs the callee with the services of its Layer. */
   readonly run: (input: unknown, options: CallOptions) => AnyEffect
   /** Provides an Effect with the services of the callee's Layer. The completed steps of the callee are undone with them. */

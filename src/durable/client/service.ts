@@ -22,7 +22,6 @@ import type { Snapshot } from "../../core/types/Snapshot.ts"
 import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
 import { NotDurable } from "../journal/durableErrors.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
-import { mayCallOthers } from "../worker/maintenance/waking.ts"
 import type { Client } from "./Client.ts"
 import * as operations from "./operations.ts"
 
@@ -34,11 +33,7 @@ export interface DurableService extends Service {
   readonly [ClientKey]: Client
 }
 
-/** Makes the service of a workflow. Only a process with its handlers can give `callsFinal`. */
-export const makeService = (
-  client: Client,
-  callsFinal: Callee["callsFinal"] = () => mayCall(client)
-): DurableService => {
+export const makeService = (client: Client): DurableService => {
   const service = {
     [ClientKey]: client,
     run: (input: unknown, { from, ...options }: RunOptions & From = {}) =>
@@ -49,7 +44,6 @@ export const makeService = (
       options?.id === undefined ? signal(client, id, name, payload) : client.signal(id, name, payload, options.id),
     [CalleeKey]: {
       run: (input: unknown, options: CallOptions) => client.call(input, options),
-      callsFinal,
       within: (effect: AnyEffect) => effect,
       undo: (...given: Parameters<Callee["undo"]>) => client.undo(...given),
       failAgain: (id: string) => failAgain(client, id),
@@ -59,10 +53,6 @@ export const makeService = (
   // The type parameters of a workflow exist in its interface only.
   return service as unknown as DurableService
 }
-
-/** Returns whether a workflow of another process may call others. Their places are unknown here, so any of them may be final. */
-const mayCall = ({ graph, journal }: Client): Effect.Effect<boolean> =>
-  whenAvailable(journal, graph.name, mayCallOthers(journal, graph.name))
 
 const failAgain = ({ codecs, graph, journal }: Client, id: string): AnyEffect =>
   Effect.flatMap(whenAvailable(journal, graph.name, journal.find(graph.name, id)), (run) =>

@@ -130,8 +130,8 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)("with %s", (k
         check({ place, policy, way, isNested }, charges, end)
       )
 
-      it.effect("hedges a callee without final places", () =>
-        check({ place, policy: "hedge", way: "succeeds", isFinal: false }, 2, /^done$/)
+      it.effect("a hedge calls a callee without final places once", () =>
+        check({ place, policy: "hedge", way: "succeeds", isFinal: false }, 1, /^done$/)
       )
     }
   )
@@ -142,12 +142,8 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)("with %s", (k
       : check({ place: "state", policy: "first", way: "early" }, 1, /down/)
   )
 
-  it.effect("hedges through another workflow without final places, unless its callees are unknown", () =>
-    check(
-      { place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true },
-      kind === "clients" ? 1 : 2,
-      /^done$/
-    )
+  it.effect("a hedge through another workflow without final places calls once", () =>
+    check({ place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true }, 1, /^done$/)
   )
 
   it.effect.each([

@@ -57,6 +57,11 @@ export const guardStartOf = (frame: Frame | undefined): GuardStart | undefined =
   return undefined
 }
 
+/** Notes in all starts around a frame that a function has received its idempotency key. */
+export const noteGivenKey = (frame: Frame | undefined): void => {
+  for (let start = guardStartOf(frame); start !== undefined; start = start.outer) start.hasGivenKey = true
+}
+
 /** Returns the innermost work around a frame that is undone unless it finishes; `undefined` if there is none. */
 export const begunAround = (frame: Frame | undefined): Begun | undefined => {
   for (let at = frame; at !== undefined; at = at.outer) if (at.begun !== undefined) return at.begun

@@ -119,6 +119,8 @@ export interface GuardStart {
   /** Enclosing start by another guard. */
   readonly outer: GuardStart | undefined
   readonly numbers: Map<string, number>
+  /** Whether a function within this start has received its idempotency key. */
+  hasGivenKey?: true
 }
 
 /** Generations of the work of one visit. It knows which of them have ended. */

@@ -1,48 +1,70 @@
 /**
- * Starts of the same work by a guard, at the same time. Each would call its own run, with its own keys, and nothing undoes the final steps
- * of the run that loses. So they take turns if a callee can have final steps.
+ * Starts of the same work by a guard, at the same time. A partner must have the effect of only one of them. So they run side by side only
+ * if they have one key, or if the start that loses is undone wherever it is interrupted. Otherwise they take turns.
  */
 import { Cause, Deferred, Effect, Exit } from "effect"
-import type { AnyEffect, Callee } from "../../graph/Spec.ts"
-import type { Node, Visit } from "../model.ts"
+import type { AnyEffect, Compensation, Spec } from "../../graph/Spec.ts"
+import { calleesOf } from "../compensations.ts"
+import type { Node, Starts, Visit } from "../model.ts"
+import type { Frame } from "../run/frame.ts"
 import { repeatedByRetry } from "./repeatedCalls.ts"
 
-type AnyExit = Exit.Exit<unknown, unknown>
+/** Result of work that a guard has started, with its frame. The frame shows which of several results the guard returns. */
+export class Started {
+  readonly result: unknown
+  readonly frame: Frame
 
-/** Returns whether one of these callees can enter a final place, or a callee of theirs can. `asked` collects those that were looked at. */
-export const canBeFinal = (callees: ReadonlyArray<Callee>, asked: Set<Callee>): Effect.Effect<boolean> =>
-  Effect.gen(function* () {
-    for (const callee of callees) {
-      if (asked.has(callee)) continue
-      asked.add(callee)
-      if (callee.hasFinalPlace || (yield* callee.callsFinal(asked))) return true
-    }
-    return false
-  })
+  constructor(result: unknown, frame: Frame) {
+    this.result = result
+    this.frame = frame
+  }
+}
+
+/** Returns how a guard may start the work of a branch, or without one, that of the whole state. */
+export const startsOf = ({ policies, work }: Spec, branch: string | undefined): Starts => {
+  if (calleesOf(work, branch).length > 0) return "callsInTurns"
+  const names = work._tag !== "split" ? [] : branch === undefined ? Object.keys(work.branches) : [branch]
+  const ofBranches: ReadonlyArray<Compensation | undefined> =
+    work._tag === "split"
+      ? names.map((name) => (Object.hasOwn(work.compensations, name) ? work.compensations[name] : undefined))
+      : work._tag === "forEach"
+        ? [work.compensation]
+        : []
+  const own = policies.filter((policy) => policy._tag === "compensate")
+  const ofState = own.find(({ unfinished }) => unfinished !== undefined) ?? own[0]
+  // Each of these pieces has a key of its own, so the compensation of one does not undo another.
+  const pieces = branch === undefined ? [ofState, ...ofBranches] : ofBranches
+  if (pieces.every((piece) => piece === undefined)) return "oneKey"
+  return pieces.every((piece) => piece?.unfinished !== undefined) ? "ownKeys" : "inTurns"
+}
+
+type StartExit = Exit.Exit<unknown, unknown>
 
 /**
- * Makes a start wait for the one in progress, if the work can have final calls. It then has the result of that start. After a failure, it
- * starts the work itself, unless that would repeat final steps.
+ * Makes a start wait for the one in progress. It then has the result of that start, as a partner would repeat its answer for the same
+ * key. It does the work itself after work without a key, and after a failure, unless that would repeat final steps.
  */
-export const inTurns = (visit: Visit, start: AnyEffect): AnyEffect => {
-  const callees = visit.node.callees(visit.named)
-  if (callees.length === 0) return start
-  let present: Deferred.Deferred<AnyExit> | undefined
-  const isShared = (exit: AnyExit) =>
-    Exit.isSuccess(exit) || (!Cause.hasInterrupts(exit.cause) && repeatedByRetry(visit) !== undefined)
-  const beside = (earlier: Deferred.Deferred<AnyExit>): AnyEffect =>
+export const inTurns = (visit: Visit, starts: Starts, start: AnyEffect): AnyEffect => {
+  if (starts === "oneKey" || starts === "ownKeys") return start
+  const calls = starts === "callsInTurns"
+  let present: Deferred.Deferred<StartExit> | undefined
+  const isShared = (exit: StartExit) =>
+    Exit.isSuccess(exit)
+      ? calls || (exit.value instanceof Started && exit.value.frame.start?.hasGivenKey === true)
+      : calls && !Cause.hasInterrupts(exit.cause) && repeatedByRetry(visit) !== undefined
+  const after = (earlier: Deferred.Deferred<StartExit>): AnyEffect =>
     Effect.gen(function* () {
-      if (!(yield* canBeFinal(callees, new Set()))) return yield* start
+      yield* warnOfTurns(visit, calls)
       const exit = yield* Deferred.await(earlier)
       // The guard sees the end of the earlier start first, and may interrupt this one.
       yield* Effect.yieldNow
       return yield* isShared(exit) ? exit : next
     })
   const next: AnyEffect = Effect.suspend(() => {
-    const own = Deferred.makeUnsafe<AnyExit>()
+    const own = Deferred.makeUnsafe<StartExit>()
     const work = Effect.suspend(() => {
       present ??= own
-      return present === own ? start : beside(present)
+      return present === own ? start : after(present)
     })
     return Effect.onExitPrimitive(work, (exit) => {
       if (present === own) present = undefined
@@ -56,11 +78,14 @@ export const inTurns = (visit: Visit, start: AnyEffect): AnyEffect => {
 /** States for which the warning was logged. */
 const warned = new WeakSet<Node>()
 
-/** Returns the warning for work that a guard has started a second time, if nothing would undo the start that loses. */
-export const warnOfSecondStart = ({ node, runtime: run }: Visit): Effect.Effect<void> | undefined => {
-  if (!node.leavesUnfinished || warned.has(node)) return undefined
+/** Warns once for each state that its hedge saves no time. */
+const warnOfTurns = ({ node, runtime: run }: Visit, calls: boolean): Effect.Effect<void> => {
+  if (warned.has(node)) return Effect.void
   warned.add(node)
+  const advice = calls
+    ? "put the guard around the state of the callee that makes the request"
+    : "add `unfinished` to `.compensate`, for the guarded work and for each branch within it"
   return Effect.logWarning(
-    `A guard starts the work of state '${node.name}' in workflow '${run.workflow}' twice at once. The state has a compensation, so each start has its own idempotency key, and nothing undoes a start that is interrupted: add \`unfinished\` to \`.compensate\``
+    `A guard starts the work of state '${node.name}' in workflow '${run.workflow}' twice at once. The start that loses could not be undone, so the later start waits for the earlier one. To let them race, ${advice}`
   )
 }

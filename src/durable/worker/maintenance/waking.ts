@@ -2,7 +2,7 @@
 import { Clock, Effect } from "effect"
 import { withReasons } from "../../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import type { Graph, GraphWork } from "../../../core/graph/Graph.ts"
+import type { Graph } from "../../../core/graph/Graph.ts"
 import { heardAtWork } from "../../../core/graph/heardSignals.ts"
 import type { Journal, Waiting } from "../../journal/Journal.ts"
 import { fingerprintName, handlersName, removedSignalsName } from "../../journal/names.ts"
@@ -82,7 +82,7 @@ const wakeMigrated = (
   })
 
 /** Handler of a state as a journal keeps it, with the signals that the state hears while it works. */
-interface Handled extends Pick<GraphWork, "callee" | "branchCallees"> {
+interface Handled {
   readonly hears?: ReadonlyArray<string>
 }
 
@@ -97,17 +97,6 @@ export const heardByWorkers = (
       const handled: Handled = JSON.parse((Object.hasOwn(handlers, state) && handlers[state]) || "{}")
       return handled.hears ?? []
     }
-  })
-
-/** Reads whether the handlers of a workflow call others. They may if no process has stored them yet. */
-export const mayCallOthers = (journal: Journal, workflow: string): Effect.Effect<boolean, JournalUnavailable> =>
-  Effect.map(journal.note(handlersName(workflow)), (text) => {
-    if (text === undefined) return true
-    const handlers: Readonly<Record<string, string>> = JSON.parse(text)
-    return Object.values(handlers).some((handler) => {
-      const { branchCallees, callee }: Handled = JSON.parse(handler)
-      return callee !== undefined || branchCallees !== undefined
-    })
   })
 
 /**
