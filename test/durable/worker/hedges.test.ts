@@ -91,6 +91,12 @@ const setUp = (guard: Guard) => {
       .compensate({ charge: refund }, unfinished)
       .join(Join.all, ship)
       .compensate({}, unfinished),
+    "one of two charges": Order.split("Pay", { charge, other: charge })
+      .journal({ charge: Schema.Void, other: Schema.Void })
+      .policy({ charge: (branch) => branch.guard(guard) })
+      .compensate({ charge: refund, other: refund }, unfinished)
+      .join(Join.all, ship)
+      .compensate({}, unfinished),
     "an item": items
       .policy((item) => item.guard(guard))
       .compensate(refund)
@@ -99,7 +105,7 @@ const setUp = (guard: Guard) => {
     "a split that calls": calling.join(Join.all, ship).guard(guard),
     "a branch that calls": calling.policy({ pay: (branch) => branch.guard(guard) }).join(Join.all, ship)
   }
-  const play = (place: Place, kind: "memory" | "a journal", end: "Shipped" | "SoldOut") => {
+  const play = (place: keyof typeof handlers, kind: "memory" | "a journal", end: "Shipped" | "SoldOut") => {
     // The handlers differ only in whether they need the callee.
     const Pay = handlers[place] as (typeof handlers)["a call"]
     const order = Order.implement({ Pay, Ship: ({ to }) => to[end]() })
@@ -146,6 +152,13 @@ describe.each(["memory", "a journal"] as const)("in %s", (kind) => {
       })
     )
   })
+
+  it.effect("a later start that wins in a branch undoes no other branch", () =>
+    Effect.map(
+      setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
+      ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
+    )
+  )
 
   it.effect.each([
     ["a task with `unfinished`", ["charge", "charge"]],
