@@ -151,10 +151,10 @@ export class DurableService implements Service {
     return Effect.sync(() => {
       const { catalog, circumstance, journal, scenario, world } = this
       const Order = catalog.order(version, circumstance.isQueued === true)
-      const { callee, order } = implement(world, scenario, Order, catalog.callee)
+      const { callee, inMemory, order } = implement(world, scenario, Order, catalog.callee)
       const options = { shutdownTimeout: "500 millis" } as const
       const layer = Durable.layer(order, { ...options, tags, migrations: migrationsTo(this.Order, Order) }).pipe(
-        Layer.provide(Durable.layer(callee, options)),
+        Layer.provide(Layer.merge(Durable.layer(callee, options), inMemory)),
         Layer.provide(Layer.succeed(Durable.Journal, journal.connect(true)))
       )
       const process: Process = { Order, scope: Scope.makeUnsafe(), isAlive: true }

@@ -31,9 +31,17 @@ export const defineCallee = (suffix: string) =>
   // The types need a literal. No code depends on its value.
   Workflow.define(`Callee${suffix}` as "Callee")
     .failure(Schema.Union([Down, CompensationFailed]))
+    .state("Announce", Schema.Void, ["Charge"])
     .state("Charge", Schema.Void, ["Charged"])
     .exit("Charged", Schema.Void)
-    .start("Charge")
+    .start("Announce")
+
+/** A callee that stays in memory, whatever the journal of its caller. */
+export class Mail extends Workflow.define("Mail")
+  .failure(Down)
+  .state("Send", Schema.Literals([1, 2]), ["Send", "Sent"])
+  .exit("Sent", Schema.Void)
+  .start("Send") {}
 
 export type Order = ReturnType<typeof defineOrder>
 export type Callee = ReturnType<typeof defineCallee>

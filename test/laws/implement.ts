@@ -1,9 +1,9 @@
 /** Makes the workflows of a scenario: the handler of its place, within the policies that the other axes need. */
 import { Effect, Schedule } from "effect"
-import type { Workflow } from "sluice"
+import { Workflow } from "sluice"
 import type { Scenario } from "./cells.ts"
 import { deadline } from "./circumstances.ts"
-import type { Callee, Order } from "./definitions.ts"
+import { type Callee, Mail, type Order } from "./definitions.ts"
 import { type Disturbance, disturbances } from "./disturbances.ts"
 import { makeParts } from "./parts.ts"
 import { type Place, places, type Step } from "./places.ts"
@@ -56,9 +56,14 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
     Ship: guarded(Ship as unknown as Step, 40) as unknown as typeof Ship
   })
   const callee = Callee.implement({
+    Announce: ({ run, to }) => Effect.as(world.ask("notice", "announcement", run.idempotencyKey, 1), to.Charge()),
     Charge: Callee.task("Charge", (context) =>
       Effect.as(Effect.andThen(due(), charge(context)), context.to.Charged())
     ).compensate({ Charged: refund }, undo)
   })
-  return { order, callee }
+  const mail = Mail.implement({
+    Send: ({ payload, run, to }) =>
+      Effect.as(world.ask("notice", `mail ${payload}`, run.idempotencyKey, 1), payload === 1 ? to.Send(2) : to.Sent())
+  })
+  return { order, callee, inMemory: Workflow.layer(mail) }
 }

@@ -3,6 +3,7 @@ import { Effect, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import type { BranchWork, Policy, Work } from "../../src/core/graph/Spec.ts"
 import { deadline, type Sending } from "./circumstances.ts"
+import { Mail } from "./definitions.ts"
 import type { Parts } from "./parts.ts"
 
 /** A handler with any errors and services, for the policies that all places share. */
@@ -118,13 +119,21 @@ export const places = {
   },
   callee: {
     ...{ endedBy: "work", refundsItself: true },
-    handler: ({ Callee, Order, work }) =>
+    handler: ({ Callee, Order, work, world }) =>
       Order.task(
         "Pay",
         Workflow.call(Callee, () => undefined, {
-          Charged: (context) => work(context, Effect.succeed(context.to.Ship()))
+          Charged: (context) =>
+            work(context, Effect.as(world.ask("notice", "receipt", context.run.idempotencyKey, 1), context.to.Ship()))
         })
       )
+  },
+  "callee in memory": {
+    endedBy: "work",
+    handler: ({ Order, charge, due, work }) =>
+      Order.call("Pay", Mail, () => 1 as const, {
+        Sent: (context) => work(context, Effect.as(Effect.andThen(due(), charge(context)), context.to.Ship()))
+      })
   },
   "hedged callee": {
     ...{ endedBy: "work", refundsItself: true },
@@ -166,7 +175,7 @@ export const kinds: Record<Kind, readonly [keyof typeof places, ...Array<keyof t
   forEach: ["item", "within of a join"],
   wait: ["first signal of a wait", "later signal of a wait", "deadline of a wait"],
   poll: ["poll"],
-  call: ["callee", "hedged callee"],
+  call: ["callee", "callee in memory", "hedged callee"],
   "branch call": ["branch that calls"],
   "branch signal": ["branch that waits for a signal"],
   on: [".on"],

@@ -32,8 +32,8 @@ export interface Service {
 
 export const startInMemory = (world: World, scenario: Scenario): Effect.Effect<Service, never, Scope.Scope> =>
   Effect.gen(function* () {
-    const { callee, order } = implement(world, scenario, firstCatalog.order(1, false), firstCatalog.callee)
-    const services = yield* Layer.build(Workflow.layer(callee))
+    const { callee, inMemory, order } = implement(world, scenario, firstCatalog.order(1, false), firstCatalog.callee)
+    const services = yield* Layer.build(Layer.merge(Workflow.layer(callee), inMemory))
     const run = yield* Effect.provide(order.fork(1, { from: { Open: undefined } }), services)
     const impossible = () => Effect.die("this disturbance needs a journal")
     return {

@@ -256,7 +256,8 @@ export const assemble = (parts: WorkflowParts): AnyWorkflow => {
       sendSignal(machine, runId, signal, payload, options?.id),
     [PartsKey]: parts,
     [CalleeKey]: {
-      run: (input: unknown, options: CallOptions) => run(start, input, input, options),
+      // The engine has made the options of a call.
+      run: (input: unknown, options: CallOptions) => run(start, input, input, options as RunSettings),
       within: (effect: AnyEffect) => effect,
       // A run in memory passes its completed steps to its caller, and its id is unknown outside.
       undo: () => Effect.void,

@@ -44,7 +44,7 @@ export const compile = (graph: Graph, specs: ReadonlyMap<string, Spec>, shared: 
     const work = spec === undefined ? noWork : compileHandler(graph, place.name, spec, { ...shared, policies })
     const compiled = checks && graph.entries.includes(place.name) ? checks.entering(place.name, work) : work
     const to = makeTargets(graph, place.name, targetsOf(graph, place), checks)
-    nodes.set(place.name, makeNode(place, compiled, edges, to, spec))
+    nodes.set(place.name, makeNode(place, compiled, edges, to, spec, shared))
     links.push(() => {
       for (const target of targetsOf(graph, place)) {
         edges.set(target, { node: nodes.get(target)!, undo: compiled.undos?.get(target) })
@@ -74,6 +74,18 @@ const compensates = ({ policies, work }: Spec): boolean =>
     .exhaustive() ||
   calleesOf(work).length > 0
 
+const hasCompensation = ({ policies, work }: Spec, branch: string | undefined): boolean => {
+  if (branch === undefined) return policies.some(({ _tag }) => _tag === "compensate")
+  if (work._tag === "split") return Object.hasOwn(work.compensations, branch)
+  return work._tag === "forEach" && work.compensation !== undefined
+}
+
+/** Policies of a state and of its branches. */
+const allPolicies = ({ policies, work }: Spec): ReadonlyArray<Policy> => {
+  if (work._tag === "split") return [...policies, ...Object.values(work.policies).flat()]
+  return work._tag === "forEach" ? [...policies, ...work.policies] : policies
+}
+
 /** Compiled handler. */
 interface Compiled extends Pick<Node, "perform" | "watched" | "layers" | "policySignals"> {
   /** Compensations by target, if the state loop registers them; otherwise `undefined`. */
@@ -94,9 +106,11 @@ const makeNode = (
   { policySignals, layers, perform, watched }: Compiled,
   edges: ReadonlyMap<string, Edge>,
   to: Targets,
-  spec: Spec | undefined
+  spec: Spec | undefined,
+  shared: SharedPolicy
 ): Node => {
   const work = spec?.work
+  const policies = new Set([...shared.policies, ...(spec ? allPolicies(spec) : [])].map(({ _tag }) => _tag))
   const waitsFor = new Set(work && signalsOf(work))
   const early = work?._tag === "wait" && work.early === "drop" ? waitsFor : undefined
   return {
@@ -115,6 +129,9 @@ const makeNode = (
     compensates: spec !== undefined && compensates(spec),
     callees: work === undefined ? [] : calleesOf(work),
     starts: (branch) => (spec === undefined ? "oneKey" : startsOf(spec, branch?.name)),
+    hasCompensation: (branch) => spec !== undefined && hasCompensation(spec, branch?.name),
+    repeats: policies.has("retry") || policies.has("guard"),
+    catches: policies.has("catch") || policies.has("catchTags"),
     layers
   }
 }

@@ -5,9 +5,11 @@
  */
 import { Effect, Record } from "effect"
 import type { LimitInput } from "../base/numbersAndTimes.ts"
+import type { AnyEffect } from "../graph/Spec.ts"
 import type { Pending, RunInfo, Stay, StayFor } from "../types/Context.ts"
 import type { AnyStore } from "../types/Store.ts"
-import type { Emit, Node, Run, Targets, Transition, Visit } from "./model.ts"
+import type { Emit, Node, Perform, Run, Targets, Transition, Visit } from "./model.ts"
+import { toEffect } from "./result.ts"
 import { type Frame, noteGivenKey } from "./run/frame.ts"
 import type { Named } from "./run/idempotencyKeys.ts"
 import type { KeyUse } from "./run/keyUses.ts"
@@ -41,6 +43,7 @@ export class StateVisit implements Visit {
   get run(): RunInfo {
     const { frame, named, runtime } = this
     noteGivenKey(frame)
+    if (runtime.keys.isWatched) return watchedRun(this, "work")
     const key = runtime.keys.keyOf(named, frame)
     return { id: runtime.id, idempotencyKey: key, key }
   }
@@ -131,23 +134,37 @@ class UsingVisit extends GivenVisit {
   }
 
   override get run(): RunInfo {
-    const { frame, named, runtime, use } = this
-    noteGivenKey(frame)
-    const keyOf = runtime.keys.keyFor(use, named, frame)
-    return {
-      id: runtime.id,
-      get idempotencyKey() {
-        return keyOf()
-      },
-      get key() {
-        return keyOf()
-      }
-    }
+    noteGivenKey(this.frame)
+    return watchedRun(this, this.use)
   }
 
   override within(frame: Frame): Visit {
     return new UsingVisit(this, this.attempt, frame, this.given, this.use)
   }
+}
+
+/** Returns `run` for a function whose use of the key is noted when it reads the key. */
+const watchedRun = ({ frame, named, runtime }: Visit, use: KeyUse): RunInfo => {
+  const read = runtime.keys.keyFor(use, named, frame)
+  let key: string | undefined
+  return {
+    id: runtime.id,
+    get idempotencyKey() {
+      key ??= read()
+      return key
+    },
+    get key() {
+      key ??= read()
+      return key
+    }
+  }
+}
+
+/** Calls a join, or the function for an outcome, with additional context. `input` is what it receives beside the payload. */
+export const withResults = (perform: Perform, visit: Visit, given: object, input: unknown): AnyEffect => {
+  const call = () => toEffect(perform(using(visit, given, { input })))
+  const written = visit.runtime.keys.writeInput(input, visit.frame)
+  return written === undefined ? call() : Effect.flatMap(written, call)
 }
 
 /** Returns the same visit with additional context for a catch, a join, or the function for an outcome. */

@@ -7,11 +7,12 @@ import type { Cause, Duration, Effect, Exit, Option } from "effect"
 import type { CompensationFailed } from "../base/Errors.ts"
 import type { Limit } from "../base/numbersAndTimes.ts"
 import type { Graph } from "../graph/Graph.ts"
-import type { Address, AnyEffect, Callee, CompletedSteps, RepeatedCall } from "../graph/Spec.ts"
+import type { Address, AnyEffect, Callee, CompletedSteps } from "../graph/Spec.ts"
 import type { Draft, Values } from "../graph/storeChanges.ts"
 import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts"
 import type { RuleName } from "../types/JoinRule.ts"
 import type { AnyStore } from "../types/Store.ts"
+import type { CalleeKeys } from "./run/CalleeKeys.ts"
 import type { Checkpoint, Layers, Leave, Park, Parked, WaitNotes } from "./run/checkpoint.ts"
 import type { FinalCalls } from "./run/FinalCalls.ts"
 import type { Frame, Undo } from "./run/frame.ts"
@@ -101,6 +102,12 @@ export interface Node {
   readonly callees: ReadonlyArray<Callee>
   /** Returns how a guard may start the work of a branch, or without one, that of the whole state. */
   readonly starts: (branch: Named | undefined) => Starts
+  /** Whether a compensation of the state itself applies to its whole work, or to one of its branches. */
+  readonly hasCompensation: (branch: Named | undefined) => boolean
+  /** Whether a policy may start the work of the state, or of a branch, again. */
+  readonly repeats: boolean
+  /** Whether the state or one of its branches has a catch. */
+  readonly catches: boolean
   /** Layers of timeouts and retries, by name. The notes of a visit use these names, because a deploy may add other policies. */
   readonly layers: Layers
 }
@@ -205,16 +212,28 @@ export interface Keys {
   readonly origin: string
   /** Rules of the stored format in which the run was started. */
   readonly format: RunFormat
+  /** Number of the present visit in its keys. */
+  readonly seq: number
+  /** Whether the present visit has to know when its work reads a key. */
+  readonly isWatched: boolean
+  /** Whether a later run continues the generations of this one. */
+  readonly outlastsVisits: boolean
   /** Generations of the work of the present visit. */
   readonly generations: Generations
   /** Returns the present generation of a branch, or of the work of the state. `undefined` means the first one of the work of the state. */
   generationOf(branch: Named | undefined, frame: Frame | undefined): Generation | undefined
+  /** Returns the generation for a call. It is a later one than that of the work, if earlier callees have failed or were undone. */
+  generationOfCall(branch: Named | undefined, frame: Frame | undefined): Generation | undefined
   /** Returns the idempotency key of the present visit, or of one of its branches. */
   keyOf(branch: Named | undefined, frame: Frame | undefined): string
   /** Returns a function that gives the key of the present visit, or of one of its branches, and notes its use. */
   keyFor(use: KeyUse, branch: Named | undefined, frame: Frame | undefined): () => string
-  /** Returns a function that notes the input of a callee in memory, and gives the origin that it keeps; `undefined` without a journal. */
-  originFor(input: unknown, generation: Generation | undefined): (() => string | undefined) | undefined
+  /** Returns the write of the input of a join or an outcome, if `unfinished` needs it to know the key after a crash. */
+  writeInput(input: unknown, frame: Frame | undefined): Effect.Effect<void> | undefined
+  /** Returns the keys for a callee in memory; `undefined` if nothing can repeat the call. */
+  keysOfCallee(input: unknown, generation: Generation | undefined): CalleeKeys | undefined
+  /** Whether the function for a signal, or for the deadline, may have the key of its wait. In a repeated wait, only the same one may. */
+  mayClaimKey(signal: number | undefined, generation: number): boolean
   /** Returns the idempotency key of a generation in a visit. */
   keyAt(seq: number, generation: Generation | undefined): string
   /**
@@ -224,8 +243,8 @@ export interface Keys {
   keyOfUnfinished(seq: number, generation: Generation | undefined): string
   /** Returns the id of the run that a generation calls. */
   calleeIdOf(generation: Generation | undefined): string
-  /** Ends a generation, because its work is about to be undone. Returns false if it was over before. */
-  end(generation: Generation): boolean
+  /** Ends a generation of a visit, because its work or only its callee is about to be undone. Returns what has ended, for a journal. */
+  end(seq: number, generation: Generation | undefined, isOfCallee: boolean): ReadonlyArray<Generation>
   /** Ends a generation, because its callee is about to be undone. The journal has that end before the undo starts. */
   endGeneration(generation: Generation | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined
   /** Ends a generation, because its callee has failed. A retry calls another run. */
@@ -320,6 +339,8 @@ export interface RunJournal {
   readonly isLeft: boolean
   /** Time until the deadline of the run, if it has one. */
   readonly timeLeft: Duration.Duration | undefined
+  /** Writes the numbers that the run carries. */
+  readonly writeCarried: Effect.Effect<void>
   /** Writes the end of the visit and the next place of the run. Returns the transition, or a `Parked` if the run has to wait first. */
   writeTransition(transition: Transition): Effect.Effect<Transition | Parked>
   /**
@@ -352,8 +373,10 @@ export interface EarlierKeys {
   keyAt(seq: number, generation: Generation | undefined): string | undefined
   /** Returns the origin that a callee in memory keeps, if any. `input` is the fingerprint of its input. */
   originAt(seq: number, generation: Generation | undefined, input: number): string | undefined
-  /** Returns the call that a generation repeats, if any. */
-  callAt(seq: number, generation: Generation): RepeatedCall | undefined
+  /** Returns the ids that the callee of the state, or of a branch, may have had, the latest first. */
+  calleesAt(seq: number, branch: Named | undefined): Iterable<string>
+  /** Returns what the earlier visits have used their keys for, the latest last. */
+  usesAt(seq: number): ReadonlyArray<readonly [name: string, value: number]>
   /** Whether the function for a signal, or for the deadline, may have the key of its wait. In a repeated wait, only the same one may. */
   mayClaimKey(seq: number, signal: number | undefined): boolean
 }

@@ -148,10 +148,10 @@ export interface CallOptions extends RunOptions {
   readonly callingRun: object
   /** Text with which all idempotency keys of the run begin. For a run in a journal, it is the id of the run. */
   readonly origin: string
-  /** For a run in memory: returns the origin of an earlier callee whose keys it keeps, if any. */
-  readonly keptOrigin: (() => string | undefined) | undefined
-  /** For a run in a journal: the earlier callee of the same work, if there may be one. */
-  readonly repeats: RepeatedCall | undefined
+  /** For a run in memory: its keys, if the call can be repeated. Only the engine knows their form. */
+  readonly calleeKeys: unknown
+  /** For a run in a journal: returns the ids that earlier callees of the same work may have had, the latest first. */
+  readonly repeats: (() => Iterable<string>) | undefined
   /** Called before a run in memory starts to undo steps by itself. */
   readonly undoing: (cause: Cause.Cause<unknown>) => Effect.Effect<void> | undefined
   /** Passes the completed steps of the run to the caller when the run reaches an exit. The caller undoes them if it fails later. */
@@ -164,14 +164,6 @@ export interface CallOptions extends RunOptions {
   readonly isLeft: boolean
   /** Address of a durable caller. It can park until the end of a callee in the same journal. */
   readonly address: Address | undefined
-}
-
-/** Call whose work keeps its keys when it is repeated, unless it was undone. */
-export interface RepeatedCall {
-  /** Ids that the callee may have had. The first one that exists counts. */
-  readonly ids: ReadonlyArray<string>
-  /** Whether the state in which the callee has failed gets a new key. It does if the call is repeated within one visit. */
-  readonly renewsFailed: boolean
 }
 
 /** Journal of a durable run, and its key there. */

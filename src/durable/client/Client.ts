@@ -526,11 +526,20 @@ export class Client {
     { address, adoptRun, compensationTimeout, isLeft, madeFinal, origin: id, repeats }: CallOptions
   ): Effect.Effect<unknown, unknown> {
     const { start } = this.graph
+    const awaitEnd = (earlier: LoadedRun) => {
+      const warning = `The callee '${id}' of workflow '${this.graph.name}' waits for the end of run '${earlier.id}', whose work it repeats. Cancel that run if it should not continue`
+      const ended = this.journal.awaitEnd(earlier.key)
+      const waiting =
+        this.worker?.whileIdle(address?.journal === this.journal ? address.run : undefined, ended) ?? ended
+      return earlier.status === "undoing" ? waiting : Effect.andThen(Effect.logWarning(warning), waiting)
+    }
     const entries =
       repeats === undefined
         ? Effect.undefined
-        : Effect.suspend(() =>
-            this.waitFor(entriesOfCallee(this, id, this.codecs.payload(start).encode(input), repeats))
+        : this.waitFor(
+            Effect.suspend(() =>
+              entriesOfCallee(this, id, this.codecs.payload(start).encode(input), repeats(), awaitEnd)
+            )
           )
     const calling = Effect.flatMap(entries, (cells) => {
       const options = { id, origin: id, compensationTimeout, madeFinal, cells }

@@ -4,9 +4,8 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
 import type { NotesData } from "../../core/engine/run/checkpoint.ts"
 import { Generations } from "../../core/engine/run/idempotencyKeys.ts"
-import { pieceOf, readUse } from "../../core/engine/run/keyUses.ts"
+import { pieceOf, usesIn } from "../../core/engine/run/keyUses.ts"
 import { type GraphWork, targetsOf } from "../../core/graph/Graph.ts"
-import type { RepeatedCall } from "../../core/graph/Spec.ts"
 import {
   type EarlierVisit,
   type EarlierWork,
@@ -41,19 +40,27 @@ export const visitsOfRetry = (
         )
   )
 
-/** Returns the entries with which the new callee `id` repeats the first run of `ids` that exists; `undefined` if that had another input, or has not ended. */
+/**
+ * Returns the entries with which the new callee `id` repeats the first run of `ids` that had the same input; `undefined` if there is none.
+ * What that run has undone is only known at its end, for which `awaitEnd` waits.
+ */
 export const entriesOfCallee = (
   client: Starter,
   id: string,
   input: string,
-  { ids, renewsFailed }: RepeatedCall
+  ids: Iterable<string>,
+  awaitEnd: (run: LoadedRun) => Effect.Effect<void, JournalUnavailable>
 ): Effect.Effect<Entries | undefined, JournalUnavailable> =>
   Effect.gen(function* () {
+    const find = (id: string) => client.journal.find(client.graph.name, id)
     for (const earlier of ids) {
-      const run = yield* client.journal.find(client.graph.name, earlier)
+      let run = yield* find(earlier)
+      if (run === undefined || !(yield* wasStartedWith(client, run, input))) continue
+      // The caller continues after a wait or a crash.
+      if ((yield* find(id)) !== undefined) return undefined
+      while (run !== undefined && !isEnded(run.status)) run = yield* Effect.andThen(awaitEnd(run), find(earlier))
       if (run === undefined) continue
-      if (!isEnded(run.status) || !(yield* wasStartedWith(client, run, input))) return undefined
-      const { visits } = yield* readVisits(client, run, 0, renewsFailed && run.status === "failed")
+      const { visits } = yield* readVisits(client, run, 0)
       const [first] = visits
       const isSameStart = first?.work.seq === 0 && placeOf(client, first) === client.graph.start
       return { ...writeEarlier(id, visits), ...(isSameStart && { [carriedCell]: JSON.stringify(repeatingFirst(0)) }) }
@@ -62,7 +69,7 @@ export const entriesOfCallee = (
   })
 
 /** Reads the visits of an ended run from the number `from` on. `doubt` says why some work may not keep its key. */
-const readVisits = (client: Starter, run: LoadedRun, from: number, renewsLast = false) =>
+const readVisits = (client: Starter, run: LoadedRun, from: number) =>
   Effect.gen(function* () {
     const { journal } = client
     const { id, key, origin, visit: present } = run
@@ -105,14 +112,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number, renewsLast = 
         place,
         payload,
         version,
-        work: shortened(
-          {
-            ...work,
-            ...(lives && { lives, compensated }),
-            ...(renewsLast && seq === present.seq && { isRenewed: true })
-          },
-          handler
-        )
+        work: shortened({ ...work, ...(lives && { lives, compensated }) }, handler)
       })
     }
     return { visits: [...visits, ...(earlier?.rest ?? [])], doubt }
@@ -120,10 +120,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number, renewsLast = 
 
 /** Returns the uses of the keys of a visit, from the numbers that the run has carried at its end. */
 const usesOf = (seq: number, carried: Readonly<Record<string, number>>): EarlierWork["uses"] => {
-  const uses = Object.entries(carried).flatMap(([name, value]) => {
-    const use = readUse(name)
-    return use?.seq === seq ? [[use.name, value] as const] : []
-  })
+  const uses = usesIn(Object.entries(carried), seq)
   return uses.length === 0 ? undefined : Object.fromEntries(uses)
 }
 

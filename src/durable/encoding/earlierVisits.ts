@@ -12,11 +12,11 @@ import {
   first,
   type Generation,
   Generations,
-  isCallOfSignal
+  isCallOfSignal,
+  type Named
 } from "../../core/engine/run/idempotencyKeys.ts"
 import { carriedUse, pieceOf, readUse, useName } from "../../core/engine/run/keyUses.ts"
 import { formatOf } from "../../core/engine/run/RunFormat.ts"
-import type { RepeatedCall } from "../../core/graph/Spec.ts"
 import type { Over, RunRecord, Visit } from "../journal/Journal.ts"
 import { earlierCell } from "../journal/names.ts"
 
@@ -33,7 +33,7 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   readonly signal?: number | "taken" | undefined
   /** What the visit has used its keys for, by the name of the use. */
   readonly uses?: Readonly<Record<string, number>> | undefined
-  /** Present if a callee has failed in the visit, and the work of the state itself gets a new key. */
+  /** Only an earlier release writes it: a callee has failed in the visit, and the work of the state has got a new key. */
   readonly isRenewed?: true
   /** Work that the visit has repeated itself. */
   readonly before?: EarlierWork | undefined
@@ -170,11 +170,13 @@ export class EarlierVisits implements EarlierKeys {
   keyAt(seq: number, generation: Generation = first): string | undefined {
     const isOfState = pieceOf(generation) === pieces.state
     const input = isOfState ? this.carried.get(carriedUse(seq, useName("input"))) : undefined
+    const isOfCatch = this.carried.has(carriedUse(seq, useName("caught", generation)))
     const found = this.find(
       this.workFor(seq, generation),
       generation,
       ({ generation: last, work: { isRenewed, uses } }) => {
-        if ((isOfState && isRenewed) || uses?.[useName("catch", last)] === last.number) return false
+        if (isOfState && isRenewed) return false
+        if (uses?.[useName("catch", last)] === last.number) return isOfCatch
         return input === undefined || (uses?.[useName("input")] ?? input) === input
       }
     )
@@ -190,9 +192,12 @@ export class EarlierVisits implements EarlierKeys {
     return found && calleeOf(found)
   }
 
-  callAt(seq: number, generation: Generation): RepeatedCall | undefined {
-    const work = this.workFor(seq, generation)
-    return work && { ids: this.calleesOf(work, generation), renewsFailed: work.isRenewed === true }
+  calleesAt(seq: number, branch: Named | undefined): Iterable<string> {
+    return this.calleesOf(this.workOf(seq), { ...first, branch })
+  }
+
+  usesAt(seq: number): ReadonlyArray<readonly [string, number]> {
+    return usesOf(this.workOf(seq))
   }
 
   mayClaimKey(seq: number, signal: number | undefined): boolean {
@@ -210,28 +215,31 @@ export class EarlierVisits implements EarlierKeys {
   private find(work: EarlierWork | undefined, piece: Generation, fits: (found: Found) => boolean): Found | undefined {
     if (work === undefined || this.isAmong(work.undone, piece)) return undefined
     if (work.signal === "taken" && piece.call === undefined) return undefined
-    const generation = this.lastOf(work, piece)
+    const generation = this.generationsOf(work).firstOf(this.lastOf(work, piece))
     const before = isFirst(generation) ? this.find(work.before, piece, fits) : undefined
     return before ?? (fits({ work, generation }) ? { work, generation } : undefined)
   }
 
   /** Returns the ids of the runs that a piece may have called, the latest first. */
-  private calleesOf(work: EarlierWork | undefined, piece: Generation): ReadonlyArray<string> {
-    if (work === undefined || this.isAmong(work.undone, piece)) return []
-    const generation = this.lastOf(work, piece)
-    const last = calleeOf({ work, generation })
-    if (isFirst(generation)) return [last, ...this.calleesOf(work.before, piece)]
-    // A compensation of the caller may have undone all that a callee has done. Otherwise, that callee knows what it has undone.
-    if (generation.number === 1 || this.isAmong(work.compensated, piece)) return [last]
-    const { branch, number, state } = generation
-    const ended = { state: branch === undefined ? state - 1 : state, branch, number: number - 1 }
-    return [last, calleeOf({ work, generation: ended }), ...this.calleesOf(work.before, piece)]
+  private *calleesOf(work: EarlierWork | undefined, piece: Generation): Generator<string> {
+    if (work === undefined || this.isAmong(work.undone, piece)) return
+    const last = this.lastOf(work, piece)
+    let generation = last
+    yield calleeOf({ work, generation })
+    for (generation of this.generationsOf(work).repeatedBy(last, this.isAmong(work.compensated, piece)))
+      yield calleeOf({ work, generation })
+    if (isFirst(generation)) yield* this.calleesOf(work.before, piece)
+  }
+
+  private generationsOf(work: EarlierWork): Generations {
+    const generations = this.generations.get(work) ?? new Generations(work.lives)
+    this.generations.set(work, generations)
+    return generations
   }
 
   /** Returns the last generation of a piece in earlier work. */
   private lastOf(work: EarlierWork, piece: Generation): Generation {
-    const generations = this.generations.get(work) ?? new Generations(work.lives)
-    this.generations.set(work, generations)
+    const generations = this.generationsOf(work)
     if (piece.call === undefined) return generations.now(piece.branch, undefined)
     const call = `${work.seq}${pieceOf(piece)}`
     return { state: 1, call, number: generations.numberOfCall(call) }
@@ -250,5 +258,8 @@ export class EarlierVisits implements EarlierKeys {
 const isFirst = ({ number, state }: Generation): boolean => state === 1 && number === 1
 
 const calleeOf = ({ generation, work: { id, origin = id, seq } }: Found): string => calleeIdOf(origin, seq, generation)
+
+const usesOf = (work: EarlierWork | undefined): ReadonlyArray<readonly [string, number]> =>
+  work === undefined ? [] : [...usesOf(work.before), ...Object.entries(work.uses ?? {})]
 
 const signalOf = ({ before, signal }: EarlierWork): EarlierWork["signal"] => signal ?? (before && signalOf(before))

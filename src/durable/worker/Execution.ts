@@ -258,6 +258,10 @@ export class Execution implements RunJournal {
     })
   }
 
+  get writeCarried(): Effect.Effect<void> {
+    return Effect.suspend(() => this.write({ cells: this.cells.takeCarried() }))
+  }
+
   get writeNotes(): Effect.Effect<void> {
     return Effect.suspend(() => this.write({ standing: this.continuing, cells: {} }))
   }

@@ -159,7 +159,7 @@ export const once =
     const { machine, seq } = running
     // The engine does not know the type of the journal of a run.
     const journal = running.journal as Execution | undefined
-    const { origin } = running.keys
+    const origin = running.keys.workOrigin
     const codecs = codecsOf(machine.graph)
     const turn = running.turns.find((turn) => turn.isCalling && turn.store === store)
     const signal = turn?.signal

@@ -25,13 +25,14 @@ export const noteRepeats = (
   earlier.repeat(run.seq + 1, (visit) => presentTextOf(code, visit) === text)
 }
 
-/** Removes the uses of earlier visits, which the journal has with those. The input of a repeated visit stays: it decides `run.workKey`. */
+/** Removes the uses of earlier visits, which the journal has with those. Those that decide `run.workKey` of a repeated visit stay. */
 const forgetUses = ({ journal, seq }: Run, earlier: EarlierVisits | undefined): void => {
   const { carried } = journal!.cells
   for (const name of carried.keys()) {
     const use = readUse(name)
     if (use === undefined || use.seq === seq) continue
-    if (use.name !== useName("input") || earlier?.workOf(use.seq) === undefined) carried.delete(name)
+    const decidesKey = use.name === useName("input") || use.name.startsWith(useName("caught"))
+    if (!decidesKey || earlier?.workOf(use.seq) === undefined) carried.delete(name)
   }
 }
 

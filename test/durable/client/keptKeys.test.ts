@@ -1,6 +1,6 @@
 /** A retry that goes back repeats work under the key that it had, unless the work was undone. */
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Schema } from "effect"
+import { Deferred, Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -8,38 +8,8 @@ import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal
 import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { handlersName } from "../../../src/durable/journal/names.ts"
 import { everywhere, keepUp, passing } from "../../support/processes.ts"
+import { Bank, type Context } from "../Bank.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
-
-interface Context {
-  readonly run: { readonly idempotencyKey: string }
-}
-
-/** A partner that acts once for each key. */
-class Bank {
-  private readonly pieces = new Map<string, string>()
-  private readonly refunded = new Set<string>()
-  readonly faults: Array<string> = []
-  isDown = true
-
-  pay(piece: string, { run: { idempotencyKey: key } }: Context) {
-    return Effect.sync(() => {
-      if (this.refunded.has(key)) this.faults.push(`'${piece}' has a key that was undone`)
-      if ((this.pieces.get(key) ?? piece) !== piece) this.faults.push(`'${piece}' has the key of another piece`)
-      this.pieces.set(key, piece)
-    })
-  }
-
-  readonly refund = ({ run: { workKey } }: { readonly run: { readonly workKey: string } }) =>
-    Effect.sync(() => {
-      if (!this.pieces.has(workKey)) this.faults.push(`the key '${workKey}' is unknown`)
-      this.refunded.add(workKey)
-    })
-
-  check(...kept: ReadonlyArray<string>): void {
-    const left = [...this.pieces].flatMap(([key, piece]) => (this.refunded.has(key) ? [] : piece))
-    assert.deepStrictEqual([this.faults, left.sort()], [[], [...kept].sort()])
-  }
-}
 
 const Failure = Schema.Union([CompensationFailed, Schema.String])
 const define = <const Name extends string>(name: Name) => Workflow.define(name).failure(Failure)
@@ -144,9 +114,10 @@ const places = {
 interface Options {
   readonly amount?: () => number
   readonly version?: number
+  readonly shutdownTimeout?: number
 }
 
-const layerOf = (bank: Bank, Pay: unknown, { amount = () => 1, version = 1 }: Options = {}) => {
+const layerOf = (bank: Bank, Pay: unknown, { amount = () => 1, version = 1, ...options }: Options = {}) => {
   const unlessDown = Effect.suspend(() => (bank.isDown ? Effect.fail("down") : Effect.void))
   const transfer = Transfer.implement({
     Hold: Transfer.task("Hold", (context) =>
@@ -181,7 +152,7 @@ const layerOf = (bank: Bank, Pay: unknown, { amount = () => 1, version = 1 }: Op
   const states = { Pay: ({ payload }: { readonly payload: number }) => ({ _tag: "Pay", payload: payload * 100 }) }
   // The types of both versions say 1.
   const migrations = version === 1 ? [] : [Durable.migrate(Order, Present as never, { states } as never)]
-  return Durable.layer(order, { migrations: migrations as [] }).pipe(
+  return Durable.layer(order, { ...options, migrations: migrations as [] }).pipe(
     Layer.provideMerge(Layer.mergeAll(Durable.layer(transfer), Workflow.layer(mail), Workflow.layer(quote)))
   )
 }
@@ -336,6 +307,45 @@ describe("a retry that goes back", () => {
     return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", "voucher", "payout"))
   })
 
+  it.effect.each([
+    ["has read the key", true, ["payout", "voucher"]],
+    ["has not read the key", false, ["voucher"]]
+  ] as const)("repeats a catch under its key if the work fails again and %s", ([, reads, kept]) => {
+    const bank = new Bank()
+    const Pay = Order.task("Pay", (context) =>
+      Effect.andThen(reads ? bank.pay("payout", context) : Effect.void, Effect.fail("lost"))
+    ).catch(({ run, to }) =>
+      Effect.as(bank.pay("voucher", { run: { idempotencyKey: `${run.idempotencyKey}/voucher` } }), to.Ship())
+    )
+    return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", ...kept))
+  })
+
+  it.effect("undoes a repeated join with other results by its new key after a death", () =>
+    Effect.gen(function* () {
+      const [bank, memory] = [new Bank(), new Memory()]
+      const paying = yield* Deferred.make<void>()
+      let count = 0
+      const Pay = Order.split("Pay", { n: () => Effect.sync(() => ++count) })
+        .join(Join.all, (context) =>
+          bank
+            .pay(`payout ${context.results.n}`, context)
+            .pipe(
+              Effect.andThen(
+                count === 1 ? Effect.void : Effect.andThen(Deferred.succeed(paying, undefined), Effect.never)
+              ),
+              Effect.as(context.to.Ship())
+            )
+        )
+        .compensate({}, { unfinished: bank.refund })
+      const journal = () => Layer.succeed(Journal, make(memory))
+      const first = Effect.andThen(failed, Effect.andThen(Durable.retry(Order, id), Deferred.await(paying)))
+      yield* play(layerOf(bank, Pay, { shutdownTimeout: 0 }), first, journal())
+      yield* Effect.provide(Durable.cancel(Order, id), Layer.provide(Durable.client(Order), journal()))
+      yield* play(layerOf(bank, Pay), ended, journal())
+      bank.check("payout 1")
+    })
+  )
+
   it.effect("keeps the key of work whose catch has not read it", () => {
     const bank = new Bank()
     const Pay = Order.task("Pay", (context) => Effect.andThen(bank.pay("payout", context), Effect.fail("lost"))).catch(
@@ -367,14 +377,11 @@ describe("a retry that goes back", () => {
       })
   )
 
-  it.effect(
-    "gives a new key only to the state in which a callee has failed, if it is called again in one visit",
-    () => {
-      const bank = new Bank()
-      const Pay = Order.call("Pay", Transfer, () => -1, { Sent: ({ to }) => to.Ship() }).retry({ times: 2 })
-      return Effect.map(play(layerOf(bank, Pay), failed), () => bank.check("send -1", "try", "try", "try"))
-    }
-  )
+  it.effect("keeps the key of the state in which a callee has failed, if it is called again in one visit", () => {
+    const bank = new Bank()
+    const Pay = Order.call("Pay", Transfer, () => -1, { Sent: ({ to }) => to.Ship() }).retry({ times: 2 })
+    return Effect.map(play(layerOf(bank, Pay), failed), () => bank.check("send -1", "try"))
+  })
 
   it.effect("keeps the key of a state that was renamed before a worker has stored the new handlers", () =>
     Effect.gen(function* () {

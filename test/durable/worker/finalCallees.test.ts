@@ -109,10 +109,10 @@ const textOf = (exit: Exit.Exit<{ readonly payload: string }, unknown> | undefin
 const refused = /has final steps, which a new run would execute again/
 
 describe.each([
-  ["call", "early", 2, /down/],
+  ["call", "early", 1, /down/],
   ["call", "fails", 1, refused],
   ["call", "hangs", 1, /^late$/],
-  ["nested", "early", 2, /down/],
+  ["nested", "early", 1, /down/],
   ["nested", "fails", 1, refused],
   ["nested", "hangs", 1, /^late$/],
   ["join", "succeeds", 1, refused],
@@ -138,8 +138,7 @@ describe.each([
         return yield* Effect.exit(Durable.wait(Order, "o"))
       }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
       assert.match(textOf(exit)!, end)
-      if (dies && way === "early") assert.isAtLeast(keys.size, charges)
-      else assert.strictEqual(keys.size, charges)
+      assert.strictEqual(keys.size, charges)
     })
   )
 })

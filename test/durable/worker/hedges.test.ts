@@ -142,8 +142,8 @@ type Place = keyof typeof places
 
 describe.each(["memory", "a journal"] as const)("in %s", (kind) => {
   describe.each(Object.entries(guards))("%s", (name, guard: Guard) => {
-    // A callee that was given up has new keys, as after a timeout with a retry. So have the branches of a state that was undone.
-    const isRenewed = (place: Place) => /gives/.test(name) && /call|split with/.test(place)
+    // The branches of a state that was undone have new keys.
+    const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
     const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
     it.effect.each(around)("around %s acts once", (place) =>
       Effect.gen(function* () {

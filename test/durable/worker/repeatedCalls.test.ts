@@ -107,9 +107,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)("with %s", (k
       const { keys, runs } = setUp(given)
       const exit = (yield* runs[kind].pipe(Effect.provide(Logger.layer([])), passing))!
       assert.match(Exit.isSuccess(exit) ? exit.value.payload : Cause.pretty(exit.cause), end)
-      // A restart may repeat a call that has no final steps.
-      if (kind === "deaths" && charges > 1) assert.isAtLeast(keys.size, charges)
-      else assert.strictEqual(keys.size, charges)
+      assert.strictEqual(keys.size, charges)
     })
 
   describe.each(kind === "memory" || kind === "deaths" ? places : (["state", "item"] as const))(
@@ -121,11 +119,11 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)("with %s", (k
         ["three", "succeeds", false, 1, /^done$/],
         ["hedge", "fails", false, 1, /down/],
         ["three", "fails", true, 1, /down/],
-        ["hedge", "early", false, 2, /down/],
+        ["hedge", "early", false, 1, /down/],
         ["impatient", "succeeds", false, 1, /^done$|has final steps/],
         ["retry", "fails", false, 1, /has final steps/],
         ["retry", "fails", true, 1, /has final steps/],
-        ["retry", "early", false, 2, /down/]
+        ["retry", "early", false, 1, /down/]
       ] as const)("%s, %s, nested: %s", ([policy, way, isNested, charges, end]) =>
         check({ place, policy, way, isNested }, charges, end)
       )

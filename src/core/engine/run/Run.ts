@@ -10,6 +10,7 @@ import type { AnyStore } from "../../types/Store.ts"
 import { StateVisit } from "../contexts.ts"
 import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, Steps, Visit } from "../model.ts"
 import { Observation, type Watch } from "../watch/Observation.ts"
+import type { CalleeKeys } from "./CalleeKeys.ts"
 import { annotateFailure, pathLength } from "./failurePosition.ts"
 import type { Frame } from "./frame.ts"
 import type { Generation } from "./idempotencyKeys.ts"
@@ -26,6 +27,7 @@ export const noInput = Symbol("no input")
 
 /** Options at the start of a run. They come from a program, from a calling run, or from the owner of a durable run. */
 export interface RunSettings extends Partial<CallOptions> {
+  readonly calleeKeys?: CalleeKeys | undefined
   /** Journal of a durable run. */
   readonly journal?: RunJournal
   /** Storage format of the run. Default: the present format. */
@@ -70,6 +72,8 @@ export class Run implements AnyRun {
     this.node = start
     this.settings = settings
     this.passed = [start]
+    // Such keys have to see every visit.
+    if (settings?.calleeKeys !== undefined) this.ownKeys = new RunKeys(this, settings)
     this.hooks = watch === undefined ? undefined : new Observation(this, watch)
   }
 
@@ -101,9 +105,10 @@ export class Run implements AnyRun {
     generations: ReadonlyArray<Generation>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined {
-    return this.journal === undefined
-      ? this.settings?.undoing?.(cause)
-      : this.journal.parts.undoing(steps, generations, cause)
+    if (this.journal === undefined) return this.settings?.undoing?.(cause)
+    const called = this.ownKeys?.writeCalled()
+    const own = this.journal.parts.undoing(steps, generations, cause)
+    return called && own ? Effect.andThen(called, own) : (called ?? own)
   }
 
   /** Undoes steps of the present visit that an earlier process has left. */
@@ -190,7 +195,7 @@ export class Run implements AnyRun {
     }
     this.node = node
     this.attempt = 0
-    this.ownKeys?.enter()
+    this.ownKeys?.enter(this.passedCount, node.name, payload)
     this.passed[this.passedCount++ & (pathLength - 1)] = node
     return new StateVisit(this, node, payload, 1, undefined)
   }

@@ -113,7 +113,7 @@ export class RunSignals implements Signals {
     const generation = this.run.keys.generationOf(undefined, frame)?.state ?? 1
     if (firstCall?.life === generation) return firstCall.signal === signal
     if (signal === undefined ? keyHolder === "signal" : keyHolder !== undefined) return false
-    if (generation === 1 && this.run.journal?.earlier?.mayClaimKey(this.run.seq, signal) === false) return false
+    if (!this.run.keys.mayClaimKey(signal, generation)) return false
     waitNotes.firstCall = { life: generation, signal }
     return true
   }

@@ -3,7 +3,7 @@
  *
  * A piece of work is the work of a state, one of its branches, or a call for a signal or a time. Retries, crashes and deploys repeat it with the same key. As soon as the
  * work is undone, its generation ends. The next execution then has another key, because another system may answer the old key with the undone
- * result.
+ * result. A generation also ends if only its callee has failed or was undone. The next callee then has another id, but the work keeps its key.
  */
 import { randomUuid } from "./runId.ts"
 
@@ -167,6 +167,54 @@ export class Generations {
     return true
   }
 
+  /** Ends a generation because of its callee. Returns what has ended, for a journal. */
+  endCall(generation: Generation): ReadonlyArray<Generation> {
+    if (!this.end(generation)) return []
+    const { branch, number } = generation
+    const name = nameOf(branch)
+    const next = numbered(generation, number + 1)
+    const starts = [...this.starts].map(({ numbers }) => numbers)
+    // Another start of a guard has the next generation, or had it.
+    if (starts.some((numbers) => numbers.get(name) === next.number)) return [generation]
+    if (this.hasEnded(next) && !this.isContinued(next)) return [generation]
+    for (const numbers of starts) if (numbers.get(name) === number) numbers.set(name, next.number)
+    this.end(markOf(generation))
+    return [generation, markOf(generation)]
+  }
+
+  /** Ends a generation, and those that continue its work, because that work is undone. Returns what has ended, for a journal. */
+  endWork(generation: Generation): ReadonlyArray<Generation> {
+    let last = generation
+    while (last.call === undefined && this.isContinued(last)) last = numbered(last, last.number + 1)
+    if (!this.end(last)) return []
+    return last === generation ? [last] : [generation, last]
+  }
+
+  /** Returns the first generation of the work that a generation continues. The work has the key of that one. */
+  firstOf(generation: Generation): Generation {
+    if (generation.number === 1 || generation.call !== undefined) return generation
+    const [all = 0] = this.ended.get(`/${markOf(generation).call}`) ?? []
+    let { number } = generation
+    while (number > all + 1 && this.isContinued(numbered(generation, number - 1))) number--
+    return numbered(generation, number > all + 1 ? number : 1)
+  }
+
+  /**
+   * Yields the earlier generations whose callees the callee of a generation repeats, the latest first. An earlier release has not stored
+   * why a generation has ended: it was undone if the work has a compensation.
+   */
+  *repeatedBy(generation: Generation, hasCompensation: boolean): Generator<Generation> {
+    for (let number = generation.number - 1; number > 0; number--) {
+      const earlier = numbered(generation, number)
+      if (!this.isContinued(earlier) && (hasCompensation || !this.hasEnded(earlier))) return
+      yield earlier
+    }
+  }
+
+  private isContinued(generation: Generation): boolean {
+    return this.isOver(`/${markOf(generation).call}`, generation.number)
+  }
+
   /** Notes a start by a guard, which lasts until `closeStart`. */
   openStart(outer?: GuardStart): GuardStart {
     const start: GuardStart = { outer, numbers: new Map() }
@@ -200,6 +248,16 @@ export class Generations {
     return [...this.starts].some((start) => start.numbers.get(name) === number && !isWithin(by, start))
   }
 }
+
+const numbered = ({ branch, state }: Generation, number: number): Generation =>
+  branch === undefined ? { state: number, number } : { state, branch, number }
+
+/** Mark that the next generation continues the work of this one. It is stored as the ended generation of a call that does not exist. */
+const markOf = ({ branch, number }: Generation): Generation => ({
+  state: 1,
+  call: `continued${nameOf(branch)}`,
+  number
+})
 
 const isWithin = (start: GuardStart | undefined, outer: GuardStart): boolean =>
   start !== undefined && (start === outer || isWithin(start.outer, outer))

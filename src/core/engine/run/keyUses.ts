@@ -9,12 +9,12 @@ import { first, type Generation } from "./idempotencyKeys.ts"
 
 /**
  * `input` is the fingerprint of the results of a join, or of the outcome of a call. `call` is that of the input of a callee in memory.
- * `catch` is the number of the generation whose key a catch has read.
+ * `catch` is the number of the generation whose key only a catch has read. `caught` says that a catch was the last to read it.
  */
-export type UseKind = "input" | "call" | "catch"
+export type UseKind = "input" | "call" | "catch" | "caught"
 
-/** Use of a key by a catch, or by a function that has more input than the payload. */
-export type KeyUse = "catch" | { readonly input: unknown }
+/** Use of a key by the work itself, by a catch, or by a function that has more input than the payload. */
+export type KeyUse = "work" | "catch" | { readonly input: unknown }
 
 /** Returns the name of a piece of work, which is the same in each visit. */
 export const pieceOf = ({ branch, call }: Pick<Generation, "branch" | "call"> = first): string => {
@@ -34,11 +34,19 @@ export const readUse = (carried: string): { readonly seq: number; readonly name:
   return name === undefined ? undefined : { seq: Number(seq), name }
 }
 
+/** Returns the uses of a visit among carried numbers, by their names. */
+export const usesIn = (carried: Iterable<readonly [string, number]>, seq: number): Array<[string, number]> =>
+  [...carried].flatMap(([name, value]) => {
+    const use = readUse(name)
+    return use?.seq === seq ? [[use.name, value]] : []
+  })
+
 /** Returns a number that is the same for values with the same content, in every process. It is stored, and may never change. */
-export const fingerprintOf = (value: unknown): number => Number.parseInt(hash(textOf(value, new Map())).slice(-10), 36)
+export const fingerprintOf = (value: unknown, seen: WeakMap<object, string> = new WeakMap()): number =>
+  Number.parseInt(hash(textOf(value, seen)).slice(-10), 36)
 
 /** These values have no schema, and may be anything. `seen` has the texts of objects, and an empty one for those that contain `value`. */
-const textOf = (value: unknown, seen: Map<object, string>): string => {
+const textOf = (value: unknown, seen: WeakMap<object, string>): string => {
   if (typeof value === "function") return "function"
   if (typeof value !== "object" || value === null) return `${typeof value} ${JSON.stringify(String(value))}`
   if (!seen.has(value)) {

@@ -23,7 +23,7 @@ import { invalidResult, isUsable, toEffect } from "../result.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
 import type { Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
-import { first, type Generation, keyOfUndo } from "./idempotencyKeys.ts"
+import { type Generation, keyOfUndo } from "./idempotencyKeys.ts"
 
 /** Run with completed steps, as far as their compensations need it. */
 interface Origin extends Pick<RunInfo, "id"> {
@@ -310,15 +310,23 @@ export class Rollback implements Steps {
     return Effect.uninterruptible(Effect.map(undone, () => this.noteFailure(cause, exit)))
   }
 
-  /** Ends the generations that steps of the present visit belong to. When their work is executed again, it has another key. */
+  /** Ends the generations that steps belong to. When their work is executed again, it has another key. */
   private endGenerations(
     steps: ReadonlyArray<ListedStep>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined {
     const { origin } = this
-    const ended = steps.flatMap(({ generation = first, seq }) =>
-      seq === origin.seq && origin.keys.end(generation) ? generation : []
-    )
+    const end = ({ keys }: Origin, step: ListedStep) =>
+      keys.end(step.seq, step.generation, step instanceof Adopted || step.undo.kind === "run")
+    const ended = steps.flatMap((step) => end(origin, step))
+    const callees = steps.filter((step) => step instanceof Adopted)
+    for (const { rollback } of callees) {
+      if (!rollback.origin.keys.outlastsVisits) continue
+      for (const step of rollback.after(0)) {
+        if (!isFinished(step)) end(rollback.origin, step)
+        if (step instanceof Adopted) callees.push(step)
+      }
+    }
     return origin.undoing(
       steps.filter((step) => step instanceof Completed),
       ended,

@@ -19,7 +19,7 @@ import type {
 import { concurrencyProblems } from "../../graph/validate.ts"
 import type { Strategy } from "../../types/JoinRule.ts"
 import { allOrNothing, type Choosing, isCall, undoneUnless, undoOfBegun, undoOfBranch } from "../compensations.ts"
-import { giving, using } from "../contexts.ts"
+import { giving, withResults } from "../contexts.ts"
 import { isExit } from "../effectInternals.ts"
 import type { Perform, StepKey, Visit } from "../model.ts"
 import { isSurrounding } from "../policies.ts"
@@ -659,7 +659,7 @@ class FanOut {
       if (ends) return Effect.failCause(this.fatal)
       if (this.decision === "fail") return Effect.failCause(rule.failure(tally))
       const results = rule.results(tally, () => this.interrupted())
-      return toEffect(plan.join(using(this.visit, { results }, { input: results })))
+      return withResults(plan.join, this.visit, { results }, results)
     }
     const lost = [...(this.unfinished?.values() ?? [])].reverse()
     // If the join fails, all completed branches are undone because of that failure.

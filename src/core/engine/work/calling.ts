@@ -5,12 +5,12 @@ import { Cause, Effect, Exit } from "effect"
 import { CompensationFailed } from "../../base/Errors.ts"
 import type { AnyEffect, BranchCall, CallOptions, CallWork, CompletedSteps } from "../../graph/Spec.ts"
 import { allOrNothing, type CalledRun, type Choosing, undoOfRun } from "../compensations.ts"
-import { using } from "../contexts.ts"
+import { withResults } from "../contexts.ts"
 import type { BegunStep, Perform, Steps, Transition, Undo, Visit } from "../model.ts"
-import { invalidResult, isUsable, tagOf, toEffect } from "../result.ts"
+import { invalidResult, isUsable, tagOf } from "../result.ts"
 import { Parked } from "../run/checkpoint.ts"
 import { guardStartOf } from "../run/frame.ts"
-import { refusedCall, repeatedCall } from "./repeatedCalls.ts"
+import { refusedCall, repeatedCallees } from "./repeatedCalls.ts"
 
 /** Makes the work of a call. In memory, signals find the callee by its id: the id of this run, and the name of the state. */
 export const callWorkflow = (state: string, { callee, cases, input }: CallWork, choosing: Choosing): Perform => {
@@ -23,7 +23,7 @@ export const callWorkflow = (state: string, { callee, cases, input }: CallWork, 
       if (outcome instanceof Parked) return Effect.succeed(outcome)
       // The outcome of a workflow is the transition to one of its exits. Every exit has a case.
       const { _tag, payload } = outcome as Transition
-      return toEffect(handlers.get(_tag)!(using(visit, { result: payload }, { input: [_tag, payload] })))
+      return withResults(handlers.get(_tag)!, visit, { result: payload }, [_tag, payload])
     })
   }
   return (visit) => allOrNothing(visit, call)
@@ -46,7 +46,7 @@ const running = (
   // The context has what its type promises.
   const given: unknown = input(visit.context as never)
   if (!isUsable(given)) throw invalidResult(run.workflow, state, `the input of '${callee.name}'`, given)
-  const generation = run.keys.generationOf(named, frame)
+  const generation = run.keys.generationOfCall(named, frame)
   const refused = refusedCall(run, callee, generation)
   if (refused !== undefined) return refused
   let origin: string | undefined
@@ -60,8 +60,8 @@ const running = (
       return originOf()
     },
     madeFinal: () => run.keys.addFinalCall(originOf()),
-    keptOrigin: run.keys.originFor(given, generation),
-    repeats: repeatedCall(visit, generation),
+    calleeKeys: run.keys.keysOfCallee(given, generation),
+    repeats: repeatedCallees(visit, generation),
     caller: { workflow: run.workflow, runId: run.id, state },
     callingRun: run,
     compensationTimeout: run.compensationTimeout,

@@ -198,7 +198,7 @@ class Listener implements Beside {
     const alarm = "time" in happening ? happening.time : undefined
     const perform = signal ? this.heard.signals.get(signal.name)! : alarm!.time.perform
     return callInTurn(this.visit, turn, {
-      name: signal ? callOfSignal(signal.number) : callOfTime(run.seq, alarm!.name, alarm!.calls),
+      name: signal ? callOfSignal(signal.number) : callOfTime(run.keys.seq, alarm!.name, alarm!.calls),
       alarm,
       beside: this.frame,
       perform: (own) => Effect.scoped(perform(own)),

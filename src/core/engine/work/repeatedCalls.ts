@@ -1,8 +1,7 @@
 /** Calls that start a new run in place of an earlier one. They are refused if that run has final steps. */
 import { Effect } from "effect"
-import type { AnyEffect, Callee, RepeatedCall, RetryOptions } from "../../graph/Spec.ts"
+import type { AnyEffect, Callee, CallOptions, RetryOptions } from "../../graph/Spec.ts"
 import type { Run, Visit } from "../model.ts"
-import { guardStartOf } from "../run/frame.ts"
 import { calleeIdOf, first, type Generation, generationOfCallee } from "../run/idempotencyKeys.ts"
 
 /**
@@ -17,37 +16,28 @@ export const refusedCall = (run: Run, callee: Callee, generation: Generation | u
   return finalCalls!.recovered.delete(repeated) ? Effect.andThen(callee.failAgain(repeated), refused) : refused
 }
 
-/** Returns the earlier call of the same work, in this visit or in one that it repeats. */
-export const repeatedCall = (visit: Visit, generation: Generation = first): RepeatedCall | undefined => {
-  const { journal, seq } = visit.runtime
-  if (generation.state === 1 && generation.number === 1) return journal?.earlier?.callAt(seq, generation)
-  const ids = earlierCallees(visit, generation)
-  return ids.length === 0 ? undefined : { ids, renewsFailed: true }
-}
-
-/** Returns the ids of the runs that the ended generations of the same work may have called, the latest first. */
-const earlierCallees = (visit: Visit, generation: Generation): ReadonlyArray<string> => {
-  const { journal, keys, seq } = visit.runtime
-  const { branch, number, state } = generation
-  if (!keys.format.storesItems || mayHaveUndoneAll(visit)) return []
-  const last = { branch, state: branch === undefined ? state - 1 : state, number: number - 1 }
-  const idOf = (ended: Generation) => calleeIdOf(keys.origin, seq, ended)
-  // A guard may start its work several times at once. No two starts repeat the same callee.
-  if (guardStartOf(visit.frame) !== undefined) return number > 1 && keys.generations.hasEnded(last) ? [idOf(last)] : []
-  const ids: Array<string> = []
-  for (let before = state; before > 0; before--) {
-    if (before < state) ids.push(idOf({ branch, state: before, number }))
-    if (branch !== undefined && number > 1) ids.push(idOf({ ...last, state: before }))
+/** Returns the ids that earlier callees of the same work may have had, in this visit or in one that it repeats. */
+export const repeatedCallees = (
+  { named, node, runtime: { journal, keys, seq } }: Visit,
+  generation: Generation = first
+): CallOptions["repeats"] => {
+  const isFirst = generation.state === 1 && generation.number === 1
+  if (isFirst && journal?.earlier === undefined && keys.format.storesItems) return undefined
+  const hasCompensation = node.hasCompensation(named)
+  return function* () {
+    // Format 1 numbers its callees by attempts, and its generations say nothing of these.
+    if (!keys.format.storesItems && named === undefined) {
+      const { state } = generationOfCallee(keys.calleeIdOf(generation))
+      for (let n = state - 1; n > 0 && !hasCompensation; n--)
+        yield calleeIdOf(keys.origin, seq, { state: n, number: n })
+      if (state > 1 && hasCompensation) return
+    } else {
+      let oldest = generation
+      for (oldest of keys.generations.repeatedBy(generation, hasCompensation)) yield keys.calleeIdOf(oldest)
+      if (oldest.state > 1 || oldest.number > 1) return
+    }
+    yield* journal?.earlier?.calleesAt(seq, named) ?? []
   }
-  return [...ids, ...(journal?.earlier?.callAt(seq, { ...first, branch })?.ids ?? [])]
-}
-
-/** Whether a compensation of the caller may have undone all that a callee has done. */
-const mayHaveUndoneAll = ({ named, node, runtime }: Visit): boolean => {
-  const { compensated = false, policies = [] } =
-    runtime.machine.graph.places.find(({ name }) => name === node.name)?.work ?? {}
-  if (policies.some(({ kind }) => kind === "compensate")) return true
-  return typeof compensated === "boolean" ? compensated : compensated.some((name) => name === named?.name)
 }
 
 /** Makes a retry end with the failure of its attempt, if the next attempt would repeat final steps. */
@@ -68,12 +58,12 @@ export const unlessFinal = (visit: Visit, options: RetryOptions): RetryOptions =
 })
 
 /** Returns the id of a callee whose final steps the next attempt of a state, or of a branch, would repeat. */
-export const repeatedByRetry = ({ frame, named, runtime: { keys, seq } }: Visit): string | undefined => {
+export const repeatedByRetry = ({ frame, named, runtime: { keys } }: Visit): string | undefined => {
   const { finalCalls } = keys
   if (finalCalls === undefined) return undefined
-  const branches = named === undefined ? finalCalls.of(seq).map((id) => generationOfCallee(id).branch) : [named]
+  const branches = named === undefined ? finalCalls.of(keys.seq).map((id) => generationOfCallee(id).branch) : [named]
   return branches
-    .map((branch) => finalCalls.repeatedBy(keys.calleeIdOf(keys.generationOf(branch, frame))))
+    .map((branch) => finalCalls.repeatedBy(keys.calleeIdOf(keys.generationOfCall(branch, frame))))
     .find((id) => id !== undefined)
 }
 

@@ -145,7 +145,7 @@ class Wait implements Receiver<Alarm> {
     const { signal } = turn
     const alarm = "time" in happening ? happening.time : undefined
     const hasKey = (alarm?.calls ?? 0) === 0 && signals.claimKey(signal?.number, frame)
-    const name = signal ? callOfSignal(signal.number) : callOfTime(run.seq, deadlineOfWait, alarm!.calls)
+    const name = signal ? callOfSignal(signal.number) : callOfTime(run.keys.seq, deadlineOfWait, alarm!.calls)
     const perform = signal ? plan.functions.get(signal.name)! : plan.deadline!.perform
     // The compensation of unfinished work knows only one key, so a call with another key needs its own.
     const undo = hasKey ? undefined : begunAround(frame)?.undo

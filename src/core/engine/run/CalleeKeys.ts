@@ -1,0 +1,151 @@
+/**
+ * Keys of callees in memory. Such a callee starts again with each call. If a call is repeated, the new callee continues the visits of the
+ * earlier one that had the same state and the same payload: their work keeps its keys, unless it was undone.
+ */
+import { type Generation, Generations, originOf } from "./idempotencyKeys.ts"
+import { fingerprintOf } from "./keyUses.ts"
+
+/** Visit of a callee, as the keys of its work have it. */
+export interface KeptVisit {
+  readonly origin: string
+  /** Number in the keys. It is that of the first visit that has done this work. */
+  readonly seq: number
+  readonly generations: Generations
+  /** Generations at the start of this visit. */
+  readonly initial: Generations
+}
+
+/** Fact about the callees of one origin: the number of a visit, the holder of the key of a wait, or an ended generation. */
+type Fact =
+  | readonly [kind: "visit", origin: string, work: string]
+  | readonly [kind: "holder", origin: string, seq: number, generation: number]
+  | readonly [kind: "ended", origin: string, seq: number, generation: Generation]
+
+/** Beginning of the names under which a durable caller carries the facts. */
+const prefix = "callee "
+
+/** What the callees in memory of one visit have done, also the callees of these. */
+export class CalledVisits {
+  private readonly facts = new Map<string, number>()
+  private readonly generations = new Map<string, Generations>()
+  /** First unused number of a visit, by origin. */
+  private readonly unused = new Map<string, number>()
+  private readonly calls = new Set<string>()
+  private readonly texts = new WeakMap<object, string>()
+  private readonly carry: ((name: string, value: number) => void) | undefined
+  /** Whether a generation has ended that the journal of the caller does not have. */
+  isUnwritten = false
+
+  /** `carried` has the uses of keys that a durable caller has noted so far, and `carry` notes another one. */
+  constructor(carried: Iterable<readonly [name: string, value: number]> = [], carry?: CalledVisits["carry"]) {
+    for (const [name, value] of carried)
+      if (name.startsWith(prefix)) this.learn(JSON.parse(name.slice(prefix.length)), value)
+    this.carry = carry
+  }
+
+  /** Returns a text that is the same for visits with the same content. */
+  identify(input: unknown, state: string, payload: unknown): string {
+    try {
+      return `${state}/${fingerprintOf([input, payload], this.texts).toString(36)}`
+    } catch {
+      // A payload in memory may be anything, such as an object whose getters throw.
+      return state
+    }
+  }
+
+  /** Returns the visit that does a piece of work. New work gets the number `seq`, unless that is used. */
+  visitOf(origin: string, work: string, seq: number): KeptVisit {
+    const kept = this.noteFirst(["visit", origin, work], Math.max(seq, this.unused.get(origin) ?? 0))
+    const generations = this.generationsOf(origin, kept)
+    return { origin, seq: kept, generations, initial: new Generations(generations.data) }
+  }
+
+  /** Notes generations that have ended in a visit. */
+  ended({ origin, seq }: KeptVisit, generations: ReadonlyArray<Generation>): void {
+    for (const { branch, call, number, state } of generations) {
+      this.noteFirst(["ended", origin, seq, { state, number, call, branch: branch && { name: branch.name } }], 1)
+      this.isUnwritten = true
+    }
+  }
+
+  /** Whether the function for a signal, or for the deadline, may have the key of a wait. No other callee has the same signal. */
+  claimKey({ origin, seq }: KeptVisit, isSignal: boolean, generation: number): boolean {
+    const fact = ["holder", origin, seq, generation] as const
+    if (isSignal && this.facts.has(JSON.stringify(fact))) return false
+    return this.noteFirst(fact, Number(isSignal)) === Number(isSignal)
+  }
+
+  /** Returns the origin for the keys of a callee's signals and compensations, which no other callee shares. */
+  ownOriginOf(id: string): string {
+    if (this.calls.has(id)) return originOf(id)
+    this.calls.add(id)
+    return id
+  }
+
+  /** Notes a fact unless it is known, and returns its value. */
+  private noteFirst(fact: Fact, value: number): number {
+    const known = this.facts.get(JSON.stringify(fact))
+    if (known !== undefined) return known
+    this.learn(fact, value)
+    this.carry?.(prefix + JSON.stringify(fact), value)
+    return value
+  }
+
+  private learn(fact: Fact, value: number): void {
+    const [, origin] = fact
+    this.facts.set(JSON.stringify(fact), value)
+    if (fact[0] === "visit") this.unused.set(origin, Math.max(value + 1, this.unused.get(origin) ?? 0))
+    if (fact[0] === "ended") this.generationsOf(origin, fact[2]).end(fact[3])
+  }
+
+  private generationsOf(origin: string, seq: number): Generations {
+    const name = `${origin}/${seq}`
+    const generations = this.generations.get(name) ?? new Generations()
+    this.generations.set(name, generations)
+    return generations
+  }
+}
+
+/** Visit of a callee that may not have needed a key yet. */
+export interface CalleeVisit {
+  readonly seq: number
+  readonly state: string
+  readonly payload: unknown
+  kept: KeptVisit | undefined
+}
+
+/** Keys of one callee. A visit is looked up when it first needs a key, so other visits cost neither time nor memory. */
+export class CalleeKeys {
+  readonly called: CalledVisits
+  private readonly input: unknown
+  private readonly findOrigin: () => string
+  private origin: string | undefined
+  private readonly visits = new Map<number, KeptVisit>()
+  /** Number of visits so far, by their content. Equal visits of a loop are repeated in their order. */
+  private readonly counts = new Map<string, number>()
+  /** Present visit; `undefined` before the first one. */
+  present: CalleeVisit | undefined
+
+  constructor(called: CalledVisits, input: unknown, findOrigin: () => string) {
+    this.called = called
+    this.input = input
+    this.findOrigin = findOrigin
+  }
+
+  /** Returns a visit as the keys of its work have it. */
+  find(visit: CalleeVisit): KeptVisit {
+    if (visit.kept !== undefined) return visit.kept
+    const content = this.called.identify(this.input, visit.state, visit.payload)
+    const count = this.counts.get(content) ?? 0
+    this.counts.set(content, count + 1)
+    this.origin ??= this.findOrigin()
+    visit.kept = this.called.visitOf(this.origin, `${content}/${count}`, visit.seq)
+    this.visits.set(visit.seq, visit.kept)
+    return visit.kept
+  }
+
+  /** Returns the visit with a number; `undefined` if it has ended without using a key. */
+  at(seq: number): KeptVisit | undefined {
+    return this.present?.seq === seq ? this.find(this.present) : this.visits.get(seq)
+  }
+}
