@@ -129,11 +129,15 @@ export const places = {
       )
   },
   "callee in memory": {
-    endedBy: "work",
-    handler: ({ Order, charge, due, work }) =>
-      Order.call("Pay", Mail, () => 1 as const, {
-        Sent: (context) => work(context, Effect.as(Effect.andThen(due(), charge(context)), context.to.Ship()))
+    ...{ endedBy: "work", refundsItself: true },
+    handler: ({ Order, charge, due, refund, undo, work }) =>
+      Order.split("Pay", {
+        mail: Workflow.call(Mail, () => 1 as const),
+        goods: (context) => work(context, Effect.andThen(due(), charge(context)))
       })
+        .journal({ goods: Schema.Void })
+        .compensate({ goods: refund }, undo)
+        .join(Join.all, ({ to }) => to.Ship())
   },
   "hedged callee": {
     ...{ endedBy: "work", refundsItself: true },
@@ -175,8 +179,8 @@ export const kinds: Record<Kind, readonly [keyof typeof places, ...Array<keyof t
   forEach: ["item", "within of a join"],
   wait: ["first signal of a wait", "later signal of a wait", "deadline of a wait"],
   poll: ["poll"],
-  call: ["callee", "callee in memory", "hedged callee"],
-  "branch call": ["branch that calls"],
+  call: ["callee", "hedged callee"],
+  "branch call": ["branch that calls", "callee in memory"],
   "branch signal": ["branch that waits for a signal"],
   on: [".on"],
   after: [".after"],
