@@ -498,6 +498,11 @@ export interface PartJournal {
    * before that receives the same failure.
    */
   failed(generation: Generation): void
+  /**
+   * Returns the generation of the state under which a branch had begun before the visit restarted. Releases up to bd7158e gave each guarded
+   * branch another one.
+   */
+  stateOf(branch: Named): number | undefined
   /** Returns the id of the run that a generation calls. After a crash, this is the run that the generation had called before. */
   calleeIdOf(generation: Generation): string
   /** Undoes the remaining steps of an undo during which an earlier process has died; `undefined` if there are none. */

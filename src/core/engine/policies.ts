@@ -205,22 +205,27 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     let isOver = false
     // Generations of all starts, if they have one key.
     let common: GuardStart | undefined
+    // Starts that have succeeded. They keep their keys from other starts until the guard has chosen.
+    const succeeded: Array<GuardStart> = []
+    const { generations } = run.keys
+    const branch = visit.named && { state: run.journal?.parts.stateOf(visit.named) }
     const throwAwayCutOff = () => {
       const undone = cutOff.map(([frame, cause]) => run.discard(frame, cause) ?? Effect.void)
       cutOff = []
       return Effect.all(undone, { discard: true })
     }
     const once = Effect.suspend(() => {
-      const start = common ?? run.keys.generations.openStart(guardStartOf(visit.frame))
+      const start = common ?? generations.openStart(guardStartOf(visit.frame), branch)
       if (starts === "oneKey") common = start
       // An open start keeps its keys from other starts.
-      if (!node.compensates) run.keys.generations.closeStart(start)
+      if (!node.compensates) generations.closeStart(start)
       const frame = { ...run.frame(all), start }
       // The compensation of unfinished work knows only one key, so a start with another key needs its own.
       const work = isOther(frame) ? finished(inner, visit.within(frame), begun!.undo) : inner(visit.within(frame))
       const started = Effect.map(work, (result) => new Started(result, frame))
       return Effect.onExitPrimitive(started, (exit) => {
-        if (Exit.isFailure(exit)) run.keys.generations.closeStart(start)
+        if (isOver || Exit.isFailure(exit)) generations.closeStart(start)
+        else succeeded.push(start)
         if (isOver) return run.discard(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
         // The end of the guard shows why this start has ended. If the guard starts the work again, this start is undone first.
         if (Exit.isFailure(exit)) cutOff = [...cutOff, [frame, exit.cause]]
@@ -232,6 +237,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     if (!Effect.isEffect(given)) throw invalidResult(run.workflow, node.name, "the guard", given)
     const settled = Effect.onExitPrimitive(given as AnyEffect, (exit) => {
       isOver = true
+      for (const start of succeeded) generations.closeStart(start)
       if (Exit.isFailure(exit)) return Cause.hasInterrupts(exit.cause) ? undefined : run.discard(all, exit.cause)
       const kept = exit.value instanceof Started ? exit.value.frame : undefined
       // If the guard keeps another start, the first start was unfinished.

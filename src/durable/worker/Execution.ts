@@ -342,7 +342,7 @@ export class Execution implements RunJournal {
         : cells.takeWritten((name, value) => this.encoder.value(name, value), next !== undefined, seq)
     const stored = calls === undefined ? ofWork : { ...calls.cells, ...ofWork }
     const finished = parts.finished.take()
-    const isOver = next === undefined && standing !== undefined && standing.status !== "running"
+    const isOver = next !== undefined || (standing !== undefined && standing.status !== "running")
     const failed = isOver ? parts.takeFailedGenerations() : undefined
     const written = {
       run: key,

@@ -60,6 +60,12 @@ export class RecoveredParts {
     return called && nameOf(called)
   }
 
+  /** Generation of the state in which a branch had begun. */
+  stateOf({ name }: Named): number | undefined {
+    for (const { generation } of this.begun) if (generation?.branch?.name === name) return generation.state
+    return undefined
+  }
+
   /** Unfinished steps that no new step has continued. */
   get abandoned(): ReadonlyArray<BegunStep> {
     return [...this.begun].filter(

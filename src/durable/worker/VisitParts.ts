@@ -111,6 +111,11 @@ export class VisitParts implements PartJournal {
     return run.keys.format.calleeId(run.keys.origin, seq, generation, earlier)
   }
 
+  stateOf(branch: Named): number | undefined {
+    const state = this.recovered?.stateOf(branch)
+    return state === undefined || this.owner.run.keys.generations.hasEnded({ state, number: state }) ? undefined : state
+  }
+
   beginGeneration(generation: Generation | undefined): void {
     this.recovered?.beginGeneration(generation)
   }

@@ -70,7 +70,8 @@ const needInMemory = (reference: WeakRef<Run>, lastVisit: number) => (): Need =>
 
 const needInJournal = (journal: Execution, lastVisit: number) => (): Need => {
   const { loaded, outcome, seq } = journal
-  if (seq > lastVisit || (outcome !== undefined && Exit.isSuccess(outcome) && loaded.caller === undefined))
-    return "over"
+  // The keys of a callee begin with its id alone, also if its caller is in memory.
+  const isCallee = loaded.caller !== undefined || loaded.origin === loaded.id
+  if (seq > lastVisit || (outcome !== undefined && Exit.isSuccess(outcome) && !isCallee)) return "over"
   return journal.isLeft || outcome !== undefined ? "unknown" : "needed"
 }

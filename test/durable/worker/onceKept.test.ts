@@ -85,6 +85,24 @@ const inner = Inner.implement({
   B: (context) => Effect.orDie(Durable.once(() => Effect.as(book("b"), context.to.Done()))(context))
 })
 
+it.effect("a caller in memory that repeats a durable callee finds the rows of that one's callee in memory", () =>
+  Effect.gen(function* () {
+    const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
+    const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
+    // Another `once` deletes the rows that nothing needs.
+    const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
+    const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
+    const root = Root.implement({
+      Call: Root.call("Call", Outer, () => undefined, {
+        Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
+      }).retry({ times: 1 })
+    })
+    const callees = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new Memory()))])
+    yield* Effect.provide(root.run(), callees)
+    assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
+  }).pipe(withLedger)
+)
+
 it.effect.each(["a retry", "a restart"])("a callee in memory that %s repeats writes its SQL once", (how) =>
   Effect.gen(function* () {
     const outer = (after: Effect.Effect<unknown, string>) =>

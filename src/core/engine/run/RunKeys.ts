@@ -180,7 +180,9 @@ export class RunKeys implements Keys {
     const nameOf = (kind: UseKind) => carriedUse(seq, useName(kind, generation))
     const reading = `${nameOf("catch")}/${generation.number}`
     if (use === "catch") {
-      if (!this.read?.has(reading)) signals.carried.set(nameOf("catch"), generation.number)
+      // An earlier process may have executed the work.
+      const isRestarted = journal?.resumed !== undefined && journal.visit.past !== undefined && journal.visit.hasBegun
+      if (!isRestarted && !this.read?.has(reading)) signals.carried.set(nameOf("catch"), generation.number)
       if (journal?.earlier !== undefined) signals.carried.set(nameOf("caught"), 1)
       return
     }

@@ -2,7 +2,7 @@
 
 import type { Compensation } from "../../graph/Spec.ts"
 import type { AnyStore } from "../../types/Store.ts"
-import type { Generation, GuardStart } from "./idempotencyKeys.ts"
+import type { Generation, GuardStart, Named } from "./idempotencyKeys.ts"
 
 /** Compensation, with the step that it undoes: a transition to a target, a branch, a callee, or unfinished work. */
 export interface Undo {
@@ -31,6 +31,8 @@ export interface Frame {
   readonly outer: Frame | undefined
   /** Number of steps that the run had completed when the outermost frame started. */
   readonly from: number
+  /** Branch of a durable run, if this frame is its whole work. */
+  readonly branch?: Named
   /** Start of the work by a guard, if this frame is one. */
   readonly start?: GuardStart
   /** Work of this frame, if it is undone unless it finishes. */
@@ -68,14 +70,22 @@ export const begunAround = (frame: Frame | undefined): Begun | undefined => {
   return undefined
 }
 
-/** Frame of the steps that were completed before their visit restarted. It is discarded together with the first frame that is discarded. */
+/**
+ * Frame of the steps that were completed before their visit restarted. It is discarded together with the first frame that is discarded.
+ * A frame within a branch takes only the steps of that branch.
+ */
 export const restored: Frame = { outer: undefined, from: 0 }
 
-/** Whether `inner` is discarded together with `frame`. The frame `kept` within `frame` is not discarded. */
-export const isDiscarded = (inner: Frame | undefined, frame: Frame, kept: Frame | undefined): boolean => {
-  for (let at = inner; at !== undefined && at !== kept; at = at.outer) if (at === frame || at === restored) return true
+/** Whether what lies in `inner` is discarded together with `frame`. The frame `kept` within `frame` is not. `of` is the branch of a step. */
+export const isDiscarded = (inner: Frame | undefined, frame: Frame, kept: Frame | undefined, of?: Named): boolean => {
+  for (let at = inner; at !== undefined && at !== kept; at = at.outer) {
+    if (at === frame) return true
+    if (at === restored) return of === undefined || (branchOf(frame) ?? of).name === of.name
+  }
   return false
 }
+
+const branchOf = (frame: Frame | undefined): Named | undefined => frame && (frame.branch ?? branchOf(frame.outer))
 
 /** Frame of attempts that ended before their visit restarted, and that left unfinished work which was not undone. */
 export class Left implements Frame {

@@ -119,6 +119,8 @@ export interface GuardStart {
   /** Enclosing start by another guard. */
   readonly outer: GuardStart | undefined
   readonly numbers: Map<string, number>
+  /** Present if the guard is around one branch. Its starts share the generation of the state. */
+  readonly branch?: { readonly state: number | undefined } | undefined
   /** Whether a function within this start has received its idempotency key. */
   hasGivenKey?: true
 }
@@ -139,7 +141,9 @@ export class Generations {
 
   /** Returns the present generation of the work of a state, or of one of its branches. */
   now(branch: Named | undefined, start: GuardStart | undefined): Generation {
-    const state = this.numberOf("", start)
+    let ofState = start
+    while (ofState?.branch !== undefined) ofState = ofState.outer
+    const state = start?.branch?.state ?? this.numberOf("", ofState)
     return branch === undefined
       ? { state, number: state }
       : { state, branch, number: this.numberOf(nameOf(branch), start) }
@@ -216,8 +220,8 @@ export class Generations {
   }
 
   /** Notes a start by a guard, which lasts until `closeStart`. */
-  openStart(outer?: GuardStart): GuardStart {
-    const start: GuardStart = { outer, numbers: new Map() }
+  openStart(outer?: GuardStart, branch?: GuardStart["branch"]): GuardStart {
+    const start: GuardStart = { outer, numbers: new Map(), branch }
     this.starts.add(start)
     return start
   }

@@ -235,7 +235,7 @@ export class Rollback implements Steps {
   takeWithin(frame: Frame, kept?: Frame): Array<ListedStep> {
     const taken: Array<ListedStep> = []
     for (const step of this.takeAfter(frame.from)) {
-      if (isDiscarded(step.frame, frame, kept)) taken.push(step)
+      if (isDiscarded(step.frame, frame, kept, step.generation?.branch)) taken.push(step)
       else this.push(step)
     }
     return taken
@@ -243,7 +243,9 @@ export class Rollback implements Steps {
 
   /** Whether `takeWithin` would return any step. */
   holds(frame: Frame, kept?: Frame): boolean {
-    return this.after(frame.from).some((step) => !isFinished(step) && isDiscarded(step.frame, frame, kept))
+    return this.after(frame.from).some(
+      (step) => !isFinished(step) && isDiscarded(step.frame, frame, kept, step.generation?.branch)
+    )
   }
 
   /**

@@ -430,9 +430,11 @@ class FanOut {
   }
 
   private begin(branch: Branch): AnyEffect {
-    return branch.policies.length === 0
-      ? this.beginOnce(branch, this.visit)
-      : withinPolicies(branch, this.visit.of(branch.named), (visit) => this.beginOnce(branch, visit))
+    if (branch.policies.length === 0) return this.beginOnce(branch, this.visit)
+    const { frame, runtime: run } = this.visit
+    const own = this.visit.of(branch.named)
+    const visit = run.journal === undefined ? own : own.within({ ...run.frame(frame), branch: branch.named })
+    return withinPolicies(branch, visit, (visit) => this.beginOnce(branch, visit))
   }
 
   private beginOnce(branch: Branch, visit: Visit): AnyEffect {
