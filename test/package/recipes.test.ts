@@ -1,0 +1,283 @@
+/** The programs of `docs/recipes.md`, taken from the page and run under virtual time. `documentation.test.ts` checks their types. */
+import { readFileSync } from "node:fs"
+import { stripTypeScriptTypes } from "node:module"
+import { describe, expect, it } from "@effect/vitest"
+import { Clock, Context, DateTime, type Duration, Effect, Fiber, Layer, Redacted } from "effect"
+import * as TestClock from "effect/testing/TestClock"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Testing from "sluice/testing"
+import { blocksOf } from "../support/blocks.ts"
+
+// biome-ignore lint/suspicious/noExplicitAny: the compiler does not see a program that is evaluated from a text
+type Untyped = any
+
+const page = readFileSync(new URL("../../docs/recipes.md", import.meta.url), "utf8")
+
+/** Evaluates the block below a heading, with values for what it declares. Returns its classes and constants. */
+const recipe = (heading: string, declared: object): Effect.Effect<Untyped> =>
+  Effect.promise(async () => {
+    const { code } = blocksOf(heading, page.split(`\n## ${heading}\n`)[1]!)[0]!
+    const isImport = (line: string) => line.startsWith("import ")
+    const imports = code
+      .filter(isImport)
+      .map((line) => line.replace(/"(.+)"$/, (_, name) => `"${import.meta.resolve(name)}"`))
+    const names = code.flatMap((line) => /^(?:const|class) (\w+)/.exec(line)?.[1] ?? [])
+    const body = code.filter((line) => !isImport(line) && !line.startsWith("declare "))
+    const source = [...imports, `export default ({ ${Object.keys(declared)} }) => {`, ...body, `return { ${names} } }`]
+    const module = await import(`data:text/javascript,${encodeURIComponent(stripTypeScriptTypes(source.join("\n")))}`)
+    return module.default(declared)
+  })
+
+/** The library without its types, which the evaluated programs do not have. */
+const [durable, testing]: [Untyped, Untyped] = [Durable, Testing]
+const test = (name: string, body: () => Generator<Untyped, void, Untyped>) =>
+  // Each test provides the services that its recipe needs.
+  it.effect(name, () => Effect.gen(body).pipe(Effect.provide(MemoryJournal.layer)) as Effect.Effect<void>)
+
+/** A request that is described as "30" for a success after 30 milliseconds, or as "30!" for a failure. */
+const answer = (plan: string) => {
+  const millis = Number.parseInt(plan, 10)
+  return Effect.andThen(Effect.sleep(millis), plan.endsWith("!") ? Effect.fail("down") : Effect.succeed(millis))
+}
+
+function* ends(
+  workflow: unknown,
+  input: unknown,
+  exit: string,
+  payload: unknown,
+  duration: Duration.Input
+): Generator<Untyped> {
+  testing.assertReport(yield* testing.run(workflow, input), { outcome: { _tag: exit, payload }, duration })
+}
+
+/** Does something in a process that has this Layer, and then stops the process. The journal stays. */
+const inProcess = (live: Layer.Layer<Untyped>, body: () => Generator<Untyped, void, Untyped>) =>
+  Effect.provide(Effect.gen(body), live)
+
+/** Moves the clock in steps, so that the runs can set their next timers. */
+const pass = (steps: number, step: Duration.Input) => Effect.replicateEffect(TestClock.adjust(step), steps)
+
+describe("a hedged request", () => {
+  it.effect.each([
+    { plans: ["20"], exit: "Found", payload: 20, millis: 20, interrupted: 0 },
+    { plans: ["500", "10"], exit: "Found", payload: 10, millis: 60, interrupted: 1 },
+    { plans: ["5!", "10"], exit: "Found", payload: 10, millis: 60, interrupted: 0 },
+    { plans: ["5!", "10!"], exit: "Unavailable", payload: undefined, millis: 60, interrupted: 0 },
+    { plans: ["5000", "5000"], exit: "Unavailable", payload: undefined, millis: 1000, interrupted: 2 }
+  ])(
+    "ends at $exit after $millis ms with $plans",
+    ({ exit, interrupted, millis, payload, plans }) =>
+      Effect.gen(function* () {
+        const keys: Array<string> = []
+        let stopped = 0
+        const read = (_: string, key: string) =>
+          answer(plans[keys.push(key) - 1]!).pipe(
+            Effect.map(String),
+            Effect.onInterrupt(() => Effect.sync(() => void stopped++))
+          )
+        const { lookup } = yield* recipe("A hedged request", { read })
+        yield* ends(lookup, "a", exit, payload?.toString(), millis)
+        expect([keys.length, new Set(keys).size, stopped]).toEqual([plans.length, 1, interrupted])
+      }) as Effect.Effect<void> // The recipe needs no service.
+  )
+})
+
+test("a quorum ends when it has a majority, or can no longer get one", function* () {
+  const { save } = yield* recipe("A quorum that fails early", { write: answer })
+  yield* ends(save, { text: "a", replicas: ["10", "20", "900"] }, "Saved", ["10", "20"], 20)
+  yield* ends(save, { text: "a", replicas: ["10!", "20!", "5", "900"] }, "NoQuorum", ["10!", "20!"], 20)
+  yield* ends(save, { text: "a", replicas: ["10!", "20", "5000"] }, "NoQuorum", ["10!", "5000"], 1000)
+})
+
+test("what came in time counts, and the rest is named", function* () {
+  const { compare } = yield* recipe("What came in time", { price: answer })
+  yield* ends(compare, ["10", "20!", "199", "201"], "Offers", { prices: [10, 199], late: ["201"] }, 200)
+  yield* ends(compare, ["10", "20"], "Offers", { prices: [10, 20], late: [] }, 20)
+  yield* ends(compare, ["10!", "300"], "NoOffer", undefined, 200)
+})
+
+test("a fallback is used only after a failure or a timeout", function* () {
+  const fromCache = (plan: string) => (plan === "30!" ? Effect.fail("missing") : Effect.succeed(1))
+  const { rate } = yield* recipe("A fallback", { fromBank: answer, fromCache })
+  yield* ends(rate, "10", "Fresh", 10, 10)
+  yield* ends(rate, "20!", "Stale", 1, 20)
+  yield* ends(rate, "500", "Stale", 1, 100)
+  yield* ends(rate, "30!", "Unknown", undefined, 30)
+})
+
+test("a bounded fan-out runs four items at once, and stops at the third failure", function* () {
+  const started: Array<string> = []
+  const upload = (file: string) =>
+    Effect.andThen(
+      Effect.sync(() => started.push(file)),
+      answer(file)
+    )
+  const { publish } = yield* recipe("A bounded fan-out", { upload })
+  yield* ends(publish, Array(12).fill("100"), "Published", { failed: [] }, 300)
+  yield* ends(publish, Array(5).fill("100"), "Published", { failed: [] }, 200)
+  yield* ends(publish, ["10!", "20!", "30"], "Published", { failed: ["10!", "20!"] }, 3060)
+  started.length = 0
+  yield* ends(publish, ["10!", "11!", "12!", "9000", "9001", "9002", "7"], "GivenUp", undefined, 3036)
+  expect(started).not.toContain("7")
+})
+
+describe("a subscription", () => {
+  const since = DateTime.makeUnsafe("1970-01-31")
+  const plan = { customer: "Ada", since, paid: 0 }
+
+  test("charges once on each date, wherever its process dies, until it is cancelled", function* () {
+    class Charges extends Context.Service<Charges, Map<string, string>>()("Charges") {}
+    const charge = Effect.fn(function* (_: string, key: string) {
+      const charges = yield* Charges
+      if (!charges.has(key)) charges.set(key, DateTime.formatIsoDate(yield* DateTime.now))
+    })
+    const { subscription } = yield* recipe("A subscription", { charge })
+    const report = yield* testing.crashes(subscription, plan, {
+      world: Layer.sync(Charges, () => new Map()),
+      effects: Charges.useSync((charges) => [...charges.values()]),
+      signals: [{ at: "70 days", signal: "Cancel", payload: undefined }],
+      startTime: since,
+      limit: "100 days"
+    })
+    testing.assertSurvives(report)
+    expect(report.effects).toEqual(["1970-01-31", "1970-02-28", "1970-03-31"])
+  })
+
+  test("obeys a cancellation that is sent during a charge, or while no process runs", function* () {
+    const { live, Subscription } = yield* recipe("A subscription", { charge: () => Effect.sleep("2 seconds") })
+    yield* inProcess(live, function* () {
+      for (const id of ["a", "b"]) yield* durable.start(Subscription, plan, { id })
+      yield* pass(1, "1 second")
+      yield* Subscription.signal("a", "Cancel")
+      yield* pass(10, "1 second")
+    })
+    yield* Subscription.signal("b", "Cancel").pipe(Effect.provide(durable.client(Subscription)))
+    yield* TestClock.adjust("100 days")
+    yield* inProcess(live, function* () {
+      for (const id of ["a", "b"])
+        expect(yield* durable.wait(Subscription, id)).toMatchObject({ _tag: "Cancelled", payload: { paid: 1 } })
+    })
+  })
+
+  test("asks a bank that does not answer under the same key, and lapses when the card is declined", function* () {
+    const keys: Array<string> = []
+    const answers = [Effect.never, Effect.fail({ _tag: "BankDown" }), Effect.void, Effect.fail({ _tag: "Declined" })]
+    const { subscription } = yield* recipe("A subscription", {
+      charge: (_: string, key: string) => answers[keys.push(key) - 1]
+    })
+    const report = yield* testing.run(subscription, plan, { startTime: since })
+    testing.assertReport(report, { outcome: { _tag: "Lapsed", payload: { ...plan, paid: 1 } }, duration: "28 days" })
+    expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3])
+  })
+})
+
+describe("a webhook", () => {
+  const heading = "A webhook with the provider's id"
+  const webhook = { event: "e-1", payment: "p-1", paid: true }
+  const createPayment = () => Effect.as(Effect.sleep("5 seconds"), "p-1")
+
+  test("that comes twice before the order knows its id is delivered once, by the next process", function* () {
+    const { Delivery, live, Order, receive } = yield* recipe(heading, { createPayment })
+    yield* inProcess(live, function* () {
+      expect(yield* receive(webhook)).toBe(yield* receive(webhook))
+      yield* pass(10, "1 second")
+      expect(yield* durable.list(Delivery)).toMatchObject([{ status: "waiting" }])
+    })
+    yield* inProcess(live, function* () {
+      const id = yield* durable.start(Order, 100)
+      yield* pass(30, "1 second")
+      expect((yield* durable.get(Order, id)).state).toBe("Paid")
+      expect(yield* durable.list(Delivery)).toMatchObject([{ status: "done" }])
+    })
+  })
+
+  test("is delivered when its step is repeated, and is kept as a failed run if it is unknown or late", function* () {
+    const { Delivery, live, Order, receive } = yield* recipe(heading, {
+      createPayment: (cents: number) => Effect.succeed(`p-${cents}`)
+    })
+    yield* inProcess(live, function* () {
+      const [paid, unpaid] = [yield* durable.start(Order, 1), yield* durable.start(Order, 2)]
+      yield* pass(2, "1 second")
+      const first = yield* receive(webhook)
+      expect((yield* durable.wait(Order, paid))._tag).toBe("Paid")
+      yield* durable.wait(Delivery, first)
+      const repeated = yield* durable.fork(Delivery, first, { from: 0 })
+      const unknown = yield* receive({ ...webhook, event: "e-2", payment: "p-9" })
+      yield* pass(25, "1 day")
+      const late = yield* receive({ ...webhook, event: "e-3", payment: "p-2" })
+      yield* pass(30, "1 second")
+      expect((yield* durable.get(Order, unpaid)).state).toBe("Unpaid")
+      expect((yield* durable.get(Delivery, repeated)).state).toBe("Delivered")
+      for (const [id, reason] of [
+        [unknown, "PollExhausted"],
+        [late, "RunNotFound"]
+      ]) {
+        expect(yield* durable.get(Delivery, id)).toMatchObject({ status: "failed", payload: { paid: true } })
+        expect(yield* Effect.flip(durable.wait(Delivery, id))).toMatchObject({ _tag: "Undelivered", reason })
+      }
+    })
+  })
+})
+
+describe("an approval by link", () => {
+  function* approval(sending: Effect.Effect<void> = Effect.void): Generator<Untyped, Untyped, Untyped> {
+    const signatures = new Map<string | null, string | null>()
+    const mail = (_: string, link: string) => {
+      const { searchParams } = new URL(link)
+      signatures.set(searchParams.get("id"), searchParams.get("signature"))
+      return sending
+    }
+    return { signatures, ...(yield* recipe("An approval by link", { mail, secret: Redacted.make("secret") })) }
+  }
+
+  test("refuses forged links, and answers each click with the first decision", function* () {
+    const { click, Expense, live, signatures } = yield* approval(Effect.sleep("1 second"))
+    yield* inProcess(live, function* () {
+      for (const id of ["a", "b"]) yield* durable.start(Expense, "ada@example.com", { id })
+      yield* pass(2, "100 millis")
+      for (const wrong of ["", "é".repeat(43), signatures.get("b")])
+        expect(yield* click("a", wrong, "rejected")).toBe("forged")
+      const both = ["approved", "rejected"].map((decision) => click("a", signatures.get("a"), decision))
+      const early = yield* Effect.forkChild(Effect.all(both, { concurrency: 2 }))
+      yield* pass(5, "1 second")
+      expect(yield* Fiber.join(early)).toEqual(["approved", "approved"])
+    })
+    yield* inProcess(live, function* () {
+      expect(yield* click("a", signatures.get("a"), "rejected")).toBe("approved")
+      expect(yield* durable.wait(Expense, "a")).toMatchObject({ _tag: "Decided", payload: "approved" })
+    })
+  })
+
+  test("expires, also while no process runs", function* () {
+    const { click, Expense, live, signatures } = yield* approval()
+    yield* inProcess(live, function* () {
+      yield* durable.start(Expense, "ada@example.com", { id: "a" })
+      yield* pass(5, "1 second")
+    })
+    yield* TestClock.adjust("3 days")
+    yield* inProcess(live, function* () {
+      for (const _ of [1, 2]) expect(yield* click("a", signatures.get("a"), "approved")).toBe("expired")
+      expect((yield* durable.wait(Expense, "a"))._tag).toBe("Expired")
+    })
+  })
+})
+
+test("a limit counts the runs that work, and not those that wait or have failed", function* () {
+  const minutes: Array<number> = []
+  const draw = Effect.fn(function* () {
+    const count = minutes.push(Math.floor((yield* Clock.currentTimeMillis) / 60_000))
+    yield* Effect.sleep("1 minute")
+    return count === 1 ? yield* Effect.fail("broken") : "file"
+  })
+  const { Export, live } = yield* recipe("A limit that waiting runs do not use up", { draw })
+  yield* inProcess(live, function* () {
+    const ids = ["a", "b", "c", "d", "e"]
+    for (const id of ids) yield* durable.start(Export, { customer: "Ada" }, { id })
+    yield* pass(40, "5 seconds")
+    expect(minutes).toEqual([0, 0, 1, 1, 2])
+    expect(yield* durable.counts(Export, { state: "Review" })).toMatchObject({ waiting: 4 })
+    yield* Export.signal("e", "Accept")
+    expect((yield* durable.wait(Export, "e"))._tag).toBe("Accepted")
+  })
+})
