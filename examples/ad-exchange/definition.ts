@@ -16,8 +16,8 @@ export type Profile = typeof Profile.Type
 
 export const BidContext = Schema.Struct({
   profile: Profile,
-  country: Schema.String,
-  devicetype: Schema.Int,
+  country: Schema.UndefinedOr(Schema.String),
+  devicetype: Schema.UndefinedOr(Schema.Int),
   partners: Schema.Array(Partner),
   /** Time for the answers of the partners, in milliseconds. */
   tmax: Schema.Finite

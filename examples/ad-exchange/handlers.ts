@@ -68,9 +68,8 @@ export const adExchange = AdExchange.implement({
     if (inventory === undefined) return to.Invalid({ reason: "neither site nor app" })
     if (payload.cur.length > 0 && !payload.cur.includes(currency))
       return to.Invalid({ reason: `this exchange trades in ${currency}` })
-    const known = yield* Sites.use((_) => _.isKnown(inventory))
-    const name = inventory.id ?? inventory.domain ?? inventory.bundle ?? "without id"
-    return known ? to.GatherContext(payload) : to.Invalid({ reason: `unknown site or app ${name}` })
+    const blocked = yield* Sites.use((_) => _.blockedAs(inventory))
+    return blocked === undefined ? to.GatherContext(payload) : to.Invalid({ reason: `blocked site or app ${blocked}` })
   },
   GatherContext,
   RequestBids,
@@ -112,7 +111,11 @@ const enrich = (
 ): BidRequest => ({
   ...request,
   tmax,
-  device: { ...request.device, devicetype, geo: { ...request.device.geo, country } },
+  device: {
+    ...request.device,
+    ...(devicetype !== undefined && { devicetype }),
+    ...(country !== undefined && { geo: { ...request.device.geo, country } })
+  },
   ...(request.user &&
     interests.length > 0 && {
       user: {

@@ -89,7 +89,7 @@ export const Device = object({
 export type Device = typeof Device.Type
 
 /** Place where the impressions are shown: a site, an app or a public screen. */
-export const Inventory = object({ id: Text, domain: Text, bundle: Text })
+export const Inventory = object({ id: Text, domain: Text, page: Text, bundle: Text })
 export type Inventory = typeof Inventory.Type
 
 const User = object({ id: Text, keywords: Text })

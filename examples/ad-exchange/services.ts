@@ -6,19 +6,31 @@ import type { Device, Inventory } from "./openrtb.ts"
 /** Failure of a service that cannot answer. The services in memory never fail. */
 export class LookupFailed extends Schema.TaggedError<LookupFailed>()("LookupFailed", { service: Schema.String }) {}
 
-/** Sites and apps whose impressions the exchange sells. They are found by id, or without an id by domain or bundle. */
-export class Sites extends Context.Service<Sites, { isKnown(inventory: Inventory): Effect.Effect<boolean> }>()(
-  "ad-exchange/Sites"
-) {
+/** Block list of sites and apps. The exchange sells for all others. */
+export class Sites extends Context.Service<
+  Sites,
+  {
+    /** Returns the entry of the list that matches the id, the bundle, the domain or the page. A domain includes its subdomains. */
+    blockedAs(inventory: Inventory): Effect.Effect<string | undefined>
+  }
+>()("ad-exchange/Sites") {
   static readonly layer = Layer.sync(Sites, () => {
-    const ids = ["102855", "1345135123", "agltb3B1Yi1pbmNyDAsSA0FwcBiJkfIUDA"]
-    const domains = ["www.foobar.com", "siteabcd.com"]
-    const bundles = ["12345"]
-    const isKnown = ({ bundle = "", domain = "", id }: Inventory) =>
-      Effect.succeed(id === undefined ? domains.includes(domain) || bundles.includes(bundle) : ids.includes(id))
-    return { isKnown }
+    const ids = ["4711"]
+    const bundles = ["example.blocked.app"]
+    const domains = ["blocked.example"]
+    const blockedAs = ({ bundle, domain, id, page }: Inventory) =>
+      Effect.succeed(
+        ids.find((blocked) => blocked === id) ??
+          bundles.find((blocked) => blocked === bundle) ??
+          domains.find((blocked) => [domain, page].some((address) => `.${hostOf(address)}`.endsWith(`.${blocked}`)))
+      )
+    return { blockedAs }
   })
 }
+
+/** Returns the host in lower case. Sellers send a domain as a name or as a URL. */
+const hostOf = (address = ""): string =>
+  URL.parse(/^\w+:\/\//.test(address) ? address : `http://${address}`)?.hostname.replace(/\.$/, "") ?? ""
 
 /** Interests of the users. */
 export class Profiles extends Context.Service<
@@ -32,24 +44,31 @@ export class Profiles extends Context.Service<
   })
 }
 
-/** Country of a device, from the request or from the IP address. */
-export class Geo extends Context.Service<Geo, { locate(device: Device): Effect.Effect<string, LookupFailed> }>()(
-  "ad-exchange/Geo"
-) {
+/** Country of a device, from the request or from the IP address. It is `undefined` for an unknown address. */
+export class Geo extends Context.Service<
+  Geo,
+  { locate(device: Device): Effect.Effect<string | undefined, LookupFailed> }
+>()("ad-exchange/Geo") {
   static readonly layer = Layer.succeed(Geo, {
-    locate: ({ geo, ip = "" }) => Effect.succeed(geo?.country ?? (ip.startsWith("123.145.") ? "CHN" : "USA"))
+    locate: ({ geo, ip = "" }) => Effect.succeed(geo?.country ?? (ip.startsWith("123.145.") ? "CHN" : undefined))
   })
 }
 
-/** Type of a device, as a code of OpenRTB: 2 is a personal computer, 4 a phone, 5 a tablet. */
-export class Devices extends Context.Service<Devices, { detect(device: Device): Effect.Effect<number> }>()(
+/** Type of a device, as a code of OpenRTB: 2 is a personal computer, 4 a phone, 5 a tablet. It is `undefined` for any other device. */
+export class Devices extends Context.Service<Devices, { detect(device: Device): Effect.Effect<number | undefined> }>()(
   "ad-exchange/Devices"
 ) {
   static readonly layer = Layer.succeed(Devices, {
     detect: ({ devicetype, ua = "" }) =>
-      Effect.succeed(devicetype ?? (/iPhone|Android.*Mobile/.test(ua) ? 4 : /iPad|Android/.test(ua) ? 5 : 2))
+      Effect.succeed(devicetype ?? deviceTypes.find(([pattern]) => pattern.test(ua))?.[1])
   })
 }
+
+const deviceTypes = [
+  [/iPhone|Android.*Mobile/, 4],
+  [/iPad|Android/, 5],
+  [/Windows|Macintosh|X11/, 2]
+] as const
 
 /** An event that the exchange records. */
 export type TrackedEvent =

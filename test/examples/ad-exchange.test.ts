@@ -82,13 +82,22 @@ describe("the states of the exchange", () => {
   })
 
   it.effect.each([
-    ["a site nobody knows", requestOf({ site: { id: "4711" } }), "unknown site or app 4711"],
+    ["a blocked id", requestOf({ site: { id: "4711" } }), "blocked site or app 4711"],
     [
-      "a site nobody knows, by its domain",
-      requestOf({ site: { domain: "x.example" } }),
-      "unknown site or app x.example"
+      "a blocked domain under another id",
+      requestOf({ site: { id: "1", domain: "WWW.Blocked.example" } }),
+      "blocked site or app blocked.example"
     ],
-    ["a site that says nothing of itself", requestOf({ site: {} }), "unknown site or app without id"],
+    [
+      "a page of a blocked domain",
+      requestOf({ site: { page: "https://blocked.example:8443/news" } }),
+      "blocked site or app blocked.example"
+    ],
+    [
+      "a blocked app",
+      requestOf({ site: null, app: { bundle: "example.blocked.app" } }),
+      "blocked site or app example.blocked.app"
+    ],
     ["neither site nor app", decode({ id: "r", imp: [imp("1")] }), "neither site nor app"],
     ["another currency", requestOf({ cur: ["EUR"] }), "this exchange trades in USD"]
   ] as const)("Validate refuses %s", ([, request, reason]) =>
@@ -102,10 +111,24 @@ describe("the states of the exchange", () => {
     ["a site by its id", requestOf()],
     ["a site by its domain", requestOf({ site: { domain: "siteabcd.com" } })],
     ["an app by its bundle", requestOf({ site: null, app: { bundle: "12345" } })],
+    ["a new site", requestOf({ site: { id: "9", domain: "unblocked.example", page: "not a URL" } })],
+    ["a site that says nothing of itself", requestOf({ site: {} })],
+    ["a screen", requestOf({ site: null, dooh: { id: "station-7" } })],
     ["any currency beside its own", requestOf({ cur: ["EUR", "USD"] })]
-  ] as const)("Validate passes a request on as it is, and knows %s", ([, request]) =>
+  ] as const)("Validate passes a request on as it is, and accepts %s", ([, request]) =>
     Effect.gen(function* () {
       expect(yield* adExchange.step("Validate", request)).toEqual({ _tag: "GatherContext", payload: request })
+    }).pipe(Effect.provide(market))
+  )
+
+  it.effect("GatherContext makes up nothing about a stranger", () =>
+    Effect.gen(function* () {
+      const request = requestOf({ user: { id: "new" }, device: { ua: "Roku/DVP-12.0", ip: "192.0.2.1" } })
+      expect((yield* adExchange.step("GatherContext", request)).payload).toEqual({
+        profile: { interests: [] },
+        partners: [],
+        tmax: 200
+      })
     }).pipe(Effect.provide(market))
   )
 
@@ -571,7 +594,7 @@ describe("the program", { timeout: patience }, () => {
     const files = {
       "field.json": JSON.stringify({ ...request, at: 3, imp: [imp("1", { bidfloor: "free" })] }),
       "syntax.json": '{ "id": ',
-      "unknown.json": JSON.stringify({ ...request, site: { id: "4711" } }),
+      "blocked.json": JSON.stringify({ ...request, site: { id: "4711" } }),
       "own.json": JSON.stringify(request)
     }
     for (const [name, text] of Object.entries(files)) await writeFile(join(directory, name), text)
@@ -588,7 +611,7 @@ describe("the program", { timeout: patience }, () => {
     expect(outcomes).toEqual([
       ["field.json", "malformed"],
       ["syntax.json", "malformed"],
-      ["unknown.json", "Invalid"],
+      ["blocked.json", "Invalid"],
       ["own.json", expect.stringMatching(/^(Filled|NoFill)$/)],
       ["missing.json", "malformed"]
     ])

@@ -141,7 +141,7 @@ describe("the exchange", () => {
     expect(JSON.parse(answers[sold]!.body).seatbid).toEqual([
       { seat: "Retarget", bid: [expect.objectContaining({ price: 0.9 })] }
     ])
-    expect(JSON.parse(answers[invalid]!.body)).toEqual({ reason: "unknown site or app 4711" })
+    expect(JSON.parse(answers[invalid]!.body)).toEqual({ reason: "blocked site or app 4711" })
     expect(JSON.parse(answers[malformed]!.body)).toEqual({
       reason: 'Expected string at ["id"]; Missing key at ["imp"]'
     })
