@@ -340,6 +340,7 @@ export type {
   Uncalled
 } from "./core/types/RunOptions.ts"
 export type { Failing, MissingArbitraries, ReachedName, ScenarioStubs } from "./core/types/Scenarios.ts"
+export type { ShortDuration } from "./core/types/ShortDuration.ts"
 export type { SoundnessProblem, Undeclared } from "./core/types/Soundness.ts"
 export type { Storable } from "./core/types/Storable.ts"
 export type { AnyStore, CellRecord, CellSchema, ValueIn } from "./core/types/Store.ts"

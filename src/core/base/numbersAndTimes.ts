@@ -27,7 +27,7 @@ export const shareIn = (percentage: string): number => Number(percentage.slice(0
 /** Problem of a value that must be a duration. */
 export const durationProblems = (what: string, value: unknown): ReadonlyArray<string> =>
   Option.match(readDuration(value), {
-    onNone: () => [`${what} is not a duration: ${Formatter.format(value)}`],
+    onNone: () => [`${what} is not a duration: ${Formatter.format(value)}${spellingHint(value)}`],
     onSome: (duration) =>
       Duration.isNegative(duration) ? [`${what} is less than zero: ${Formatter.format(value)}`] : []
   })
@@ -37,7 +37,8 @@ export const limitProblems = (what: string, value: unknown): ReadonlyArray<strin
   const isLimit = DateTime.isDateTime(value)
     ? Number.isFinite(DateTime.toEpochMillis(value))
     : Option.isSome(readDuration(value))
-  if (!isLimit) return [`${what} is neither a duration nor a point in time: ${Formatter.format(value)}`]
+  if (!isLimit)
+    return [`${what} is neither a duration nor a point in time: ${Formatter.format(value)}${spellingHint(value)}`]
   return DateTime.isDateTime(value) ? [] : durationProblems(what, value)
 }
 
@@ -45,7 +46,49 @@ export const limitProblems = (what: string, value: unknown): ReadonlyArray<strin
 export const periodProblems = (what: string, value: unknown): ReadonlyArray<string> =>
   Option.exists(readDuration(value), (duration) => Duration.isFinite(duration) && Duration.toMillis(duration) >= 1)
     ? []
-    : [`${what} must be a finite duration of at least a millisecond, not ${Formatter.format(value)}`]
+    : [
+        `${what} must be a finite duration of at least a millisecond, not ${Formatter.format(value)}${spellingHint(value)}`
+      ]
+
+/** Units of Effect, by the ways in which people write them. */
+export interface ShortUnits {
+  readonly ms: "milli"
+  readonly millisecond: "milli"
+  readonly milliseconds: "milli"
+  readonly s: "second"
+  readonly sec: "second"
+  readonly secs: "second"
+  readonly m: "minute"
+  readonly min: "minute"
+  readonly mins: "minute"
+  readonly h: "hour"
+  readonly d: "day"
+  readonly w: "week"
+}
+
+const shortUnits: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    ms: "milli",
+    millisecond: "milli",
+    milliseconds: "milli",
+    s: "second",
+    sec: "second",
+    secs: "second",
+    m: "minute",
+    min: "minute",
+    mins: "minute",
+    h: "hour",
+    d: "day",
+    w: "week"
+  } satisfies ShortUnits)
+)
+
+/** End of a message with the right spelling of a duration such as `"300ms"`. It is empty for any other value. */
+const spellingHint = (value: unknown): string => {
+  const [, amount, short = ""] = (Predicate.isString(value) && /^(\d+(?:\.\d+)?) ?([a-z]+)$/.exec(value)) || []
+  const unit = shortUnits.get(short)
+  return unit === undefined ? "" : `. Write "${amount} ${unit}${amount === "1" ? "" : "s"}"`
+}
 
 /** Reads a value as a duration. Effect would read NaN, and an object that names no unit, as zero. */
 const readDuration = (value: unknown): Option.Option<Duration.Duration> =>

@@ -50,6 +50,7 @@ import type { Inherited } from "../types/Name.ts"
 import type { OwnItems, OwnTypes, OwnWork, TimeoutOf, ValueOf } from "../types/Own.ts"
 import type { CheckedOptions, IsUnchecked, Misnamed, NoProblem, Unchecked } from "../types/Problem.ts"
 import type { CheckedResult, CheckedTime, Refused, Result, Tagged, TagOf } from "../types/Result.ts"
+import type { ShortDuration } from "../types/ShortDuration.ts"
 import type { AnyDefinition, StateName } from "../types/Table.ts"
 import type { CheckedValue } from "../types/Value.ts"
 
@@ -101,8 +102,11 @@ export interface Task<
    * A function of the context can return a duration or a point in time for each run. The run dies with `InvalidLimit` if the function
    * returns anything else.
    */
-  timeout(
-    duration: Duration.Input | ((context: BranchContext<D, N>) => Duration.Input | DateTime.DateTime)
+  timeout<Text extends string = never>(
+    duration:
+      | ShortDuration<Text>
+      | Duration.Input
+      | ((context: BranchContext<D, N>) => Duration.Input | DateTime.DateTime)
   ): Task<D, N, Taken, E | TimeoutOf<Own>, R, Own>
 
   /**
@@ -331,8 +335,8 @@ export interface Branch<Context, out A, out E, out R> {
    * Sets a timeout: a duration, or a function of the context that returns a duration or a point in time. After the timeout, the branch is
    * interrupted, and fails with `BranchTimeout`.
    */
-  timeout(
-    limit: Duration.Input | ((context: Context) => Duration.Input | DateTime.DateTime)
+  timeout<Text extends string = never>(
+    limit: ShortDuration<Text> | Duration.Input | ((context: Context) => Duration.Input | DateTime.DateTime)
   ): Branch<Context, A, E | BranchTimeout, R>
 
   /**

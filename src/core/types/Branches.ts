@@ -114,9 +114,14 @@ export interface Results<AllOf, Success, Failure, Place>
   extends DeprecatedResults<Success, SettledResults<Success, Failure>, PartialResultsOf<Success, Failure, Place>> {
   readonly all: AllOf
   readonly any: Success
-  readonly atLeast: PartialResultsOf<Success, Failure, Place>
-  readonly allSettled: PartialResultsOf<Success, Failure, Place>
-  readonly fewFailed: PartialResultsOf<Success, Failure, Place>
+  // This is `PartialResultsOf` without its name, so that an error such as that of `results.map` shows the properties.
+  readonly atLeast: {
+    readonly successes: ReadonlyArray<Success>
+    readonly failures: ReadonlyArray<Failure>
+    readonly interrupted: ReadonlyArray<Place>
+  }
+  readonly allSettled: this["atLeast"]
+  readonly fewFailed: this["atLeast"]
 }
 
 /** Failures by join rule. */

@@ -2,6 +2,7 @@
 import type { Cause, DateTime, Duration, Effect } from "effect"
 import type { AnyEventKey } from "./AnyKey.ts"
 import type { Unchecked } from "./Problem.ts"
+import type { ShortDuration } from "./ShortDuration.ts"
 import type { Store } from "./Store.ts"
 import type {
   AnyDefinition,
@@ -132,7 +133,7 @@ export interface TimeContext<D extends AnyDefinition, N extends AnyState<D>> ext
 export interface StayFor {
   (): Stay
   /** Makes the same result, and sets the next call of the function. It takes a duration or a point in time. */
-  readonly after: (limit: Duration.Input | DateTime.DateTime) => Stay
+  readonly after: <Text extends string = never>(limit: ShortDuration<Text> | Duration.Input | DateTime.DateTime) => Stay
 }
 
 /** Context of the function for an exit of a callee. */

@@ -3,6 +3,7 @@ import type { DateTime, Duration } from "effect"
 import type { DeprecatedStrategy } from "./deprecated.ts"
 import type { Count, Percent } from "./Literal.ts"
 import type { NoProblem } from "./Problem.ts"
+import type { ShortDuration } from "./ShortDuration.ts"
 
 /** Function of the context that returns a value for each run. */
 export type Computed<in Context, out A> = (context: Context) => A
@@ -53,12 +54,16 @@ export type Strategy<Context = unknown, Least extends number = number> =
 export type RuleName = Exclude<Strategy["_tag"], "fewFailed">
 
 /** Options of `allSettled`. */
-export interface SettledOptions<Context, Failures> {
+export interface SettledOptions<Context, Failures, Text = never> {
   /**
    * Longest time to wait for branches, zero or more, or a point in time. A function of the context can return either. Branches that still
    * run then are interrupted. Default: no limit.
    */
-  readonly within?: Duration.Input | ((context: Context) => Duration.Input | DateTime.DateTime) | undefined
+  readonly within?:
+    | ShortDuration<Text>
+    | Duration.Input
+    | ((context: Context) => Duration.Input | DateTime.DateTime)
+    | undefined
   /**
    * Number of branches that may fail, or a share such as `"15%"`, which is rounded down. A function of the context can return either.
    * Default: all.
@@ -84,7 +89,7 @@ type SettledRule<Context, Failures> = [Failures] extends [undefined]
 
 /** Type of `allSettled`: a rule, and a function that makes one. */
 export interface AllSettledRule extends AllSettled {
-  <Context, const Failures extends Tolerated<Context>>(
-    options: SettledOptions<Context, Failures & NoProblem<FailuresProblem<Failures>>>
+  <Context, const Failures extends Tolerated<Context>, Text extends string = never>(
+    options: SettledOptions<Context, Failures & NoProblem<FailuresProblem<Failures>>, Text>
   ): SettledRule<Context, Failures>
 }

@@ -1,6 +1,7 @@
 import type { DateTime, Duration } from "effect"
 import type { IsAny, IsEqual } from "type-fest"
 import type { AnyPlaceKey } from "./AnyKey.ts"
+import type { ShortDuration } from "./ShortDuration.ts"
 import type { AnyDefinition, DefinitionTypes, Payload, TargetName, WorkflowName } from "./Table.ts"
 
 /**
@@ -36,13 +37,16 @@ type OfNothing<Made> = () => Made
 /** Makes the transition to a place with a payload. */
 export interface ToPayload<in P, out Made> extends OfPayload<P, Made> {
   /** Makes a transition that takes effect after a duration, or at a point in time. The run waits until then. */
-  readonly after: (limit: Duration.Input | DateTime.DateTime, payload: P) => Made
+  readonly after: <Text extends string = never>(
+    limit: ShortDuration<Text> | Duration.Input | DateTime.DateTime,
+    payload: P
+  ) => Made
 }
 
 /** Makes the transition to a place without a payload. */
 export interface ToVoid<out Made> extends OfNothing<Made> {
   /** Makes a transition that takes effect after a duration, or at a point in time. The run waits until then. */
-  readonly after: (limit: Duration.Input | DateTime.DateTime) => Made
+  readonly after: <Text extends string = never>(limit: ShortDuration<Text> | Duration.Input | DateTime.DateTime) => Made
 }
 
 /**

@@ -497,6 +497,12 @@ describe.each(["implement", "layer"] as const)("%s, of durations", (method) => {
     ])
   })
 
+  it.each(places)("is refused with the right spelling where $what has a short unit", ({ of, what }) => {
+    const spellings = { "300ms": "300 millis", "300 ms": "300 millis", "1.5s": "1.5 seconds", "1h": "1 hour" }
+    for (const [short, right] of Object.entries(spellings))
+      expect(problems(of(short))).toEqual([`state 'Second': ${what} is not a duration: "${short}". Write "${right}"`])
+  })
+
   it("is refused where a timeout is not given", () => {
     expect(problems(task.timeout(undefined))).toEqual(["state 'Second': `timeout` is not a duration: undefined"])
     expect(problems(two.split("Second", { a: done }).join(partialTimeout(), done))).toHaveLength(1)
