@@ -8,6 +8,7 @@ import { spawnSync } from "node:child_process"
 import { Data, Effect, Fiber, Schema, type Scope } from "effect"
 import { Join, Workflow } from "sluice"
 import { createActor, setup } from "xstate"
+import { batchOf, type Delay, delayOf, type Engine, engines } from "./exchange.ts"
 import { type Comparison, compare, type Subject } from "./harness.ts"
 import { loadUnwatched, unwatched } from "./unwatched.ts"
 
@@ -123,6 +124,12 @@ const row = (name: string, budget: number, subjects: () => Pair | Promise<Pair>)
   [name]: async () => compare(name, budget, ...(await subjects()))
 })
 
+const requests: Rows = {
+  ...row("request of the ad exchange, against Effect by hand", 0.9, () => [batchOf("Sluice"), batchOf("Effect")]),
+  ...row("request of the ad exchange, against Promises by hand", 0.7, () => [batchOf("Sluice"), batchOf("Promises")]),
+  ...row("request of the ad exchange, against XState", 1, () => [batchOf("Sluice"), batchOf("XState")])
+}
+
 const transitions: Rows = {
   ...row("transition, handler returns Effect.succeed", 1.25, () => [
     sync(steps, ringOf.succeed.run(0)),
@@ -216,20 +223,18 @@ const losers = (count: number, join: "any" | "atLeast") => {
 const counts = [3, 10, 100, 1000]
 
 /** With few branches, the start of the run is a large part of the cost. */
-const budgetOf = (count: number, budget: number) => (count < 10 ? 1.4 : budget)
+const yieldBudgets: Readonly<Record<number, number>> = { 3: 1.3, 10: 1.1 }
 
 const splits: Rows = Object.assign(
   {},
   ...counts.map((n) => row(`split all, ${n} finished branches, a branch`, 1.3, () => splitAll(n, Effect.succeed))),
   ...counts.map((n) =>
-    row(`split all, ${n} branches that yield, a branch`, budgetOf(n, 1.3), () =>
+    row(`split all, ${n} branches that yield, a branch`, yieldBudgets[n] ?? 1, () =>
       splitAll(n, (i) => Effect.as(Effect.yieldNow, i))
     )
   ),
-  ...counts.map((n) => row(`split any, ${n - 1} sleeping losers, a branch`, budgetOf(n, 1.2), () => losers(n, "any"))),
-  ...counts.map((n) =>
-    row(`split atLeast, ${n - 1} sleeping losers, a branch`, budgetOf(n, 1.2), () => losers(n, "atLeast"))
-  )
+  ...counts.map((n) => row(`split any, ${n - 1} sleeping losers, a branch`, 1.2, () => losers(n, "any"))),
+  ...counts.map((n) => row(`split atLeast, ${n - 1} sleeping losers, a branch`, 1.2, () => losers(n, "atLeast")))
 )
 
 const concurrentRuns = 10_000
@@ -288,7 +293,7 @@ const runs: Rows = {
     repeat(() => Effect.runSync(one.run(1))),
     repeat(() => Effect.runSync(Effect.suspend(() => Effect.succeed(1))))
   ]),
-  ...row("10,000 concurrent runs of five states, a run", 1.3, () => [manyOf((n) => five.run(n)), manyOf(fiveByHand)])
+  ...row("10,000 concurrent runs of five states, a run", 1.2, () => [manyOf((n) => five.run(n)), manyOf(fiveByHand)])
 }
 
 /** Measures the heap that one parked fiber uses, in bytes, as the mean of `count` fibers. */
@@ -340,7 +345,7 @@ const hour = Effect.andThen(Effect.sleep("1 hour"), Effect.never)
 const memory: Rows = {
   ...parked("memory of a run parked in Effect.never, bytes", parkedRun(Effect.never), Effect.never),
   ...parked("memory of a run parked in a sleep, bytes", parkedRun(hour), hour),
-  ...parked("the same, against the loop by hand, bytes", parkedRun(hour), parkedByHand(hour)),
+  ...parked("the same, against the loop by hand, bytes", parkedRun(hour), parkedByHand(hour), 1.6),
   // The run keeps its events, and its handle stays in memory.
   ...parked(
     "memory of a parked run with a handle, bytes",
@@ -360,29 +365,42 @@ const watchable: Rows = Object.assign(
   )
 )
 
-const rows: Rows = { ...transitions, ...watchable, ...sagas, ...splits, ...runs, ...memory }
+const rows: Rows = { ...requests, ...transitions, ...watchable, ...sagas, ...splits, ...runs, ...memory }
 
 const columns = (name: string, ...cells: ReadonlyArray<string>) =>
-  console.log(name.padEnd(52) + cells.map((cell) => cell.padStart(9)).join(""))
+  console.log(name.padEnd(72) + cells.map((cell) => cell.padStart(9)).join(""))
 
 const print = ({ budget, name, ours, ratio, theirs }: Comparison) =>
   columns(name, ours.toFixed(0), theirs.toFixed(0), ratio.toFixed(2), budget.toFixed(2), ratio <= budget ? "" : "over")
 
-const measureApart = (name: string): Comparison => {
-  const { stderr, stdout } = spawnSync(process.execPath, ["--expose-gc", import.meta.filename, "--row", name], {
+const measureApart = <A>(...args: ReadonlyArray<string>): A => {
+  const { stderr, stdout } = spawnSync(process.execPath, ["--expose-gc", import.meta.filename, ...args], {
     encoding: "utf8"
   })
-  if (stdout === "") throw new Error(`'${name}' could not be measured: ${stderr}`)
+  if (stdout === "") throw new Error(`'${args.join(" ")}' could not be measured: ${stderr}`)
   return JSON.parse(stdout)
+}
+
+const printDelays = () => {
+  columns("\ndelay past the deadline of the bids, in milliseconds".padEnd(73), "p50", "p99", "bids")
+  for (const count of ["1000", "10000"])
+    for (const engine of Object.keys(engines)) {
+      const { bids, p50, p99 } = measureApart<Delay>("--delay", engine, count)
+      columns(`${count} requests at once, ${engine}`, p50.toFixed(1), p99.toFixed(1), `${(bids * 100).toFixed(0)} %`)
+    }
 }
 
 const [first, ...rest] = process.argv.slice(2)
 if (first === "--row") {
   console.log(JSON.stringify(await rows[rest[0]!]!()))
+} else if (first === "--delay") {
+  // The command gets the name from `engines`.
+  console.log(JSON.stringify(await delayOf(rest[0] as Engine, Number(rest[1]))))
 } else {
   columns("nanoseconds an operation", "Sluice", "other", "ratio", "budget")
   const words = first === undefined ? [""] : [first, ...rest]
   for (const name of Object.keys(rows)) {
-    if (words.some((word) => name.includes(word))) print(measureApart(name))
+    if (words.some((word) => name.includes(word))) print(measureApart("--row", name))
   }
+  if (words.some((word) => "delay of a request".includes(word))) printDelays()
 }

@@ -24,7 +24,7 @@ const strip: Plugin = {
       code
         .replace(asked, "(void 0)")
         .replace(/watchOf\(fiber\)/g, "void 0")
-        .replace("annotateLogs(context, run)", "context")
+        .replace("annotateLogs(caller.context, run)", "caller.context")
   }
 }
 

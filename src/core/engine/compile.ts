@@ -22,7 +22,7 @@ import {
 } from "./policies.ts"
 import type { Layers } from "./run/checkpoint.ts"
 import { Checks } from "./schemaChecks.ts"
-import { joinItems, joinNamed } from "./split/branches.ts"
+import { isPlain, joinItems, joinNamed } from "./split/plan.ts"
 import { checkLimit, instantOf } from "./time.ts"
 import { callWorkflow } from "./work/calling.ts"
 import { startsOf } from "./work/concurrentStarts.ts"
@@ -111,6 +111,11 @@ const makeNode = (
 ): Node => {
   const work = spec?.work
   const policies = new Set([...shared.policies, ...(spec ? allPolicies(spec) : [])].map(({ _tag }) => _tag))
+  const keepsTimeout =
+    spec !== undefined &&
+    (work?._tag === "split" || work?._tag === "forEach") &&
+    isPlain(work) &&
+    finisherOf(undosOf(place.name, spec.policies)) !== finishing
   const waitsFor = new Set(work && signalsOf(work))
   const early = work?._tag === "wait" && work.early === "drop" ? waitsFor : undefined
   return {
@@ -130,6 +135,12 @@ const makeNode = (
     callees: work === undefined ? [] : calleesOf(work),
     starts: (branch) => (spec === undefined ? "oneKey" : startsOf(spec, branch?.name)),
     hasCompensation: (branch) => spec !== undefined && hasCompensation(spec, branch?.name),
+    keepsTimeout,
+    needsNoFiber:
+      keepsTimeout &&
+      [...spec.policies, ...shared.policies].every(
+        ({ _tag }, at) => /^catch/.test(_tag) || (_tag === "timeout" && at === 0)
+      ),
     repeats: policies.has("retry") || policies.has("guard"),
     catches: policies.has("catch") || policies.has("catchTags"),
     layers

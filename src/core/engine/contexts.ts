@@ -124,6 +124,38 @@ export class GivenVisit extends StateVisit {
   }
 }
 
+/** Visit for an item of a forEach. It is a `GivenVisit` that is cheaper to make. */
+export class ItemVisit extends StateVisit {
+  private readonly part: Named
+  readonly item: unknown
+  readonly index: number
+
+  constructor(
+    { attempt, node, payload, runtime }: Visit,
+    frame: Frame | undefined,
+    part: Named,
+    item: unknown,
+    index: number
+  ) {
+    super(runtime, node, payload, attempt, frame)
+    this.part = part
+    this.item = item
+    this.index = index
+  }
+
+  override get named(): Named {
+    return this.part
+  }
+
+  override get context(): object {
+    return Object.assign(super.context, { item: this.item, index: this.index })
+  }
+
+  override within(frame: Frame): Visit {
+    return new ItemVisit(this, frame, this.part, this.item, this.index)
+  }
+}
+
 /** Visit whose function has the key of its work for another use. That is noted only if the function reads the key. */
 class UsingVisit extends GivenVisit {
   private readonly use: KeyUse

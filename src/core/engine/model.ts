@@ -104,6 +104,10 @@ export interface Node {
   readonly starts: (branch: Named | undefined) => Starts
   /** Whether a compensation of the state itself applies to its whole work, or to one of its branches. */
   readonly hasCompensation: (branch: Named | undefined) => boolean
+  /** Whether the work is a split that can keep the time of a timeout directly around it. */
+  readonly keepsTimeout: boolean
+  /** Whether the state runs no Effect of the user in the fiber of the run, unless it returns that Effect in `OwnWork`. */
+  readonly needsNoFiber: boolean
   /** Whether a policy may start the work of the state, or of a branch, again. */
   readonly repeats: boolean
   /** Whether the state or one of its branches has a catch. */
@@ -310,6 +314,10 @@ export interface Run {
   storeOver(values: Values): AnyStore
   readonly steps: Steps
   readonly compensationTimeout: Duration.Duration | undefined
+  /** Whether the run has a fiber of its own. Until then, it executes in that of its caller. */
+  readonly hasFiber: boolean
+  /** Adds the position in the run to a cause. */
+  annotate(cause: Cause.Cause<unknown>): Cause.Cause<unknown>
   /** Starts a frame of the present visit. */
   frame(outer: Frame | undefined): Frame
   /**

@@ -11,6 +11,7 @@ import type { Hooks, Perform, Undo, Undos, Visit } from "./model.ts"
 import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { begunAround, type Frame, guardStartOf } from "./run/frame.ts"
 import { first, type Generation, type GuardStart } from "./run/idempotencyKeys.ts"
+import { inOwnFiber, OwnWork } from "./run/ownFiber.ts"
 import { checkLimit, durationOf } from "./time.ts"
 import { inTurns, Started } from "./work/concurrentStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
@@ -111,17 +112,36 @@ export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Aro
       )
       .with({ _tag: "catch" }, ({ handle }) => {
         const recovering = recover(recoveryOf(handle))
-        return (visit) => Effect.catch(inner(visit), (error) => toEffect(recovering(visit, error)))
+        return caught(inner, recovering, Effect.catch)
       })
       .with({ _tag: "catchTags" }, ({ cases }) => {
         const recovering = new Map(Object.entries(cases).map(([tag, handle]) => [tag, recover(recoveryOf(handle))]))
-        return (visit) =>
-          Effect.catchIf(inner(visit), hasCase(recovering), (error) =>
-            toEffect(recovering.get(error._tag)!(visit, error))
-          )
+        return caught(
+          inner,
+          // Only an error with a case gets here.
+          (visit, error) => recovering.get(tagOf(error))!(visit, error),
+          (work, recover) => Effect.catchIf(work, hasCase(recovering), recover)
+        )
       })
       .exhaustive()
   }, work)
+
+/** Surrounds work with a catch, and also the rest of the work that is left for the fiber of the run. */
+const caught =
+  (
+    inner: Around,
+    recovering: (visit: Visit, error: unknown) => unknown,
+    catching: (work: AnyEffect, recover: (error: unknown) => AnyEffect) => AnyEffect
+  ): Around =>
+  (visit) => {
+    const { named, node, runtime: run } = visit
+    const recover = (error: unknown) => toEffect(recovering(visit, error))
+    if (named !== undefined || !node.needsNoFiber || run.hasFiber) return catching(inner(visit), recover)
+    const work = Effect.map(inner(visit), (result) =>
+      result instanceof OwnWork ? new OwnWork(catching(result.effect, recover)) : result
+    )
+    return catching(work, (error) => inOwnFiber(run, recover(error)))
+  }
 
 /** Makes a retry report the start of its next attempt to the hooks of the run. */
 const reportingWaits = (hooks: Hooks, { schedule, ...options }: RetryOptions): RetryOptions =>
@@ -150,16 +170,19 @@ const hasCase =
 const limited = (inner: Around, visit: Visit, duration: Duration.Duration, { layer, timedOut }: Placed): AnyEffect =>
   Effect.suspend(() => {
     const { runtime: run } = visit
-    const frame = run.frame(visit.frame)
+    const { hooks, journal } = run
     const orElse = () => {
       const cause = Cause.fail(timedOut(duration))
       const failed = Effect.failCause(cause)
       const undone = run.discard(frame, cause)
       return undone === undefined ? failed : Effect.andThen(undone, failed)
     }
+    const isLeftToSplit = layer === 1 && visit.node.keepsTimeout && journal === undefined && hooks === undefined
+    const { call, from, outer } = run.frame(visit.frame)
+    const frame: Frame = { outer, from, call, timeout: isLeftToSplit ? { duration, orElse } : undefined }
+    if (isLeftToSplit) return inner(visit.within(frame))
     const within = (left: Duration.Duration) =>
       Effect.timeoutOrElse(inner(visit.within(frame)), { duration: left, orElse })
-    const { journal } = run
     if (journal === undefined || layer === undefined) return within(duration)
     return journal.visit.notes.limited(layer, duration, (left) => {
       if (left !== undefined) return within(left)

@@ -42,6 +42,11 @@ const RunKey: unique symbol = Symbol.for("sluice/Run")
 /** Finds the run of a context by its store, because everything else in a context may be a copy. */
 export const runOf = ({ store }: { readonly store: object }): Run => (store as { readonly [RunKey]: Run })[RunKey]
 
+const storeOf = (run: Run): { readonly store: AnyStore; readonly values: Values } => {
+  const values = run.journal?.cells ?? initialValues(run.machine.graph.cells)
+  return { store: run.storeOver(values), values }
+}
+
 /** A run in progress. */
 export class Run implements AnyRun {
   readonly machine: Machine
@@ -135,6 +140,10 @@ export class Run implements AnyRun {
     return this.settings?.journal
   }
 
+  get hasFiber(): boolean {
+    return this.scope !== undefined
+  }
+
   get hasInput(): boolean {
     return this.input !== noInput
   }
@@ -145,19 +154,13 @@ export class Run implements AnyRun {
   }
 
   get store(): AnyStore {
-    return this.stored.store
+    this.ownStore ??= storeOf(this)
+    return this.ownStore.store
   }
 
   get values(): Values {
-    return this.stored.values
-  }
-
-  private get stored(): NonNullable<Run["ownStore"]> {
-    if (this.ownStore === undefined) {
-      const values = this.journal?.cells ?? initialValues(this.machine.graph.cells)
-      this.ownStore = { store: this.storeOver(values), values }
-    }
-    return this.ownStore
+    this.ownStore ??= storeOf(this)
+    return this.ownStore.values
   }
 
   storeOver(values: Values): AnyStore {
@@ -217,7 +220,6 @@ export class Run implements AnyRun {
     return Array.from({ length: this.passedCount - first }, (_, i) => this.passed[(first + i) & (pathLength - 1)]!.name)
   }
 
-  /** Adds the position in the run to a cause. */
   annotate(cause: Cause.Cause<unknown>): Cause.Cause<unknown> {
     return annotateFailure(cause, {
       workflow: this.workflow,

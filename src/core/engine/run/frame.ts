@@ -1,6 +1,7 @@
 /** Frames: parts of a visit whose result may be discarded. */
 
-import type { Compensation } from "../../graph/Spec.ts"
+import type { Duration } from "effect"
+import type { AnyEffect, Compensation } from "../../graph/Spec.ts"
 import type { AnyStore } from "../../types/Store.ts"
 import type { Generation, GuardStart, Named } from "./idempotencyKeys.ts"
 
@@ -37,6 +38,8 @@ export interface Frame {
   readonly start?: GuardStart
   /** Work of this frame, if it is undone unless it finishes. */
   readonly begun?: Begun
+  /** Timeout of the work of this frame, if that is a split which keeps the time itself. */
+  readonly timeout?: { readonly duration: Duration.Duration; readonly orElse: () => AnyEffect } | undefined
   /** Call of the function for a signal or a time, if this frame is one, or lies within one. */
   readonly call?: Call | undefined
 }

@@ -1,11 +1,10 @@
 /** Lifetime of a run: its deadline, its scope, its log annotations, its rollback, and the position of its failure. */
-import { Cause, Context, Duration, Effect, Exit, Scope } from "effect"
+import { Cause, Duration, Effect, Exit, Scope } from "effect"
 import { CompensationFailed, RunTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { isExit } from "../effectInternals.ts"
-import { annotateLogs } from "../watch/logAnnotations.ts"
 import { callerIdsOf } from "./idempotencyKeys.ts"
-import { OwnFiber } from "./ownFiber.ts"
+import { OwnFiber, type Restore } from "./ownFiber.ts"
 import type { Run } from "./Run.ts"
 import type { Rollback } from "./rollback.ts"
 import { undoAtExit, undoFailed } from "./rollbackTriggers.ts"
@@ -75,27 +74,22 @@ const settleSteps = (run: Run, outcome: unknown): AnyEffect => {
 /** Surrounds the rest of a run with its fiber, its scope, its log annotations and its end. This happens once, as soon as the run has to wait. */
 export const withRunScope = (run: Run, effect: AnyEffect): AnyEffect => {
   if (run.scope !== undefined) return effect
-  const scope = Scope.makeUnsafe()
-  run.scope = scope
-  const { compensates } = run.machine
+  const ownFiber = new OwnFiber(
+    run.machine.compensates ? Effect.flatMap(effect, (outcome) => rollBackAtExit(run, outcome)) : effect
+  )
+  run.scope = Scope.makeUnsafe()
   // The end cannot be interrupted. The failure of the run is created there, and nothing in the run follows it.
   return Effect.uninterruptibleMask((own) => {
-    const restore = run.restore ?? own
-    run.ownFiber = new OwnFiber()
-    return run.ownFiber.execute(
-      {
-        contextFrom: (caller) => Context.add(annotateLogs(caller, run), Scope.Scope, scope),
-        effect: compensates ? Effect.flatMap(effect, (outcome) => rollBackAtExit(run, outcome)) : effect,
-        end: (exit) => {
-          if (run.rollback === undefined || Exit.isFailure(exit)) return ended(run, exit)
-          // A run whose caller was interrupted meanwhile does not end at its exit, but is undone.
-          const settled = restore(Effect.suspend(() => settleSteps(run, exit.value)))
-          return Effect.flatMap(Effect.exit(settled), (exit) => ended(run, exit))
-        }
-      },
-      restore
-    )
+    run.ownFiber = ownFiber
+    return ownFiber.execute(run, run.restore ?? own, endInCaller)
   })
+}
+
+const endInCaller = (run: Run, exit: Exit.Exit<unknown, unknown>, restore: Restore): AnyEffect => {
+  if (run.rollback === undefined || Exit.isFailure(exit)) return ended(run, exit)
+  // A run whose caller was interrupted meanwhile does not end at its exit, but is undone.
+  const settled = restore(Effect.suspend(() => settleSteps(run, exit.value)))
+  return Effect.flatMap(Effect.exit(settled), (exit) => ended(run, exit))
 }
 
 /** Releases the resources of a run. If the run has failed, its completed steps are undone. */

@@ -14,6 +14,7 @@ import { ignoreRejection, tagOf, toEffect, toEffectThen } from "../result.ts"
 import { endOf, sleepUntil } from "../time.ts"
 import { Parked } from "./checkpoint.ts"
 import { withRunScope } from "./lifetime.ts"
+import { OwnWork } from "./ownFiber.ts"
 import type { Run } from "./Run.ts"
 import { endIfFailed } from "./rollbackTriggers.ts"
 
@@ -36,6 +37,8 @@ export const advance = (run: Run, start: Node, entered: Transition): AnyEffect =
       let result = node.perform(visit)
       let edge = isObject(result) && Effect.TypeId in result ? undefined : node.edges.get(tagOf(result))
       if (edge === undefined) {
+        // The work of such a state is always an Effect.
+        if (node.needsNoFiber && !run.hasFiber && run.restore === undefined) return inCaller(run, result as AnyEffect)
         const effect = toEffectThen(result, (value) => resume(run, value))
         if (!isExit(effect)) return withRunScope(run, effect)
         if (Exit.isFailure(effect)) return fail(run, effect.cause)
@@ -57,6 +60,24 @@ export const advance = (run: Run, start: Node, entered: Transition): AnyEffect =
   run.signalsIfAny?.end()
   return Effect.succeed(transition)
 }
+
+/** Executes work in the fiber of the caller, and continues with its result. */
+const inCaller = (run: Run, work: AnyEffect): AnyEffect =>
+  Effect.matchCauseEffect(work, {
+    onFailure: (cause) => fail(run, cause),
+    onSuccess: (result) => {
+      if (result instanceof OwnWork)
+        return withRunScope(
+          run,
+          Effect.flatMap(result.effect, (result) => resume(run, result))
+        )
+      try {
+        return resume(run, result)
+      } catch (defect) {
+        return fail(run, Cause.die(defect))
+      }
+    }
+  })
 
 /** Executes the work of the present state, and returns its transition. */
 export const step = (run: Run, payload: unknown): AnyEffect => {

@@ -3,9 +3,11 @@
  * fibers that handlers fork end with their run, and not with its caller.
  */
 
-import { Cause, Context, Effect, Exit, type Fiber, Scheduler } from "effect"
+import { Cause, Context, Effect, Exit, type Fiber, Scheduler, Scope } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
-import { dispatcherOf, schedulerOf } from "../effectInternals.ts"
+import { dispatcherOf, isExit, schedulerOf } from "../effectInternals.ts"
+import type { Run } from "../model.ts"
+import { annotateLogs } from "../watch/logAnnotations.ts"
 
 type AnyFiber = Fiber.Fiber<unknown, unknown>
 type AnyExit = Exit.Exit<unknown, unknown>
@@ -13,13 +15,25 @@ type AnyExit = Exit.Exit<unknown, unknown>
 /** Makes an Effect interruptible if the caller of the run is. */
 export type Restore = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
 
-/** Work of a run in its own fiber, and the rest of the run in the fiber of its caller. */
-interface Work {
-  /** Returns the context of the work, from that of the caller. */
-  readonly contextFrom: (caller: Context.Context<never>) => Context.Context<never>
+/** Result of a state that has needed no fiber so far: the rest of its work, which does. */
+export class OwnWork {
   readonly effect: AnyEffect
-  readonly end: (exit: AnyExit) => AnyEffect
+
+  constructor(effect: AnyEffect) {
+    this.effect = effect
+  }
 }
+
+/** Makes sure that an Effect of the user is executed in the fiber of its run. */
+export const inOwnFiber = (run: Run, effect: AnyEffect): AnyEffect =>
+  run.hasFiber || isExit(effect) ? effect : Effect.succeed(new OwnWork(effect))
+
+/** Returns the context for the fibers of a run, from the fiber in which the run executes. */
+export const contextOfRun = (run: Run, fiber: AnyFiber): Context.Context<never> =>
+  run.hasFiber ? fiber.context : contextBelow(fiber, run)
+
+const contextBelow = (caller: AnyFiber, run: Run): Context.Context<never> =>
+  withDispatcherOf(caller, annotateLogs(caller.context, run))
 
 /** Number of times that a fiber returns to a caller that still executes. The next time, it yields, so that the caller waits from then on. */
 const mostReturns = 256
@@ -31,24 +45,39 @@ export class OwnFiber {
   /** Continues the fiber, if it has returned to its caller. */
   private proceed: (() => void) | undefined
   private returns = 0
+  /** Work, until it starts. A run that waits must not keep it. */
+  private effect: AnyEffect | undefined
+
+  constructor(effect: AnyEffect) {
+    this.effect = effect
+  }
 
   /**
-   * Executes work in the fiber, and then its end. The caller must be uninterruptible. An interruption of the caller is passed on to the work,
-   * and the caller waits for the end in any case.
+   * Executes the work in the fiber, and then `end` in that of the caller. The caller must be uninterruptible. An interruption of the caller
+   * is passed on to the work, and the caller waits for the end in any case.
    */
-  execute({ contextFrom, effect, end }: Work, restore: Restore): AnyEffect {
-    const started = Effect.withFiber((caller) =>
-      this.withinCaller(() => {
-        const context = withDispatcherOf(caller, contextFrom(caller.context))
-        // The context has the services that the work needs.
-        this.fiber = Effect.runForkWith(context)(restore(effect) as Effect.Effect<unknown, unknown>, uninterruptible)
-      })
-    )
+  execute<R extends Run & { readonly scope: Scope.Scope | undefined }>(
+    run: R,
+    restore: Restore,
+    end: (run: R, exit: AnyExit, restore: Restore) => AnyEffect
+  ): AnyEffect {
+    const started = Effect.withFiber((caller) => this.start(run, caller, restore))
     return Effect.flatMap(Effect.exit(restore(withFreeStack(started))), (exit) => {
       const { fiber } = this
-      if (fiber === undefined || Exit.isSuccess(exit)) return end(exit)
+      if (fiber === undefined || Exit.isSuccess(exit)) return end(run, exit, restore)
       const ended = fiber.pollUnsafe()
-      return ended === undefined ? Effect.flatMap(interrupt(fiber, exit.cause), end) : end(ended)
+      if (ended !== undefined) return end(run, ended, restore)
+      return Effect.flatMap(interrupt(fiber, exit.cause), (exit) => end(run, exit, restore))
+    })
+  }
+
+  private start(run: Run & { readonly scope: Scope.Scope | undefined }, caller: AnyFiber, restore: Restore): AnyEffect {
+    // The context has the services that the work needs.
+    const effect = restore(this.effect!) as Effect.Effect<unknown, unknown>
+    const context = Context.add(contextBelow(caller, run), Scope.Scope, run.scope!)
+    this.effect = undefined
+    return this.withinCaller(() => {
+      this.fiber = Effect.runForkWith(context)(effect, uninterruptible)
     })
   }
 

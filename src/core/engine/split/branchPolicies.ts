@@ -13,7 +13,7 @@ import { type Branch, nameInEvents } from "./items.ts"
 
 /** Executes the work of a branch within its policies. */
 export const withinPolicies = (branch: Branch, visit: Visit, work: Around): AnyEffect => {
-  const { label, policies } = branch
+  const { kind, label } = branch
   const { attempt, node, runtime: run } = visit
   const inEvents = nameInEvents(branch)
   // Number of retries of the branch so far. The functions of the branch receive an attempt number that rises with each retry.
@@ -43,6 +43,6 @@ export const withinPolicies = (branch: Branch, visit: Visit, work: Around): AnyE
   const once: Around = (visit) => Effect.suspend(() => work(retried === 0 ? visit : contextOf(visit)))
   return withPolicies(
     once,
-    policies.map((policy) => ({ ...placed, policy }))
+    kind.policies.map((policy) => ({ ...placed, policy }))
   )(visit)
 }

@@ -6,7 +6,7 @@ import { hash } from "../../base/hash.ts"
 import type { AnyEffect, ForEachWork } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
 import { giving } from "../contexts.ts"
-import type { BranchOfEvent, CompletedBranch, Label, Perform, Undo, Visit } from "../model.ts"
+import type { BranchOfEvent, CompletedBranch, Label, Undo, Visit } from "../model.ts"
 import type { Surrounding } from "../policies.ts"
 import { invalidResult } from "../result.ts"
 import type { Named } from "../run/idempotencyKeys.ts"
@@ -17,14 +17,19 @@ export interface Branch extends Pick<CompletedBranch, "label"> {
   readonly index: number
   /** Name that identifies the branch, whatever the order of the branches is. */
   readonly named: Named
+  readonly kind: BranchKind
+}
+
+/** Work of a branch of a split, or of all items of a forEach. */
+export interface BranchKind {
   readonly undo: Undo | undefined
   /** Compensation of the unfinished branch. */
   readonly unfinished: Undo | undefined
-  readonly begin: Perform
+  readonly begin: (visit: Visit, branch: Branch) => unknown
   /** Whether the journal of a durable run stores the value of the branch. */
   readonly isStored: boolean
   /** Waits for the signal whose payload is the value of the branch; `undefined` for any other branch. */
-  readonly claim: ((claims: Claims, visit: Visit) => Effect.Effect<Produced>) | undefined
+  readonly claim: ((claims: Claims, visit: Visit, branch: Branch) => Effect.Effect<Produced>) | undefined
   /** Whether the branch calls another workflow, which is undone unless the branch finishes. */
   readonly calls: boolean
   /** Policies of this branch alone. */
@@ -48,11 +53,12 @@ export const labelItem = (visit: Visit, naming: AnyFunction | undefined, item: u
  * them.
  */
 export class ItemNames {
-  private readonly seen = new Map<string, number>()
+  private seen: Map<string, number> | undefined = undefined
 
   /** Returns the name of an item: its given name, or its content. Equal names are numbered. */
   nameOf({ item, name }: Label): string {
     const text = storable(name ?? contentOf(item))
+    this.seen ??= new Map()
     const before = this.seen.get(text) ?? 0
     this.seen.set(text, before + 1)
     return before === 0 ? text : `${text}~${before + 1}`
@@ -121,7 +127,9 @@ export class Listed implements Branches {
   close(): void {}
 
   rest(): ReadonlyArray<Branch> {
-    return Array.from({ length: this.size - this.index }, (_, i) => this.at(this.index + i))
+    const rest: Array<Branch> = []
+    for (let index = this.index; index < this.size; index++) rest.push(this.at(index))
+    return rest
   }
 }
 
@@ -199,7 +207,7 @@ export class Streamed {
 
 /** Reads the items that a function of the user returns. Texts and Effects are iterable, too, but are never meant as items. */
 export const itemsFrom = ({ node, runtime: run }: Visit, given: unknown, branchOf: BranchOf): Branches | Streamed => {
-  if (Stream.isStream(given)) return new Streamed(given, branchOf)
+  if (!Array.isArray(given) && Stream.isStream(given)) return new Streamed(given, branchOf)
   if (typeof given === "object" && given !== null && !Effect.isEffect(given) && !Predicate.isPromiseLike(given)) {
     if (Array.isArray(given) || given instanceof Set || given instanceof Map) {
       const items = Array.from<unknown>(given)

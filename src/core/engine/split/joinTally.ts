@@ -3,11 +3,17 @@
  */
 import { Cause, type Duration, Result } from "effect"
 import { QuorumNotReached, ToleranceExceeded } from "../../base/Errors.ts"
+import type { Label } from "../model.ts"
 
 /** Properties of a branch that a rule needs. */
 interface Branch {
   readonly index: number
-  readonly label: object
+  readonly label: Label
+}
+
+/** Source of the branches of a visit. */
+interface Source {
+  rest(): ReadonlyArray<Branch>
 }
 
 /** Result of a settled branch, with its index among all branches. */
@@ -27,7 +33,9 @@ export class Tally {
   firstFailure: Cause.Cause<unknown> = Cause.empty
   /** Whether the time limit of the rule has passed. */
   timeIsUp = false
-  private readonly rule: Rule
+  /** Branches that have ended after the decision, if the results name them. */
+  private stopped: Array<Branch> | undefined = undefined
+  readonly rule: Rule
 
   constructor(rule: Rule, total: number | undefined) {
     this.rule = rule
@@ -50,6 +58,20 @@ export class Tally {
     return true
   }
 
+  /** Notes a branch that has ended after the decision. */
+  stop(branch: Branch): void {
+    if (!this.rule.namesStopped) return
+    this.stopped ??= []
+    this.stopped.push(branch)
+  }
+
+  /** Returns the labels of the stopped branches, and of the known branches that have not started. */
+  interrupted(branches: Source): ReadonlyArray<object> {
+    const labels = this.stopped === undefined ? [] : sorted(this.stopped).map(({ label }) => label)
+    for (const { label } of branches.rest()) labels.push(label)
+    return labels
+  }
+
   decide(): Decision {
     return this.rule.decide(this)
   }
@@ -69,11 +91,11 @@ export interface Rule {
    */
   readonly decide: (tally: Tally) => Decision
   /** Makes the result of a branch that has succeeded. */
-  readonly success: (label: object, value: unknown) => unknown
+  readonly success: (label: Label, value: unknown) => unknown
   /** Whether the `results` name the branches that were stopped. */
   readonly namesStopped?: boolean
   /** Makes the `results` of the join when the decision is to proceed. */
-  readonly results: (tally: Tally, interrupted: () => ReadonlyArray<object>) => unknown
+  readonly results: (tally: Tally, branches: Source) => unknown
   /** Makes the cause of the state's failure when the decision is to fail. */
   readonly failure: (tally: Tally) => Cause.Cause<unknown>
 }
@@ -128,12 +150,31 @@ export const decideAt = (
 
 export const decideWhenSettled = (tally: Tally): Decision => (tally.settled === tally.total ? "proceed" : "wait")
 
-export const labelled = (label: object, value: unknown): object => ({ ...label, value })
+/** Adds a value to a label. Copying the label by `...` takes several times as long. */
+export const labelled = ({ branch, index, item, name }: Label, value: unknown): object => {
+  if (branch !== undefined) return { branch, value }
+  return name === undefined ? { index, item, value } : { index, item, name, value }
+}
 
-const byIndex = (a: { readonly index: number }, b: { readonly index: number }) => a.index - b.index
+/** Largest number of branches that are sorted by insertion. `sort` needs more time than that just to begin. */
+const fewBranches = 16
+
+/** Returns branches in the order of their indexes. */
+const sorted = <A extends { readonly index: number }>(branches: ReadonlyArray<A>): ReadonlyArray<A> => {
+  if (branches.every(({ index }, at) => at === 0 || branches[at - 1]!.index < index)) return branches
+  if (branches.length > fewBranches) return branches.toSorted((a, b) => a.index - b.index)
+  const all = branches.slice()
+  for (let next = 1; next < all.length; next++) {
+    const branch = all[next]!
+    let at = next
+    for (; at > 0 && all[at - 1]!.index > branch.index; at--) all[at] = all[at - 1]!
+    all[at] = branch
+  }
+  return all
+}
 
 export const inOrder = (settled: ReadonlyArray<SettledBranch>): ReadonlyArray<object> =>
-  settled.toSorted(byIndex).map(({ result }) => result as object)
+  sorted(settled).map(({ result }) => result as object)
 
 /** The successes in the order of completion. */
 export const asCompleted = ({ successes }: Tally): ReadonlyArray<object> =>
@@ -144,9 +185,10 @@ export const settledResults = (tally: Tally): object => ({
   failures: inOrder(tally.failures)
 })
 
-export const partialResults: Rule["results"] = (tally, interrupted) => ({
-  ...settledResults(tally),
-  interrupted: interrupted()
+export const partialResults: Rule["results"] = (tally, branches) => ({
+  successes: inOrder(tally.successes),
+  failures: inOrder(tally.failures),
+  interrupted: tally.interrupted(branches)
 })
 
 /** Converts a share of all branches to a number. The number is infinite until the number of branches is known. */

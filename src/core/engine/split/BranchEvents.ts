@@ -1,0 +1,48 @@
+/** Reports the branches of one visit, and the decision of their join rule, to the hooks of the run. */
+import { Exit } from "effect"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import type { RuleName } from "../../types/JoinRule.ts"
+import type { Hooks } from "../model.ts"
+import { type Branch, nameInEvents } from "./items.ts"
+import type { Tally } from "./joinTally.ts"
+
+export class BranchEvents {
+  private readonly hooks: Hooks
+  private readonly attempt: number
+  /** Starts of the branches that have not ended. */
+  private readonly starts = new Map<Branch, number>()
+  /** Start of the first branch. */
+  private began: number | undefined = undefined
+  private died = 0
+
+  constructor(hooks: Hooks, attempt: number) {
+    this.hooks = hooks
+    this.attempt = attempt
+  }
+
+  start(branch: Branch, begin: () => AnyEffect): AnyEffect {
+    const inEvents = nameInEvents(branch)
+    const began = this.hooks.branchStarted(this.attempt, inEvents)
+    this.began ??= began
+    this.starts.set(branch, began)
+    return this.hooks.branch(inEvents, begin)
+  }
+
+  ended(branch: Branch, exit: Exit.Exit<unknown, unknown>): void {
+    const began = this.starts.get(branch)!
+    this.starts.delete(branch)
+    if (Exit.hasDies(exit)) this.died++
+    this.hooks.branchEnded(this.attempt, nameInEvents(branch), began, exit)
+  }
+
+  /** `begun` is the number of branches that have started. */
+  joined(strategy: RuleName, proceeds: boolean, tally: Tally, begun: number): void {
+    this.hooks.joined(this.attempt, this.began, {
+      strategy,
+      proceeds,
+      successes: tally.successes.length,
+      failures: tally.failures.length + this.died,
+      interrupted: (tally.total ?? begun) - tally.settled - this.died
+    })
+  }
+}

@@ -1,0 +1,190 @@
+/** Starts the work of branches, with their policies. It registers their compensations, and stores their values in the journal. */
+import { Cause, Effect, Exit, Option } from "effect"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import { allOrNothing, undoneUnless } from "../compensations.ts"
+import type { StepKey, Visit } from "../model.ts"
+import { isUsable, tapEffect, toEffect } from "../result.ts"
+import type { Frame } from "../run/frame.ts"
+import { withinPolicies } from "./branchPolicies.ts"
+import type { Claims, Produced } from "./branchSignals.ts"
+import type { Branch } from "./items.ts"
+import type { Tally } from "./joinTally.ts"
+
+/** Frame of a branch that is undone unless it finishes, and the cause for which it has not finished. */
+interface Unfinished {
+  readonly frame: Frame
+  readonly cause: Cause.Cause<unknown>
+}
+
+/** Called with the value of a branch, and with its key if the journal has it. */
+type Complete = (value: unknown, key: StepKey | undefined) => void
+
+/** Starts a branch of a run in memory that has no compensation, no callee and no signal. */
+export const beginPlain = (branch: Branch, visit: Visit): AnyEffect =>
+  branch.kind.policies.length === 0
+    ? attemptPlain(branch, visit)
+    : withinPolicies(branch, visit.of(branch.named), (visit) => attemptPlain(branch, visit))
+
+const attemptPlain = (branch: Branch, visit: Visit): AnyEffect => {
+  try {
+    return toEffect(branch.kind.begin(visit, branch))
+  } catch (defect) {
+    return Exit.die(defect)
+  }
+}
+
+/** Work of the other branches of one visit. */
+export class BranchWork {
+  private readonly visit: Visit
+  /** Signals for the branches, once they start. */
+  claims: Claims | undefined = undefined
+  /** Branches that are undone unless they finish, in the order of their start. */
+  private readonly unfinished = new Map<Branch, Unfinished>()
+  /** Frames of branches whose completed work may have to be undone, in the order of completion. */
+  private readonly done: Array<{ readonly index: number; readonly frame: Frame }> = []
+  /** Whether a branch has ended after the decision of the join rule. */
+  private hasLate = false
+
+  constructor(visit: Visit) {
+    this.visit = visit
+  }
+
+  get hasUnfinished(): boolean {
+    return this.unfinished.size > 0
+  }
+
+  begin(branch: Branch): AnyEffect {
+    if (branch.kind.policies.length === 0) return this.beginOnce(branch, this.visit)
+    const { frame, runtime: run } = this.visit
+    const own = this.visit.of(branch.named)
+    const visit = run.journal === undefined ? own : own.within({ ...run.frame(frame), branch: branch.named })
+    return withinPolicies(branch, visit, (visit) => this.beginOnce(branch, visit))
+  }
+
+  ended(branch: Branch, exit: Exit.Exit<unknown, unknown>, isLate: boolean): void {
+    const begun = this.unfinished.get(branch)
+    this.hasLate ||= isLate
+    if (begun === undefined) return
+    if (Exit.isSuccess(exit)) this.unfinished.delete(branch)
+    else this.unfinished.set(branch, { ...begun, cause: exit.cause })
+  }
+
+  /**
+   * Undoes unfinished branches, and those that the join rule has not counted; `undefined` if there are none. If the join does not proceed,
+   * its failure undoes all completed branches.
+   */
+  undoLosers({ successes }: Tally, proceeds: boolean): Effect.Effect<void> | undefined {
+    const losers = [...this.unfinished.values()].reverse()
+    if (proceeds && this.hasLate && this.done.length > 0) {
+      const counted = new Set(successes.map(({ index }) => index))
+      for (const { frame, index } of this.done.toReversed())
+        if (!counted.has(index)) losers.push({ frame, cause: Cause.interrupt() })
+    }
+    if (losers.length === 0) return undefined
+    const undone = losers.map(({ cause, frame }) => this.visit.runtime.discard(frame, cause) ?? Effect.void)
+    return Effect.all(undone, { discard: true })
+  }
+
+  private beginOnce(branch: Branch, visit: Visit): AnyEffect {
+    const { calls, isStored, undo } = branch.kind
+    const { runtime: run } = visit
+    run.journal?.parts.beginGeneration(run.keys.generationOf(branch.named, visit.frame))
+    if (undo?.compensation.uninterruptible) {
+      return Effect.uninterruptible(Effect.suspend(() => this.beginRemembering(branch, visit)))
+    }
+    try {
+      const isRemembered = undo !== undefined || calls || (isStored && run.journal !== undefined)
+      return isRemembered ? this.beginRemembering(branch, visit) : toEffect(this.beginning(branch, visit))
+    } catch (defect) {
+      return Exit.die(defect)
+    }
+  }
+
+  /** Starts a branch whose success is registered. It may have to be undone, even if the success comes too late to count. */
+  private beginRemembering(branch: Branch, visit: Visit): AnyEffect {
+    const { index, label, named } = branch
+    const { calls, policies, undo, unfinished } = branch.kind
+    const { payload, runtime: run } = visit
+    const own = run.frame(visit.frame)
+    const complete: Complete = (value, key) => {
+      // The callee is registered already.
+      if (calls) this.done.push({ index, frame: own })
+      if (undo === undefined) return
+      // Completed work and unfinished work are undone for different reasons, so each has its own frame.
+      const frame = run.frame(visit.frame)
+      this.done.push({ index, frame })
+      run.steps.complete(undo, { named, value, payload, label }, frame, run.keys.generationOf(named, visit.frame), key)
+    }
+    if (unfinished === undefined && !calls) return this.produce(branch, visit, complete)
+    this.unfinished.set(branch, { frame: own, cause: Cause.empty })
+    const begun = { named, value: undefined, payload, label }
+    const orUndone = (visit: Visit) =>
+      unfinished === undefined
+        ? this.produce(branch, visit, complete)
+        : undoneUnless(isUsable, unfinished, begun, visit.of(named), (finish) =>
+            this.produce(branch, visit, (value, key) => {
+              complete(value, key)
+              finish()
+            })
+          )
+    // If the branch has policies, its unfinished work is undone before such a policy continues. Otherwise, the work is undone after the
+    // join rule has decided.
+    return policies.length === 0 ? orUndone(visit.within(own)) : allOrNothing(visit.within(own), orUndone)
+  }
+
+  /** Executes the work of a branch. Returns its value, with the signal that contained the value, if there is one. */
+  private work(branch: Branch, visit: Visit): Effect.Effect<Produced, unknown, unknown> {
+    const { begin, claim } = branch.kind
+    if (claim !== undefined) return claim(this.claims!, visit, branch)
+    return Effect.map(
+      Effect.suspend(() => toEffect(begin(visit, branch))),
+      (value) => ({ value, signal: undefined })
+    )
+  }
+
+  /**
+   * Executes the work of a branch, unless the journal has its value already. `complete` is called as soon as the value is available and
+   * written. An interruption after that finds completed work, not unfinished work.
+   */
+  private produce(branch: Branch, visit: Visit, complete: Complete): AnyEffect {
+    const { kind, label, named } = branch
+    const { payload, runtime: run } = visit
+    const { journal } = run
+    if (journal === undefined || !kind.isStored) {
+      return tapEffect(this.beginning(branch, visit), (value) => {
+        if (isUsable(value)) complete(value, undefined)
+      })
+    }
+    const known = journal.parts.valueOf(run.keys.generationOf(named, visit.frame))
+    if (Option.isSome(known)) {
+      const { key, value } = known.value
+      return tapEffect(Exit.succeed(value), () => complete(value, key))
+    }
+    return Effect.uninterruptibleMask((restore) =>
+      Effect.flatMap(restore(this.work(branch, visit)), ({ signal, value }) =>
+        isUsable(value)
+          ? Effect.map(
+              journal.parts.keep(
+                visit.node.name,
+                { named, value, payload, label },
+                run.keys.generationOf(named, visit.frame),
+                signal
+              ),
+              (key) => {
+                complete(value, key)
+                return value
+              }
+            )
+          : Effect.succeed(value)
+      )
+    )
+  }
+
+  /** Starts the work of a branch. */
+  private beginning(branch: Branch, visit: Visit): unknown {
+    const { begin, claim } = branch.kind
+    return claim === undefined
+      ? begin(visit, branch)
+      : Effect.map(claim(this.claims!, visit, branch), ({ value }) => value)
+  }
+}

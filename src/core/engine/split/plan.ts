@@ -1,0 +1,129 @@
+/** Makes the work of a split or a forEach: everything about its branches that is the same for all visits. */
+import { Effect, Function, Predicate } from "effect"
+import type { AnyEffect, BranchSignal, BranchWork, ForEachWork, SplitWork } from "../../graph/Spec.ts"
+import { allOrNothing, type Choosing, isCall, undoOfBegun, undoOfBranch } from "../compensations.ts"
+import { giving, ItemVisit } from "../contexts.ts"
+import type { Perform, Visit } from "../model.ts"
+import { isSurrounding } from "../policies.ts"
+import { performing } from "../result.ts"
+import { callForBranch } from "../work/calling.ts"
+import { FanOut, type Plan } from "./FanOut.ts"
+import {
+  type Branch,
+  type Branches,
+  type BranchKind,
+  ItemName,
+  ItemNames,
+  itemsFrom,
+  Listed,
+  labelItem,
+  type Streamed
+} from "./items.ts"
+import { rulesOf } from "./joinRules.ts"
+
+/** The work of a split. */
+export const joinNamed = (
+  state: string,
+  { branches, compensations, concurrency, join, journal, policies, strategy }: SplitWork,
+  choosing: Choosing
+): Perform => {
+  const names = Object.keys(branches)
+  const all = Object.entries(branches).map(([name, branch], index): Branch => {
+    const compensation = Object.hasOwn(compensations, name) ? compensations[name] : undefined
+    const named = { name }
+    const signal = signalOf(branch)
+    const work = bodyOf(state, name, branch)
+    const kind: BranchKind = {
+      undo: undoOfBranch(state, compensation),
+      unfinished: undoOfBegun(state, compensation),
+      policies: Object.hasOwn(policies, name) ? policies[name]!.filter(isSurrounding) : [],
+      begin: (visit) => work(visit.of(named)),
+      isStored: Object.hasOwn(journal, name),
+      claim: signal && ((claims, visit) => claims.claim(signal, named, (signal) => giving(visit, { signal }, named))),
+      calls: isCall(branch)
+    }
+    return { index, named, label: { branch: name }, kind }
+  })
+  const kinds = all.map(({ kind }) => kind)
+  const compensated = kinds.some(({ calls, undo }) => calls || undo !== undefined)
+  // A copy of this object has its keys already, also one that is called `__proto__`.
+  const empty = Object.fromEntries(names.map((name): [string, unknown] => [name, undefined]))
+  const rule = rulesOf(state, strategy, (values) => {
+    const results = { ...empty }
+    for (let index = 0; index < names.length; index++) results[names[index]!] = values[index]
+    return results
+  })
+  const listens = kinds.some(({ claim }) => claim !== undefined)
+  const canPark = listens && kinds.every(({ isStored, policies }) => isStored && policies.length === 0)
+  const at = (index: number) => all[index]!
+  return fanOut(
+    { rule, strategy, concurrency, join: choosing(join), compensated, listens, canPark },
+    () => new Listed(all.length, at)
+  )
+}
+
+/** The work of a forEach. */
+export const joinItems = (
+  state: string,
+  { compensation, concurrency, each, items, join, journal, name, policies, strategy }: ForEachWork,
+  choosing: Choosing
+): Perform => {
+  const itemsOf = performing(items)
+  const signal = signalOf(each)
+  const workOf = isCall(each)
+    ? (index: number) => callForBranch(state, index, each)
+    : Function.constant(bodyOf(state, 0, each))
+  const kind: BranchKind = {
+    undo: undoOfBranch(state, compensation),
+    unfinished: undoOfBegun(state, compensation),
+    policies: policies.filter(isSurrounding),
+    begin: (visit, { index, label, named }) =>
+      workOf(index)(new ItemVisit(visit, visit.frame, named, label.item, index)),
+    isStored: journal !== undefined,
+    claim:
+      signal &&
+      ((claims, visit, { index, label: { item }, named }) =>
+        claims.claim(signal, named, (signal) => giving(visit, { item, index, signal }, named))),
+    calls: isCall(each)
+  }
+  return fanOut(
+    {
+      rule: rulesOf(state, strategy, Function.identity),
+      strategy,
+      concurrency,
+      join: choosing(join),
+      compensated: kind.undo !== undefined || kind.calls,
+      listens: signal !== undefined,
+      canPark: signal !== undefined && kind.policies.length === 0
+    },
+    (visit) => {
+      const { runtime: run } = visit
+      const names = run.journal === undefined || run.keys.format.storesItems ? new ItemNames() : undefined
+      return itemsFrom(visit, itemsOf(visit), (item, index) => {
+        const label = labelItem(visit, name, item, index)
+        return { index, named: names === undefined ? { name: String(index) } : new ItemName(names, label), label, kind }
+      })
+    }
+  )
+}
+
+/** Whether the branches of a state need nothing but their own fibers: none is undone, calls a workflow, or waits for a signal. */
+export const isPlain = (work: SplitWork | ForEachWork): boolean =>
+  work._tag === "split"
+    ? Object.keys(work.compensations).length === 0 && Object.values(work.branches).every(Predicate.isFunction)
+    : work.compensation === undefined && Predicate.isFunction(work.each)
+
+/** Returns the work of a branch. A branch that waits for a signal has no work, but a `claim`. */
+const bodyOf = (state: string, name: string | number, branch: BranchWork): Perform => {
+  if (typeof branch === "function") return performing(branch)
+  return branch._tag === "call" ? callForBranch(state, name, branch) : () => Effect.never
+}
+
+const signalOf = (work: BranchWork): BranchSignal | undefined =>
+  typeof work !== "function" && work._tag === "signal" ? work : undefined
+
+const fanOut = (plan: Plan, branchesOf: (visit: Visit) => Branches | Streamed): Perform => {
+  const fan = (visit: Visit): AnyEffect =>
+    Effect.withFiber((parent) => new FanOut(plan, visit, parent, branchesOf(visit)).run())
+  return plan.compensated || plan.listens ? (visit) => allOrNothing(visit, fan) : fan
+}
