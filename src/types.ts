@@ -95,6 +95,7 @@ export type {
   Tolerated
 } from "./core/types/JoinRule.ts"
 export type { Exit, Fallback, InMemory, OwnEvent, Signal, State, Tag, Version, Written } from "./core/types/Place.ts"
+export type { RetrySettings } from "./core/types/RetrySettings.ts"
 export type { RunOptions, SendOptions, StartingPoint, StartOptions } from "./core/types/RunOptions.ts"
 export type { RunAt, RunEnded, RunEndedIn, RunIn } from "./core/types/Snapshot.ts"
 export type { Cell, Store } from "./core/types/Store.ts"

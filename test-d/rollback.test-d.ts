@@ -129,6 +129,7 @@ expectError(undone.catchTag("CompensationFailed", ({ to }) => to.Gone()))
 expectError(undone.catchTags({ CompensationFailed: ({ to }: Workflow.Context<typeof Sale, "Reserve">) => to.Gone() }))
 
 // Options: what a retry of the compensation needs is needed.
+task.compensate({ Review: give }, { retry: { times: 3, delay: "1 second", maxDelay: "1 minute" } })
 task.compensate({ Review: give }, { retry: { times: 3, schedule: Schedule.spaced("1 second") }, timeout: "5 seconds" })
 task.compensate({ Review: give }, { uninterruptible: true })
 expectType<true>(

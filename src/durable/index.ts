@@ -32,21 +32,10 @@
  * }).pipe(Effect.provide(orders))
  * ```
  */
-import {
-  Clock,
-  Context,
-  DateTime,
-  type Duration,
-  Effect,
-  Layer,
-  type Record,
-  Schedule,
-  Scope,
-  Stream,
-  Tracer
-} from "effect"
-import { type RunIdInUse, type RunNotFound, WorkflowDefinitionError } from "../core/base/Errors.ts"
+import { Clock, Context, type Duration, Effect, Layer, type Record, Schedule, Scope, Stream, Tracer } from "effect"
+import { InvalidOptions, type RunIdInUse, type RunNotFound, WorkflowDefinitionError } from "../core/base/Errors.ts"
 import type { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
+import { millisOf, pointProblems } from "../core/base/numbersAndTimes.ts"
 import { runStatuses } from "../core/base/status.ts"
 import { calleesOf, warnOfCopies } from "../core/builder/copies.ts"
 import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
@@ -217,9 +206,11 @@ export const start = <D extends AnyDefinition>(
   input: Input<D>,
   { at, ...options }: DurableStartOptions = {}
 ): Effect.Effect<string, JournalUnavailable | RunIdInUse, ServiceOf<D>> =>
-  using(definition, (client) =>
-    client.begin(input, { ...options, at: at === undefined ? undefined : DateTime.toEpochMillis(at) })
-  )
+  using(definition, (client) => {
+    const problems = at === undefined ? [] : pointProblems("`at`", at)
+    if (problems.length > 0) throw new InvalidOptions({ of: "a run", problems })
+    return client.begin(input, { ...options, at: at === undefined ? undefined : millisOf(at) })
+  })
 
 /**
  * Reads a run in its present state. The `state` determines the type of the `payload`. The run has an `outcome` if it has ended at an exit.

@@ -34,13 +34,24 @@ export const durationProblems = (what: string, value: unknown): ReadonlyArray<st
 
 /** Problem of a value that must be a duration or a point in time. */
 export const limitProblems = (what: string, value: unknown): ReadonlyArray<string> => {
-  const isLimit = DateTime.isDateTime(value)
-    ? Number.isFinite(DateTime.toEpochMillis(value))
-    : Option.isSome(readDuration(value))
+  const isLimit = isPoint(value) ? Number.isFinite(millisOf(value)) : Option.isSome(readDuration(value))
   if (!isLimit)
     return [`${what} is neither a duration nor a point in time: ${Formatter.format(value)}${spellingHint(value)}`]
-  return DateTime.isDateTime(value) ? [] : durationProblems(what, value)
+  return isPoint(value) ? [] : durationProblems(what, value)
 }
+
+/** Problem of a value that must be a point in time. */
+export const pointProblems = (what: string, value: unknown): ReadonlyArray<string> =>
+  isPoint(value) && Number.isFinite(millisOf(value))
+    ? []
+    : [`${what} must be a valid Date or a DateTime, not ${Formatter.format(value)}`]
+
+const isPoint = (value: unknown): value is DateTime.DateTime | Date =>
+  DateTime.isDateTime(value) || Predicate.isDate(value)
+
+/** Converts a point in time to milliseconds since the epoch. */
+export const millisOf = (point: DateTime.DateTime | Date): number =>
+  DateTime.isDateTime(point) ? DateTime.toEpochMillis(point) : point.getTime()
 
 /** Problem of a value that must be the period of something that repeats. */
 export const periodProblems = (what: string, value: unknown): ReadonlyArray<string> =>
@@ -121,7 +132,7 @@ const units: ReadonlySet<string> = new Set<keyof Duration.DurationObject>([
 export type Limit = Duration.Duration | DateTime.DateTime
 
 /** Limit as a program passes it. */
-export type LimitInput = Duration.Input | DateTime.DateTime
+export type LimitInput = Duration.Input | DateTime.DateTime | Date
 
 /** Reads a duration from a program. Returns invalid input unchanged. Validation reports it, with the state. */
 export const toDuration = (given: Duration.Input): Duration.Duration =>
@@ -133,4 +144,4 @@ export const toDuration = (given: Duration.Input): Duration.Duration =>
 
 /** Reads a limit that was checked already. */
 export const toLimit = (given: LimitInput): Limit =>
-  DateTime.isDateTime(given) ? given : Duration.fromInputUnsafe(given)
+  isPoint(given) ? DateTime.makeUnsafe(given) : Duration.fromInputUnsafe(given)

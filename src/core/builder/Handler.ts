@@ -50,6 +50,7 @@ import type { Inherited } from "../types/Name.ts"
 import type { OwnItems, OwnTypes, OwnWork, TimeoutOf, ValueOf } from "../types/Own.ts"
 import type { CheckedOptions, IsUnchecked, Misnamed, NoProblem, Unchecked } from "../types/Problem.ts"
 import type { CheckedResult, CheckedTime, Refused, Result, Tagged, TagOf } from "../types/Result.ts"
+import type { RetrySettings } from "../types/RetrySettings.ts"
 import type { ShortDuration } from "../types/ShortDuration.ts"
 import type { AnyDefinition, StateName } from "../types/Table.ts"
 import type { CheckedValue } from "../types/Value.ts"
@@ -106,12 +107,14 @@ export interface Task<
     duration:
       | ShortDuration<Text>
       | Duration.Input
-      | ((context: BranchContext<D, N>) => Duration.Input | DateTime.DateTime)
+      | ((context: BranchContext<D, N>) => Duration.Input | DateTime.DateTime | Date)
   ): Task<D, N, Taken, E | TimeoutOf<Own>, R, Own>
 
   /**
    * Repeats everything before it in the chain while it fails. It takes the argument of `Effect.retry`: options, a schedule, or a function
    * that builds one. `attempt` in the context counts from 1.
+   *
+   * In place of a schedule, the options may have a `delay` before the first retry. Each further delay is twice as long, up to `maxDelay`.
    *
    * When no retry is left, the failure is the last error itself. Defects and interruption are not retried.
    */
@@ -251,8 +254,8 @@ type Uncaught<E, Tag, Out> = [Refused, IsUnchecked<Out>] extends [Out, false]
 
 /** Options of compensations. */
 export interface CompensationOptions {
-  /** Options of `Effect.retry`. Each compensation is retried on its own. */
-  readonly retry?: Effect.Retry.Options<unknown> | undefined
+  /** Options of a retry, as for a handler. Each compensation is retried on its own. */
+  readonly retry?: RetrySettings<unknown> | undefined
   /** Timeout of each attempt of a compensation, zero or more. After it, the attempt fails with `CompensationTimeout`. */
   readonly timeout?: Duration.Input | undefined
   /**
@@ -296,8 +299,8 @@ type UndoOptions<O, Context, N extends string, Out> = UnfinishedOptions<Context,
     readonly unfinished?: CheckedValue<`state '${N}': the function 'unfinished'`, Out>
   }
 
-/** Argument of `Effect.retry`: options, a schedule, or a function that builds one. */
-export type RetryPolicy<E> = Effect.Retry.Options<E> | RetrySchedule<E> | RetryFunction<E>
+/** Argument of a retry: options, a schedule, or a function that builds one. */
+export type RetryPolicy<E> = RetrySettings<E> | RetrySchedule<E> | RetryFunction<E>
 
 type RetrySchedule<E> = Schedule.Schedule<unknown, E, unknown, unknown>
 
@@ -305,7 +308,7 @@ type RetryFunction<E> = (
   $: <O, SE, SR>(schedule: Schedule.Schedule<O, NoInfer<E>, SE, SR>) => Schedule.Schedule<O, E, SE, SR>
 ) => RetrySchedule<E>
 
-type CheckedRetry<E, O> = O extends Effect.Retry.Options<E> ? CheckedOptions<O, Effect.Retry.Options<E>> : unknown
+type CheckedRetry<E, O> = O extends RetrySettings<E> ? CheckedOptions<O, RetrySettings<E>> : unknown
 
 // After a type error, `O` is the whole constraint, and the options change nothing.
 type RetryOptionsOf<E, O> = [RetryPolicy<E>] extends [O]
@@ -336,7 +339,7 @@ export interface Branch<Context, out A, out E, out R> {
    * interrupted, and fails with `BranchTimeout`.
    */
   timeout<Text extends string = never>(
-    limit: ShortDuration<Text> | Duration.Input | ((context: Context) => Duration.Input | DateTime.DateTime)
+    limit: ShortDuration<Text> | Duration.Input | ((context: Context) => Duration.Input | DateTime.DateTime | Date)
   ): Branch<Context, A, E | BranchTimeout, R>
 
   /**
@@ -583,4 +586,5 @@ export interface AfterOptions {
 export type Limit<D extends AnyDefinition, N extends AnyState<D>> =
   | Duration.Input
   | DateTime.DateTime
-  | ((context: BranchContext<D, N>) => Duration.Input | DateTime.DateTime)
+  | Date
+  | ((context: BranchContext<D, N>) => Duration.Input | DateTime.DateTime | Date)

@@ -11,6 +11,7 @@ import {
 } from "effect"
 import { type PollExhausted, WorkflowDefinitionError } from "../base/Errors.ts"
 import { type LimitInput, toDuration } from "../base/numbersAndTimes.ts"
+import { toPollSchedule, withDelays } from "../graph/delays.ts"
 import type { Graph } from "../graph/Graph.ts"
 import type {
   AnyEffect,
@@ -85,8 +86,8 @@ export interface ItemOptions<C, Context> extends Partial<ConcurrencyOptions<C>> 
 
 /** Options for the times and the tolerated failures of a poll. */
 export interface PollOptions<ScheduleError, ScheduleServices, Failures extends number> {
-  /** Times of all calls after the first one, which is made at once. */
-  readonly schedule: EffectSchedule.Schedule<unknown, unknown, ScheduleError, ScheduleServices>
+  /** Times of all calls after the first one, which is made at once. A duration is the pause after each call, and never ends the poll. */
+  readonly schedule: EffectSchedule.Schedule<unknown, unknown, ScheduleError, ScheduleServices> | Duration.Input
   /** Number of failures in a row that the poll tolerates, zero or more. The state fails with the next one. Default: 0. */
   readonly failures?: Count<"failures", Failures> | undefined
 }
@@ -318,7 +319,7 @@ type ScheduleBuilder = (identity: <A>(schedule: A) => A) => Schedule.Schedule<un
 
 const retryOptions = (options: RetryOptions | Schedule.Schedule<unknown, unknown> | ScheduleBuilder): RetryOptions => {
   if (Schedule.isSchedule(options)) return { schedule: options }
-  return typeof options === "function" ? { schedule: options(Function.identity) } : options
+  return typeof options === "function" ? { schedule: options(Function.identity) } : withDelays(options)
 }
 
 type AnyUndoOptions = BranchUndoOptions<never, unknown>
@@ -326,7 +327,7 @@ type AnyUndoOptions = BranchUndoOptions<never, unknown>
 const compensation = (undo: AnyFunction, options: AnyUndoOptions = {}): Compensation => ({
   undo,
   unfinished: options.unfinished === true ? undo : options.unfinished,
-  retry: options.retry,
+  retry: options.retry && withDelays(options.retry),
   timeout: options.timeout === undefined ? undefined : toDuration(options.timeout),
   uninterruptible: options.uninterruptible === true
 })
@@ -489,7 +490,7 @@ export const makeConstructors = (identify: (self: object) => unknown): HandlerCo
       ask: AnyFunction,
       { failures = 0, schedule }: PollOptions<unknown, unknown, number>
     ) {
-      return make(this, state, { _tag: "poll", ask, schedule, failures: failures as number })
+      return make(this, state, { _tag: "poll", ask, schedule: toPollSchedule(schedule), failures: failures as number })
     }
   }
   // The handlers' type parameters exist in the interface only; at run time all of them are one class.

@@ -95,7 +95,7 @@ export const settled: Settled = { _tag: "settled" }
  * @deprecated Write `Join.allSettled({ within })`, which does not fail.
  */
 export const partialTimeout = <Context = unknown>(
-  duration: Duration.Input | ((context: Context) => Duration.Input | DateTime.DateTime)
+  duration: Duration.Input | ((context: Context) => Duration.Input | DateTime.DateTime | Date)
 ): PartialTimeout<Context> => ({
   _tag: "partialTimeout",
   duration: typeof duration === "function" ? duration : toDuration(duration)

@@ -10,6 +10,7 @@ import {
 } from "../base/numbersAndTimes.ts"
 import type { Strategy } from "../types/JoinRule.ts"
 import type { KnownStrategy } from "../types/KnownStrategy.ts"
+import { delayProblems, pollScheduleProblems } from "./delays.ts"
 import { deprecatedProblems } from "./deprecated.ts"
 import { type Graph, type GraphPlace, type GraphTag, isLimited, targetsOf } from "./Graph.ts"
 import type {
@@ -260,7 +261,7 @@ const workProblems = (work: Work, graph: Graph): ReadonlyArray<string> =>
     .with({ _tag: "poll" }, ({ ask, failures, schedule }) => [
       ...functionProblems({ "the work of the poll": ask }),
       ...countProblems("failures", failures, 0),
-      ...(Schedule.isSchedule(schedule) ? [] : ["`schedule` of the poll is not a Schedule: use `Schedule.spaced(...)`"])
+      ...pollScheduleProblems(schedule)
     ])
     .with({ _tag: "call" }, ({ callee, cases, input }) => [
       ...functionProblems({ "the input of the call": input }),
@@ -298,7 +299,8 @@ const retryProblems = (what: string, options: RetryOptions): ReadonlyArray<strin
       : countProblems(`\`times\` of ${what}`, times, 0)),
     ...(schedule === undefined || Schedule.isSchedule(schedule) || typeof schedule === "function"
       ? []
-      : [`\`schedule\` of ${what} is not a Schedule`])
+      : [`\`schedule\` of ${what} is not a Schedule`]),
+    ...delayProblems(what, options)
   ]
 }
 

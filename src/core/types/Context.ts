@@ -133,7 +133,9 @@ export interface TimeContext<D extends AnyDefinition, N extends AnyState<D>> ext
 export interface StayFor {
   (): Stay
   /** Makes the same result, and sets the next call of the function. It takes a duration or a point in time. */
-  readonly after: <Text extends string = never>(limit: ShortDuration<Text> | Duration.Input | DateTime.DateTime) => Stay
+  readonly after: <Text extends string = never>(
+    limit: ShortDuration<Text> | Duration.Input | DateTime.DateTime | Date
+  ) => Stay
 }
 
 /** Context of the function for an exit of a callee. */

@@ -31,14 +31,14 @@ export interface AtLeast<out Least extends number, in Context = unknown> {
 /** Rule that continues when all branches have ended, or when the time is up. */
 export interface AllSettled<in Context = unknown> {
   readonly _tag: "allSettled"
-  readonly within?: Duration.Duration | Computed<Context, Duration.Input | DateTime.DateTime> | undefined
+  readonly within?: Duration.Duration | Computed<Context, Duration.Input | DateTime.DateTime | Date> | undefined
 }
 
 /** Rule of `allSettled({ failures })`, which can fail. Events and metrics name both `allSettled`. */
 export interface FewFailed<in Context = unknown> {
   readonly _tag: "fewFailed"
   readonly failures: Amount | Computed<Context, Amount>
-  readonly within?: Duration.Duration | Computed<Context, Duration.Input | DateTime.DateTime> | undefined
+  readonly within?: Duration.Duration | Computed<Context, Duration.Input | DateTime.DateTime | Date> | undefined
 }
 
 /** Any join rule. It is plain data, except for functions of the context. */
@@ -62,7 +62,7 @@ export interface SettledOptions<Context, Failures, Text = never> {
   readonly within?:
     | ShortDuration<Text>
     | Duration.Input
-    | ((context: Context) => Duration.Input | DateTime.DateTime)
+    | ((context: Context) => Duration.Input | DateTime.DateTime | Date)
     | undefined
   /**
    * Number of branches that may fail, or a share such as `"15%"`, which is rounded down. A function of the context can return either.

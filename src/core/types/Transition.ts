@@ -38,7 +38,7 @@ type OfNothing<Made> = () => Made
 export interface ToPayload<in P, out Made> extends OfPayload<P, Made> {
   /** Makes a transition that takes effect after a duration, or at a point in time. The run waits until then. */
   readonly after: <Text extends string = never>(
-    limit: ShortDuration<Text> | Duration.Input | DateTime.DateTime,
+    limit: ShortDuration<Text> | Duration.Input | DateTime.DateTime | Date,
     payload: P
   ) => Made
 }
@@ -46,7 +46,9 @@ export interface ToPayload<in P, out Made> extends OfPayload<P, Made> {
 /** Makes the transition to a place without a payload. */
 export interface ToVoid<out Made> extends OfNothing<Made> {
   /** Makes a transition that takes effect after a duration, or at a point in time. The run waits until then. */
-  readonly after: <Text extends string = never>(limit: ShortDuration<Text> | Duration.Input | DateTime.DateTime) => Made
+  readonly after: <Text extends string = never>(
+    limit: ShortDuration<Text> | Duration.Input | DateTime.DateTime | Date
+  ) => Made
 }
 
 /**

@@ -39,7 +39,7 @@ export interface Settled {
 /** @deprecated Write `import type { AllSettled } from "sluice/types"`. */
 export interface PartialTimeout<in Context = unknown> {
   readonly _tag: "partialTimeout"
-  readonly duration: Duration.Duration | Computed<Context, Duration.Input | DateTime.DateTime>
+  readonly duration: Duration.Duration | Computed<Context, Duration.Input | DateTime.DateTime | Date>
 }
 
 export type DeprecatedStrategy<Context = unknown, Required extends number = number> =

@@ -112,8 +112,8 @@ export interface StateSummary<Name extends string> {
 
 /** Options for the start of a durable run. */
 export interface DurableStartOptions extends RunOptions {
-  /** Start of the run. Default: now. */
-  readonly at?: DateTime.DateTime | undefined
+  /** Start of the run. An invalid `Date` is the defect `InvalidOptions`. Default: now. */
+  readonly at?: DateTime.DateTime | Date | undefined
   /**
    * Priority among the due runs of the workflow, from 1, the highest, to 5. Default: 3.
    *

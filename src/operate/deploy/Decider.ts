@@ -2,16 +2,17 @@
  * Repeats past decisions of runs. It calls the functions of handlers with the data of that time. It does not run the Effects that they
  * return. So it changes nothing in the world, and writes nothing.
  */
-import { Cause, DateTime, Duration, Effect, Exit, Predicate, Record } from "effect"
+import { Cause, Effect, Exit, Predicate, Record } from "effect"
 import { match, P } from "ts-pattern"
 import { causeLine } from "../../core/base/errorLine.ts"
-import type { LimitInput } from "../../core/base/numbersAndTimes.ts"
+import { type LimitInput, toLimit } from "../../core/base/numbersAndTimes.ts"
 import { compile } from "../../core/engine/compile.ts"
 import { answering, StayResult, stay, stayFor } from "../../core/engine/contexts.ts"
 import type { Machine, Targets, Transition } from "../../core/engine/model.ts"
 import { toEffect } from "../../core/engine/result.ts"
 import { noInput, Run } from "../../core/engine/run/Run.ts"
 import { startStep } from "../../core/engine/run/start.ts"
+import { instantOf } from "../../core/engine/time.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { sharesPolicies } from "../../core/graph/heardSignals.ts"
 import type { AnyEffect, Cases, Policy, Spec, WaitLimit, Work } from "../../core/graph/Spec.ts"
@@ -254,9 +255,7 @@ const refusalIn = (answer: AnyEffect): StayResult | undefined =>
 /** Returns the end of a time limit that began at an instant, in milliseconds since the epoch. */
 const endOf = (until: WaitLimit["until"], context: object, at: number): number => {
   const limit = typeof until === "function" ? until(context as never) : until
-  return DateTime.isDateTime(limit)
-    ? DateTime.toEpochMillis(limit)
-    : at + Duration.toMillis(Duration.fromInputUnsafe(limit))
+  return instantOf(toLimit(limit), at)
 }
 
 /** Returns a store whose operations complete at once. So a function that only reads the store does not need the world. */

@@ -536,6 +536,14 @@ describe.each(["implement", "layer"] as const)("%s, of durations", (method) => {
     expect(problems(of({ schedule: "1 second" }))).toEqual([
       `state 'Second': \`schedule\` of ${what} is not a Schedule`
     ])
+    const delays = [
+      [{ delay: "1s" }, `\`delay\` of ${what} is not a duration: "1s". Write "1 second"`],
+      [{ delay: 1, maxDelay: -1 }, `\`maxDelay\` of ${what} is less than zero: -1`],
+      [{ delay: 2, maxDelay: 1 }, `\`maxDelay\` of ${what} is less than its \`delay\``],
+      [{ maxDelay: 1 }, `${what} has \`maxDelay\` without \`delay\`: add it`],
+      [{ delay: 1, schedule: Schedule.forever }, `${what} has both \`delay\` and \`schedule\`: remove one`]
+    ]
+    for (const [options, problem] of delays) expect(problems(of(options))).toEqual([`state 'Second': ${problem}`])
     expect(problems(of("1 second"))).toEqual([`state 'Second': ${what} needs options or a schedule`])
     for (const times of [0, 3, Number.POSITIVE_INFINITY]) {
       expect(() => two[method]({ First, Second: of({ times }) })).not.toThrow()
@@ -730,7 +738,7 @@ describe.each(["implement", "layer"] as const)("%s, of the other handlers", (met
 
   it("is refused for a limit that is neither a duration nor a point in time", () => {
     const beyond = DateTime.mapEpochMillis(DateTime.makeUnsafe(0), () => Number.NaN)
-    for (const junk of [undefined, null, "soon", Number.NaN, {}, new Date(0), beyond]) {
+    for (const junk of [undefined, null, "soon", Number.NaN, {}, new Date(Number.NaN), beyond]) {
       const [problem, ...others] = problems(signalled.pause("Second", junk, done))
       expect(problem).toContain("state 'Second': the deadline is neither a duration nor a point in time: ")
       expect(others).toEqual([])
@@ -755,7 +763,11 @@ describe.each(["implement", "layer"] as const)("%s, of the other handlers", (met
         `failures must be a whole number of at least 0, not ${Formatter.format(failures)}`
       )
     }
-    for (const schedule of [undefined, null, "1 second", {}]) {
+    refusedFor(
+      signalled.poll("Second", done, { schedule: "5s" }),
+      '`schedule` of the poll must be a finite duration of at least a millisecond, not "5s". Write "5 seconds"'
+    )
+    for (const schedule of [undefined, null, {}]) {
       refusedFor(
         signalled.poll("Second", done, { schedule }),
         "`schedule` of the poll is not a Schedule: use `Schedule.spaced(...)`"

@@ -13,7 +13,7 @@ export const badComputedLimit = waiting.after(
   ({ payload }) => payload.charge,
   ({ to }) => to.Cancelled("")
 )
-export const date = waiting.after(new Date(), ({ to }) => to.Cancelled("")) // expect: 'Date'
+export const date = waiting.after(new Date(), ({ to }) => to.Cancelled(""))
 export const noFunction = waiting.after("2 days") // expect: 'but got 1'
 export const wrongSince = waiting.after("2 days", ({ to }) => to.Cancelled(""), { since: "ever" }) // expect: '"ever"', '"first"'
 export const notATarget = waiting.after("2 days", ({ to }) => to.Done("")) // expect: "'Done'", '"Track"', '"Cancelled"'

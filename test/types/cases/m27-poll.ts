@@ -64,7 +64,7 @@ export const tiny = Purchase.poll("Track", ({ pending }) => pending, { schedule,
 export const text = Purchase.poll("Track", ({ pending }) => pending, { schedule, failures: "3" }) // expect: 'string', 'number'
 export const noSchedule = Purchase.poll("Track", ({ pending }) => pending, { failures: 3 }) // expect: "'schedule'"
 export const noOptions = Purchase.poll("Track", ({ pending }) => pending) // expect: 'but got 2'
-export const wrongSchedule = Purchase.poll("Track", ({ pending }) => pending, { schedule: "10 seconds" }) // expect: 'string', 'Schedule'
+export const wrongSchedule = Purchase.poll("Track", ({ pending }) => pending, { schedule: "often" }) // expect: 'often', 'Schedule'
 export const wrongOption = Purchase.poll("Track", ({ pending }) => pending, { schedule, failure: 3 }) // expect: "'failure'"
 
 // It ends with `PollExhausted`, which is a failure like any other.

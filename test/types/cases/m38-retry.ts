@@ -11,6 +11,8 @@ export const misspelt = again.retry({ tims: 3 }) // expect: "'tims'"
 export const beside = again.retry({ times: 3, shedule: Schedule.spaced("1 second") }) // expect: "'shedule' is not an option"
 export const wrongTimes = again.retry({ times: "3" }) // expect: "'string'", "'number'"
 export const wrongSchedule = again.retry({ schedule: "1 second" }) // expect: "'string'", 'Schedule'
+export const delayed = again.retry({ times: 3, delay: "1 second", maxDelay: "1 minute" })
+export const wrongDelay = again.retry({ times: 3, delay: "soon" }) // expect: 'soon'
 export const wrongError = again.retry({ while: (error: Date) => error.getTime() > 0 }) // expect: 'StateTimeout', "'Date'"
 export const wrongBuilder = again.retry(() => 3) // expect: "'number'", 'Schedule'
 export const none = again.retry() // expect: 'Expected 1 arguments, but got 0'

@@ -37,7 +37,7 @@ export const noTime = Pack.join(
   cancel
 )
 export const later = Pack.join(Join.settled, cancel).timeout(({ to }) => to.Cancelled()) // expect: "'to'", 'BranchContext'
-export const date = Pack.join(Join.settled, cancel).timeout(() => new Date()) // expect: 'Date', 'DateTime'
+export const date = Pack.join(Join.settled, cancel).timeout(() => new Date())
 export const all = Shop.split("Pack", branches, { concurrency: () => "all" }) // expect: '"all"', 'Concurrency'
 
 // A strategy that stands for itself does not know its state.

@@ -8,8 +8,8 @@
  * journal has up to eight connections.
  */
 
-import { PgClient } from "@effect/sql-pg/PgClient"
-import { Clock, Duration, Effect, Function, Layer, RcRef, type Scope, Semaphore } from "effect"
+import { layer as clientLayer, PgClient } from "@effect/sql-pg/PgClient"
+import { Clock, Duration, Effect, Function, Layer, RcRef, Redacted, type Scope, Semaphore } from "effect"
 import { InvalidOptions } from "../../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../../core/base/numbersAndTimes.ts"
@@ -467,10 +467,13 @@ const pairs = (served: Served): readonly [ReadonlyArray<string>, ReadonlyArray<n
  *
  * Fails with `JournalUnavailable` if the server cannot be reached, or if the role has no right to create missing tables. It also fails if a
  * newer release has upgraded the tables so that this release cannot write them. If that happens later, each write fails in the same way.
- * Throws `InvalidOptions` for an invalid `schema`, `lease` or `codec`.
+ * Throws `InvalidOptions` for an invalid `url`, `schema`, `lease` or `codec`.
+ *
+ * The Layer needs the `PgClient` of the program, and takes part in its transactions. With `url`, as in
+ * `layer({ url: "postgres://sluice@db.example.com/greetings" })`, it needs nothing, and knows the transactions of no `PgClient`.
  *
  * ```ts
- * import { PgClient } from "@effect/sql-pg"
+ * import { layer as clientLayer, PgClient } from "@effect/sql-pg"
  * import { Layer, Redacted, Schema } from "effect"
  * import { Workflow } from "sluice"
  * import * as Durable from "sluice/durable"
@@ -486,12 +489,34 @@ const pairs = (served: Served): readonly [ReadonlyArray<string>, ReadonlyArray<n
  * const live = Durable.layer(greeting).pipe(Layer.provide(PostgresJournal.layer()), Layer.provide(server))
  * ```
  */
-export const layer = ({
+export function layer(options: PostgresOptions & { readonly url: string }): Layer.Layer<Journal, JournalUnavailable>
+export function layer(options?: PostgresOptions): Layer.Layer<Journal, JournalUnavailable, PgClient>
+export function layer(
+  options: PostgresOptions & { readonly url?: unknown } = {}
+): Layer.Layer<Journal, JournalUnavailable, PgClient> {
+  const { url } = options
+  // Programs may pass one object with the options of both the client and the journal. Its `url` is redacted.
+  if (!("url" in options) || Redacted.isRedacted(url)) return withClient(options)
+  // The message does not show the value, which may contain a password.
+  if (typeof url !== "string" || !/^postgres(ql)?:\/\//.test(url))
+    throw new InvalidOptions({
+      of: "PostgresJournal.layer",
+      problems: [
+        `\`url\` ${url ? "is not a URL of PostgreSQL" : "is empty"}: write "postgres://user:password@host/database"`
+      ]
+    })
+  const client = Layer.catch(clientLayer({ url: Redacted.make(url) }), (error) =>
+    Layer.effect(PgClient, failure(error))
+  )
+  return Layer.provide(withClient(options), client)
+}
+
+const withClient = ({
   codec,
   lease = "10 seconds",
   schema = "sluice",
   sessions
-}: PostgresOptions = {}): Layer.Layer<Journal, JournalUnavailable, PgClient> => {
+}: PostgresOptions): Layer.Layer<Journal, JournalUnavailable, PgClient> => {
   const problems = [...schemaProblems(schema), ...periodProblems("lease", lease), ...codecProblems(codec)]
   if (problems.length > 0) throw new InvalidOptions({ of: "PostgresJournal.layer", problems })
   return Layer.effect(

@@ -1,0 +1,47 @@
+/** Durations in place of a `Schedule`: the delays of a retry, and the period of a poll. Invalid ones stay as they are, for validation. */
+import { Duration, Effect, Predicate, Schedule } from "effect"
+import { durationProblems, periodProblems, toDuration } from "../base/numbersAndTimes.ts"
+import type { RetrySettings } from "../types/RetrySettings.ts"
+import type { PollWork, RetryOptions } from "./Spec.ts"
+
+/** Problems of `delay` and `maxDelay`. `what` names the retry in the message. */
+export const delayProblems = (
+  what: string,
+  { delay, maxDelay, schedule }: RetrySettings<unknown>
+): ReadonlyArray<string> => {
+  if (delay === undefined) return maxDelay === undefined ? [] : [`${what} has \`maxDelay\` without \`delay\`: add it`]
+  if (schedule !== undefined) return [`${what} has both \`delay\` and \`schedule\`: remove one`]
+  const longest = maxDelay === undefined ? Duration.infinity : maxDelay
+  const problems = [
+    ...durationProblems(`\`delay\` of ${what}`, delay),
+    ...durationProblems(`\`maxDelay\` of ${what}`, longest)
+  ]
+  return problems.length === 0 && Duration.isLessThan(toDuration(longest), toDuration(delay))
+    ? [`\`maxDelay\` of ${what} is less than its \`delay\``]
+    : problems
+}
+
+/** Replaces `delay` and `maxDelay` by their schedule. */
+export const withDelays = (options: RetrySettings<unknown>): RetryOptions => {
+  if (options?.delay === undefined || delayProblems("", options).length > 0) return options
+  const { delay, maxDelay = Duration.infinity, ...others } = options
+  const schedule = Schedule.modifyDelay(Schedule.exponential(delay), ({ duration }) =>
+    Effect.succeed(Duration.min(duration, toDuration(maxDelay)))
+  )
+  return { ...others, schedule }
+}
+
+/** Problems of the schedule of a poll, after `toPollSchedule`. */
+export const pollScheduleProblems = (schedule: unknown): ReadonlyArray<string> => {
+  if (Schedule.isSchedule(schedule)) return []
+  return Predicate.isString(schedule) || Predicate.isNumber(schedule) || Duration.isDuration(schedule)
+    ? periodProblems("`schedule` of the poll", schedule)
+    : ["`schedule` of the poll is not a Schedule: use `Schedule.spaced(...)`"]
+}
+
+/** Replaces a period by its schedule. */
+export const toPollSchedule = (given: PollWork["schedule"] | Duration.Input): PollWork["schedule"] =>
+  Schedule.isSchedule(given) || periodProblems("", given).length > 0
+    ? // Validation refuses any other value before the workflow is compiled.
+      (given as PollWork["schedule"])
+    : Schedule.spaced(given)

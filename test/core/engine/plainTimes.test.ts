@@ -1,0 +1,140 @@
+/** Times without the modules of Effect: `delay` of a retry, a duration as the schedule of a poll, and a `Date` as a point in time. */
+import { expect, it } from "@effect/vitest"
+import { Cause, Clock, DateTime, Effect, Exit, Fiber, Layer, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Diagram from "sluice/diagram"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+
+class Job extends Workflow.define("Job")
+  .signal("Go", Schema.Void)
+  .state("Work", Schema.Void, ["Done"])
+  .exit("Done", Schema.Void)
+  .failure(Schema.Unknown)
+  .start("Work") {}
+
+/** Returns the times at which a run has called `note`, and the time of its end. */
+const timesOf = (run: (note: Effect.Effect<number>) => Effect.Effect<unknown, unknown>) =>
+  Effect.gen(function* () {
+    const times: Array<number> = []
+    const note = Effect.map(Clock.currentTimeMillis, (now) => times.push(now))
+    const fiber = yield* Effect.forkChild(Effect.andThen(Effect.exit(run(note)), note))
+    yield* TestClock.adjust("1 minute")
+    yield* Fiber.join(fiber)
+    return times
+  })
+
+const failing = (note: Effect.Effect<number>) => Effect.andThen(note, Effect.fail("down"))
+const retry = { times: 4, delay: "100 millis", maxDelay: 300 } as const
+const doubled = [0, 100, 300, 600, 900, 900]
+
+it.effect("the delay of a retry doubles, up to maxDelay", () =>
+  Effect.gen(function* () {
+    const times = yield* timesOf((note) =>
+      Job.implement({ Work: Job.task("Work", ({ to }) => Effect.as(failing(note), to.Done())).retry(retry) }).run()
+    )
+    expect(times).toEqual(doubled)
+  })
+)
+
+it.effect("the delay of the retry of a branch doubles without a limit", () =>
+  Effect.gen(function* () {
+    const times = yield* timesOf((note) =>
+      Job.implement({
+        Work: Job.split("Work", { one: () => failing(note) })
+          .policy({ one: (branch) => branch.retry({ times: 3, delay: 100 }) })
+          .join(Join.all, ({ to }) => to.Done())
+      }).run()
+    )
+    expect(times).toEqual([0, 100, 300, 700, 700])
+  })
+)
+
+it.effect("a compensation has the same delays", () =>
+  Effect.gen(function* () {
+    class Undone extends Workflow.define("Undone")
+      .state("Work", Schema.Void, ["Done"])
+      .exit("Done", Schema.Void, { rollback: true })
+      .failure(CompensationFailed)
+      .start("Work") {}
+    const times = yield* timesOf((note) =>
+      Undone.implement({
+        Work: Undone.task("Work", ({ to }) => to.Done()).compensate({ Done: () => failing(note) }, { retry })
+      }).run()
+    )
+    expect(times).toEqual(doubled)
+  })
+)
+
+it.effect("a poll pauses for the duration that is its schedule", () =>
+  Effect.gen(function* () {
+    const times = yield* timesOf((note) =>
+      Job.implement({
+        Work: Job.poll("Work", ({ pending, to }) => Effect.map(note, (n) => (n < 3 ? pending : to.Done())), {
+          schedule: "5 seconds"
+        })
+      }).run()
+    )
+    expect(times).toEqual([0, 5000, 10_000, 10_000])
+  })
+)
+
+const waiting = Job.wait("Work", { Go: ({ to }) => to.Done() })
+const endless = Job.task("Work", ({ to }) => Effect.as(Effect.never, to.Done()))
+const until = (date: Date | DateTime.DateTime) => Job.implement({ Work: waiting.after(date, ({ to }) => to.Done()) })
+
+const computed: Record<string, (date: Date) => Effect.Effect<unknown, unknown>> = {
+  "the function of `.after`": (date) =>
+    Job.implement({
+      Work: waiting.after(
+        () => date,
+        ({ to }) => to.Done()
+      )
+    }).run(),
+  "`to.Done.after`": (date) => Job.implement({ Work: ({ to }) => to.Done.after(date) }).run(),
+  "`stay.after`": (date) =>
+    Job.implement({
+      Work: endless.after(1, ({ stay, to }) =>
+        Effect.map(Clock.currentTimeMillis, (now) => (now === 1 ? stay.after(date) : to.Done()))
+      )
+    }).run(),
+  "`.timeout`": (date) => Job.implement({ Work: endless.timeout(() => date) }).run(),
+  "`within`": (date) =>
+    Job.implement({
+      Work: Job.split("Work", { one: () => Effect.never }).join(Join.allSettled({ within: () => date }), ({ to }) =>
+        to.Done()
+      )
+    }).run()
+}
+
+it.effect.each(Object.entries(computed))("%s takes a Date, and refuses an invalid one", ([, run]) =>
+  Effect.gen(function* () {
+    expect(yield* timesOf(() => run(new Date(7000)))).toEqual([7000])
+    yield* TestClock.setTime(0)
+    const fiber = yield* Effect.forkChild(run(new Date("soon")))
+    yield* TestClock.adjust(1)
+    const exit = yield* Fiber.await(fiber)
+    expect(Exit.isFailure(exit) && Cause.pretty(exit.cause)).toContain("nor a point in time: Invalid Date")
+  })
+)
+
+it.effect("`.after` takes a Date, which pictures show as they show a DateTime", () =>
+  Effect.gen(function* () {
+    const job = until(new Date(7000))
+    expect(yield* timesOf(() => job.run())).toEqual([7000])
+    expect(Diagram.mermaid(job)).toContain("until 1970-01-01T00")
+    expect(Diagram.mermaid(job)).toBe(Diagram.mermaid(until(DateTime.makeUnsafe(7000))))
+  })
+)
+
+it.effect("`at` takes a Date, and refuses an invalid one", () =>
+  Effect.gen(function* () {
+    const run = yield* Durable.get(Job, yield* Durable.start(Job, undefined, { at: new Date(7000) }))
+    expect(run.wakeAt).toEqual(DateTime.makeUnsafe(7000))
+    const exit = yield* Effect.exit(Durable.start(Job, undefined, { at: new Date("soon") }))
+    expect(Exit.isFailure(exit) && Cause.pretty(exit.cause)).toContain(
+      "`at` must be a valid Date or a DateTime, not Invalid Date"
+    )
+  }).pipe(Effect.provide(Layer.provide(Durable.client(Job), MemoryJournal.layer)))
+)
