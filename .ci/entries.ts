@@ -13,6 +13,7 @@ export const entries = {
   "sluice/metrics": "src/observe/metrics/index.ts",
   "sluice/observer": "src/observe/observer/index.ts",
   "sluice/page": "src/operate/page/index.ts",
+  "sluice/promise": "src/promise/index.ts",
   "sluice/scheduler": "src/scheduler/index.ts",
   "sluice/testing": "src/testing/index.ts",
   "sluice/testing/fast-check": "src/testing/fastCheck.ts",

@@ -46,7 +46,7 @@ describe("folders", () => {
     ["testing/"],
     ["operate/http/", "operate/deploy/"],
     ["operate/page/"],
-    ["operate/cli/"],
+    ["operate/cli/", "promise/"],
     ["index.ts", "types.ts", "deprecated.ts"]
   ]
   const longestFirst = rows
@@ -61,7 +61,7 @@ describe("folders", () => {
   )
 
   it("are few", () => {
-    expect(readdirSync(root).length).toBeLessThanOrEqual(11)
+    expect(readdirSync(root).length).toBeLessThanOrEqual(12)
   })
 
   it("import only earlier ones, also for types", () => {

@@ -1,6 +1,19 @@
 /** The endpoints and the data that a group offers to its clients. */
 import { Context, Effect, String } from "effect"
 import type { Graph } from "../../core/graph/Graph.ts"
+import type { AnyDefinition, SignalName } from "../../core/types/Table.ts"
+
+/** Names in the option `endpoints`. */
+export type EndpointName<D extends AnyDefinition> =
+  | "start"
+  | "list"
+  | "get"
+  | "history"
+  | "events"
+  | "cancel"
+  | "retry"
+  | "signals"
+  | `signal${Capitalize<SignalName<D>>}`
 
 /** Options of `Http.group` that limit what clients can do and see. */
 export interface Exposure {

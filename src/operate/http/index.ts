@@ -7,9 +7,9 @@ import type { HttpApi, HttpApiEndpoint, HttpApiGroup, HttpApiMiddleware } from "
 import type { HasGraph } from "../../core/graph/Graph.ts"
 import type { NoProblem } from "../../core/types/Problem.ts"
 import type { Storable } from "../../core/types/Storable.ts"
-import type { AnyDefinition, ServiceOf, SignalName, WorkflowName } from "../../core/types/Table.ts"
+import type { AnyDefinition, ServiceOf, WorkflowName } from "../../core/types/Table.ts"
 import { makeGroup } from "./endpoints.ts"
-import { Exposure, warnIfOpen } from "./exposure.ts"
+import { type EndpointName, Exposure, warnIfOpen } from "./exposure.ts"
 import type { HttpGroup } from "./HttpGroup.ts"
 import { handlersOf } from "./handlers.ts"
 import { explainErrors, gate, type HttpOptions } from "./middleware.ts"
@@ -69,17 +69,6 @@ export const group = <
   // The endpoints and their types come from the same definition. Their schemas have the name of the group.
   return made as HttpGroup<D, Name, NamesIn<Endpoints>, ShowData>
 }
-
-type EndpointName<D extends AnyDefinition> =
-  | "start"
-  | "list"
-  | "get"
-  | "history"
-  | "events"
-  | "cancel"
-  | "retry"
-  | "signals"
-  | `signal${Capitalize<SignalName<D>>}`
 
 type NamesIn<Endpoints> = Endpoints extends ReadonlyArray<infer Name extends string> ? Name : string
 

@@ -1,0 +1,128 @@
+import { Context, Effect, Exit, Layer, Scope } from "effect"
+import { InvalidOptions } from "../core/base/Errors.ts"
+import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
+import type { HasGraph } from "../core/graph/Graph.ts"
+import type { Unchecked } from "../core/types/Problem.ts"
+import type { Storable } from "../core/types/Storable.ts"
+import type { AnyDefinition, ServiceOf } from "../core/types/Table.ts"
+import * as Durable from "../durable/index.ts"
+import type { Journal } from "../durable/journal/Journal.ts"
+import type { AnyMigration } from "../durable/versions/Migration.ts"
+import type { ClientArguments, DurableArguments, ServicesOfMigrations } from "../durable/worker/DurableOptions.ts"
+import { bindRuns, type Opened } from "./bindRuns.ts"
+import { Calls } from "./Calls.ts"
+import { fetchHandler } from "./fetchHandler.ts"
+import { type AnyLayers, inOrder, type NeededBy, type ProvidedBy, type Providing } from "./provide.ts"
+import type { Runs } from "./Runs.ts"
+import { settle } from "./settle.ts"
+
+/** Options of `open`, in addition to those of `Durable.layer`. */
+export interface OpenOptions<L, A> {
+  /** Journal of the runs. Workflows that are opened with the same value share the journal. It closes with the last of them. */
+  readonly journal: Layer.Layer<Journal, unknown>
+  /** Layers that the runs use: called workflows, observers, guards, a tracer. Each has the journal, and the services of those before it. */
+  readonly provide?: L | undefined
+  /** Layers that use the runs, such as a scheduler or `Durable.metrics`. They start after the runs, and stop before them. */
+  readonly alongside?: A | undefined
+}
+
+/** Options of `Durable.layer` or `Durable.client`, as one object. */
+type OptionsIn<Arguments extends ReadonlyArray<unknown>> = Arguments extends readonly [] ? unknown : Arguments[0] & {}
+
+type Checked<D extends AnyDefinition, R, L extends AnyLayers, A extends AnyLayers> = OpenOptions<L, A> &
+  Providing<Exclude<R | NeededBy<A>, ServiceOf<D>>, L, Journal>
+
+/**
+ * Opens the durable runs of a workflow. This process executes them until `close`, or until the end of `await using`. The options are
+ * `journal`, `provide`, `alongside`, and those of `Durable.layer`. The Promise is rejected if the journal cannot be opened.
+ *
+ * Handlers see the `AsyncLocalStorage` of the call of `open`, never that of a request. So call `open` outside of any request.
+ *
+ * `open.client` takes a definition. Its process starts, signals and reads runs, and does not execute them.
+ *
+ * ```ts
+ * import * as SqliteJournal from "sluice/durable/sqlite"
+ * import { open } from "sluice/promise"
+ *
+ * const orders = await open(order, { journal: SqliteJournal.layer({ filename: "orders.db" }) })
+ * const id = await orders.start({ item: "lamp" })
+ * await orders.signal(id, { signal: "Approval", payload: { by: "Ada" } })
+ * const outcome = await orders.wait(id)
+ * await orders.close()
+ * ```
+ */
+export const open: {
+  <
+    D extends AnyDefinition,
+    E,
+    R,
+    const L extends AnyLayers = Unchecked,
+    const A extends AnyLayers = Unchecked,
+    const M extends ReadonlyArray<AnyMigration> = readonly []
+  >(
+    workflow: Workflow<D, E, R> & Storable<D, E>,
+    options: Checked<D, R | ServicesOfMigrations<M>, L, A> & OptionsIn<DurableArguments<D, M>>
+  ): Promise<Runs<D, ProvidedBy<A>>>
+  /** Opens the runs of a definition, in a process that does not execute them. */
+  client<D extends AnyDefinition, const L extends AnyLayers = Unchecked, const A extends AnyLayers = Unchecked>(
+    definition: D & HasGraph,
+    options: Checked<D, never, L, A> & OptionsIn<ClientArguments<D>>
+  ): Promise<Runs<D, ProvidedBy<A>>>
+} = /* @__PURE__ */ Object.assign(
+  async (workflow: HasGraph & Partial<AnyWorkflow>, options: AnyOptions) => {
+    const graph = workflow[PartsKey]?.definition
+    if (graph === undefined)
+      throw new TypeError("`open` takes a workflow, which `implement` returns: for a definition, use `open.client`")
+    // The signature has checked the workflow and its options.
+    return openRuns({ graph }, workflow, Durable.layer(workflow as never, options as never), options)
+  },
+  {
+    client: async (definition: HasGraph, options: AnyOptions) =>
+      // The signature has checked the definition and its options.
+      openRuns(definition, definition, Durable.client(definition as never, ...([options] as never as [])), options)
+  }
+  // The signatures have the types of the definition, which the code does not use.
+) as never
+
+type AnyOptions = OpenOptions<AnyLayers, AnyLayers>
+
+/** Journals that are open, by their Layers. Other Layers are not shared: they depend on what is before them. */
+const journals = /* @__PURE__ */ Layer.makeMemoMapUnsafe()
+
+const openRuns = async (definition: HasGraph, shown: HasGraph, runs: AnyLayers[number], options: AnyOptions) => {
+  if (!Layer.isLayer(options?.journal))
+    throw new InvalidOptions({
+      of: "open",
+      problems: ["`journal` must be a journal, such as `SqliteJournal.layer({ filename })`"]
+    })
+  const { alongside = [], journal, provide = [] } = options
+  const scope = Scope.makeUnsafe()
+  let closing: Promise<void> | undefined
+  const close = (): Promise<void> => (closing ??= Effect.runPromise(Scope.close(scope, Exit.void)))
+  const build = async (layers: AnyLayers, given: Context.Context<never>, memoMap = Layer.makeMemoMapUnsafe()) => {
+    const building = Layer.buildWithMemoMap(inOrder(layers), memoMap, scope)
+    const built = await settle(() => Effect.runForkWith(given)(building), undefined)
+    return Context.omit(Layer.CurrentMemoMap)(built)
+  }
+  try {
+    const stored = await build([journal], Context.empty(), journals)
+    const below = Context.merge(stored, await build(provide, stored))
+    // Calls end after the runs have stopped, so that `wait` returns the outcomes of the last runs.
+    const calls = new Calls(definition.graph.name, scope)
+    const own = await build([runs, ...alongside], below)
+    const context = Context.merge(below, own)
+    const handler: Opened["handler"] = (served) => {
+      calls.checkOpen()
+      const web = fetchHandler(definition, shown, context, served)
+      Effect.runSync(Scope.addFinalizer(scope, Effect.promise(web.dispose)))
+      return async (request) => {
+        calls.checkOpen()
+        return web.handler(request)
+      }
+    }
+    return bindRuns({ definition, context, calls, layer: Layer.succeedContext(own), handler, close }, {})
+  } catch (error) {
+    await close()
+    throw error
+  }
+}

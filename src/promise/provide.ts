@@ -1,0 +1,40 @@
+/** Lists of Layers, which a program without Effect writes in place of `Layer.provide`. */
+import { Layer } from "effect"
+import type { IsUnchecked, Problem } from "../core/types/Problem.ts"
+
+export type AnyLayers = ReadonlyArray<Layer.Layer<never, unknown, unknown>>
+
+/** Services that a list of Layers provides. */
+export type ProvidedBy<L extends AnyLayers> = IsUnchecked<L> extends true ? never : Layer.Success<L[number]>
+
+/** Services that the Layers of a list need, and that no earlier Layer of the list provides. */
+export type NeededBy<L extends AnyLayers> =
+  IsUnchecked<L> extends true
+    ? never
+    : L extends readonly [infer First extends AnyLayers[number], ...infer Rest extends AnyLayers]
+      ? Layer.Services<First> | Exclude<NeededBy<Rest>, Layer.Success<First>>
+      : Exclude<Layer.Services<L[number]>, ProvidedBy<L>>
+
+/**
+ * `unknown` if the Layers provide all that is `Needed`, and each has its own services from `Given` or an earlier Layer. The compiler first
+ * tries a call without the Layers that it has to infer later. `L` is `any` then, which has to pass.
+ */
+export type Providing<Needed, L extends AnyLayers, Given = never> =
+  IsUnchecked<L> extends true
+    ? [Exclude<Needed, Given>] extends [never]
+      ? unknown
+      : { readonly provide: unknown }
+    : Lacking<Exclude<Exclude<Needed, ProvidedBy<L>> | NeededBy<L>, Given>>
+
+type Lacking<Missing> = [Missing] extends [never]
+  ? unknown
+  : {
+      readonly provide: Problem<
+        readonly ["add the Layer of this service to 'provide', before those that need it", Missing]
+      >
+    }
+
+/** Makes one Layer from a list. Each Layer has the services of those before it, and closes before them. */
+export const inOrder = (layers: AnyLayers): Layer.Layer<never, unknown> =>
+  // `Providing` has checked that each Layer has its services.
+  layers.reduce((earlier, layer) => Layer.provideMerge(layer, earlier), Layer.empty) as Layer.Layer<never, unknown>

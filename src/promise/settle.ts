@@ -1,0 +1,15 @@
+/** Turns the end of a fiber into the end of a Promise. */
+import { Cause, Exit, type Fiber } from "effect"
+
+/** Starts a fiber, unless the signal is aborted, and waits for it. The signal interrupts the fiber. Its reason is the rejection then. */
+export const settle = async <A, E>(start: () => Fiber.Fiber<A, E>, signal: AbortSignal | undefined): Promise<A> => {
+  signal?.throwIfAborted()
+  const fiber = start()
+  const interrupt = (): void => fiber.interruptUnsafe()
+  if (signal?.aborted) interrupt()
+  signal?.addEventListener("abort", interrupt)
+  const exit = await new Promise<Exit.Exit<A, E>>((resolve) => fiber.addObserver(resolve))
+  signal?.removeEventListener("abort", interrupt)
+  if (Exit.isSuccess(exit)) return exit.value
+  throw signal?.aborted && Cause.hasInterruptsOnly(exit.cause) ? signal.reason : Cause.squash(exit.cause)
+}

@@ -1,0 +1,139 @@
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { Effect, Layer, Schema } from "effect"
+import { CompensationFailed, RunIdInUse, RunNotFound, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { open, toPromise } from "sluice/promise"
+import { describe, expect, it, onTestFinished } from "vitest"
+import { approval, Declined, makeOrder, Order } from "./shop.ts"
+
+const journal = MemoryJournal.layer
+const order = makeOrder()
+
+describe("toPromise", () => {
+  it("is rejected with the failure or the defect itself", async () => {
+    await expect(toPromise(order.run("gold"))).rejects.toBeInstanceOf(Declined)
+    const defect = new RangeError("broken")
+    const broken = makeOrder(() => {
+      throw defect
+    })
+    await expect(toPromise(broken.run("lamp"))).rejects.toBe(defect)
+  })
+
+  it("is rejected with the reason of its signal, after the rollback", async () => {
+    const notes: Array<string> = []
+    const controller = new AbortController()
+    const noting = makeOrder((what) => notes.push(what))
+    const running = toPromise(noting.run("lamp"), { signal: controller.signal })
+    controller.abort("enough")
+    await expect(running).rejects.toBe("enough")
+    await expect(toPromise(noting.run("lamp"), { signal: controller.signal })).rejects.toBe("enough")
+    expect(notes).toEqual(["charge", "refund"])
+  })
+
+  it("refuses what is no Effect", async () => {
+    // @ts-expect-error
+    await expect(toPromise(order)).rejects.toThrow("`toPromise` takes an Effect")
+  })
+})
+
+describe("open", () => {
+  it("has every function of sluice/durable that is about runs", async () => {
+    await using orders = await open(order, { journal })
+    const layers = ["layer", "client", "metrics"]
+    const withinWorkflows = ["migrate", "once"]
+    const deprecated = ["terminate", "rewind"]
+    const expected = Object.keys(Durable).filter(
+      (name) => /^[a-z]/.test(name) && ![...layers, ...withinWorkflows, ...deprecated].includes(name)
+    )
+    expect(Object.keys(orders).sort()).toEqual([...expected, "with", "handler", "close", "layer"].sort())
+  })
+
+  it("starts, steers and reads runs", async () => {
+    await using orders = await open(order, { journal })
+    const id = await orders.with({ operator: "Bo" }).start("lamp")
+    expect(await orders.wait(id, { until: "Approve" })).toMatchObject({ _tag: "Approve", payload: "lamp" })
+    expect(await orders.toUndo(id)).toMatchObject([{ state: "Charge" }])
+    await orders.signal(id, approval)
+    const followed: Array<unknown> = []
+    for await (const { state } of orders.follow(id)) followed.push(state)
+    expect(followed).toEqual(["Charge", "Approve", "Ship", "Shipped"])
+    expect(await orders.wait(id)).toEqual({ _tag: "Shipped", payload: "lamp" })
+    expect(await orders.history(id)).toHaveLength(4)
+    expect(await orders.list()).toEqual([await orders.get(id)])
+    expect(await orders.counts()).toMatchObject({ done: 1 })
+    expect(await orders.actions(id)).toMatchObject([{ by: "Bo" }])
+  })
+
+  it("rejects with errors that say what has happened", async () => {
+    await using orders = await open(order, { journal })
+    await expect(orders.get("none")).rejects.toBeInstanceOf(RunNotFound)
+    await expect(orders.follow("none")[Symbol.asyncIterator]().next()).rejects.toBeInstanceOf(RunNotFound)
+    await expect(orders.wait(await orders.start("gold"))).rejects.toBeInstanceOf(Declined)
+    const id = await orders.start("lamp")
+    await orders.cancel(id)
+    await expect(orders.wait(id)).rejects.toThrow("The run of workflow 'Order' was cancelled")
+  })
+
+  it("ends calls by a signal or by close, and leaves their runs to the next process", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "sluice-"))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const file = SqliteJournal.layer({ filename: join(folder, "orders.db") })
+    const orders = await open(order, { journal: file })
+    const id = await orders.start("lamp")
+    await orders.wait(id, { until: "Approve" })
+    const waitsOf = (runs: typeof orders) =>
+      Promise.allSettled([runs.wait(id), runs.follow(id, { from: 2 })[Symbol.asyncIterator]().next()])
+    const controller = new AbortController()
+    const [aborted, closed] = [waitsOf(orders.with({ signal: controller.signal })), waitsOf(orders)]
+    await orders.get(id)
+    controller.abort("enough")
+    expect(await aborted).toMatchObject([{ reason: "enough" }, { reason: "enough" }])
+    await Promise.all([orders.close(), orders.close()])
+    const reason = { message: expect.stringContaining("The runs of workflow 'Order' are closed") }
+    expect(await closed).toMatchObject([{ reason }, { reason }])
+    await expect(orders.start("lamp")).rejects.toMatchObject(reason)
+
+    await using client = await open.client(Order, { journal: file })
+    await client.signal(id, approval)
+    await using _ = await open(order, { journal: file })
+    expect(await client.wait(id)).toMatchObject({ _tag: "Shipped" })
+  })
+
+  it("gives a workflow the runs of the one that it calls", async () => {
+    class Gift extends Workflow.define("Gift")
+      .state("Buy", Schema.String, ["Given"])
+      .exit("Given", Schema.String)
+      .failure(Declined)
+      .failure(CompensationFailed)
+      .failure(RunIdInUse)
+      .start("Buy") {}
+    const gift = Gift.implement({
+      Buy: ({ payload, to }) => Effect.map(Order.run(payload, { id: "inner" }), (shipped) => to.Given(shipped.payload))
+    })
+    await using orders = await open(order, { journal })
+    await using gifts = await open(gift, { journal, provide: [orders.layer] })
+    await expect(gifts.wait(await gifts.start("gold"))).rejects.toBeInstanceOf(Declined)
+    await gifts.close()
+    expect(await orders.list()).toMatchObject([{ id: "inner", status: "failed" }])
+  })
+
+  it("closes what it has opened if a later Layer fails", async () => {
+    const notes: Array<string> = []
+    const first = Layer.effectDiscard(Effect.addFinalizer(() => Effect.sync(() => notes.push("closed"))))
+    const error = new Error("no licence")
+    const alongside = [Layer.effectDiscard(Effect.fail(error))]
+    await expect(open(order, { journal, provide: [first], alongside })).rejects.toBe(error)
+    expect(notes).toEqual(["closed"])
+  })
+
+  it("refuses a definition, and options without a journal", async () => {
+    // @ts-expect-error
+    await expect(open(Order, { journal })).rejects.toThrow("for a definition, use `open.client`")
+    // @ts-expect-error
+    await expect(open(order, {})).rejects.toThrow("`journal` must be a journal")
+  })
+})

@@ -1,0 +1,36 @@
+/** A workflow with every way into a run, for the tests of `sluice/promise`. */
+import { Effect, Schema } from "effect"
+import { CompensationFailed, Workflow } from "sluice"
+
+export class Declined extends Schema.TaggedError<Declined>()("Declined", { item: Schema.String }) {}
+
+export class Order extends Workflow.define("Order")
+  .signal("Approval", Schema.Struct({ by: Schema.String }))
+  .state("Charge", Schema.String, ["Approve"])
+  .state("Approve", Schema.String, ["Ship"])
+  .state("Ship", Schema.String, ["Shipped"])
+  .exit("Shipped", Schema.String)
+  .failure(Declined)
+  .failure(CompensationFailed)
+  .start("Charge") {}
+
+/** Makes the workflow. It calls `note` in each handler and compensation, and declines the item "gold". */
+export const makeOrder = (note: (what: string) => void = () => {}) =>
+  Order.implement({
+    Charge: Order.task("Charge", ({ payload, to }) => {
+      note("charge")
+      return payload === "gold" ? Effect.fail(new Declined({ item: payload })) : Effect.succeed(to.Approve(payload))
+    }).compensate({ Approve: () => Effect.sync(() => note("refund")) }),
+    Approve: Order.wait("Approve", {
+      Approval: ({ payload, to }) => {
+        note("approve")
+        return to.Ship(payload)
+      }
+    }),
+    Ship: ({ payload, to }) => {
+      note("ship")
+      return to.Shipped(payload)
+    }
+  })
+
+export const approval = { signal: "Approval", payload: { by: "Ada" } } as const
