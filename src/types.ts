@@ -98,7 +98,7 @@ export type { Exit, Fallback, InMemory, OwnEvent, Signal, State, Tag, Version, W
 export type { RetrySettings } from "./core/types/RetrySettings.ts"
 export type { RunOptions, SendOptions, StartingPoint, StartOptions } from "./core/types/RunOptions.ts"
 export type { RunAt, RunEnded, RunEndedIn, RunIn } from "./core/types/Snapshot.ts"
-export type { Cell, Store } from "./core/types/Store.ts"
+export type { Awaitable, AwaitableStore, Cell, Store } from "./core/types/Store.ts"
 export type { AnyStub, StateOutcome, Stub, Stubbable, Stubs } from "./core/types/Stubs.ts"
 export type {
   EntryName,

@@ -169,6 +169,7 @@ class Play {
       diesNow: () => steps.atWork > 0 && this.dies("operation", "at work"),
       died: () => {
         steps.atWork = 0
+        steps.deaths++
       }
     })
   }

@@ -2,6 +2,7 @@
 import { Effect, Exit, Record } from "effect"
 import { match, P } from "ts-pattern"
 import type { WorkflowParts } from "../core/builder/Implementation.ts"
+import { isPromise } from "../core/engine/call/Awaiting.ts"
 import { toEffect } from "../core/engine/result.ts"
 import type { BranchWork, Compensation, Policy, Spec, Work } from "../core/graph/Spec.ts"
 import type { AnyFunction } from "../core/types/Result.ts"
@@ -19,10 +20,18 @@ export class Steps {
   readonly done: Array<RecordedStep> = []
   /** Number of steps in progress in the present process. */
   atWork = 0
+  /** Number of processes that have died. */
+  deaths = 0
 
   /** Records a step, and returns its result. An Effect counts as in progress until it has ended. */
   begin(step: RecordedStep, result: unknown): unknown {
     this.done.push(step)
+    if (isPromise(result)) {
+      const { deaths } = this
+      this.atWork++
+      // Unlike an Effect, a Promise continues when its process has died.
+      return Promise.resolve(result).finally(() => deaths === this.deaths && this.atWork--)
+    }
     const effect = toEffect(result)
     if (Exit.isExit(effect)) return effect
     return Effect.suspend(() => {

@@ -9,7 +9,7 @@
  */
 import { Data, Duration, Effect, Schema } from "effect"
 import { AnyCause, Anything } from "./causeJson.ts"
-import { causeLine, errorLine, firstOf, readProperty, withReasons } from "./errorLine.ts"
+import { causeLine, errorLine, firstOf, messageOf, readProperty, withReasons } from "./errorLine.ts"
 import { visible } from "./visible.ts"
 import { count } from "./words.ts"
 
@@ -52,6 +52,16 @@ export class StateTimeout extends Schema.TaggedError<StateTimeout>()("StateTimeo
 }) {
   override get message(): string {
     return `State '${this.state}' took longer than ${Duration.format(this.duration)}`
+  }
+}
+
+/**
+ * Failure of a function whose Promise was rejected. `cause` is the value that the function has thrown. Retries and catches receive this
+ * failure as any other. A workflow with a Layer catches it, or declares it: `.failure(Rejected)`.
+ */
+export class Rejected extends Schema.TaggedError<Rejected>()("Rejected", { cause: Anything }) {
+  override get message(): string {
+    return messageOf(this.cause) ?? errorLine(this.cause)
   }
 }
 
@@ -394,8 +404,8 @@ const describeFunction = (name: unknown): string => (name === "" ? "a function" 
 const isEffect = (value: unknown): boolean => readProperty(value, Effect.TypeId) !== undefined
 
 const describeReceived = (received: unknown): string => {
-  if (typeof readProperty(received, "then") === "function")
-    return "a Promise: return an Effect, made with `Effect.tryPromise`"
+  if (typeof readProperty(received, "then") === "function" && !isEffect(received))
+    return "a Promise that nothing waits for: use `await` in an async function, or `Effect.tryPromise`"
   if (isEffect(received)) return "an Effect inside its result, which is never run: use `yield*` or `Effect.flatMap`"
   if (typeof received === "function") return describeFunction(readProperty(received, "name"))
   if (isEffect(readProperty(received, "0")))

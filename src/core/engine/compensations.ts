@@ -5,8 +5,10 @@
 import { Cause, Effect, Exit, Function } from "effect"
 import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, Spec, Work } from "../graph/Spec.ts"
 import type { AnyFunction } from "../types/Result.ts"
+import { covered, isAwaited } from "./call/Awaiting.ts"
+import { performing } from "./call/performing.ts"
 import type { BegunStep, CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "./model.ts"
-import { performing, tagOf, tapEffect, toEffect } from "./result.ts"
+import { tagOf, tapEffect, toEffect } from "./result.ts"
 import { Parked } from "./run/checkpoint.ts"
 import { runOf } from "./run/Run.ts"
 
@@ -19,7 +21,8 @@ export const undosOf = (state: string, policies: ReadonlyArray<Policy>): Undos |
     .filter((policy) => policy._tag === "compensate")
     .flatMap(({ cases }) => Object.entries(cases))
     .map(([target, compensation]): [string, Undo] => [target, { kind: "target", state, target, compensation }])
-  return undos.length === 0 ? undefined : new Map(undos)
+  // `unfinished` covers the functions, too.
+  return undos.length === 0 && undoOfWork(state, policies) === undefined ? undefined : new Map(undos)
 }
 
 /** Compensation of a completed branch; `undefined` if the branch has none. */
@@ -96,9 +99,21 @@ const calleeOfBranch = (branch: BranchWork): ReadonlyArray<Callee> => (isCall(br
 export const registering =
   (undos: Undos | undefined): Choosing =>
   (choose) => {
-    const perform = performing(choose)
+    const perform = registeringLate(undos)(choose)
     if (undos === undefined) return perform
     return (visit) => tapEffect(perform(visit), (result) => register(undos, visit, result))
+  }
+
+/** Makes an interruption wait for the Promise of a function that a compensation covers, and registers the target that it chooses then. */
+export const registeringLate =
+  (undos: Undos | undefined): Choosing =>
+  (choose) => {
+    const perform = performing(choose)
+    if (undos === undefined) return perform
+    return (visit) => {
+      const result = perform(visit)
+      return isAwaited(result) ? covered(visit, result, (late) => void register(undos, visit, late)) : result
+    }
   }
 
 const register = (undos: Undos, { frame, named, runtime: run }: Visit, result: unknown): void => {

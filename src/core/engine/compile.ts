@@ -8,7 +8,15 @@ import { type Graph, type GraphPlace, targetsOf } from "../graph/Graph.ts"
 import { isFleeting, namesOfTimes, withDeadline } from "../graph/heardSignals.ts"
 import type { PerRun, Policy, SharedPolicy, Spec, Work } from "../graph/Spec.ts"
 import type { AnyFunction } from "../types/Result.ts"
-import { type Choosing, calleesOf, finisherOf, finishing, registering, undosOf } from "./compensations.ts"
+import {
+  type Choosing,
+  calleesOf,
+  finisherOf,
+  finishing,
+  registering,
+  registeringLate,
+  undosOf
+} from "./compensations.ts"
 import type { Edge, Machine, Node, Perform, Targets, Transition, Undos } from "./model.ts"
 import {
   type Around,
@@ -56,6 +64,7 @@ export const compile = (graph: Graph, specs: ReadonlyMap<string, Spec>, shared: 
     graph,
     nodes,
     compensates: [...specs.values()].some(compensates),
+    hasStore: Object.keys(graph.cells).length > 0,
     answered: new Set(graph.signals.flatMap(({ name, reply }) => (reply === undefined ? [] : name))),
     droppedSignals: new Set(graph.signals.flatMap((signal) => (isFleeting(signal) ? signal.name : []))),
     checkEvent: checks && ((...given) => checks.event(...given)),
@@ -206,7 +215,7 @@ const compileHandler = (graph: Graph, state: string, spec: Spec, shared: SharedP
   const isDirect = (work._tag === "task" || work._tag === "route") && finish !== finishing
   return isDirect
     ? {
-        perform: makeWork(state, spec, registering(undefined), isBare),
+        perform: makeWork(state, spec, registeringLate(undos), isBare),
         watched: once,
         layers,
         undos,

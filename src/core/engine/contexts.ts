@@ -3,16 +3,20 @@
  *
  * `context` is the whole context as plain data. The other getters create its parts one by one. `performing` says which functions use them.
  */
-import { Effect, Record } from "effect"
+import { Effect, Exit, Record } from "effect"
 import type { LimitInput } from "../base/numbersAndTimes.ts"
+import { operation } from "../graph/Operation.ts"
 import type { AnyEffect } from "../graph/Spec.ts"
 import type { Pending, RunInfo, Stay, StayFor } from "../types/Context.ts"
 import type { AnyStore } from "../types/Store.ts"
+import { noEvents } from "./call/Call.ts"
 import type { Emit, Node, Perform, Run, Targets, Transition, Visit } from "./model.ts"
 import { toEffect } from "./result.ts"
 import { type Frame, noteGivenKey } from "./run/frame.ts"
 import type { Named } from "./run/idempotencyKeys.ts"
 import type { KeyUse } from "./run/keyUses.ts"
+
+let neverAborted: AbortSignal | undefined
 
 /** The context of a task or a route. */
 export class StateVisit implements Visit {
@@ -36,8 +40,27 @@ export class StateVisit implements Visit {
   }
 
   get context(): object {
-    const { attempt, emit, payload, run, runtime, state, store, to } = this
-    return withInput(runtime, { run, state, payload, attempt, store, to, emit })
+    const context: { abortSignal?: AbortSignal } = this.withoutSignal
+    context.abortSignal = this.abortSignal
+    return context
+  }
+
+  /** Signal for a function that nothing waits for. It is never aborted. */
+  get abortSignal(): AbortSignal {
+    neverAborted ??= new AbortController().signal
+    return neverAborted
+  }
+
+  get withoutSignal(): object {
+    const { attempt, emit, given, payload, run, runtime, state, store, to } = this
+    const context = runtime.hasInput
+      ? { run, state, payload, attempt, store, to, emit, input: runtime.givenInput }
+      : withInput(runtime, { run, state, payload, attempt, store, to, emit })
+    return given === undefined ? context : Object.assign(context, given)
+  }
+
+  get given(): object | undefined {
+    return undefined
   }
 
   get run(): RunInfo {
@@ -66,13 +89,15 @@ export class StateVisit implements Visit {
 
   get emit(): Emit {
     const { attempt, node, runtime: run } = this
+    if (run.machine.graph.events.length === 0) return noEvents
     const emit =
       (event: string, keep = false) =>
       (payload: unknown) =>
-        Effect.sync(() => {
+        operation(() => {
           run.machine.checkEvent?.(node.name, event, payload)
           run.hooks?.emitted(node.name, attempt, event, payload)
           if (keep) run.journal?.events.emitted(node.name, event, payload)
+          return Exit.void
         })
     return Object.fromEntries(run.machine.graph.events.map(({ keep, name }) => [name, emit(name, keep)]))
   }
@@ -96,7 +121,7 @@ export class StateVisit implements Visit {
  */
 export class GivenVisit extends StateVisit {
   private readonly part: Named | undefined
-  protected readonly given: object | undefined
+  private readonly more: object | undefined
 
   constructor(
     { node, payload, runtime }: Visit,
@@ -107,7 +132,7 @@ export class GivenVisit extends StateVisit {
   ) {
     super(runtime, node, payload, attempt, frame)
     this.part = part
-    this.given = given
+    this.more = given
     if (given !== undefined) Object.assign(this, given)
   }
 
@@ -115,8 +140,8 @@ export class GivenVisit extends StateVisit {
     return this.part
   }
 
-  override get context(): object {
-    return Object.assign(super.context, this.given)
+  override get given(): object | undefined {
+    return this.more
   }
 
   override within(frame: Frame): Visit {
@@ -147,8 +172,8 @@ export class ItemVisit extends StateVisit {
     return this.part
   }
 
-  override get context(): object {
-    return Object.assign(super.context, { item: this.item, index: this.index })
+  override get given(): object {
+    return { item: this.item, index: this.index }
   }
 
   override within(frame: Frame): Visit {

@@ -9,6 +9,7 @@ import type { Limit } from "../base/numbersAndTimes.ts"
 import type { Graph } from "../graph/Graph.ts"
 import type { Address, AnyEffect, Callee, CompletedSteps } from "../graph/Spec.ts"
 import type { Draft, Values } from "../graph/storeChanges.ts"
+import type { RunInfo } from "../types/Context.ts"
 import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts"
 import type { RuleName } from "../types/JoinRule.ts"
 import type { AnyStore } from "../types/Store.ts"
@@ -125,6 +126,8 @@ export interface Machine {
   readonly nodes: ReadonlyMap<string, Node>
   /** Whether runs of the workflow may have steps to undo. */
   readonly compensates: boolean
+  /** Whether the store has keys. */
+  readonly hasStore: boolean
   /** The signals that have a reply. */
   readonly answered: ReadonlySet<string>
   /** Signals that a state drops if it does not hear them. */
@@ -148,6 +151,14 @@ export interface Visit {
   readonly frame: Frame | undefined
   /** The context of the handler's functions, as plain data. */
   readonly context: object
+  /** The same without `abortSignal`, for a call that has its own. */
+  readonly withoutSignal: object
+  /** Parts of the context that only this function has, such as the results of a join. */
+  readonly given: object | undefined
+  readonly run: RunInfo
+  readonly to: Targets
+  readonly store: AnyStore
+  readonly emit: Emit
   /** Returns the visit for the next attempt. The first attempt uses this visit. */
   nextAttempt(): Visit
   /** Returns the same visit within a frame. */

@@ -1,36 +1,14 @@
-/** Results of a user's function: a value, an Effect of one, or a generator that returns one. */
+/** Results of a user's function: a value, an Effect or a Promise of one, or a generator that returns one. */
 
 import { Effect, Exit, Predicate } from "effect"
 import { InvalidResult, InvalidYield } from "../base/Errors.ts"
 import type { AnyEffect, PerRun } from "../graph/Spec.ts"
-import type { AnyFunction } from "../types/Result.ts"
+import { Awaiting, isPromise } from "./call/Awaiting.ts"
 import { isExit } from "./effectInternals.ts"
-import type { Perform, Transition, Visit } from "./model.ts"
+import type { Transition, Visit } from "./model.ts"
 
 /** Continues with the value of a function's result. */
 export type Continue = (value: unknown) => AnyEffect
-
-/**
- * Prepares a function of the user for its calls, when its workflow is compiled.
- *
- * Creating a whole context costs more than a transition, and most functions read only two parts of it. A function that destructures its
- * context by name therefore receives the visit, whose getters create only these parts. The function cannot see the difference.
- */
-export const performing = (f: AnyFunction): Perform =>
-  // A visit and its context both have what the type of the function's context promises.
-  takesByName(f) ? (f as Perform) : (visit) => f(visit.context as never)
-
-/**
- * Matches the source of a function whose only parameter is a list of names, or that has no parameter: `({ payload: { id }, to }) =>`,
- * `*Charge() {`.
- */
-const byName = /^(?:async\s+)?(?:function\b\s*)?\*?\s*[\w$]*\s*\(\s*(?:\{[\w$\s,:{}]*\})?\s*\)\s*(?:=>|\{)/
-
-/** Whether a function sees only the parts of its context that it names. `false` for a function without a readable source. */
-export const takesByName = (f: AnyFunction): boolean => {
-  const source = Function.prototype.toString.call(f)
-  return byName.test(source) && !/\b(?:arguments|eval)\b/.test(source)
-}
 
 /** Value for a run: the same for every run, or the result of a function of the context. */
 export const valueFor = <A>(visit: Visit, given: PerRun<A>): A =>
@@ -41,13 +19,14 @@ export const valueFor = <A>(visit: Visit, given: PerRun<A>): A =>
 export const tagOf = (result: unknown): string => (result as Transition | undefined | null)?._tag as string
 
 /** Same as `Effect.isEffect`, but several times faster. The shared predicate has seen objects of every shape, and this `in` has not. */
-const isEffect = (value: unknown): value is AnyEffect =>
+export const isEffect = (value: unknown): value is AnyEffect =>
   ((typeof value === "object" && value !== null) || typeof value === "function") && Effect.TypeId in value
 
-/** Converts any of the three forms to an Effect. */
+/** Converts any of the four forms to an Effect. */
 export const toEffect = (result: unknown): AnyEffect => {
   if (isEffect(result)) return result
-  return isGenerator(result) ? drive(result, undefined, Effect.succeed) : Effect.succeed(result)
+  if (isGenerator(result)) return drive(result, undefined, Effect.succeed)
+  return isPromise(result) ? new Awaiting(result) : Effect.succeed(result)
 }
 
 /**
@@ -70,13 +49,13 @@ export const tapEffect = (result: unknown, receive: (value: unknown) => void): A
   return effect
 }
 
-type EffectGenerator = Generator<AnyEffect, unknown, unknown>
+export type EffectGenerator = Generator<AnyEffect, unknown, unknown>
 
 /**
  * Whether a value was made by a generator function. An object that only looks like a generator, such as the iterator of a Map, is a value.
  * An async generator is neither a generator here nor a value.
  */
-const isGenerator = (value: unknown): value is EffectGenerator =>
+export const isGenerator = (value: unknown): value is EffectGenerator =>
   typeof value === "object" && value !== null && (value as Tagged)[Symbol.toStringTag] === "Generator"
 
 interface Tagged {

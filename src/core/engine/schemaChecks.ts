@@ -9,6 +9,7 @@ import type { Graph } from "../graph/Graph.ts"
 import type { Cases, Policy, Spec, Work } from "../graph/Spec.ts"
 import type { PayloadSchema } from "../types/Place.ts"
 import type { AnyFunction } from "../types/Result.ts"
+import { isPromise } from "./call/Awaiting.ts"
 import type { Node, Perform } from "./model.ts"
 import { tapEffect } from "./result.ts"
 
@@ -72,7 +73,15 @@ export class Checks {
   private within(state: string, work: Work): Work {
     const checked = (branch: AnyFunction, schema: PayloadSchema, what: string): AnyFunction => {
       const check = this.against(schema, what)
-      return (context) => tapEffect(branch(context), (value) => check(state, value))
+      return (context) => {
+        const result = branch(context)
+        if (!isPromise(result)) return tapEffect(result, (value) => check(state, value))
+        // A Promise stays one, so that the engine can abort it and wait for it.
+        return Promise.resolve(result).then((value) => {
+          check(state, value)
+          return value
+        })
+      }
     }
     return match(work)
       .returnType<Work>()

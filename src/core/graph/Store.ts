@@ -1,8 +1,9 @@
 /** Store of a run in memory. */
 
-import { Effect, Option } from "effect"
+import { Effect, Exit, Option } from "effect"
 import { StoreKeyMissing } from "../base/Errors.ts"
 import type { AnyStore, Cell, CellRecord, CellSchema } from "../types/Store.ts"
+import { operation } from "./Operation.ts"
 import { initialValues, putValue, type Values, valueIn } from "./storeChanges.ts"
 
 // Declaration files of earlier releases name these types by this file.
@@ -51,25 +52,25 @@ export const makeStore = (cells: CellRecord, values: Values = initialValues(cell
     const cell = cells[key]
     replace(key, cell !== undefined && isCell(cell) ? Option.some(cell.initial) : Option.none())
   }
-  const modify = <B>(key: string, f: (value: unknown) => readonly [B, unknown]): Effect.Effect<B, StoreKeyMissing> =>
-    Effect.suspend(() => {
-      if (!values.has(key)) return Effect.fail(new StoreKeyMissing({ key }))
+  const modify = (key: string, f: (value: unknown) => readonly [unknown, unknown]) =>
+    operation(() => {
+      if (!values.has(key)) return Exit.fail(new StoreKeyMissing({ key }))
       const [result, value] = f(values.get(key))
       values.log?.updated(
         key,
         Option.map((other) => f(other)[1])
       )
       values.set(key, value)
-      return Effect.succeed(result)
+      return Exit.succeed(result)
     })
   return {
     get: (key) =>
-      Effect.suspend(() => {
+      operation(() => {
         values.log?.read(key)
-        return values.has(key) ? Effect.succeed(values.get(key)) : Effect.fail(new StoreKeyMissing({ key }))
+        return values.has(key) ? Exit.succeed(values.get(key)) : Exit.fail(new StoreKeyMissing({ key }))
       }),
-    getOption: (key) => Effect.sync(() => read(key)),
-    set: (key, value) => Effect.sync(() => replace(key, Option.some(value))),
+    getOption: (key) => operation(() => Exit.succeed(read(key))),
+    set: (key, value) => operation(() => done(replace(key, Option.some(value)))),
     update: (key, f) =>
       modify(key, (value) => {
         const next = f(value)
@@ -77,14 +78,17 @@ export const makeStore = (cells: CellRecord, values: Values = initialValues(cell
       }),
     modify,
     append: (key, ...items) =>
-      Effect.sync(() => {
+      operation(() => {
         const longer = (list: unknown) => (Array.isArray(list) ? [...list, ...items] : items)
         values.log?.updated(key, (list) => Option.some(longer(Option.getOrUndefined(list))))
         values.set(key, longer(values.get(key)))
+        return Exit.void
       }),
-    remove: (key) => Effect.sync(() => reset(key)),
-    has: (key) => Effect.sync(() => Option.isSome(read(key))),
-    keys: Effect.sync(() => Object.keys(cells).filter((key) => values.has(key))),
-    clear: Effect.sync(() => Object.keys(cells).forEach(reset))
+    remove: (key) => operation(() => done(reset(key))),
+    has: (key) => operation(() => Exit.succeed(Option.isSome(read(key)))),
+    keys: operation(() => Exit.succeed(Object.keys(cells).filter((key) => values.has(key)))),
+    clear: operation(() => done(Object.keys(cells).forEach(reset)))
   }
 }
+
+const done = (_: void): Exit.Exit<void> => Exit.void

@@ -3,7 +3,7 @@ import type { Cause, DateTime, Duration, Effect } from "effect"
 import type { AnyEventKey } from "./AnyKey.ts"
 import type { Unchecked } from "./Problem.ts"
 import type { ShortDuration } from "./ShortDuration.ts"
-import type { Store } from "./Store.ts"
+import type { AwaitableStore } from "./Store.ts"
 import type {
   AnyDefinition,
   Cells,
@@ -37,7 +37,12 @@ interface RunContext<D extends AnyDefinition> {
   /** The input of the run: the payload of its start state. */
   readonly input: Input<D>
   /** The store of the run. */
-  readonly store: Store<Cells<D>>
+  readonly store: AwaitableStore<Cells<D>>
+  /**
+   * Signal that is aborted when the function is interrupted: by a timeout, a cancellation, or a join that no longer needs its branch. Each
+   * call has its own. A request that was aborted may have been executed.
+   */
+  readonly abortSignal: AbortSignal
   /** The run. */
   readonly run: RunInfo
 }

@@ -1,10 +1,11 @@
 /**
- * Results of the functions of handlers: a transition, an Effect of one, or a generator that returns one.
+ * Results of the functions of handlers: a transition, an Effect or a Promise of one, or a generator that returns one.
  *
  * The return type of a function determines its errors, its services and its targets. If the result is not a transition, the type is a
  * message.
  */
 import type { Effect, Scope } from "effect"
+import type { Rejected } from "../base/Errors.ts"
 import type { Pending, Stay } from "./Context.ts"
 import type { IsUnchecked, Unchecked } from "./Problem.ts"
 import type { AnyDefinition, DeclaredTarget } from "./Table.ts"
@@ -43,7 +44,7 @@ export type AnyFunction = (context: never) => unknown
  */
 export interface Result<Out> {
   /**
-   * Final value: the result of the Effect, the return value of the generator, or the value itself. A generator that does not only yield
+   * Final value: the result of the Effect or the Promise, the return value of the generator, or the value itself. A generator that does not only yield
    * Effects counts as a value.
    */
   readonly value: IsUnchecked<Out> extends true
@@ -54,7 +55,9 @@ export interface Result<Out> {
         ? [Y] extends [AnyEffect]
           ? A
           : Out
-        : Out
+        : Out extends PromiseLike<infer A>
+          ? A
+          : Out
 
   /** Targets of the transitions among the values. Any `string` for `any`, and for a value that is not a transition. */
   readonly taken: IsUnchecked<this["value"]> extends true ? string : TakenOf<this["value"]>
@@ -68,7 +71,9 @@ export interface Result<Out> {
         ? Y extends Effect.Effect<unknown, infer E, unknown>
           ? E
           : never
-        : never
+        : Out extends PromiseLike<unknown>
+          ? Rejected
+          : never
 
   /** Services that the function needs. `Scope` is not among them: every visit of a state and every branch has its own. */
   readonly services: IsUnchecked<Out> extends true
@@ -95,7 +100,7 @@ export type Tagged<E, Tag> = E extends { readonly _tag: infer T } ? (Tag extends
 export type TagOf<A> = A extends { readonly _tag: infer Tag extends string } ? Tag : never
 
 /**
- * `Out` itself if it is a transition of `N` in one of the three forms, otherwise a message.
+ * `Out` itself if it is a transition of `N` in one of the four forms, otherwise a message.
  *
  * While another argument is wrong, the type of `Out` is unknown. It has to pass, so that the error is about the other argument.
  */
@@ -111,7 +116,7 @@ export type CheckedResult<D extends AnyDefinition, N extends string, Out> = [Res
 export type CheckedRoute<D extends AnyDefinition, N extends string, Out> = [Out] extends [Transitions<D, N>]
   ? Out
   : [Result<Out>["value"]] extends [Transitions<D, N>]
-    ? `route '${N}' returns an Effect or a generator: return the transition, or use .task`
+    ? `route '${N}' returns ${Out extends Promise<unknown> ? "a Promise" : "an Effect or a generator"}: return the transition, or use .task`
     : ResultProblem<D, N, Result<Out>["value"]>
 
 /** As `CheckedResult`, for a poll, which may also return `pending`. */
@@ -135,9 +140,9 @@ export type ResultProblem<D extends AnyDefinition, N extends string, Value> = [V
 
 type Wrong<N extends string, Value> =
   Value extends PromiseLike<unknown>
-    ? `state '${N}' returns a Promise: return an Effect instead, made with Effect.tryPromise`
+    ? `state '${N}' has a Promise in its result, which nothing waits for: use an async function, or Effect.tryPromise`
     : Value extends AsyncGenerator<unknown, unknown, never>
-      ? `state '${N}' is an async generator: remove 'async', and wrap Promises in Effect.tryPromise`
+      ? `state '${N}' is an async generator: remove 'async' or '*'`
       : Value extends Generator<unknown, unknown, never>
         ? `state '${N}' yields a value that is not an Effect: use yield* with an Effect, and wrap Promises in Effect.tryPromise`
         : Value extends (...args: never) => { readonly _tag: infer T extends string }

@@ -69,5 +69,31 @@ export interface Store<Cells> {
   readonly clear: Effect.Effect<void>
 }
 
+/** Effect that an async function can `await`. */
+export interface Awaitable<out A, out E = never> extends Effect.Effect<A, E>, PromiseLike<A> {}
+
+/** Store in the context of a function. In a function that returns a Promise, each call acts at once, with or without `await`. `keys` and `clear` need it. */
+export interface AwaitableStore<Cells> extends Store<Cells> {
+  readonly get: <K extends keyof Cells & string>(key: K) => Awaitable<ValueIn<Cells, K>, Missing<Cells, K>>
+  readonly getOption: <K extends keyof Cells & string>(key: K) => Awaitable<Option.Option<ValueIn<Cells, K>>>
+  readonly set: <K extends keyof Cells & string>(key: K, value: ValueIn<Cells, K>) => Awaitable<void>
+  readonly update: <K extends keyof Cells & string>(
+    key: K,
+    f: (value: ValueIn<Cells, K>) => ValueIn<Cells, K>
+  ) => Awaitable<ValueIn<Cells, K>, Missing<Cells, K>>
+  readonly modify: <K extends keyof Cells & string, B>(
+    key: K,
+    f: (value: ValueIn<Cells, K>) => readonly [result: B, value: ValueIn<Cells, K>]
+  ) => Awaitable<B, Missing<Cells, K>>
+  readonly append: <K extends ListKey<Cells> & string>(
+    key: K,
+    ...items: ReadonlyArray<ItemIn<Cells, K>>
+  ) => Awaitable<void>
+  readonly remove: (key: keyof Cells & string) => Awaitable<void>
+  readonly has: (key: keyof Cells & string) => Awaitable<boolean>
+  readonly keys: Awaitable<ReadonlyArray<keyof Cells & string>>
+  readonly clear: Awaitable<void>
+}
+
 /** Store whose keys the engine does not know. */
 export type AnyStore = Store<Readonly<Record<string, CellSchema>>>

@@ -125,8 +125,12 @@ export type NoItems<N extends string, Own> = [Extract<Own, AnyItems>] extends [n
 type AnyBranch = OwnBranch<unknown, unknown, unknown>
 type AnyItems = OwnItems<unknown, unknown, unknown>
 
-/** A value, an Effect of it, or a generator that returns it. */
-type Giving<A> = A | Effect.Effect<A, unknown, unknown> | Generator<Effect.Effect<unknown, unknown, unknown>, A, never>
+/** A value, an Effect or a Promise of it, or a generator that returns it. */
+type Giving<A> =
+  | A
+  | Effect.Effect<A, unknown, unknown>
+  | PromiseLike<A>
+  | Generator<Effect.Effect<unknown, unknown, unknown>, A, never>
 
 /** Stubs for some branches of a split, by name. */
 export type BranchOutcomes<D extends AnyDefinition, N extends StateName<D>, Own> = {

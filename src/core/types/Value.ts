@@ -14,20 +14,24 @@ type Mistake<V> =
   IsUnchecked<V> extends true
     ? never
     : V extends PromiseLike<unknown>
-      ? "returns a Promise: return an Effect instead, made with Effect.tryPromise"
+      ? V extends AnyEffect
+        ? EffectMistake
+        : "has a Promise in its result, which nothing waits for: await it earlier, or use Effect.tryPromise"
       : V extends AsyncGenerator<unknown, unknown, never>
-        ? "is an async generator: remove 'async', and wrap Promises in Effect.tryPromise"
+        ? "is an async generator: remove 'async' or '*'"
         : V extends AnyFunction
           ? "returns a function, which nothing calls: call it"
           : V extends Exit.Exit<unknown, unknown>
             ? never
             : V extends AnyEffect
-              ? "has an Effect in its result, which is never run: use yield* or Effect.flatMap"
+              ? EffectMistake
               : V extends Generator<infer Y, unknown, never>
                 ? GeneratorMistake<Y>
                 : V extends ReadonlyArray<infer Element>
                   ? ArrayMistake<Element>
                   : never
+
+type EffectMistake = "has an Effect in its result, which is never run: use yield* or Effect.flatMap"
 
 /** Message for a generator that is a value. It does not only yield Effects, or it is the result of an Effect. */
 type GeneratorMistake<Y> = [Y] extends [AnyEffect]
@@ -42,7 +46,7 @@ type ArrayMistake<Element> =
       : Element extends AnyEffect
         ? "returns an array of Effects, which nothing runs: make one Effect of them with Effect.all"
         : Element extends PromiseLike<unknown>
-          ? "returns an array of Promises: make an Effect of each with Effect.tryPromise, and one of them with Effect.all"
+          ? "returns an array of Promises, which nothing waits for: use Promise.all"
           : Element extends AnyFunction
             ? "returns an array of functions, which nothing calls: call them"
             : never
@@ -82,10 +86,10 @@ export interface Source<Items> {
 type ItemsMistake<Items> =
   IsUnchecked<Items> extends true
     ? never
-    : Items extends PromiseLike<unknown>
-      ? "are in a Promise: load them in an earlier state, and pass them as payload"
-      : Items extends AnyEffect
-        ? "are in an Effect: load them in an earlier state, and pass them as payload"
+    : Items extends AnyEffect
+      ? "are in an Effect: load them in an earlier state, and pass them as payload"
+      : Items extends PromiseLike<unknown>
+        ? "are in a Promise: load them in an earlier state, and pass them as payload"
         : Items extends string
           ? "are a string: use [...text] if you want its characters"
           : Items extends Generator<AnyEffect, infer Rest, never>

@@ -6,11 +6,15 @@ import { Clock, Effect, Random } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
 import { StayResult } from "../../core/engine/contexts.ts"
 import type { RunJournal, Targets } from "../../core/engine/model.ts"
-import { tagOf, toEffect } from "../../core/engine/result.ts"
+import { isPromise } from "../../core/engine/call/Awaiting.ts"
+import { innerStoreOf } from "../../core/engine/call/Call.ts"
+import { ignoreRejection, tagOf, toEffect } from "../../core/engine/result.ts"
 import { type Run, runOf } from "../../core/engine/run/Run.ts"
 import { valuesOf } from "../../core/graph/Store.ts"
 import type { RunInfo } from "../../core/types/Context.ts"
-import type { Result } from "../../core/types/Result.ts"
+import type { IsUnchecked, Problem, Unchecked } from "../../core/types/Problem.ts"
+import type { AnyEffect, Result } from "../../core/types/Result.ts"
+import type { Fine } from "../../core/types/Value.ts"
 import type { AnyStore } from "../../core/types/Store.ts"
 import { codecsOf } from "../encoding/codecs.ts"
 import type { Journal } from "../journal/Journal.ts"
@@ -39,6 +43,14 @@ interface OnceContext {
   readonly store: AnyStore
   readonly to: Targets
 }
+
+const notInTransaction =
+  "the queries of an async function are not in the transaction of once: use run.idempotencyKey as a unique key"
+
+type NotAsync<Out> = [Fine<PromiseIn<Out>>] extends [never] ? Problem<typeof notInTransaction> : unknown
+
+type PromiseIn<Out> =
+  IsUnchecked<Out> extends true ? never : Out extends AnyEffect ? never : Extract<Out, PromiseLike<unknown>>
 
 /** Result of a transaction. */
 interface Done {
@@ -141,8 +153,8 @@ const checkStep = (
  * ```
  */
 export const once =
-  <Context extends object, Out>(
-    work: (context: Context) => Out
+  <Context extends object, Out = Unchecked>(
+    work: ((context: Context) => Out) & NotAsync<Out>
   ): ((
     context: Context
   ) => Effect.Effect<
@@ -161,7 +173,7 @@ export const once =
     const journal = running.journal as Execution | undefined
     const origin = running.keys.workOrigin
     const codecs = codecsOf(machine.graph)
-    const turn = running.turns.find((turn) => turn.isCalling && turn.store === store)
+    const turn = running.turns.find((turn) => turn.isCalling && turn.store === innerStoreOf(store))
     const signal = turn?.signal
     const answered = signal !== undefined && machine.answered.has(signal.name) ? signal.name : undefined
     // No retry repeats the function for a signal that is taken.
@@ -252,7 +264,13 @@ export const once =
         yield* Effect.logWarning(
           `${step} may write the SQL of \`Durable.once\` a second time: a retry repeats the step, and the journal has no result of it. Check the data of this run`
         )
-      const chosen = (yield* toEffect(work(context))) as OnceResult
+      const result =
+        Object.prototype.toString.call(work) === "[object AsyncFunction]" ? Promise.resolve() : work(context)
+      if (isPromise(result)) {
+        ignoreRejection(result)
+        throw new Error(`${step} gives \`Durable.once\` a function that returns a Promise, but ${notInTransaction}`)
+      }
+      const chosen = (yield* toEffect(result)) as OnceResult
       if (!(chosen instanceof StayResult) && !machine.nodes.has(tagOf(chosen)))
         throw new Error(
           `${step} has written nothing: the function of \`Durable.once\` has returned no transition and no \`stay()\`. A branch has neither, so let the branch call a workflow whose task uses \`once\``

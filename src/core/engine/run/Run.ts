@@ -7,6 +7,8 @@ import { makeStore } from "../../graph/Store.ts"
 import type { Values } from "../../graph/storeChanges.ts"
 import { initialValues } from "../../graph/storeChanges.ts"
 import type { AnyStore } from "../../types/Store.ts"
+import { stopUnclaimed } from "../call/Awaiting.ts"
+import { innerStoreOf } from "../call/Call.ts"
 import { StateVisit } from "../contexts.ts"
 import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, Steps, Visit } from "../model.ts"
 import { Observation, type Watch } from "../watch/Observation.ts"
@@ -40,7 +42,8 @@ const noTurns: ReadonlyArray<Turn> = []
 const RunKey: unique symbol = Symbol.for("sluice/Run")
 
 /** Finds the run of a context by its store, because everything else in a context may be a copy. */
-export const runOf = ({ store }: { readonly store: object }): Run => (store as { readonly [RunKey]: Run })[RunKey]
+export const runOf = ({ store }: { readonly store: object }): Run =>
+  (innerStoreOf(store) as { readonly [RunKey]: Run })[RunKey]
 
 const storeOf = (run: Run): { readonly store: AnyStore; readonly values: Values } => {
   const values = run.journal?.cells ?? initialValues(run.machine.graph.cells)
@@ -210,6 +213,8 @@ export class Run implements AnyRun {
   }
 
   discard(frame: Frame, cause: Cause.Cause<unknown>, kept?: Frame): Effect.Effect<void> | undefined {
+    const stopped = stopUnclaimed(this, frame, kept)
+    if (stopped !== undefined) return Effect.flatMap(stopped, () => this.discard(frame, cause, kept) ?? Effect.void)
     this.ownSignals?.taker.putBack(frame, kept)
     return this.rollback === undefined ? undefined : discard(this, this.rollback, frame, this.annotate(cause), kept)
   }

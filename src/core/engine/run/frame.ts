@@ -88,6 +88,10 @@ export const isDiscarded = (inner: Frame | undefined, frame: Frame, kept: Frame 
   return false
 }
 
+/** Whether `inner` is `frame` or lies within it, but not within `kept`. */
+export const liesIn = (inner: Frame | undefined, frame: Frame, kept: Frame | undefined): boolean =>
+  inner !== undefined && inner !== kept && (inner === frame || liesIn(inner.outer, frame, kept))
+
 const branchOf = (frame: Frame | undefined): Named | undefined => frame && (frame.branch ?? branchOf(frame.outer))
 
 /** Frame of attempts that ended before their visit restarted, and that left unfinished work which was not undone. */

@@ -2,6 +2,7 @@
 import { Cause, Duration, Effect, Exit, Scope } from "effect"
 import { CompensationFailed, RunTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
+import { stopUnclaimed } from "../call/Awaiting.ts"
 import { isExit } from "../effectInternals.ts"
 import { callerIdsOf } from "./idempotencyKeys.ts"
 import { OwnFiber, type Restore } from "./ownFiber.ts"
@@ -96,6 +97,8 @@ const endInCaller = (run: Run, exit: Exit.Exit<unknown, unknown>, restore: Resto
 const ended = (run: Run, exit: Exit.Exit<unknown, unknown>): AnyEffect => {
   // The sender of a signal does not wait for the rollback.
   if (Exit.isFailure(exit)) run.signalsIfAny?.end()
+  const stopped = Exit.isFailure(exit) ? stopUnclaimed(run) : undefined
+  if (stopped !== undefined) return Effect.flatMap(stopped, () => ended(run, exit))
   const released = Scope.closeUnsafe(run.scope!, exit)
   if (Exit.isSuccess(exit) && released === undefined) return exit
   return Effect.flatMap(Effect.exit(released ?? Effect.void), (released) => {

@@ -6,6 +6,7 @@ import type { AnyEffect, Callee, CompletedSteps } from "../../graph/Spec.ts"
 import type { Values } from "../../graph/storeChanges.ts"
 import type { RunInfo } from "../../types/Context.ts"
 import type { AnyStore } from "../../types/Store.ts"
+import { callUndo } from "../call/performing.ts"
 import { storeOf, withInput } from "../contexts.ts"
 import type {
   BegunStep,
@@ -13,13 +14,14 @@ import type {
   CompletedStep,
   Hooks,
   Keys,
+  Machine,
   RunJournal,
   StepKey,
   Steps,
   Undo,
   Undone
 } from "../model.ts"
-import { invalidResult, isUsable, toEffect } from "../result.ts"
+import { invalidResult, isUsable } from "../result.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
 import type { Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
@@ -27,6 +29,7 @@ import { type Generation, keyOfUndo } from "./idempotencyKeys.ts"
 
 /** Run with completed steps, as far as their compensations need it. */
 interface Origin extends Pick<RunInfo, "id"> {
+  readonly machine: Machine
   readonly keys: Keys
   readonly workflow: string
   /** The number of the present visit. */
@@ -399,17 +402,17 @@ export class Rollback implements Steps {
     const { generation, seq } = completed
     const workKey =
       undo.kind === "unfinished" ? origin.keys.keyOfUnfinished(seq, generation) : origin.keys.keyAt(seq, generation)
-    const context = withInput(origin, {
-      run: { id: origin.id, idempotencyKey: key, key, workKey },
-      payload: branch === undefined ? produced : branch.payload,
-      cause,
-      store: completed.frame?.call?.store ?? storeOf(origin, branch?.named),
-      ...(branch && { value: branch.value, ...branch.label }),
-      ...(undo.kind === "unfinished" && { workKey })
-    })
+    const contextOf = () =>
+      withInput(origin, {
+        run: { id: origin.id, idempotencyKey: key, key, workKey },
+        payload: branch === undefined ? produced : branch.payload,
+        cause,
+        store: completed.frame?.call?.store ?? storeOf(origin, branch?.named),
+        ...(branch && { value: branch.value, ...branch.label }),
+        ...(undo.kind === "unfinished" && { workKey })
+      })
     const once = Effect.suspend(() =>
-      // The context has what its type promises.
-      Effect.map(toEffect(compensation.undo(context as never)), (value) => {
+      Effect.map(callUndo(compensation.undo, contextOf(), origin), (value) => {
         if (!isUsable(value)) throw invalidResult(origin.workflow, state, giverOf(step), value)
       })
     )

@@ -7,6 +7,7 @@ import { ruleName } from "../../graph/fromHandlers.ts"
 import type { AnyEffect, Concurrency, PerRun } from "../../graph/Spec.ts"
 import { concurrencyProblems } from "../../graph/validate.ts"
 import type { Strategy } from "../../types/JoinRule.ts"
+import { stopUnclaimed } from "../call/Awaiting.ts"
 import { withResults } from "../contexts.ts"
 import { isExit } from "../effectInternals.ts"
 import type { Perform, Visit } from "../model.ts"
@@ -294,6 +295,9 @@ export class FanOut implements Supervisor<Task> {
   private conclude(): AnyEffect {
     const parked = this.waiting?.parked
     if (parked !== undefined) return Effect.succeed(parked)
+    const { frame, runtime: run } = this.visit
+    const stopped = this.tally.settled < this.begun ? stopUnclaimed(run, frame) : undefined
+    if (stopped !== undefined) return Effect.flatMap(stopped, () => this.conclude())
     if (this.timeout === "passed") return this.visit.frame!.timeout!.orElse()
     this.deadline?.end()
     const proceeds = this.decision === "proceed" && this.fatal.reasons.length === 0

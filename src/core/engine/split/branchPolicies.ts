@@ -5,6 +5,8 @@
 import { Effect } from "effect"
 import { BranchTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
+import { withinUnfinished } from "../call/Awaiting.ts"
+import { performing } from "../call/performing.ts"
 import { GivenVisit, using } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import { type Around, type Placed, withPolicies } from "../policies.ts"
@@ -35,9 +37,9 @@ export const withinPolicies = (branch: Branch, visit: Visit, work: Around): AnyE
       }),
     timedOut: (duration) => new BranchTimeout({ state: node.name, branch: inEvents.branch, duration }),
     recover: (handle) => (visit, error) =>
-      // The context has what its type promises.
-      tapEffect(handle(using(contextOf(visit), { ...label, error }, "catch").context as never), () =>
-        run.hooks?.branchRecovered(attempt, inEvents, error)
+      tapEffect(
+        withinUnfinished(visit, performing(handle)(using(contextOf(visit), { ...label, error }, "catch"))),
+        () => run.hooks?.branchRecovered(attempt, inEvents, error)
       )
   }
   const once: Around = (visit) => Effect.suspend(() => work(retried === 0 ? visit : contextOf(visit)))

@@ -2,9 +2,9 @@
 import { type Clock, Effect, Function, Latch, Option } from "effect"
 import type { BranchSignal } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
+import { reachOf } from "../call/reach.ts"
 import { withInput } from "../contexts.ts"
 import type { Visit } from "../model.ts"
-import { takesByName } from "../result.ts"
 import type { Named } from "../run/idempotencyKeys.ts"
 import type { Received } from "../run/mailbox.ts"
 import type { Receiver, Taker, Turn } from "../run/Taker.ts"
@@ -215,7 +215,7 @@ export class Claims implements Receiver {
 const deciding = (accepts: AnyFunction, visit: Visit): Claim["accepts"] => {
   // The context has what its type promises.
   const ask = accepts as (context: object) => unknown
-  if (takesByName(accepts)) {
+  if (reachOf(accepts).isByName) {
     // Such a function cannot keep its context.
     const context = Object.assign(visit, { signal: undefined as unknown })
     return ({ payload }) => {

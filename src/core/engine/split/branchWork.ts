@@ -1,10 +1,11 @@
 /** Starts the work of branches, with their policies. It registers their compensations, and stores their values in the journal. */
 import { Cause, Effect, Exit, Option } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
+import { covered, isAwaited, type Late, withinUnfinished } from "../call/Awaiting.ts"
 import { allOrNothing, undoneUnless } from "../compensations.ts"
 import type { StepKey, Visit } from "../model.ts"
 import { isUsable, tapEffect, toEffect } from "../result.ts"
-import type { Frame } from "../run/frame.ts"
+import { begunAround, type Frame } from "../run/frame.ts"
 import { withinPolicies } from "./branchPolicies.ts"
 import type { Claims, Produced } from "./branchSignals.ts"
 import type { Branch } from "./items.ts"
@@ -27,7 +28,7 @@ export const beginPlain = (branch: Branch, visit: Visit): AnyEffect =>
 
 const attemptPlain = (branch: Branch, visit: Visit): AnyEffect => {
   try {
-    return toEffect(branch.kind.begin(visit, branch))
+    return toEffect(withinUnfinished(visit, branch.kind.begin(visit, branch)))
   } catch (defect) {
     return Exit.die(defect)
   }
@@ -94,7 +95,9 @@ export class BranchWork {
     }
     try {
       const isRemembered = undo !== undefined || calls || (isStored && run.journal !== undefined)
-      return isRemembered ? this.beginRemembering(branch, visit) : toEffect(this.beginning(branch, visit))
+      return isRemembered
+        ? this.beginRemembering(branch, visit)
+        : toEffect(withinUnfinished(visit, this.beginning(branch, visit)))
     } catch (defect) {
       return Exit.die(defect)
     }
@@ -133,11 +136,11 @@ export class BranchWork {
   }
 
   /** Executes the work of a branch. Returns its value, with the signal that contained the value, if there is one. */
-  private work(branch: Branch, visit: Visit): Effect.Effect<Produced, unknown, unknown> {
+  private work(branch: Branch, visit: Visit, late: Late): Effect.Effect<Produced, unknown, unknown> {
     const { begin, claim } = branch.kind
     if (claim !== undefined) return claim(this.claims!, visit, branch)
     return Effect.map(
-      Effect.suspend(() => toEffect(begin(visit, branch))),
+      Effect.suspend(() => toEffect(coveredBranch(branch, visit, begin(visit, branch), late))),
       (value) => ({ value, signal: undefined })
     )
   }
@@ -151,33 +154,25 @@ export class BranchWork {
     const { payload, runtime: run } = visit
     const { journal } = run
     if (journal === undefined || !kind.isStored) {
-      return tapEffect(this.beginning(branch, visit), (value) => {
-        if (isUsable(value)) complete(value, undefined)
-      })
+      const receive = (value: unknown) => void (isUsable(value) && complete(value, undefined))
+      return tapEffect(coveredBranch(branch, visit, this.beginning(branch, visit), receive), receive)
     }
     const known = journal.parts.valueOf(run.keys.generationOf(named, visit.frame))
     if (Option.isSome(known)) {
       const { key, value } = known.value
       return tapEffect(Exit.succeed(value), () => complete(value, key))
     }
-    return Effect.uninterruptibleMask((restore) =>
-      Effect.flatMap(restore(this.work(branch, visit)), ({ signal, value }) =>
-        isUsable(value)
-          ? Effect.map(
-              journal.parts.keep(
-                visit.node.name,
-                { named, value, payload, label },
-                run.keys.generationOf(named, visit.frame),
-                signal
-              ),
-              (key) => {
-                complete(value, key)
-                return value
-              }
-            )
-          : Effect.succeed(value)
-      )
-    )
+    const keep = ({ signal, value }: Produced): AnyEffect => {
+      if (!isUsable(value)) return Effect.succeed(value)
+      const generation = run.keys.generationOf(named, visit.frame)
+      const kept = journal.parts.keep(visit.node.name, { named, value, payload, label }, generation, signal)
+      return Effect.map(kept, (key) => {
+        complete(value, key)
+        return value
+      })
+    }
+    const work = this.work(branch, visit, (value) => keep({ value, signal: undefined }))
+    return Effect.uninterruptibleMask((restore) => Effect.flatMap(restore(work), keep))
   }
 
   /** Starts the work of a branch. */
@@ -188,3 +183,9 @@ export class BranchWork {
       : Effect.map(claim(this.claims!, visit, branch), ({ value }) => value)
   }
 }
+
+/** Makes an interruption wait for the Promise of a branch, if a compensation covers the branch. */
+const coveredBranch = ({ kind }: Branch, visit: Visit, result: unknown, late: Late): unknown =>
+  isAwaited(result) && (kind.undo !== undefined || begunAround(visit.frame) !== undefined)
+    ? covered(visit, result, late)
+    : result

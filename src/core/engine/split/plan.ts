@@ -1,11 +1,11 @@
 /** Makes the work of a split or a forEach: everything about its branches that is the same for all visits. */
 import { Effect, Function, Predicate } from "effect"
 import type { AnyEffect, BranchSignal, BranchWork, ForEachWork, SplitWork } from "../../graph/Spec.ts"
+import { asking, performing } from "../call/performing.ts"
 import { allOrNothing, type Choosing, isCall, undoOfBegun, undoOfBranch } from "../compensations.ts"
 import { giving, ItemVisit } from "../contexts.ts"
 import type { Perform, Visit } from "../model.ts"
 import { isSurrounding } from "../policies.ts"
-import { performing } from "../result.ts"
 import { callForBranch } from "../work/calling.ts"
 import { FanOut, type Plan } from "./FanOut.ts"
 import {
@@ -68,7 +68,7 @@ export const joinItems = (
   { compensation, concurrency, each, items, join, journal, name, policies, strategy }: ForEachWork,
   choosing: Choosing
 ): Perform => {
-  const itemsOf = performing(items)
+  const itemsOf = asking(items)
   const signal = signalOf(each)
   const workOf = isCall(each)
     ? (index: number) => callForBranch(state, index, each)

@@ -4,12 +4,13 @@
 import { Cause, Effect, Exit } from "effect"
 import { CompensationFailed } from "../../base/Errors.ts"
 import type { AnyEffect, BranchCall, CallOptions, CallWork, CompletedSteps } from "../../graph/Spec.ts"
+import { IsCovered } from "../call/Awaiting.ts"
 import { allOrNothing, type CalledRun, type Choosing, undoOfRun } from "../compensations.ts"
 import { withResults } from "../contexts.ts"
 import type { BegunStep, Perform, Steps, Transition, Undo, Visit } from "../model.ts"
 import { invalidResult, isUsable, tagOf } from "../result.ts"
 import { Parked } from "../run/checkpoint.ts"
-import { guardStartOf } from "../run/frame.ts"
+import { begunAround, guardStartOf } from "../run/frame.ts"
 import { refusedCall, repeatedCallees } from "./repeatedCalls.ts"
 
 /** Makes the work of a call. In memory, signals find the callee by its id: the id of this run, and the name of the state. */
@@ -78,7 +79,8 @@ const running = (
       }),
     address: run.journal?.address
   })
-  return Effect.onExitPrimitive(calling, (exit) => {
+  const isCovered = begunAround(frame) !== undefined || (named !== undefined && visit.node.hasCompensation(named))
+  return Effect.onExitPrimitive(isCovered ? Effect.provideService(calling, IsCovered, true) : calling, (exit) => {
     if (Exit.isSuccess(exit)) {
       if (called !== undefined) called.mayBeMissing = false
       if (step !== undefined && callee.finalExits.includes(tagOf(exit.value))) {

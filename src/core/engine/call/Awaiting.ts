@@ -1,0 +1,131 @@
+/**
+ * Waits for the Promise of a function. A Promise cannot be interrupted: an interruption aborts the `abortSignal` of the function. If a
+ * compensation covers the function, the interruption then waits for the Promise. Otherwise, the function is left behind.
+ */
+import { Context, Effect, Effectable, Exit, Fiber, Function } from "effect"
+import { InputNotGiven, InvalidLimit, InvalidPayload, Rejected } from "../../base/Errors.ts"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import type { Visit } from "../model.ts"
+import { begunAround, type Frame, liesIn } from "../run/frame.ts"
+
+/** Receives the value of a Promise that has succeeded after an interruption. The interruption waits for the Effect, if there is one. */
+export type Late = (value: unknown) => AnyEffect | undefined
+
+/** Call of a function that can see `abortSignal`, `store` or `emit`. */
+export interface Abortable {
+  abort(): void
+  /** Ends the call, so that it can change nothing any more. Returns the error of an operation that the function has not awaited. */
+  end(): { readonly error: unknown } | undefined
+}
+
+/**
+ * Promises for which no fiber waits yet, by run. A function starts its Promise when it is called, and its fiber may be interrupted before
+ * the next operation.
+ */
+const unclaimed = new WeakMap<object, Map<Awaiting, Frame | undefined>>()
+
+/** Whether `unfinished` of a caller covers all functions of a callee in memory. */
+export const IsCovered = Context.Reference<boolean>("sluice/IsCovered", { defaultValue: () => false })
+
+export class Awaiting extends Effectable.Class<unknown, unknown, unknown> {
+  private readonly promise: Promise<unknown>
+  private readonly call: Abortable | undefined
+  private run: object | undefined = undefined
+  private late: Late | undefined = undefined
+
+  constructor(thenable: PromiseLike<unknown>, call?: Abortable) {
+    super()
+    // A query builder starts its query for each call of `then`, so there is only this one.
+    this.promise = Promise.resolve(thenable)
+    this.promise.catch(Function.constVoid)
+    this.call = call
+  }
+
+  /** Lets the run of a visit stop the function, if no fiber gets to wait for it. With `late`, an interruption waits for the Promise. */
+  within({ frame, runtime: run }: Pick<Visit, "frame" | "runtime">, late?: Late): this {
+    const all = unclaimed.get(run) ?? new Map()
+    unclaimed.set(run, all.set(this, frame))
+    this.run = run
+    this.late = late
+    return this
+  }
+
+  asEffect(): AnyEffect {
+    return Effect.callback<unknown, unknown, unknown>((resume) => {
+      if (Fiber.getCurrent()?.getRef(IsCovered)) this.late ??= Function.constUndefined
+      let isStopped = false
+      const settle = (exit: Exit.Exit<unknown, unknown>) => {
+        if (isStopped) return
+        const unheard = this.call?.end()
+        resume(unheard === undefined || Exit.isFailure(exit) ? exit : failureOf(unheard.error))
+      }
+      this.promise.then(
+        (value) => settle(Exit.succeed(value)),
+        (error) => settle(failureOf(error))
+      )
+      this.claim()
+      return Effect.suspend(() => {
+        isStopped = true
+        return this.stop()
+      })
+    })
+  }
+
+  private claim(): void {
+    if (this.run !== undefined) unclaimed.get(this.run)?.delete(this)
+  }
+
+  /** Aborts the function. Returns what the interruption has to wait for. */
+  stop(): Effect.Effect<void, never, unknown> {
+    const { call, late, promise } = this
+    this.claim()
+    // The listeners of the signal of a function that is left behind cannot change anything, either.
+    if (late === undefined) call?.end()
+    call?.abort()
+    if (late === undefined) return Effect.void
+    return Effect.callback((resume) => {
+      const settle = (then: () => AnyEffect | undefined) => {
+        call?.end()
+        resume(Effect.suspend(() => Effect.asVoid(Effect.orDie(then() ?? Effect.void))))
+      }
+      promise.then(
+        (value) => settle(() => late(value)),
+        () => settle(Function.constUndefined)
+      )
+    })
+  }
+}
+
+/** Whether the result of a function is a Promise. An operation of the store is an Effect, although `await` can run it. */
+export const isPromise = (result: unknown): result is PromiseLike<unknown> =>
+  typeof (result as Partial<PromiseLike<unknown>> | null | undefined)?.then === "function" && !Effect.isEffect(result)
+
+/** Whether the result of a prepared function is its Promise. */
+export const isAwaited = (result: unknown): result is Awaiting | PromiseLike<unknown> =>
+  result instanceof Awaiting || isPromise(result)
+
+/** Makes an interruption wait for the Promise of a function. */
+export const covered = (visit: Visit, result: Awaiting | PromiseLike<unknown>, late: Late): Awaiting =>
+  (result instanceof Awaiting ? result : new Awaiting(result)).within(visit, late)
+
+/** Makes an interruption wait for the Promise of a branch without a compensation, if `unfinished` of its state covers it. */
+export const withinUnfinished = (visit: Visit, result: unknown): unknown =>
+  isAwaited(result) && begunAround(visit.frame) !== undefined ? covered(visit, result, Function.constUndefined) : result
+
+/** Stops the functions of a run, or of one of its frames, for whose Promises no fiber has waited; `undefined` if there are none. */
+export const stopUnclaimed = (run: object, frame?: Frame, kept?: Frame): Effect.Effect<void> | undefined => {
+  const all = unclaimed.get(run)
+  if (all === undefined || all.size === 0) return undefined
+  const left = [...all].filter(([, own]) => frame === undefined || liesIn(own, frame, kept))
+  if (left.length === 0) return undefined
+  // What follows a late success needs only the journal of the run.
+  return Effect.uninterruptible(
+    Effect.forEach(left, ([awaiting]) => awaiting.stop(), { concurrency: "unbounded", discard: true })
+  ) as Effect.Effect<void>
+}
+
+/** A mistake that Sluice itself has found stays a defect: no retry and no catch hides it. */
+const failureOf = (error: unknown): Exit.Exit<never, Rejected> =>
+  error instanceof InvalidPayload || error instanceof InvalidLimit || error instanceof InputNotGiven
+    ? Exit.die(error)
+    : Exit.fail(new Rejected({ cause: error }))

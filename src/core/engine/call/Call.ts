@@ -1,0 +1,154 @@
+/**
+ * One call of a function that can see `abortSignal`, `store` or `emit`. Its result decides what they do. If it is a Promise, operations act
+ * at once, until the run no longer waits for it. Otherwise, they are Effects.
+ */
+import { Cause, Effect, Exit, Fiber, Record } from "effect"
+import { type Maker, Operation, operation } from "../../graph/Operation.ts"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import type { AnyStore } from "../../types/Store.ts"
+import { isExit } from "../effectInternals.ts"
+import type { Emit, Visit } from "../model.ts"
+import { type EffectGenerator, isEffect, isGenerator } from "../result.ts"
+import { type Abortable, Awaiting, isPromise } from "./Awaiting.ts"
+
+/** Property of the store of a call with the store of the run. Another copy of this package can read it, too. */
+const InnerKey: unique symbol = Symbol.for("sluice/InnerStore")
+
+/** Returns the store of the run, of the branch or of the signal, from the store of a call. */
+export const innerStoreOf = (store: object): object => (store as { readonly [InnerKey]?: object })[InnerKey] ?? store
+
+/** `emit` of a definition without events. */
+export const noEvents: Emit = Object.freeze({})
+
+/** Removes the observer by which a fiber aborts the last signal that it has read. */
+const observed = new WeakMap<object, () => void>()
+
+export class Call implements Abortable, Maker {
+  private result: "unknown" | "effect" | "promise" | "over" = "unknown"
+  /** Operations before the result was known, and then those that have failed at once. */
+  private operations: Array<Operation> | undefined = undefined
+  private hasWritten = false
+  private controller: AbortController | undefined = undefined
+  private isAborted = false
+
+  get abortSignal(): AbortSignal {
+    if (this.controller !== undefined) return this.controller.signal
+    this.controller = new AbortController()
+    if (this.isAborted) this.controller.abort()
+    else if (this.result === "effect") this.abortWith(Fiber.getCurrent())
+    return this.controller.signal
+  }
+
+  /** An Effect has read the signal while it runs, so nothing around the Effect knows of it. */
+  private abortWith(fiber: Fiber.Fiber<unknown, unknown> | undefined): void {
+    if (fiber === undefined) return
+    observed.get(fiber)?.()
+    observed.set(
+      fiber,
+      fiber.addObserver((exit) => Exit.hasInterrupts(exit) && this.abort())
+    )
+  }
+
+  abort(): void {
+    this.isAborted = true
+    this.controller?.abort()
+  }
+
+  /** Returns the result of the function in the form that the engine takes. `visit` is absent for a compensation. */
+  returned(result: unknown, visit?: Visit): unknown {
+    if (isPromise(result)) {
+      this.awaits()
+      const awaiting = new Awaiting(result, this)
+      return visit === undefined ? awaiting : awaiting.within(visit)
+    }
+    this.result = "effect"
+    if (this.controller === undefined) return result
+    return isGenerator(result) ? this.abortingEach(result) : this.aborting(result)
+  }
+
+  /** Whether the function has made an operation that changes something, although its result cannot run it. */
+  hasLost(result: unknown): boolean {
+    if (!this.hasWritten || (isEffect(result) ? !isExit(result) : isGenerator(result))) return false
+    return this.operations!.every(({ isUsed }) => !isUsed)
+  }
+
+  private aborting<A>(result: A): A | AnyEffect {
+    if (!isEffect(result) || isExit(result)) return result
+    return Effect.onExitPrimitive(result, (exit) => void (Exit.hasInterrupts(exit) && this.abort()))
+  }
+
+  /** A generator stays one, so that nothing comes between its transition and the compensation of that. */
+  private *abortingEach(generator: EffectGenerator): EffectGenerator {
+    let state = generator.next()
+    while (!state.done) state = generator.next(yield this.aborting(state.value))
+    return state.value
+  }
+
+  /** From now on, operations act at once, as all calls in an async function do. Those that were made so far come first. */
+  awaits(): void {
+    if (this.result !== "unknown") return
+    const early = this.operations ?? []
+    this.result = "promise"
+    this.operations = undefined
+    for (const operation of early) if (!operation.isUsed) this.settle(operation)
+  }
+
+  private settle(operation: Operation): void {
+    if (Exit.isSuccess(operation.settle())) return
+    this.operations ??= []
+    this.operations.push(operation)
+  }
+
+  end(): { readonly error: unknown } | undefined {
+    this.result = "over"
+    const exit = this.operations?.find(({ isUsed }) => !isUsed)?.settle()
+    return exit !== undefined && Exit.isFailure(exit) ? { error: Cause.squash(exit.cause) } : undefined
+  }
+
+  /** Returns an operation of the store or an event for this call. Any other Effect stays as it is. */
+  private own<A>(made: A, writes: boolean): A {
+    if (this.result === "effect" || !(made instanceof Operation)) return made
+    if (this.result === "over") return operation(refuse)
+    if (this.result === "promise") this.settle(made)
+    else {
+      made.maker = this
+      this.hasWritten ||= writes
+      if (this.operations === undefined) this.operations = [made]
+      else this.operations.push(made)
+    }
+    return made
+  }
+
+  /** Returns an operation that is a value. Reading it must do nothing, so it acts when it is awaited. */
+  private ownValue<A>(value: A): A {
+    return value instanceof Operation ? operation(() => (this.result === "over" ? refuse() : value.execute())) : value
+  }
+
+  storeOver(store: AnyStore): AnyStore {
+    const own: AnyStore & { readonly [InnerKey]: AnyStore } = {
+      get: (key) => this.own(store.get(key), false),
+      getOption: (key) => this.own(store.getOption(key), false),
+      set: (key, value) => this.own(store.set(key, value), true),
+      update: (key, f) => this.own(store.update(key, f), true),
+      modify: (key, f) => this.own(store.modify(key, f), true),
+      append: (key, ...items) => this.own(store.append(key, ...items), true),
+      remove: (key) => this.own(store.remove(key), true),
+      has: (key) => this.own(store.has(key), false),
+      keys: this.ownValue(store.keys),
+      clear: this.ownValue(store.clear),
+      [InnerKey]: store
+    }
+    return own
+  }
+
+  emitOver(emit: Emit): Emit {
+    return emit === noEvents ? emit : Record.map(emit, (one) => (payload: unknown) => this.own(one(payload), true))
+  }
+}
+
+const refuse = (): Exit.Exit<never, Error> =>
+  Exit.fail(
+    Object.assign(new Error("The run no longer waits for this function, so it cannot use `store` or `emit`"), {
+      name: "AbortError"
+    })
+  )

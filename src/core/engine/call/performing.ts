@@ -1,0 +1,143 @@
+/**
+ * Prepares the functions of the user for their calls, when their workflow is compiled.
+ *
+ * A whole context costs more than a transition, and most functions read only two parts of it. So a function gets only what its source shows
+ * that it can see. The function cannot see the difference.
+ */
+import { Effect } from "effect"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import type { RunInfo } from "../../types/Context.ts"
+import type { AnyFunction } from "../../types/Result.ts"
+import type { AnyStore } from "../../types/Store.ts"
+import type { Emit, Perform, Run, Targets, Visit } from "../model.ts"
+import { toEffect } from "../result.ts"
+import { Call } from "./Call.ts"
+import { reachOf } from "./reach.ts"
+
+/** Prepares a function whose result is not awaited. */
+export const asking = (f: AnyFunction): Perform =>
+  // A visit and its context both have what the type of the function's context promises.
+  reachOf(f).isByName ? (f as Perform) : (visit) => f(visit.context as never)
+
+/** Prepares a function that may return any form of a result. */
+export const performing = (f: AnyFunction): Perform => {
+  const { isByName, isGenerator, sees } = reachOf(f)
+  const seesSignal = sees("abortSignal")
+  const mayAct = !isGenerator && (sees("store") || sees("emit"))
+  if (!seesSignal && !mayAct) return asking(f)
+  let hasWarned = false
+  return (visit) => {
+    const call = new Call()
+    const context = isByName
+      ? new PartsOfCall(visit, call)
+      : ofCall(visit.withoutSignal, call, visit.runtime, seesSignal)
+    // The context has what its type promises.
+    const result = call.returned(f(context as never), visit)
+    if (hasWarned || !call.hasLost(result)) return result
+    hasWarned = true
+    return Effect.andThen(warnOfLoss(visit), toEffect(result))
+  }
+}
+
+/** Calls a compensation with its context. */
+export const callUndo = (undo: AnyFunction, context: object, run: Pick<Run, "machine">): AnyEffect => {
+  const call = new Call()
+  // The context has what its type promises.
+  return toEffect(call.returned(undo(ofCall(context, call, run, true) as never)))
+}
+
+const warnOfLoss = ({ node, runtime: run }: Visit): Effect.Effect<void> =>
+  Effect.logWarning(
+    `A function of state '${node.name}' in workflow '${run.workflow}' calls \`store\` or \`emit\`, which does nothing there: make the function \`async\`, or return the Effect of that call`
+  )
+
+/** Context with the parts that belong to one call. */
+interface Context {
+  store: AnyStore
+  emit?: Emit
+  abortSignal?: AbortSignal
+}
+
+/** Gives a new context the parts of a call. Its signal is made when it is read, or when the context is copied. */
+const ofCall = (given: object, call: Call, { machine }: Pick<Run, "machine">, seesSignal: boolean): object => {
+  // Every context has these parts.
+  const context = given as Context
+  if (machine.hasStore) context.store = call.storeOver(context.store)
+  if (context.emit !== undefined) context.emit = call.emitOver(context.emit)
+  return seesSignal ? WithSignal.add(context, call) : context
+}
+
+/** Lets a subclass add its private fields to any object. */
+class Adopting {
+  constructor(target: object) {
+    // biome-ignore lint/correctness/noConstructorReturn: this is the purpose of the class
+    return target
+  }
+}
+
+/** All contexts share one getter, and so one shape. The call is in a private field, which no copy and no comparison sees. */
+class WithSignal extends Adopting {
+  readonly #call: Call
+
+  private static readonly signal: PropertyDescriptor = {
+    enumerable: true,
+    configurable: true,
+    get(this: WithSignal): AbortSignal {
+      return this.#call.abortSignal
+    }
+  }
+
+  private constructor(context: object, call: Call) {
+    super(context)
+    this.#call = call
+  }
+
+  static add(context: object, call: Call): object {
+    return Object.defineProperty(new WithSignal(context, call), "abortSignal", WithSignal.signal)
+  }
+}
+
+/** Parts of a context for a function that takes them by name. */
+class PartsOfCall {
+  private readonly visit: Visit
+  private readonly call: Call
+  readonly payload: unknown
+  readonly attempt: number
+
+  constructor(visit: Visit, call: Call) {
+    const { attempt, given, payload } = visit
+    this.visit = visit
+    this.call = call
+    this.payload = payload
+    this.attempt = attempt
+    if (given !== undefined) Object.assign(this, given)
+  }
+
+  get to(): Targets {
+    return this.visit.to
+  }
+
+  get run(): RunInfo {
+    return this.visit.run
+  }
+
+  get input(): unknown {
+    return this.visit.runtime.givenInput
+  }
+
+  get state(): string {
+    return this.visit.node.name
+  }
+
+  get store(): AnyStore {
+    return this.call.storeOver(this.visit.store)
+  }
+
+  get emit(): Emit {
+    return this.call.emitOver(this.visit.emit)
+  }
+
+  get abortSignal(): AbortSignal {
+    return this.call.abortSignal
+  }
+}

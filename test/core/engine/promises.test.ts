@@ -1,0 +1,329 @@
+/** Functions that return a Promise, and the five rules for their interruption. */
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, Effect, Exit, Fiber, Logger, type Scheduler, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { InvalidPayload, Join, Rejected, StateTimeout, StoreKeyMissing, Workflow } from "sluice"
+
+class Order extends Workflow.define("Order")
+  .failure(Schema.Unknown)
+  .store({ sum: Schema.Int, note: Schema.String }, { sum: 0 })
+  .event("Progress", Schema.Int)
+  .state("Pay", Schema.Void, ["Ship"])
+  .state("Ship", Schema.String, ["Done"])
+  .exit("Done", Schema.Struct({ receipt: Schema.String, sum: Schema.Int }))
+  .start("Pay") {}
+
+type Context = Workflow.Context<typeof Order, "Pay">
+
+const Ship = Order.task("Ship", async ({ payload, store, to }) =>
+  to.Done({ receipt: payload, sum: await store.get("sum") })
+)
+
+/** Lets all settled Promises take effect. */
+const microtasks = Effect.promise(() => new Promise<void>((resolve) => setImmediate(resolve)))
+
+interface Request {
+  readonly key: string
+  readonly signal: AbortSignal
+  resolve(receipt: string): void
+  reject(error: unknown): void
+}
+
+/** A partner whose answers the test gives. */
+class Partner {
+  readonly log: Array<string> = []
+  readonly calls: Array<Request> = []
+
+  charge({ abortSignal: signal, run }: Pick<Context, "abortSignal" | "run">): Promise<string> {
+    return new Promise((resolve, reject) => this.calls.push({ key: run.idempotencyKey, signal, resolve, reject }))
+  }
+
+  readonly refund = async ({ run }: { readonly run: { readonly workKey: string } }) =>
+    void this.log.push(`refund ${this.calls.findIndex(({ key }) => key === run.workKey)}`)
+
+  answer(index: number): Effect.Effect<void> {
+    return Effect.andThen(
+      Effect.sync(() => this.calls[index]!.resolve(`receipt ${index}`)),
+      microtasks
+    )
+  }
+}
+
+const forms = {
+  "an async function": (partner: Partner) => async (context: Context) => context.to.Ship(await partner.charge(context)),
+  "a function that returns a Promise":
+    (partner: Partner) =>
+    ({ abortSignal, run, to }: Context) =>
+      partner.charge({ abortSignal, run }).then(to.Ship)
+}
+
+const start = <A, E>(effect: Effect.Effect<A, E>) => Effect.forkChild(effect, { startImmediately: true })
+
+describe.each(Object.entries(forms))("%s", (_, form) => {
+  it.effect("fails with `Rejected`, which a retry and a catch receive", () =>
+    Effect.gen(function* () {
+      const [partner, declined] = [new Partner(), new Error("declined")]
+      const Pay = Order.task("Pay", form(partner))
+        .retry({ times: 1 })
+        .catchTag("Rejected", async ({ error, to }) => to.Ship(`${error.message} ${error.cause === declined}`))
+      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+      for (const index of [0, 1])
+        yield* Effect.andThen(
+          Effect.sync(() => partner.calls[index]!.reject(declined)),
+          microtasks
+        )
+      expect((yield* Fiber.join(fiber)).payload.receipt).toBe("declined true")
+      expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([false, false])
+    })
+  )
+
+  it.effect("without a compensation is aborted and left behind, and its retry has the same key", () =>
+    Effect.gen(function* () {
+      const partner = new Partner()
+      const Pay = Order.task("Pay", form(partner)).timeout(10).retry({ times: 1 })
+      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+      yield* TestClock.adjust(10)
+      partner.calls[0]!.reject(new Error("reaches nobody"))
+      yield* partner.answer(1)
+      expect((yield* Fiber.join(fiber)).payload.receipt).toBe("receipt 1")
+      expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true, false])
+      expect(partner.calls[1]!.key).toBe(partner.calls[0]!.key)
+    })
+  )
+
+  it.effect("with a compensation is awaited and undone, and its retry has a new key", () =>
+    Effect.gen(function* () {
+      const partner = new Partner()
+      const Pay = Order.task("Pay", form(partner)).compensate({ Ship: partner.refund }).timeout(10).retry({ times: 1 })
+      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+      yield* TestClock.adjust("1 day")
+      expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true])
+      yield* partner.answer(0)
+      yield* partner.answer(1)
+      expect([(yield* Fiber.join(fiber)).payload.receipt, partner.log]).toEqual(["receipt 1", ["refund 0"]])
+      expect(partner.calls[1]!.key).not.toBe(partner.calls[0]!.key)
+    })
+  )
+
+  it.effect.each(["state", "branch", "callee"])("in a %s has settled before `unfinished` is called", (place) =>
+    Effect.gen(function* () {
+      const partner = new Partner()
+      const callee = Workflow.layer(Order.implement({ Pay: form(partner), Ship }))
+      const task = Order.task("Pay", form(partner))
+      const work = {
+        state: task,
+        branch: Order.split("Pay", { card: (context) => partner.charge(context) }).join(Join.all, ({ to }) =>
+          to.Ship("")
+        ),
+        callee: Order.call("Pay", Order, () => undefined, { Done: ({ to }) => to.Ship("") })
+      }[place]
+      // All handlers have these policies.
+      const Pay = (work as typeof task).compensate({}, { unfinished: async () => void partner.log.push("unfinished") })
+      const fiber = yield* start(Effect.provide(Order.implement({ Pay: Pay.timeout(10), Ship }).run(), callee))
+      yield* TestClock.adjust(10)
+      expect(partner.log).toEqual([])
+      partner.calls[0]!.reject(new Error("aborted"))
+      expect(Exit.isFailure(yield* Fiber.await(fiber))).toBe(true)
+      expect(partner.log).toEqual(["unfinished"])
+    })
+  )
+
+  const handlers = {
+    task: (partner: Partner) => Order.task("Pay", form(partner)).compensate({ Ship: partner.refund }),
+    "task with policies": (partner: Partner) => handlers.task(partner).timeout("1 day").retry({ times: 1 }),
+    join: (partner: Partner) =>
+      Order.split("Pay", { a: () => Effect.yieldNow })
+        .join(Join.all, form(partner))
+        .compensate({ Ship: partner.refund }),
+    branch: (partner: Partner) =>
+      Order.split("Pay", { card: (context) => partner.charge(context) })
+        .compensate({ card: partner.refund })
+        .join(Join.all, ({ to }) => to.Ship(""))
+  }
+
+  it.each(Object.keys(handlers) as Array<keyof typeof handlers>)(
+    "of a %s is undone, after whichever operation its run is interrupted",
+    async (place) => {
+      let charges = 0
+      for (let moment = 0; moment < 80; moment++) {
+        const partner = new Partner()
+        const tasks: Array<() => void> = []
+        // Each fiber yields after each operation, and continues when the test says so.
+        const scheduler: Scheduler.Scheduler = {
+          executionMode: "async",
+          shouldYield: (fiber) => fiber.currentOpCount >= 3,
+          makeDispatcher: () => ({ scheduleTask: (task) => void tasks.push(task), flush: () => {} })
+        }
+        // All handlers have the same state and targets.
+        const Pay = handlers[place](partner) as ReturnType<typeof handlers.task>
+        const fiber = Effect.runFork(Order.implement({ Pay, Ship }).run(), { scheduler })
+        for (let n = 0; n < moment; n++) tasks.shift()?.()
+        fiber.interruptUnsafe()
+        for (let turns = 0; turns < 20 && fiber.pollUnsafe() === undefined; turns++) {
+          while (tasks.length > 0) tasks.shift()!()
+          for (const { resolve } of partner.calls) resolve("late")
+          await new Promise((resolve) => setImmediate(resolve))
+        }
+        charges += partner.calls.length
+        expect([moment, fiber.pollUnsafe()?._tag, partner.log]).toEqual([
+          moment,
+          "Failure",
+          partner.calls.map((_, n) => `refund ${n}`)
+        ])
+      }
+      expect(charges).toBeGreaterThan(40)
+    }
+  )
+})
+
+it.effect("a loser with a compensation is undone before the join, and one without is left behind", () =>
+  Effect.gen(function* () {
+    const partner = new Partner()
+    const card = (context: Pick<Context, "abortSignal" | "run">) => partner.charge(context)
+    const Pay = Order.split("Pay", { a: card, b: card, c: card })
+      .compensate({ b: partner.refund })
+      .join(Join.any, ({ results, to }) => to.Ship(`${results.value}, ${partner.log}`))
+    const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+    yield* partner.answer(0)
+    expect([fiber.pollUnsafe(), partner.calls.map(({ signal }) => signal.aborted)]).toEqual([
+      undefined,
+      [false, true, true]
+    ])
+    yield* partner.answer(1)
+    expect((yield* Fiber.join(fiber)).payload.receipt).toBe("receipt 0, refund 1")
+  })
+)
+
+describe("`store` and `emit`", () => {
+  it.effect("act at once and once, with or without `await`", () =>
+    Effect.gen(function* () {
+      const Pay = Order.task("Pay", async ({ store, to }) => {
+        store.set("sum", 1)
+        const added = store.update("sum", (sum) => sum + 1)
+        await added
+        await added
+        store.update("sum", (sum) => sum * 10)
+        return to.Ship(`${await store.keys}`)
+      })
+      expect((yield* Order.implement({ Pay, Ship }).run()).payload).toEqual({ receipt: "sum", sum: 20 })
+    })
+  )
+
+  it.effect("keep their order in a function that is not async", () =>
+    Effect.gen(function* () {
+      const Pay = Order.task("Pay", (context) => {
+        context.store.set("sum", 1)
+        return context.store.update("sum", (sum) => sum + 1).then(() => context.to.Ship(""))
+      })
+      expect((yield* Order.implement({ Pay, Ship }).run()).payload.sum).toBe(2)
+    })
+  )
+
+  it.effect("fail their function if it has not awaited their failure", () =>
+    Effect.gen(function* () {
+      const missing = Order.task("Pay", async ({ store, to }) => {
+        store.update("note", (note) => `${note}!`)
+        return to.Ship("")
+      })
+      const error = yield* Effect.flip(Order.implement({ Pay: missing, Ship }).run())
+      expect([error instanceof Rejected, error.cause instanceof StoreKeyMissing]).toEqual([true, true])
+      const invalid = Order.task("Pay", async ({ emit, to }) => {
+        emit.Progress(0.5)
+        return to.Ship("")
+      })
+      const exit = yield* Effect.exit(Order.implement({ Pay: invalid, Ship }, { check: true }).run())
+      expect(Exit.isFailure(exit) && Cause.hasDies(exit.cause) && Cause.squash(exit.cause)).toBeInstanceOf(
+        InvalidPayload
+      )
+    })
+  )
+
+  it.effect("do nothing for a function that was left behind", () =>
+    Effect.gen(function* () {
+      const partner = new Partner()
+      const Pay = Order.task("Pay", async ({ attempt, store, to, ...rest }) => {
+        const receipt = await partner.charge(rest)
+        store.update("sum", (sum) => sum + attempt)
+        await store.get("sum").then(undefined, ({ name }) => partner.log.push(name))
+        return to.Ship(receipt)
+      })
+      const fiber = yield* start(Order.implement({ Pay: Pay.timeout(10).retry({ times: 1 }), Ship }).run())
+      yield* TestClock.adjust(10)
+      yield* Effect.andThen(partner.answer(0), partner.answer(1))
+      expect([(yield* Fiber.join(fiber)).payload.sum, partner.log]).toEqual([2, ["AbortError"]])
+    })
+  )
+
+  it.effect("stay Effects in other functions, which are warned once if they drop one", () =>
+    Effect.gen(function* () {
+      const lines: Array<unknown> = []
+      const Pay = Order.task("Pay", ({ store, to }) => {
+        store.set("sum", 1)
+        return to.Ship("")
+      })
+      const twice = Effect.replicateEffect(Order.implement({ Pay, Ship }).run(), 2)
+      const logger = Logger.layer([Logger.make(({ message }) => void lines.push(`${message}`))])
+      expect((yield* Effect.provide(twice, logger)).map(({ payload }) => payload.sum)).toEqual([0, 0])
+      expect(lines).toEqual([expect.stringMatching(/state 'Pay'.*does nothing there: make the function `async`/)])
+    })
+  )
+})
+
+it.effect("`then` of a result is called once", () =>
+  Effect.gen(function* () {
+    let queries = 0
+    const Pay = Order.task(
+      "Pay",
+      ({ to }: Context): PromiseLike<ReturnType<Context["to"]["Ship"]>> => ({
+        // biome-ignore lint/suspicious/noThenProperty: a query builder has one
+        then: (onValue, onError) => Promise.resolve(to.Ship(`query ${++queries}`)).then(onValue, onError)
+      })
+    ).compensate({ Ship: () => {} })
+    expect([(yield* Order.implement({ Pay, Ship }).run()).payload.receipt, queries]).toEqual(["query 1", 1])
+  })
+)
+
+describe("`abortSignal` of an Effect", () => {
+  const signals: Array<AbortSignal> = []
+  const hang = (signal: () => AbortSignal) =>
+    Effect.andThen(Effect.yieldNow, () =>
+      Effect.andThen(
+        Effect.sync(() => signals.push(signal())),
+        Effect.never
+      )
+    )
+  const later = (context: Context) =>
+    Effect.as(
+      hang(() => context.abortSignal),
+      context.to.Ship("")
+    )
+
+  it.effect.each([
+    [
+      "by name",
+      ({ abortSignal, to }: Context) =>
+        Effect.as(
+          hang(() => abortSignal),
+          to.Ship("")
+        )
+    ],
+    ["from a copy", (context: Context) => later({ ...context })],
+    ["while it runs", (context: Context) => later(context)],
+    [
+      "in a generator",
+      function* ({ abortSignal, to }: Context) {
+        yield* hang(() => abortSignal)
+        return to.Ship("")
+      }
+    ]
+  ] as const)("is aborted if it is read %s", ([, work]) =>
+    Effect.gen(function* () {
+      const Pay = Order.task("Pay", work as typeof later).timeout(10)
+      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+      yield* TestClock.adjust(9)
+      expect(signals.at(-1)!.aborted).toBe(false)
+      yield* TestClock.adjust(1)
+      expect([yield* Effect.flip(Fiber.join(fiber)), signals.at(-1)!.aborted]).toEqual([expect.any(StateTimeout), true])
+    })
+  )
+})
