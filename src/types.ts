@@ -344,6 +344,7 @@ export type { Failing, MissingArbitraries, ReachedName, ScenarioStubs } from "./
 export type { ShortDuration } from "./core/types/ShortDuration.ts"
 export type { SoundnessProblem, Undeclared } from "./core/types/Soundness.ts"
 export type { Storable } from "./core/types/Storable.ts"
+export type { Standard, StandardSchema } from "./core/types/Standard.ts"
 export type { AnyStore, CellRecord, CellSchema, ValueIn } from "./core/types/Store.ts"
 export type {
   BranchOutcomes,

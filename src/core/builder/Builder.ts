@@ -6,6 +6,7 @@ import { WorkflowDefinitionError } from "../base/Errors.ts"
 import { toDuration } from "../base/numbersAndTimes.ts"
 import type { Graph, GraphPlace, GraphTag } from "../graph/Graph.ts"
 import { schemaOf } from "../graph/Store.ts"
+import { convert, convertTag } from "../graph/standard/convert.ts"
 import type { AtLeastOne } from "../types/Literal.ts"
 import type { Literal, NewPlace, Twice } from "../types/Name.ts"
 import type {
@@ -37,6 +38,16 @@ import type {
 } from "../types/Places.ts"
 import type { Misnamed, NoProblem, Problem, Unchecked } from "../types/Problem.ts"
 import type { SoundnessProblem, Undeclared } from "../types/Soundness.ts"
+import type {
+  GivenCells,
+  GivenSchema,
+  GivenTag,
+  IfStandard,
+  StandardOf,
+  StandardSchema,
+  TakenCells,
+  TakenSchema
+} from "../types/Standard.ts"
 import type { Cell, CellRecord, CellSchema, ValueIn } from "../types/Store.ts"
 import { type Definition, makeDefinition, type NameOfExtra } from "./Definition.ts"
 import type { HandlerConstructors } from "./makeHandlers.ts"
@@ -114,6 +125,12 @@ export interface Builder<
     targets: ReadonlyArray<Target>,
     options?: { readonly final?: boolean | undefined }
   ): Builder<Name, States | N, Exits, Places | State<N, P, Target>, Cells, Failures, Extras>
+  // One signature for both kinds of schemas would cost 3 % more for each state.
+  state<const N extends string, S, const Target extends string>(
+    name: NewPlace<N, States | Exits>,
+    payload: StandardSchema<S>,
+    ...rest: IfStandard<S, [targets: ReadonlyArray<Target>, options?: { readonly final?: boolean | undefined }]>
+  ): Builder<Name, States | N, Exits, Places | State<N, StandardOf<S>, Target>, Cells, Failures, Extras>
 
   /**
    * Declares an exit, which ends the run with its payload as the result. An exit without a payload needs no schema: `.exit("Expired")`.
@@ -124,11 +141,11 @@ export interface Builder<
   exit<const N extends string>(
     name: NewPlace<N, States | Exits>
   ): Builder<Name, States, Exits | N, Places | Exit<N, Schema.Void>, Cells, Failures, Extras>
-  exit<const N extends string, const P extends PayloadSchema, Final extends boolean = boolean>(
+  exit<const N extends string, const P extends PayloadSchema, Final extends boolean = boolean, S = unknown>(
     name: NewPlace<N, States | Exits>,
-    payload: P,
+    payload: GivenSchema<P, S>,
     options?: ExitOptions<Final>
-  ): Builder<Name, States, Exits | N, Places | Exit<N, P>, Cells, Failures, Extras>
+  ): Builder<Name, States, Exits | N, Places | Exit<N, TakenSchema<P, S>>, Cells, Failures, Extras>
 
   /**
    * Declares a signal, which is sent to a run from outside. It has a name, and the schema of its payload, if it has one.
@@ -138,11 +155,17 @@ export interface Builder<
   signal<const N extends string>(
     name: N extends NameOfExtra<Extras, "signal"> ? Twice<N, NameOfExtra<Extras, "signal">, "signal"> : Literal<N>
   ): Builder<Name, States, Exits, Places, Cells, Failures, Extras | Signal<N, Schema.Void>>
-  signal<const N extends string, const P extends PayloadSchema, const R extends PayloadSchema = never>(
+  signal<
+    const N extends string,
+    const P extends PayloadSchema,
+    const R extends PayloadSchema = never,
+    S = unknown,
+    SR = unknown
+  >(
     name: N extends NameOfExtra<Extras, "signal"> ? Twice<N, NameOfExtra<Extras, "signal">, "signal"> : Literal<N>,
-    payload: P,
-    options?: SignalOptions<R>
-  ): Builder<Name, States, Exits, Places, Cells, Failures, Extras | Signal<N, P, R>>
+    payload: GivenSchema<P, S>,
+    options?: SignalOptions<GivenSchema<R, SR>>
+  ): Builder<Name, States, Exits, Places, Cells, Failures, Extras | Signal<N, TakenSchema<P, S>, TakenSchema<R, SR>>>
 
   /**
    * Declares an event, which handlers emit while they work, as with `emit.Token("...")`. It has a name, and the schema of its payload, if
@@ -154,15 +177,15 @@ export interface Builder<
   event<const N extends string>(
     name: N extends NameOfExtra<Extras, "event"> ? Twice<N, NameOfExtra<Extras, "event">, "event"> : Literal<N>
   ): Builder<Name, States, Exits, Places, Cells, Failures, Extras | OwnEvent<N, Schema.Void>>
-  event<const N extends string, const P extends PayloadSchema>(
+  event<const N extends string, const P extends PayloadSchema, S = unknown>(
     name: N extends NameOfExtra<Extras, "event"> ? Twice<N, NameOfExtra<Extras, "event">, "event"> : Literal<N>,
-    payload: P
-  ): Builder<Name, States, Exits, Places, Cells, Failures, Extras | OwnEvent<N, P>>
-  event<const N extends string, const P extends PayloadSchema>(
+    payload: GivenSchema<P, S>
+  ): Builder<Name, States, Exits, Places, Cells, Failures, Extras | OwnEvent<N, TakenSchema<P, S>>>
+  event<const N extends string, const P extends PayloadSchema, S = unknown>(
     name: N extends NameOfExtra<Extras, "event"> ? Twice<N, NameOfExtra<Extras, "event">, "event"> : Literal<N>,
-    payload: P,
+    payload: GivenSchema<P, S>,
     options: KeptEventOptions
-  ): Builder<Name, States, Exits, Places, Cells, Failures, Extras | KeptEvent<N, P>>
+  ): Builder<Name, States, Exits, Places, Cells, Failures, Extras | KeptEvent<N, TakenSchema<P, S>>>
 
   /**
    * Declares a tag, by which durable runs can be found. It has a name, and a schema that encodes it as a string, a number or a boolean. The
@@ -174,14 +197,15 @@ export interface Builder<
    */
   tag<
     const N extends string,
-    const S extends TagSchema,
+    const P extends TagSchema,
     const Concurrency extends number = number,
-    const Limit extends number = number
+    const Limit extends number = number,
+    S = unknown
   >(
     name: N extends NameOfExtra<Extras, "tag"> ? Twice<N, NameOfExtra<Extras, "tag">, "tag"> : Literal<N>,
-    schema: S,
+    schema: GivenTag<P, S>,
     options?: TagOptions<Concurrency, Limit>
-  ): Builder<Name, States, Exits, Places, Cells, Failures, Extras | Tag<N, S>>
+  ): Builder<Name, States, Exits, Places, Cells, Failures, Extras | Tag<N, TakenSchema<P, S>>>
 
   /**
    * Declares targets that every state may go to, except these targets themselves. The shared policy of all handlers goes there after a
@@ -197,18 +221,23 @@ export interface Builder<
    * Declares keys of the store that every run has, with the schema of each value: `.store({ total: Schema.Int }, { total: 0 })`. The
    * second record has initial values, for all keys or for some. A further call adds to the keys, and replaces those of the same name.
    */
-  store<const C extends CellRecord, const I extends InitialValues<C> = {}>(
-    cells: C,
-    initial?: I & CheckedKeys<C, I>
-  ): Builder<Name, States, Exits, Places, MergedCells<Cells, WithInitial<C, I>>, Failures, Extras>
+  store<
+    const C extends CellRecord,
+    const I extends InitialValues<TakenCells<C, Mixed, V>> = {},
+    Mixed = unknown,
+    V = never
+  >(
+    cells: GivenCells<C, Mixed, V>,
+    initial?: I & CheckedKeys<TakenCells<C, Mixed, V>, I>
+  ): Builder<Name, States, Exits, Places, MergedCells<Cells, WithInitial<TakenCells<C, Mixed, V>, I>>, Failures, Extras>
 
   /**
    * Declares the failures of runs that are started through the definition's Layer. Default: none. A further call adds to them. `layer` does
    * not compile if a handler can fail with any other error.
    */
-  failure<F extends PayloadSchema>(
-    schema: F
-  ): Builder<Name, States, Exits, Places, Cells, Failures | DeclaredBy<F>, Extras>
+  failure<F extends PayloadSchema, S = unknown>(
+    schema: GivenSchema<F, S>
+  ): Builder<Name, States, Exits, Places, Cells, Failures | DeclaredBy<TakenSchema<F, S>>, Extras>
 
   /**
    * Completes the definition. `name` is the start state. `entries` are further states in which a run may start.
@@ -336,9 +365,18 @@ const makeBuilder = (draft: Draft): object => ({
   signals: (record: AnyExtras) => makeBuilder({ ...draft, signals: [...draft.signals, ...extrasOf(record)] }),
   events: (record: AnyExtras) => makeBuilder({ ...draft, events: [...draft.events, ...extrasOf(record)] }),
   state: (name: string, payload: PayloadSchema, targets: ReadonlyArray<string>, options: ExitOptions = {}) =>
-    makeBuilder(withPlace(draft, { kind: "state", name, payload, targets, ...marksOf(options) })),
+    makeBuilder(withPlace(draft, { kind: "state", name, payload: convert(payload), targets, ...marksOf(options) })),
   exit: (name: string, payload: PayloadSchema = Schema.Void, options: ExitOptions = {}) =>
-    makeBuilder(withPlace(draft, { kind: "exit", name, payload, targets: [], rollback: false, ...marksOf(options) })),
+    makeBuilder(
+      withPlace(draft, {
+        kind: "exit",
+        name,
+        payload: convert(payload),
+        targets: [],
+        rollback: false,
+        ...marksOf(options)
+      })
+    ),
   signal: (name: string, payload?: PayloadSchema, options?: SignalOptions<PayloadSchema>) =>
     makeBuilder({ ...draft, signals: [...draft.signals, ...extrasOf({ [name]: { payload, ...options } })] }),
   event: (name: string, payload?: PayloadSchema, options?: KeptEventOptions) =>
@@ -347,7 +385,8 @@ const makeBuilder = (draft: Draft): object => ({
     makeBuilder({ ...draft, tags: [...draft.tags, tagOf(name, schema, options)] }),
   fallback: (targets: ReadonlyArray<string> | object) =>
     makeBuilder({ ...draft, fallback: [...draft.fallback, ...namesOf(targets)] }),
-  store: (cells: CellRecord, initial: Readonly<Record<string, unknown>> = {}) => {
+  store: (given: CellRecord, initial: Readonly<Record<string, unknown>> = {}) => {
+    const cells = EffectRecord.map(given, convert)
     const begun = EffectRecord.map(initial, (value, key): Cell<CellSchema> => {
       const schema = Object.hasOwn(cells, key) ? cells[key] : undefined
       if (schema === undefined) throw refused(draft, `the store has no key '${key}', which has an initial value`)
@@ -355,7 +394,7 @@ const makeBuilder = (draft: Draft): object => ({
     })
     return makeBuilder({ ...draft, cells: { ...draft.cells, ...cells, ...begun } })
   },
-  failure: (failure: PayloadSchema) => makeBuilder({ ...draft, failure: either(draft.failure, failure) }),
+  failure: (failure: PayloadSchema) => makeBuilder({ ...draft, failure: either(draft.failure, convert(failure)) }),
   start: (start: string, ...entries: ReadonlyArray<string>) =>
     makeDefinition({ ...draft, start, entries: [start, ...entries.filter((entry) => entry !== start)] })
 })
@@ -368,7 +407,7 @@ const tagOf = (
   const concurrency = oneAtATime === undefined ? given : oneAtATime ? 1 : undefined
   return {
     name,
-    schema,
+    schema: convertTag(schema),
     ...(concurrency === undefined ? {} : { concurrency }),
     ...(rate === undefined ? {} : { rate: { limit: rate.limit, window: toDuration(rate.window) } }),
     ...(latest ? { latest } : {}),

@@ -52,6 +52,7 @@ import type { CheckedOptions, IsUnchecked, Misnamed, NoProblem, Unchecked } from
 import type { CheckedResult, CheckedTime, Refused, Result, Tagged, TagOf } from "../types/Result.ts"
 import type { RetrySettings } from "../types/RetrySettings.ts"
 import type { ShortDuration } from "../types/ShortDuration.ts"
+import type { StandardSchema } from "../types/Standard.ts"
 import type { AnyDefinition, StateName } from "../types/Table.ts"
 import type { CheckedValue } from "../types/Value.ts"
 
@@ -550,7 +551,9 @@ export interface UndoableForEach<
    * In a durable run, items with a compensation need a schema, because the compensation receives their value. In a run in memory, `journal`
    * has no effect.
    */
-  journal<S extends JournalSchema>(schema: S & CheckedSchema<`each item of state '${N}'`, ValueOf<Own>, S>): this
+  journal<S extends JournalSchema | StandardSchema>(
+    schema: S & CheckedSchema<`each item of state '${N}'`, ValueOf<Own>, S>
+  ): this
 
   /** Adds the join. The join rule decides when the forEach continues, and which results `then` receives. `then` returns the transition. */
   join<const S extends Strategy["_tag"], Out = Refused>(

@@ -27,6 +27,7 @@ import type {
   WaitWork,
   Work
 } from "../graph/Spec.ts"
+import { convert } from "../graph/standard/convert.ts"
 import type { BranchEffects } from "../types/Branches.ts"
 import type { CaseResult, CheckedSignalCases, SignalCases } from "../types/Cases.ts"
 import type { BranchContext, Context, ItemContext, PollContext } from "../types/Context.ts"
@@ -380,7 +381,7 @@ const makeSplit = (definition: unknown, state: string, work: UnjoinedSplit): obj
     })
   },
   journal: (schemas: Readonly<Record<string, JournalSchema>>) =>
-    makeSplit(definition, state, { ...work, journal: { ...work.journal, ...schemas } }),
+    makeSplit(definition, state, { ...work, journal: { ...work.journal, ...EffectRecord.map(schemas, convert) } }),
   join: (strategy: Strategy<never>, join: AnyFunction) =>
     new HandlerImpl(makeValue(definition, state, { ...work, strategy: asData(strategy), join }))
 })
@@ -394,7 +395,7 @@ const makeForEach = (definition: unknown, state: string, work: UnjoinedForEach):
     if (work.compensation !== undefined) throw compensatedTwice(definition, state, "each item")
     return makeForEach(definition, state, { ...work, compensation: compensation(undo, options) })
   },
-  journal: (journal: JournalSchema) => makeForEach(definition, state, { ...work, journal }),
+  journal: (journal: JournalSchema) => makeForEach(definition, state, { ...work, journal: convert(journal) }),
   join: (strategy: Strategy<never>, join: AnyFunction) =>
     new HandlerImpl(makeValue(definition, state, { ...work, strategy: asData(strategy), join }))
 })

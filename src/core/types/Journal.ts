@@ -2,13 +2,14 @@
 import type { Schema } from "effect"
 import type { Inherited, NameOf } from "./Name.ts"
 import type { MisnamedProblem, Problem } from "./Problem.ts"
+import type { Converted, InputProblem, StandardSchema } from "./Standard.ts"
 import type { Fine } from "./Value.ts"
 
 /** Schema of a value in a journal. It needs no service. */
 export type JournalSchema = Schema.ConstraintCodec<unknown, unknown>
 
 /** Schemas of the branches whose values a journal stores. */
-export type BranchSchemas<Values> = { readonly [K in keyof Values]?: JournalSchema | Inherited<K> } & {
+export type BranchSchemas<Values> = { readonly [K in keyof Values]?: JournalSchema | StandardSchema | Inherited<K> } & {
   readonly [key: string]: unknown
 }
 
@@ -20,9 +21,15 @@ export type CheckedBranchSchemas<N extends string, Values, Schemas> = {
 }
 
 /** `unknown` for a schema that accepts a value, a message for any other. */
-export type CheckedSchema<What extends string, A, S> = [Fine<Misfit<A, S>>] extends [never]
-  ? Problem<`this schema does not match the value of ${What}`>
+export type CheckedSchema<What extends string, A, S> = [Fine<Misfit<What, A, S>>] extends [never]
+  ? Problem<Misfit<What, A, S>>
   : unknown
 
 // A value that is not a schema has an error of its own.
-type Misfit<A, S> = S extends { readonly Type: infer T } ? ([A] extends [T] ? never : "misfit") : never
+type Misfit<What extends string, A, S> = S extends { readonly Type: infer T }
+  ? Mismatch<What, A, T>
+  : S extends StandardSchema
+    ? Mismatch<What, A, Converted<S>["Type"]> | InputProblem<`${What} has a value`, Converted<S>>
+    : never
+
+type Mismatch<What extends string, A, T> = [A] extends [T] ? never : `this schema does not match the value of ${What}`

@@ -5,6 +5,7 @@ import type { Schema } from "effect"
 import type { Inherited } from "./Name.ts"
 import type { Exit, InMemory, KeptEvent, OwnEvent, PayloadSchema, Place, Signal, State, Written } from "./Place.ts"
 import type { Problem, Unchecked } from "./Problem.ts"
+import type { Converted, StandardSchema } from "./Standard.ts"
 
 /** Any record of places. */
 export type AnyPlaces = Readonly<
@@ -38,7 +39,7 @@ export type CheckedPlaces<T, Known> = WithNames<T> & {
   readonly [N in keyof T]: N extends keyof Known | number
     ? Problem<Refusal<N, `'${N & string}' is declared twice`>>
     : {
-        readonly payload?: PayloadSchema | undefined
+        readonly payload?: PayloadSchema | StandardSchema | undefined
         readonly to?: { readonly [Target in keyof (T & Known)]?: true | Inherited<Target> }
         readonly rollback?: boolean | undefined
         readonly final?: boolean | undefined
@@ -50,8 +51,8 @@ export type CheckedSignals<T, Known> = WithNames<T> & {
   readonly [N in keyof T]: N extends Known | number
     ? Problem<Refusal<N, `the signal '${N & string}' is declared twice`>>
     : {
-        readonly payload?: PayloadSchema | undefined
-        readonly reply?: PayloadSchema | undefined
+        readonly payload?: PayloadSchema | StandardSchema | undefined
+        readonly reply?: PayloadSchema | StandardSchema | undefined
         readonly early?: "keep" | "drop" | undefined
       }
 }
@@ -60,7 +61,7 @@ export type CheckedSignals<T, Known> = WithNames<T> & {
 export type CheckedEvents<T, Known> = WithNames<T> & {
   readonly [N in keyof T]: N extends Known | number
     ? Problem<Refusal<N, `the event '${N & string}' is declared twice`>>
-    : { readonly payload?: PayloadSchema | undefined; readonly keep?: boolean | undefined }
+    : { readonly payload?: PayloadSchema | StandardSchema | undefined; readonly keep?: boolean | undefined }
 }
 
 type WithNames<T> = string extends keyof T
@@ -114,7 +115,9 @@ type PlaceIn<N extends string, P> = P extends { readonly payload: infer S extend
 type OtherPayload<P> = P extends { readonly payload: infer S }
   ? [S] extends [undefined]
     ? Schema.Void
-    : InMemory<Unchecked>
+    : S extends StandardSchema
+      ? Converted<S>
+      : InMemory<Unchecked>
   : Schema.Void
 
 /** Signals, events, tags and the version, one by one. */
@@ -126,7 +129,15 @@ export type EachExtra<Extras> =
     : Extras
 
 type ExtraIn<Kind, N extends string, E> = Kind extends "signals"
-  ? Signal<N, SchemaOf<E>, E extends { readonly reply: infer R extends PayloadSchema } ? R : never>
+  ? Signal<
+      N,
+      SchemaOf<E>,
+      E extends { readonly reply: infer R extends PayloadSchema }
+        ? R
+        : E extends { readonly reply: infer R }
+          ? Converted<R>
+          : never
+    >
   : E extends { readonly keep: true }
     ? KeptEvent<N, SchemaOf<E>>
     : OwnEvent<N, SchemaOf<E>>

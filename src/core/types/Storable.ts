@@ -4,6 +4,7 @@
  */
 import type { UndeclaredErrors } from "./Handlers.ts"
 import type { IsUnchecked, Problem } from "./Problem.ts"
+import type { InputProblem } from "./Standard.ts"
 import type { AnyDefinition, Cells, DefinitionTypes, ExitName, Failure, SignalName, StateName } from "./Table.ts"
 import type { Fine } from "./Value.ts"
 
@@ -38,6 +39,6 @@ type SchemaProblem<What extends string, S> =
       ? SchemaProblem<What, Held>
       : S extends { readonly DecodingServices: infer RD; readonly EncodingServices: infer RE }
         ? [RD | RE] extends [never]
-          ? never
+          ? InputProblem<What, S>
           : `${What} whose schema needs a service: use a schema without services, so that durable runs can store it`
         : `${What} without a schema: replace Workflow.type by one, so that durable runs can store it`

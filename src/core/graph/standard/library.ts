@@ -1,0 +1,56 @@
+/** Calls into the library of a Standard Schema. None of them throws, or leaves a rejection unhandled. */
+import { Predicate, Result, Schema, SchemaIssue, type StandardSchema } from "effect"
+
+/** A Standard Schema, with the members that only some libraries have. */
+export type Foreign = StandardSchema.StandardSchemaV1 & {
+  readonly "~standard": Partial<StandardSchema.StandardJSONSchemaV1["~standard"]>
+  readonly encode?: (value: unknown) => unknown
+  readonly _zod?: { readonly run?: (payload: object, context: object) => unknown }
+}
+
+/** A value, or the reason why a schema refuses it. */
+export type Checked<A = unknown> = Result.Result<A, SchemaIssue.Issue>
+
+/** Returns an issue for the part of a value at a path. */
+export const refusal = (message: string, path: ReadonlyArray<PropertyKey> = []): SchemaIssue.Issue => {
+  const issue = new SchemaIssue.InvalidValue({ message })
+  return path.length === 0 ? issue : new SchemaIssue.Pointer(path, issue)
+}
+
+const unanswered = (): Checked<never> =>
+  Result.fail(refusal("The schema is asynchronous, or has thrown: do such checks in a state"))
+
+/** Returns the output of a schema for an input. */
+export const validate = (schema: Foreign, input: unknown): Checked => {
+  if (zodAwaits(schema, input, "forward")) return unanswered()
+  const result = Result.getOrUndefined(Result.try(() => schema["~standard"].validate(input)))
+  if (result === undefined || isAbandoned(result)) return unanswered()
+  if (!result.issues) return Result.succeed(result.value)
+  const [first = refusal("Invalid value"), ...rest] = Array.from(result.issues, ({ message, path = [] }) =>
+    refusal(
+      message,
+      Array.from(path, (part) => (typeof part === "object" ? part.key : part))
+    )
+  )
+  return Result.fail(rest.length === 0 ? first : new SchemaIssue.Composite(Schema.Unknown.ast, [first, ...rest]))
+}
+
+/** Returns the input for an output, if the library can compute it. Zod can, unless the schema has a one-way transform. */
+export const reverse = (schema: Foreign, output: unknown): { readonly input: unknown } | undefined =>
+  schema["~standard"].vendor !== "zod" || zodAwaits(schema, output, "backward")
+    ? undefined
+    : Result.getOrUndefined(Result.try(() => schema.encode && { input: schema.encode(output) }))
+
+/**
+ * Whether Zod meets a Promise for this value. Its synchronous methods drop that Promise, and a rejection would end the process. `run`
+ * returns it.
+ */
+const zodAwaits = ({ _zod }: Foreign, value: unknown, direction: "forward" | "backward"): boolean =>
+  isAbandoned(Result.getOrUndefined(Result.try(() => _zod?.run?.({ value, issues: [] }, { async: true, direction }))))
+
+/** Whether a result is a Promise. Its rejection is then ignored. */
+const isAbandoned = (result: unknown): result is Promise<unknown> => {
+  if (!Predicate.isPromise(result)) return false
+  result.catch(() => {})
+  return true
+}

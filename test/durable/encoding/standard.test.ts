@@ -1,0 +1,196 @@
+/** Values of Standard Schemas in a journal: a run has the same value after a restart, or the write is refused. */
+import { describe, expect, it } from "@effect/vitest"
+import { type } from "arktype"
+import { Effect, Layer } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { StandardSchema } from "sluice/types"
+import * as v from "valibot"
+import { z } from "zod"
+import { textCodec } from "../../../src/durable/encoding/codecs.ts"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { fingerprint } from "../../../src/durable/versions/fingerprint.ts"
+import { memoryJournal, sqliteJournal } from "../kinds.ts"
+
+const definitionOf = (schema: StandardSchema) => Workflow.define("W").state("A", schema, ["B"]).exit("B").start("A")
+const codecOf = (schema: StandardSchema) => textCodec(definitionOf(schema).payload("A"))
+
+const at = new Date("2026-01-02T03:04:05.678Z")
+const cents = z.codec(z.number(), z.number(), { decode: (n) => n * 100, encode: (n) => n / 100 })
+const set = z.codec(z.array(z.string()), z.set(z.string()), {
+  decode: (all) => new Set(all),
+  encode: (all) => [...all]
+})
+const lossy = z.codec(z.array(z.string()), z.set(z.string()), { decode: (all) => new Set(all), encode: () => [] })
+const renamed = ({ first_name }: { first_name?: string | undefined }) => (first_name ? { firstName: first_name } : {})
+
+type Row = readonly [name: string, schema: StandardSchema, value: unknown]
+
+describe("a stored value", () => {
+  it.each<Row>([
+    ["a Date of Zod", z.object({ at: z.coerce.date() }), { at }],
+    ["a Date of Valibot", v.pipe(v.string(), v.toDate()), at],
+    ["a Date of ArkType", type({ at: "string.date.iso.parse" }), { at }],
+    ["a bigint of Zod", z.coerce.bigint(), 2n ** 70n],
+    ["a bigint of Valibot", v.pipe(v.string(), v.toBigint()), 2n ** 70n],
+    ["a bigint of ArkType", type("string").pipe((text) => BigInt(text)), 2n ** 70n],
+    ["a codec", cents, 250],
+    ["a Set by a codec", set, new Set(["a", "b"])],
+    ["undefined", z.string().optional(), undefined],
+    ["null", v.nullish(v.string()), null],
+    ["an undefined property", z.object({ a: z.string().optional() }), { a: undefined }],
+    ["a value in place of a default", type({ n: "number = 1" }), { n: 2 }],
+    ["undeclared properties that the schema keeps", type({ a: "string" }), { a: "a", b: 1 }]
+  ])("is read as it was: %s", (_, schema, value) => {
+    const { decode, encode } = codecOf(schema)
+    expect(decode(encode(value))).toEqual(value)
+  })
+
+  it.each<Row>([
+    ["a transform of Zod", z.number().transform((n) => n * 100), 5],
+    ["a transform of Valibot", v.pipe(v.number(), v.transform(Math.round)), 1.5],
+    ["a transform of ArkType", type("string.trim"), " a "],
+    ["a trimmed text", z.string().trim(), " a "],
+    ["a codec that loses items", lossy, new Set(["a"])],
+    ["a Date in any value", z.object({ a: z.unknown() }), { a: at }],
+    ["a Map in any value", v.unknown(), new Map([[1, 2]])],
+    ["a function in any value", z.unknown(), { f: () => 1 }],
+    ["NaN", type("unknown"), Number.NaN],
+    ["Infinity", v.nullable(v.number()), Number.POSITIVE_INFINITY],
+    ["a fallback", z.number().catch(0), Number.NaN],
+    ["undefined beside null", z.string().nullish(), undefined],
+    ["undefined in a list", v.array(v.nullish(v.string())), [undefined]],
+    ["a missing value with a default", z.object({ a: z.string().default("x").optional() }), {}]
+  ])("is refused if it would change: %s", (_, schema, value) => {
+    expect(() => codecOf(schema).encode(value)).toThrow("would read the stored value as another one")
+  })
+
+  it.each<Row>([
+    ["Zod", z.object({ first_name: z.string().optional() }).transform(renamed), { firstName: "Ada" }],
+    ["Valibot", v.pipe(v.object({ first_name: v.optional(v.string()) }), v.transform(renamed)), { firstName: "Ada" }],
+    ["ArkType", type({ "+": "delete", "first_name?": "string" }).pipe(renamed), { firstName: "Ada" }]
+  ])("is refused if it would lose a property: %s", (_, schema, value) => {
+    expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*firstName/)
+  })
+
+  it("lacks the properties that are not in the output type of Zod", () => {
+    expect(codecOf(z.object({ a: z.string() })).encode({ a: "a", b: 1 })).toBe('{"a":"a"}')
+  })
+
+  // Vitest fails if a rejection is not handled.
+  it.each<Row>([
+    ["Zod", z.object({ a: z.string().refine(() => Promise.reject(new Error("down"))) }), { a: "a" }],
+    [
+      "Valibot",
+      v.pipeAsync(
+        v.string(),
+        v.checkAsync(() => Promise.reject(new Error("down")))
+      ),
+      "a"
+    ],
+    ["a throw", type("string").narrow((text) => JSON.parse(text)), "a"]
+  ])("is refused by a schema that does not answer at once: %s", (_, schema, value) => {
+    const { decode, encode } = codecOf(schema)
+    expect(() => encode(value)).toThrow("The schema is asynchronous, or has thrown: do such checks in a state")
+    expect(() => decode(JSON.stringify(value))).toThrow("The schema is asynchronous")
+  })
+})
+
+describe("a run in memory", () => {
+  it.effect("gets its input through a one-way transform", () =>
+    Effect.gen(function* () {
+      expect(yield* definitionOf(z.string().transform((text) => text.length)).decodeInput("abc")).toBe(3)
+    })
+  )
+
+  it.effect("checks its payloads with the option `check`", () =>
+    Effect.gen(function* () {
+      const W = Workflow.define("W")
+        .state("A", z.int(), ["B"])
+        .exit("B", v.object({ n: v.pipe(v.number(), v.minValue(1)) }))
+        .start("A")
+      const w = W.implement({ A: ({ payload, to }) => to.B({ n: payload }) }, { check: true })
+      expect(yield* w.run(1)).toMatchObject({ payload: { n: 1 } })
+      expect(yield* Effect.catchDefect(w.run(0), Effect.succeed)).toMatchObject({
+        _tag: "InvalidPayload",
+        issue: expect.stringContaining('["n"]')
+      })
+    })
+  )
+})
+
+describe("the fingerprint", () => {
+  const of = (schema: StandardSchema) => fingerprint(definitionOf(schema).graph).places.A
+
+  it("has no computed default", () => {
+    const make = (id: string) => z.object({ id: z.string().default(() => id) })
+    expect(of(make("1"))).toEqual(of(make("2")))
+  })
+
+  it("shows a change within a schema that has an id and contains itself", () => {
+    const tree = (leaf: z.ZodType, id: string) => {
+      const node: z.ZodType = z.object({ leaf, children: z.array(z.lazy(() => node)) }).meta({ id })
+      return z.object({ node })
+    }
+    expect(of(tree(z.string(), "A"))).toEqual(of(tree(z.string(), "B")))
+    expect(of(tree(z.string(), "C"))).not.toEqual(of(tree(z.number(), "D")))
+  })
+})
+
+class Order extends Workflow.define("Order")
+  .tag("shop", z.int())
+  .store({ total: cents, seen: set }, { total: 0 })
+  .signal("Approval", type({ at: "string.date.iso.parse" }), { reply: z.coerce.bigint() })
+  .events({ Progress: { payload: v.number(), keep: true } })
+  .failure(z.object({ _tag: z.literal("Late"), at: z.coerce.date() }))
+  .places({
+    Price: { payload: z.object({ shop: z.int(), price: cents }), to: { Approve: true } },
+    Approve: { payload: v.pipe(v.string(), v.toDate()), to: { Close: true } },
+    Close: { payload: z.array(z.coerce.date()), to: { Done: true } },
+    Done: { payload: z.object({ dates: z.array(z.coerce.date()), total: cents }) }
+  })
+  .start("Price") {}
+
+const order = Order.implement({
+  Price: Order.split("Price", {
+    at: ({ emit, payload, store }) => Effect.as(Effect.all([store.set("total", payload.price), emit.Progress(1)]), at)
+  })
+    .journal({ at: z.coerce.date() })
+    .join(Join.all, ({ results, to }) => to.Approve(results.at)),
+  Approve: Order.wait("Approve", {
+    Approval: ({ payload, signal, to }) => to.Close([payload, signal.at]).reply(7n)
+  }),
+  Close: ({ payload, store, to }) =>
+    Effect.flatMap(store.get("total"), (total) =>
+      total === 0 ? Effect.fail({ _tag: "Late" as const, at }) : Effect.succeed(to.Done({ dates: payload, total }))
+    )
+})
+
+it.live.each([
+  ["memory", memoryJournal],
+  ["SQLite", sqliteJournal]
+] as const)("a durable run has its values after a restart: %s", ([, kind]) =>
+  Effect.gen(function* () {
+    const layer = Durable.layer(order, { tags: ({ input }) => ({ shop: input.shop }) })
+    const process = Effect.provide(Layer.provide(layer, Layer.effect(Journal, yield* kind)), { local: true })
+    for (const [id, price] of [
+      ["paid", 250],
+      ["free", 0]
+    ] as const)
+      yield* Durable.start(Order, { shop: 5, price }, { id }).pipe(
+        Effect.andThen(Durable.wait(Order, id, { until: "Approve" })),
+        process
+      )
+    const approve = (id: string) => Durable.signal(Order, id, { signal: "Approval", payload: { at } })
+    yield* Effect.gen(function* () {
+      expect(yield* approve("paid")).toBe(7n)
+      expect(yield* Durable.wait(Order, "paid")).toEqual({ _tag: "Done", payload: { dates: [at, at], total: 250 } })
+      yield* approve("free")
+      expect(yield* Effect.flip(Durable.wait(Order, "free"))).toEqual({ _tag: "Late", at })
+      expect(yield* Durable.list(Order, { tags: { shop: 5 } })).toMatchObject([
+        { events: { Progress: 1 } },
+        { events: { Progress: 1 } }
+      ])
+    }).pipe(process)
+  })
+)
