@@ -95,7 +95,7 @@ export type {
   Tolerated
 } from "./core/types/JoinRule.ts"
 export type { Exit, Fallback, InMemory, OwnEvent, Signal, State, Tag, Version, Written } from "./core/types/Place.ts"
-export type { RetrySettings } from "./core/types/RetrySettings.ts"
+export type { RetryPolicyOptions } from "./core/types/RetryPolicyOptions.ts"
 export type { RunOptions, SendOptions, StartingPoint, StartOptions } from "./core/types/RunOptions.ts"
 export type { RunAt, RunEnded, RunEndedIn, RunIn } from "./core/types/Snapshot.ts"
 export type { Awaitable, AwaitableStore, Cell, Store } from "./core/types/Store.ts"
@@ -124,12 +124,14 @@ export type {
   SentSignal,
   StateSummary,
   Summary,
+  TransactionOptions,
   Visit,
   VisitIn,
   VisitUnread,
   WaitOptions
 } from "./durable/client/DurableRun.ts"
 export type { OperatorAction, OperatorActionName } from "./durable/encoding/actions.ts"
+export type { DriverTransaction } from "./durable/journal/DriverTransaction.ts"
 export type { Counts, Journal } from "./durable/journal/Journal.ts"
 export type { Migration } from "./durable/versions/Migration.ts"
 export type { DurableOptions, TagOptions as DurableTagOptions } from "./durable/worker/DurableOptions.ts"
@@ -343,8 +345,8 @@ export type {
 export type { Failing, MissingArbitraries, ReachedName, ScenarioStubs } from "./core/types/Scenarios.ts"
 export type { ShortDuration } from "./core/types/ShortDuration.ts"
 export type { SoundnessProblem, Undeclared } from "./core/types/Soundness.ts"
-export type { Storable } from "./core/types/Storable.ts"
 export type { Standard, StandardSchema } from "./core/types/Standard.ts"
+export type { Storable } from "./core/types/Storable.ts"
 export type { AnyStore, CellRecord, CellSchema, ValueIn } from "./core/types/Store.ts"
 export type {
   BranchOutcomes,

@@ -68,6 +68,7 @@ import type {
   RunFilter,
   SentSignal,
   Summary,
+  TransactionOptions,
   Visit,
   VisitNotFoundOf,
   WaitOptions
@@ -77,9 +78,11 @@ import * as operations from "./client/operations.ts"
 import { waitUntil } from "./client/reachedStates.ts"
 import { type DurableService, makeService, using } from "./client/service.ts"
 import { summarize } from "./client/summary.ts"
+import { refuseTransaction, within } from "./client/within.ts"
 import { actionsOf, type OperatorAction } from "./encoding/actions.ts"
 import type { RunNotReady, VisitNotFound } from "./journal/durableErrors.ts"
 import { type Counts, Journal } from "./journal/Journal.ts"
+import { unfitTransaction } from "./journal/transaction.ts"
 import type { AnyMigration } from "./versions/Migration.ts"
 import { migrationProblems } from "./versions/migrationProblems.ts"
 import { storageProblems } from "./versions/storageProblems.ts"
@@ -204,12 +207,13 @@ export const client = <D extends AnyDefinition>(
 export const start = <D extends AnyDefinition>(
   definition: D & HasGraph,
   input: Input<D>,
-  { at, ...options }: DurableStartOptions = {}
+  { at, transaction, ...options }: DurableStartOptions = {}
 ): Effect.Effect<string, JournalUnavailable | RunIdInUse, ServiceOf<D>> =>
   using(definition, (client) => {
     const problems = at === undefined ? [] : pointProblems("`at`", at)
     if (problems.length > 0) throw new InvalidOptions({ of: "a run", problems })
-    return client.begin(input, { ...options, at: at === undefined ? undefined : millisOf(at) })
+    const starting = client.begin(input, { ...options, at: at === undefined ? undefined : millisOf(at) })
+    return within(client.journal, transaction, starting)
   })
 
 /**
@@ -325,13 +329,20 @@ export const wait: {
 export const signal = <D extends AnyDefinition, const S extends SignalName<D>>(
   definition: D & HasGraph,
   id: string,
-  { id: messageId, payload, signal }: SentSignal<D> & { readonly signal: S }
+  { id: messageId, payload, signal, transaction }: SentSignal<D> & { readonly signal: S } & TransactionOptions
 ): Effect.Effect<Answer<D, S>, JournalUnavailable | SignalError<D, S>, ServiceOf<D>> =>
-  using(
-    definition,
+  using(definition, (client) => {
+    if (
+      transaction !== undefined &&
+      client.graph.signals.some(({ name, reply }) => name === signal && reply !== undefined)
+    )
+      throw unfitTransaction(
+        `cannot wait for the reply to '${signal}', which comes after the commit: send this signal outside of it`
+      )
     // The type of the definition has the type of the reply.
-    (client) => client.signal(id, signal, payload, messageId) as Effect.Effect<Answer<D, S>, SignalError<D, S>>
-  )
+    const sending = client.signal(id, signal, payload, messageId) as Effect.Effect<Answer<D, S>, SignalError<D, S>>
+    return within(client.journal, transaction, sending)
+  })
 
 /**
  * Counts runs by status: all runs, or those in one `state`. With a `limit`, it counts each status only up to this number. Millions of runs
@@ -397,9 +408,11 @@ export const metrics = <D extends AnyDefinition>(
 export const cancel = <D extends AnyDefinition>(
   definition: D & HasGraph,
   id: string,
-  { compensate = true }: CancelOptions = {}
+  { compensate = true, transaction }: CancelOptions = {}
 ): Effect.Effect<void, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
-  using(definition, (client) => operations.command(client, id, compensate ? "cancel" : "terminate"))
+  using(definition, (client) =>
+    within(client.journal, transaction, operations.command(client, id, compensate ? "cancel" : "terminate"))
+  )
 
 /**
  * Pauses a run until `resume` is called. The run stops as soon as its present state has ended or waits. The journal keeps signals for it.
@@ -450,6 +463,7 @@ export const retry = <D extends AnyDefinition, const V extends number | undefine
   options?: RetryOptions<D, V> | Entry<D>
 ): Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady | VisitNotFoundOf<V>, ServiceOf<D>> =>
   using(definition, (client) => {
+    refuseTransaction("`retry`", options)
     const { from, payload, state, visit }: AnyRetryOptions = options ?? {}
     const retried: Effect.Effect<void, RetryError | VisitNotFound> =
       visit === undefined

@@ -2,7 +2,7 @@
 /** Type of the durable runs of one workflow, with Promises as results. */
 import type { Effect, Layer, Stream } from "effect"
 import type { Answer, AnyDefinition, Outcome, ServiceOf, SignalName, StateName } from "../core/types/Table.ts"
-import type { Reached, SentSignal, WaitOptions } from "../durable/client/DurableRun.ts"
+import type { Reached, SentSignal, TransactionOptions, WaitOptions } from "../durable/client/DurableRun.ts"
 import type * as Durable from "../durable/index.ts"
 import type { HandlerOptions } from "./fetchHandler.ts"
 
@@ -71,7 +71,14 @@ export interface Runs<D extends AnyDefinition, Services = never> extends AsyncDi
   readonly resolve: Bound<typeof Durable.resolve<D>>
 
   /** Returns the same runs, with options for their calls. */
-  with(options: CallOptions): Runs<D, Services>
+  with(options: CallOptions & { readonly transaction?: never }): Runs<D, Services>
+  /**
+   * Returns the operations that can be part of a `transaction` of node-postgres, Drizzle or Prisma. They take effect with its commit, and a
+   * rollback leaves nothing. The journal has to be in the same PostgreSQL database.
+   */
+  with(
+    options: CallOptions & { readonly transaction: TransactionOptions["transaction"] }
+  ): Pick<Runs<D>, "start" | "signal" | "cancel">
   /** Makes a fetch handler for the HTTP endpoints, the page and the metrics. It checks no login. */
   handler(options: HandlerOptions<D>): (request: Request) => Promise<Response>
   /**

@@ -2,6 +2,8 @@
 import { Context, Effect, type Layer, Stream } from "effect"
 import type { HasGraph } from "../core/graph/Graph.ts"
 import type { AnyDefinition } from "../core/types/Table.ts"
+import type { TransactionOptions } from "../durable/client/DurableRun.ts"
+import { refuseTransaction } from "../durable/client/within.ts"
 import * as Durable from "../durable/index.ts"
 import type { Calls } from "./Calls.ts"
 import type { CallOptions, Runs } from "./Runs.ts"
@@ -19,46 +21,57 @@ export interface Opened {
 
 type Arguments = ReadonlyArray<unknown>
 
-export const bindRuns = (opened: Opened, options: CallOptions): object => {
+export const bindRuns = (opened: Opened, options: CallOptions & TransactionOptions): object => {
   const { calls, close, definition, handler, layer } = opened
-  const { operator, signal } = options
+  const { operator, signal, transaction } = options
   const context = operator === undefined ? opened.context : Context.add(opened.context, Durable.Operator, operator)
   // `Runs` has checked the arguments, and the context has the service of the definition.
   const call = <Out>(f: unknown, given: Arguments): Out => (f as (...all: Arguments) => Out)(definition, ...given)
+  const alone = <Out>(name: string, f: unknown, given: Arguments): Out => {
+    for (const each of [options, given[1]]) refuseTransaction(`\`${name}\``, each)
+    return call(f, given)
+  }
+  const run = (operation: () => Effect.Effect<unknown, unknown>) =>
+    calls.run(Effect.suspend(operation), context, signal)
   const method =
-    (f: unknown) =>
+    (name: string, f: unknown) =>
     (...given: Arguments): Promise<unknown> =>
-      calls.run(
-        Effect.suspend(() => call<Effect.Effect<unknown, unknown>>(f, given)),
-        context,
-        signal
+      run(() => alone(name, f, given))
+  const transactional =
+    (f: unknown) =>
+    (first: unknown, own?: TransactionOptions): Promise<unknown> =>
+      run(() =>
+        call(f, [first, { ...own, transaction: own?.transaction === undefined ? transaction : own.transaction }])
       )
   return {
-    start: method(Durable.start),
-    signal: method(Durable.signal),
-    wait: method(Durable.wait),
-    get: method(Durable.get),
-    list: method(Durable.list),
-    history: method(Durable.history),
+    start: transactional(Durable.start),
+    signal: transactional(Durable.signal),
+    wait: method("wait", Durable.wait),
+    get: method("get", Durable.get),
+    list: method("list", Durable.list),
+    history: method("history", Durable.history),
     follow: (...given: Arguments): AsyncIterable<unknown> =>
       calls.iterate(
-        Stream.suspend(() => call<Stream.Stream<unknown, unknown>>(Durable.follow, given)),
+        Stream.suspend(() => alone<Stream.Stream<unknown, unknown>>("follow", Durable.follow, given)),
         context,
         signal
       ),
-    counts: method(Durable.counts),
-    summary: method(Durable.summary),
-    cancel: method(Durable.cancel),
-    pause: method(Durable.pause),
-    resume: method(Durable.resume),
-    retry: method(Durable.retry),
-    fork: method(Durable.fork),
-    actions: method(Durable.actions),
-    toUndo: method(Durable.toUndo),
-    undoAgain: method(Durable.undoAgain),
-    resolve: method(Durable.resolve),
+    counts: method("counts", Durable.counts),
+    summary: method("summary", Durable.summary),
+    cancel: transactional(Durable.cancel),
+    pause: method("pause", Durable.pause),
+    resume: method("resume", Durable.resume),
+    retry: method("retry", Durable.retry),
+    fork: method("fork", Durable.fork),
+    actions: method("actions", Durable.actions),
+    toUndo: method("toUndo", Durable.toUndo),
+    undoAgain: method("undoAgain", Durable.undoAgain),
+    resolve: method("resolve", Durable.resolve),
     with: (more: CallOptions): object => bindRuns(opened, { ...options, ...more }),
-    handler,
+    handler: (served: Parameters<typeof handler>[0]) => {
+      refuseTransaction("`handler`", options)
+      return handler(served)
+    },
     close,
     layer,
     // Where the runtime lacks the symbol, compilers that rewrite `await using` look for this one.

@@ -50,7 +50,7 @@ import type { Inherited } from "../types/Name.ts"
 import type { OwnItems, OwnTypes, OwnWork, TimeoutOf, ValueOf } from "../types/Own.ts"
 import type { CheckedOptions, IsUnchecked, Misnamed, NoProblem, Unchecked } from "../types/Problem.ts"
 import type { CheckedResult, CheckedTime, Refused, Result, Tagged, TagOf } from "../types/Result.ts"
-import type { RetrySettings } from "../types/RetrySettings.ts"
+import type { RetryPolicyOptions } from "../types/RetryPolicyOptions.ts"
 import type { ShortDuration } from "../types/ShortDuration.ts"
 import type { StandardSchema } from "../types/Standard.ts"
 import type { AnyDefinition, StateName } from "../types/Table.ts"
@@ -256,7 +256,7 @@ type Uncaught<E, Tag, Out> = [Refused, IsUnchecked<Out>] extends [Out, false]
 /** Options of compensations. */
 export interface CompensationOptions {
   /** Options of a retry, as for a handler. Each compensation is retried on its own. */
-  readonly retry?: RetrySettings<unknown> | undefined
+  readonly retry?: RetryPolicyOptions<unknown> | undefined
   /** Timeout of each attempt of a compensation, zero or more. After it, the attempt fails with `CompensationTimeout`. */
   readonly timeout?: Duration.Input | undefined
   /**
@@ -301,7 +301,7 @@ type UndoOptions<O, Context, N extends string, Out> = UnfinishedOptions<Context,
   }
 
 /** Argument of a retry: options, a schedule, or a function that builds one. */
-export type RetryPolicy<E> = RetrySettings<E> | RetrySchedule<E> | RetryFunction<E>
+export type RetryPolicy<E> = RetryPolicyOptions<E> | RetrySchedule<E> | RetryFunction<E>
 
 type RetrySchedule<E> = Schedule.Schedule<unknown, E, unknown, unknown>
 
@@ -309,7 +309,7 @@ type RetryFunction<E> = (
   $: <O, SE, SR>(schedule: Schedule.Schedule<O, NoInfer<E>, SE, SR>) => Schedule.Schedule<O, E, SE, SR>
 ) => RetrySchedule<E>
 
-type CheckedRetry<E, O> = O extends RetrySettings<E> ? CheckedOptions<O, RetrySettings<E>> : unknown
+type CheckedRetry<E, O> = O extends RetryPolicyOptions<E> ? CheckedOptions<O, RetryPolicyOptions<E>> : unknown
 
 // After a type error, `O` is the whole constraint, and the options change nothing.
 type RetryOptionsOf<E, O> = [RetryPolicy<E>] extends [O]

@@ -1,13 +1,13 @@
 /** Durations in place of a `Schedule`: the delays of a retry, and the period of a poll. Invalid ones stay as they are, for validation. */
 import { Duration, Effect, Predicate, Schedule } from "effect"
 import { durationProblems, periodProblems, toDuration } from "../base/numbersAndTimes.ts"
-import type { RetrySettings } from "../types/RetrySettings.ts"
+import type { RetryPolicyOptions } from "../types/RetryPolicyOptions.ts"
 import type { PollWork, RetryOptions } from "./Spec.ts"
 
 /** Problems of `delay` and `maxDelay`. `what` names the retry in the message. */
 export const delayProblems = (
   what: string,
-  { delay, maxDelay, schedule }: RetrySettings<unknown>
+  { delay, maxDelay, schedule }: RetryPolicyOptions<unknown>
 ): ReadonlyArray<string> => {
   if (delay === undefined) return maxDelay === undefined ? [] : [`${what} has \`maxDelay\` without \`delay\`: add it`]
   if (schedule !== undefined) return [`${what} has both \`delay\` and \`schedule\`: remove one`]
@@ -22,7 +22,7 @@ export const delayProblems = (
 }
 
 /** Replaces `delay` and `maxDelay` by their schedule. */
-export const withDelays = (options: RetrySettings<unknown>): RetryOptions => {
+export const withDelays = (options: RetryPolicyOptions<unknown>): RetryOptions => {
   if (options?.delay === undefined || delayProblems("", options).length > 0) return options
   const { delay, maxDelay = Duration.infinity, ...others } = options
   const schedule = Schedule.modifyDelay(Schedule.exponential(delay), ({ duration }) =>

@@ -62,6 +62,7 @@ import { wasStartedWith } from "./repeatedStart.ts"
 import { showSetAside } from "./signalsSetAside.ts"
 import { TypedRuns } from "./TypedRuns.ts"
 import { whyStill } from "./whyStalled.ts"
+import { withOwnWrites } from "./within.ts"
 
 export interface StartOptions extends RunOptions {
   /** Start of the run, in milliseconds since the epoch. Default: now. */
@@ -204,7 +205,7 @@ export class Client {
     input,
     workflow
   }: Pick<NewRun, "workflow" | "id" | "input">): Effect.Effect<void, JournalUnavailable | RunIdInUse> {
-    return Effect.flatMap(this.journal.find(workflow, id), (known) =>
+    return Effect.flatMap(withOwnWrites(this.journal, this.journal.find(workflow, id)), (known) =>
       known === undefined
         ? Effect.void
         : Effect.flatMap(wasStartedWith(this, known, input), (isSame) =>
@@ -444,7 +445,7 @@ export class Client {
           id: messageId ?? crypto.randomUUID(),
           isAskedOnce: messageId === undefined
         })
-      const isTaken = message.kind === "signal" || isHeard(yield* this.find(id), message)
+      const isTaken = message.kind === "signal" || isHeard(yield* withOwnWrites(this.journal, this.find(id)), message)
       return isTaken ? yield* this.send(id, message) : undefined
     })
   }

@@ -27,6 +27,8 @@ export type {
   Snapshot
 } from "../../core/types/Snapshot.ts"
 
+import type { DriverTransaction } from "../journal/DriverTransaction.ts"
+
 /**
  * A durable run. `state` determines the type of the payload. A run that is `done` or `undone` has an outcome. `state` is `undefined` if the
  * definition cannot read the run.
@@ -110,8 +112,18 @@ export interface StateSummary<Name extends string> {
   readonly failures: Readonly<Record<string, number>>
 }
 
+/** Option of a start, a signal and a cancellation. */
+export interface TransactionOptions {
+  /**
+   * Transaction of node-postgres, Drizzle or Prisma that the operation is part of. It takes effect with the commit, and a rollback leaves
+   * nothing. The journal has to be in the same PostgreSQL database. Anything else is the defect `InvalidOptions`: a pool, an aborted
+   * transaction, or a signal with a reply. Default: the transaction of the caller's `SqlClient`, if there is one.
+   */
+  readonly transaction?: DriverTransaction | undefined
+}
+
 /** Options for the start of a durable run. */
-export interface DurableStartOptions extends RunOptions {
+export interface DurableStartOptions extends RunOptions, TransactionOptions {
   /** Start of the run. An invalid `Date` is the defect `InvalidOptions`. Default: now. */
   readonly at?: DateTime.DateTime | Date | undefined
   /**
@@ -133,7 +145,7 @@ export type SentSignal<D extends AnyDefinition> = {
 }[SignalName<D>]
 
 /** Options of `Durable.cancel`. */
-export interface CancelOptions {
+export interface CancelOptions extends TransactionOptions {
   /** Whether completed steps are undone. Default: `true`. */
   readonly compensate?: boolean | undefined
 }

@@ -24,6 +24,7 @@ import { NotDurable } from "../journal/durableErrors.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import type { Client } from "./Client.ts"
 import * as operations from "./operations.ts"
+import { refuseTransaction } from "./within.ts"
 
 /** The key under which a durable workflow has its client. */
 export const ClientKey: unique symbol = Symbol.for("sluice/DurableClient")
@@ -37,11 +38,22 @@ export const makeService = (client: Client): DurableService => {
   const service = {
     [ClientKey]: client,
     run: (input: unknown, { from, ...options }: RunOptions & From = {}) =>
-      Effect.suspend(() => client.run(...startingPoint(client.graph, input, { from }), input, options)),
+      Effect.suspend(() => {
+        refuseTransaction("`run`", options)
+        return client.run(...startingPoint(client.graph, input, { from }), input, options)
+      }),
     fork: (input: unknown, { from, ...options }: RunOptions & From = {}) =>
-      Effect.suspend(() => fork(client, ...startingPoint(client.graph, input, { from }), input, options)),
+      Effect.suspend(() => {
+        refuseTransaction("`fork`", options)
+        return fork(client, ...startingPoint(client.graph, input, { from }), input, options)
+      }),
     signal: (id: string, name: string, payload?: unknown, options?: SendOptions) =>
-      options?.id === undefined ? signal(client, id, name, payload) : client.signal(id, name, payload, options.id),
+      Effect.suspend((): AnyEffect => {
+        refuseTransaction("the `signal` of a definition", options)
+        return options?.id === undefined
+          ? signal(client, id, name, payload)
+          : client.signal(id, name, payload, options.id)
+      }),
     [CalleeKey]: {
       run: (input: unknown, options: CallOptions) => client.call(input, options),
       within: (effect: AnyEffect) => effect,

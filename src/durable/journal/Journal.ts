@@ -14,6 +14,7 @@ import { Context, type Effect, type Scope } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { EndedStatus, Priority, RunStatus } from "../../core/base/status.ts"
 import type { EndedGenerations } from "../../core/engine/run/idempotencyKeys.ts"
+import type { DriverTransaction } from "./DriverTransaction.ts"
 
 /** Largest number of signals of one name in the inbox of a run. */
 export const maxSignals = 1000
@@ -561,6 +562,15 @@ export interface Journal {
    * if the transaction is on a server that another one has replaced.
    */
   readonly inTransaction?: Effect.Effect<Pick<Journal, "find" | "inbox"> | undefined, JournalUnavailable>
+
+  /**
+   * Executes an operation whose `create`, `send` and reads are part of a transaction of the program's driver. Without one, `find` sees what
+   * the caller has written in a transaction of its `SqlClient`. A journal without it cannot take part in the transactions of a driver.
+   */
+  readonly within?: <A, E>(
+    transaction: DriverTransaction | undefined,
+    operation: Effect.Effect<A, E>
+  ) => Effect.Effect<A, E | JournalUnavailable>
 
   /** Access to signals that are set aside. A journal without it stores their parts, but neither shows them nor gives them back. */
   readonly aside?: {

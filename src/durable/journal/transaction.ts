@@ -1,9 +1,12 @@
-/**
- * Transactions of the program's `SqlClient`.
- */
+/** Transactions of the program. */
 import { Cause, Effect } from "effect"
 import type { SqlClient } from "effect/sql/SqlClient"
 import { SqlError } from "effect/sql/SqlError"
+import { InvalidOptions } from "../../core/base/Errors.ts"
+
+/** Returns the defect for a `transaction` that an operation cannot be part of. `problem` continues the sentence. */
+export const unfitTransaction = (problem: string): InvalidOptions =>
+  new InvalidOptions({ of: "an operation on runs", problems: [`\`transaction\` ${problem}`] })
 
 /**
  * Executes an Effect in a transaction. If the connection is lost, the rollback fails, too, and Effect turns all failures into defects. Here

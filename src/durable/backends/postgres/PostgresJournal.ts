@@ -56,7 +56,7 @@ import { Server, type ServerOptions } from "./Server.ts"
 import { SessionOwner } from "./SessionOwner.ts"
 import { statementsOf } from "./statements.ts"
 import { newest, prepare } from "./tables.ts"
-import { askWithin, readerWithin } from "./transactions.ts"
+import { askWithin, findWithin, readerOf, readerWithin, within } from "./transactions.ts"
 
 export type { Codec } from "../../journal/encodedJournal.ts"
 export type * from "./deprecated.ts"
@@ -242,8 +242,14 @@ const make = (
 
     const awaitEnd = yield* endsOfRuns(client, schema, () => sql)
 
+    const reader = readerOf(client)
+
     const journal: Journal = makeJournal({
-      ...reading(client, schema, () => sql),
+      ...reading(reader, schema, () => sql),
+
+      find: (workflow, id) => findWithin(client, (reader) => reading(reader, schema, () => sql).find(workflow, id)),
+
+      within: (transaction, operation) => within(client, transaction, operation),
 
       create: (run) => {
         const tags = Object.entries(run.tags).map(([name, text]) => [`tag '${name}'`, text] as const)
@@ -251,7 +257,7 @@ const make = (
         return Effect.gen(function* () {
           checkTexts("a run", texts)
           const given = numbered([fromNewRun(run, false)])
-          const created = yield* askWithin<CreatedRow>(client, sql.create, null, given, null)
+          const created = yield* askWithin<CreatedRow>(client, sql, "create", null, given, null)
           if (created !== undefined) return toCreated(created)[0]!
           if (run.latest === true) yield* upgraded(false)
           return yield* run.latest === true && format >= 4 ? startLatest(run) : create(run)
@@ -336,10 +342,10 @@ const make = (
       send: ({ id, workflow }, { by, id: messageId = crypto.randomUUID(), isAskedOnce: _, ...message }) => {
         const { at, kind, name, payload } = message
         const given = [workflow, id, messageId, kind, name, payload, at, ...(by === undefined ? [] : [by])]
-        const send = by === undefined ? sql.send : sql.sendNamed
+        const send = by === undefined ? "send" : "sendNamed"
         const alone = (receipt: string | null) =>
           receipt === null
-            ? askOnce<SentRow>(client, notifyOwners, send, member.n, ...given)
+            ? askOnce<SentRow>(client, notifyOwners, sql[send], member.n, ...given)
             : askOnce<SentRow>(client, notifyOwners, sql.sendChecked, member.n, ...given, receipt)
         const mayBeByCaller = kind === "cancel" && by === undefined
         return Effect.gen(function* () {
@@ -347,7 +353,7 @@ const make = (
           checkTexts("a signal", texts)
           if (!canBeKept(id)) return { _tag: "NotFound" }
           const sending = Effect.gen(function* () {
-            const within = yield* askWithin<SentRow>(client, send, null, ...given)
+            const within = yield* askWithin<SentRow>(client, sql, send, null, ...given)
             // This process receives notifications of the messages that others send. If it does not know the number of its own message, it
             // has to ask for it.
             const [sent] = within ?? (yield* mayBeByCaller ? member.checked(alone) : alone(null))
@@ -401,7 +407,7 @@ const make = (
       revise: (change, expected) => {
         const given = numbered([{ ...fromChange(change, newMark()), expected }])
         return Effect.gen(function* () {
-          const within = yield* askWithin<WrittenRow>(client, sql.revise, null, given, null)
+          const within = yield* askWithin<WrittenRow>(client, sql, "revise", null, given, null)
           const alone = (receipt: string | null) =>
             askOnce<WrittenRow>(client, notifyOwners, sql.revise, member.n, given, receipt)
           const written = within ?? (yield* member.checked(alone))
@@ -421,7 +427,7 @@ const make = (
       note: (name, text) =>
         Effect.map(
           text === undefined
-            ? ask<{ text: string }>(client, sql.note, name)
+            ? ask<{ text: string }>(reader, sql.note, name)
             : ask<{ text: string }>(client, sql.writeNote, name, text),
           ([before]) => before?.text
         ),
@@ -489,7 +495,9 @@ const pairs = (served: Served): readonly [ReadonlyArray<string>, ReadonlyArray<n
  * const live = Durable.layer(greeting).pipe(Layer.provide(PostgresJournal.layer()), Layer.provide(server))
  * ```
  */
-export function layer(options: PostgresOptions & { readonly url: string }): Layer.Layer<Journal, JournalUnavailable>
+export function layer(
+  options: PostgresOptions & { readonly url: string | undefined }
+): Layer.Layer<Journal, JournalUnavailable>
 export function layer(options?: PostgresOptions): Layer.Layer<Journal, JournalUnavailable, PgClient>
 export function layer(
   options: PostgresOptions & { readonly url?: unknown } = {}

@@ -422,4 +422,13 @@ const withSender = (schema: string, statements: ReturnType<typeof statementsIn>)
 export const statementsOf = (schema: string, format: number) =>
   withSender(identifier(schema), statementsIn(identifier(schema), constant(schema), later(identifier(schema), format)))
 
+/**
+ * Returns the statements that start and send only in the transaction with an id. In any other one, they write nothing and return no row.
+ */
+export const onlyIn = (transaction: bigint, schema: string, statements: Statements): Statements => {
+  const guarded = (sql: string) => `select * from (${sql}) as guarded where (select txid_current() = ${transaction})`
+  const { create, send } = statements
+  return withSender(identifier(schema), { ...statements, create: guarded(create), send: guarded(send) })
+}
+
 export type Statements = ReturnType<typeof statementsOf>

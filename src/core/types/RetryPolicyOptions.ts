@@ -2,7 +2,7 @@
 import type { Duration, Effect } from "effect"
 
 /** Options of `Effect.retry`, and delays that need no `Schedule`. */
-export interface RetrySettings<E> extends Effect.Retry.Options<E> {
+export interface RetryPolicyOptions<E> extends Effect.Retry.Options<E> {
   /** Delay before the first retry, zero or more. Each further delay is twice as long. It excludes `schedule`. Default: none. */
   readonly delay?: Duration.Input | undefined
   /** Longest delay, at least `delay`. With the same value, all delays are equal. Default: no limit. */

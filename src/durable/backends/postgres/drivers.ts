@@ -1,0 +1,63 @@
+/** Executes statements by the driver of the program: node-postgres, Drizzle or Prisma. */
+import { Effect, Predicate } from "effect"
+import { SqlError, UnknownError } from "effect/sql/SqlError"
+import type { DriverTransaction } from "../../journal/DriverTransaction.ts"
+import { unfitTransaction } from "../../journal/transaction.ts"
+import type { Executor } from "./connection.ts"
+
+/** Error code for a statement in a transaction in which another one has failed. */
+const aborted = "25P02"
+
+/** Returns what executes statements in a transaction. Throws `InvalidOptions` if the value belongs to no known driver. */
+export const executorOf = (transaction: DriverTransaction): Executor => {
+  const query = queryOf(transaction)
+  if (query === undefined)
+    throw unfitTransaction(
+      "is not a client of node-postgres, the `tx` of Drizzle or Prisma, or `{ query(text, values) }`"
+    )
+  return {
+    execute: (sql, parameters) =>
+      Effect.tryPromise({ try: async () => query(sql, [...parameters]), catch: errorOfServer }).pipe(
+        Effect.catch((cause) =>
+          at(cause, "code") === aborted
+            ? Effect.die(unfitTransaction("is aborted, because an earlier statement has failed: roll it back"))
+            : Effect.fail(new SqlError({ reason: new UnknownError({ cause, message: String(cause) }) }))
+        ),
+        Effect.map(rowsOf)
+      )
+  }
+}
+
+type Query = (sql: string, params: Array<unknown>) => PromiseLike<unknown>
+
+const queryOf = (transaction: DriverTransaction): Query | undefined => {
+  if (has(transaction, "$queryRawUnsafe")) return (sql, params) => transaction.$queryRawUnsafe(sql, ...params)
+  if (has(transaction, "query")) return (sql, params) => transaction.query(sql, params)
+  // The `execute` of Drizzle takes parameters only from its own `sql`, which Sluice would have to import.
+  return Predicate.isFunction(at(transaction, "_", "session", "prepareQuery"))
+    ? (sql, params) => transaction._.session.prepareQuery({ sql, params }, undefined, undefined, false).execute()
+    : undefined
+}
+
+const has = <K extends string>(
+  transaction: DriverTransaction,
+  method: K
+): transaction is Extract<DriverTransaction, Record<K, unknown>> => Predicate.isFunction(at(transaction, method))
+
+const rowsOf = (result: unknown): ReadonlyArray<object> => {
+  const rows = at(result, "rows") ?? result
+  if (Array.isArray(rows)) return rows
+  throw unfitTransaction("has a `query` that returns no rows: return a Promise of `{ rows }`")
+}
+
+/** Returns the error of the server within that of a driver. The message of Drizzle itself has the parameters, and so the data of a run. */
+const errorOfServer = (error: unknown): unknown => {
+  const ofPrisma = at(error, "meta", "driverAdapterError", "cause")
+  const code = at(ofPrisma, "originalCode")
+  if (code !== undefined) return Object.assign(new Error(String(at(ofPrisma, "originalMessage"))), { code })
+  return at(error, "code") === undefined ? (at(error, "cause") ?? error) : error
+}
+
+/** Reads a nested property of any value. */
+const at = (value: unknown, ...path: ReadonlyArray<string>): unknown =>
+  path.reduce((value, key) => (Predicate.isObjectKeyword(value) ? Reflect.get(value, key) : undefined), value)

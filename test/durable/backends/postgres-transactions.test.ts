@@ -1,0 +1,349 @@
+/** Starts, signals and cancellations within transactions of node-postgres, Drizzle and Prisma. The last one and the pooler are slow. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { createRequire } from "node:module"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { PgClient } from "@effect/sql-pg"
+import { afterAll, beforeAll, describe, expect, it } from "@effect/vitest"
+import { drizzle } from "drizzle-orm/node-postgres"
+import { Effect, type Layer, Schema } from "effect"
+import pg from "pg"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as PostgresJournal from "sluice/durable/postgres"
+import { open, type Runs } from "sluice/promise"
+import type { DriverTransaction } from "sluice/types"
+import { execute } from "../../support/children.ts"
+import { startPooler } from "../pooler.ts"
+import { newSchema, serverOfTests } from "../postgres.ts"
+import { isLong, program, query } from "./shop.ts"
+
+class Sale extends Workflow.define("Sale")
+  .signal("Pay", Schema.String)
+  .signal("Nudge", Schema.Void, { early: "drop" })
+  .signal("Ask", Schema.Void, { reply: Schema.String })
+  .state("Open", Schema.String, ["Await"])
+  .state("Await", Schema.String, ["Sold"])
+  .exit("Sold", Schema.String)
+  .start("Open") {}
+
+/** Inputs of the runs that have begun. */
+const begun: Array<string> = []
+
+const sale = Sale.implement({
+  Open: ({ payload, to }) =>
+    Effect.as(
+      Effect.sync(() => begun.push(payload)),
+      to.Await(payload)
+    ),
+  Await: Sale.wait("Await", {
+    Pay: ({ payload, signal, to }) => to.Sold(`${payload} for ${signal}`),
+    Nudge: ({ stay }) => stay(),
+    Ask: ({ stay }) => stay("open")
+  })
+})
+
+const pay = { signal: "Pay", payload: "5 €" } as const
+const nudge = { signal: "Nudge", payload: undefined } as const
+
+type Work = (transaction: DriverTransaction, sql: (text: string) => PromiseLike<unknown>) => Promise<unknown>
+
+interface Driver {
+  /** What a user may pass by mistake. */
+  readonly pool: DriverTransaction
+  /** Commits, unless the work rejects. */
+  readonly transact: (work: Work) => Promise<unknown>
+  readonly end: () => Promise<unknown>
+}
+
+const nodePostgres = (connectionString: string): Driver => {
+  const pool = new pg.Pool({ connectionString })
+  const transact = async (work: Work) => {
+    const client = await pool.connect()
+    try {
+      await client.query("begin")
+      await work(client, (text) => client.query(text))
+      await client.query("commit")
+    } catch (error) {
+      await client.query("rollback")
+      throw error
+    } finally {
+      client.release()
+    }
+  }
+  return { pool, transact, end: () => pool.end() }
+}
+
+const withDrizzle = (url: string): Driver => {
+  const db = drizzle(url)
+  return {
+    pool: db,
+    transact: (work) => db.transaction((tx) => work(tx, (text) => tx.execute(text))),
+    end: () => db.$client.end()
+  }
+}
+
+let prismaFolder: string | undefined
+afterAll(() => prismaFolder && rmSync(prismaFolder, { recursive: true }))
+
+const installPrisma = async (): Promise<string> => {
+  const cwd = mkdtempSync(join(tmpdir(), "sluice-prisma-"))
+  const schema =
+    'generator client {\n provider = "prisma-client-js"\n output = "./client"\n}\ndatasource db {\n provider = "postgresql"\n}\nmodel Query {\n id String @id\n}\n'
+  writeFileSync(join(cwd, "schema.prisma"), schema)
+  writeFileSync(join(cwd, "package.json"), "{}")
+  const packages = ["prisma@7", "@prisma/client@7", "@prisma/adapter-pg@7"]
+  await execute("npm", ["install", "--no-audit", "--no-fund", "--ignore-scripts", ...packages], { cwd })
+  // Otherwise, Prisma reports its use, and downloads an engine that only its migrations need.
+  const env = { ...process.env, CHECKPOINT_DISABLE: "1", PRISMA_SCHEMA_ENGINE_BINARY: process.execPath }
+  await execute(process.execPath, ["node_modules/prisma/build/index.js", "generate"], { cwd, env })
+  return cwd
+}
+
+const withPrisma = async (connectionString: string): Promise<Driver> => {
+  prismaFolder ??= await installPrisma()
+  const load = createRequire(join(prismaFolder, "package.json"))
+  const adapter = new (load("@prisma/adapter-pg").PrismaPg)({ connectionString })
+  const prisma = new (load("./client").PrismaClient)({ adapter })
+  type Tx = DriverTransaction & { $executeRawUnsafe(text: string): Promise<unknown> }
+  return {
+    pool: prisma,
+    transact: (work) =>
+      prisma.$transaction((tx: Tx) => work(tx, (text) => tx.$executeRawUnsafe(text)), {
+        maxWait: 60_000,
+        timeout: 60_000
+      }),
+    end: () => prisma.$disconnect()
+  }
+}
+
+const server = serverOfTests()
+const drivers = { "node-postgres": nodePostgres, Drizzle: withDrizzle, ...(isLong && { Prisma: withPrisma }) }
+const setups = Object.entries(drivers).flatMap(([name, connect]) =>
+  (isLong ? ["directly", "behind a pooler"] : ["directly"]).map((way) => ({ name, connect, way }))
+)
+
+const rollback = new Error("rollback")
+const codec = {
+  encode: (text: string) => Buffer.from(text).toString("hex"),
+  decode: (text: string) => Buffer.from(text, "hex").toString()
+}
+
+describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
+  const schema = newSchema()
+  let pooler: Awaited<ReturnType<typeof startPooler>> | undefined
+  let runs: Runs<typeof Sale>
+  let front: Runs<typeof Sale>
+  let driver: Driver
+  beforeAll(async () => {
+    if (way !== "directly") pooler = await startPooler(server().url)
+    const { url } = pooler ?? server()
+    driver = await connect(url)
+    runs = await open(sale, { journal: PostgresJournal.layer({ url, schema, codec }) })
+    front = await open.client(Sale, { journal: PostgresJournal.layer({ url, schema, codec }) })
+    begun.length = 0
+  })
+  afterAll(async () => {
+    await Promise.all([runs.close(), front.close(), driver.end()])
+    await pooler?.end()
+  })
+
+  /** Lets the worker take all runs that are due, by a run of another process that goes to its end. */
+  const catchUp = async () => {
+    const id = await front.start("other")
+    await front.signal(id, pay)
+    await front.wait(id)
+  }
+  const isMissing = (id: string) => expect(runs.get(id)).rejects.toMatchObject({ _tag: "RunNotFound" })
+
+  it("starts and signals a run, which begins after the commit", async () => {
+    // A driver must not take such a text for a date.
+    const id = "2030-01-01T00:00:00.000Z"
+    await driver.transact(async (transaction) => {
+      const within = runs.with({ transaction, operator: "Ada" })
+      await within.start("lamp", { id })
+      await within.signal(id, pay)
+      await catchUp()
+      await isMissing(id)
+      expect(begun).not.toContain("lamp")
+    })
+    expect(await runs.wait(id)).toEqual({ _tag: "Sold", payload: "lamp for 5 €" })
+    expect((await runs.actions(id)).map(({ action, by }) => `${action} ${by}`)).toEqual(["start Ada", "signal Ada"])
+  })
+
+  it("sees its own writes, and stays usable after an id in use or a missing run", async () => {
+    await driver.transact(async (transaction) => {
+      const within = front.with({ transaction })
+      await within.start("desk", { id: "own" })
+      await within.start("desk", { id: "own" })
+      await expect(within.start("sofa", { id: "own" })).rejects.toMatchObject({ _tag: "RunIdInUse" })
+      await expect(within.cancel("none")).rejects.toMatchObject({ _tag: "RunNotFound" })
+      await within.signal("own", nudge)
+      await within.cancel("own")
+    })
+    await expect(runs.wait("own")).rejects.toThrow("was cancelled")
+  })
+
+  it("leaves nothing after a rollback", async () => {
+    const id = await runs.start("shelf")
+    const rolledBack = driver.transact(async (transaction) => {
+      const within = runs.with({ transaction })
+      await Promise.all([within.start("chair", { id: "gone" }), within.signal(id, { ...pay, payload: "1 €" })])
+      await within.cancel(id)
+      await catchUp()
+      throw rollback
+    })
+    await expect(rolledBack).rejects.toBe(rollback)
+    await runs.signal(id, pay)
+    expect((await runs.wait(id)).payload).toBe("shelf for 5 €")
+    await isMissing("gone")
+    expect(begun).not.toContain("chair")
+  })
+
+  it("finds its own run with a stricter isolation, and reports a conflict", async () => {
+    const conflicting = driver.transact(async (transaction, sql) => {
+      await sql("set transaction isolation level repeatable read")
+      const within = runs.with({ transaction })
+      await within.signal(await within.start("rug"), nudge)
+      await front.start("vase", { id: "twice" })
+      await within.start("vase", { id: "twice" })
+    })
+    await expect(conflicting).rejects.toMatchObject({
+      _tag: "JournalUnavailable",
+      reason: expect.stringContaining("could not serialize")
+    })
+  })
+
+  it("is refused if it is a pool", async () => {
+    const id = await runs.start("bed")
+    const pooled = runs.with({ transaction: driver.pool })
+    const named = runs.with({ transaction: driver.pool, operator: "Ada" })
+    await expect(pooled.start("mat", { id: "pooled" })).rejects.toThrow("`transaction` is a pool")
+    await expect(pooled.signal(id, nudge)).rejects.toThrow("`transaction` is a pool")
+    await expect(named.signal(id, { ...pay, payload: "1 €" })).rejects.toThrow("`transaction` is a pool")
+    await expect(pooled.cancel(id)).rejects.toThrow("`transaction` is a pool")
+    await isMissing("pooled")
+    await runs.signal(id, pay)
+    expect((await runs.wait(id)).payload).toBe("bed for 5 €")
+  })
+
+  it("is refused if it is aborted, or has ended", async () => {
+    let kept: DriverTransaction | undefined
+    const aborted = driver.transact(async (transaction, sql) => {
+      kept = transaction
+      await expect(sql("select 1 / 0")).rejects.toThrow()
+      await runs.with({ transaction }).start("cup")
+    })
+    await expect(aborted).rejects.toThrow("`transaction` is aborted")
+    await expect(runs.with({ transaction: kept }).start("cup", { id: "late" })).rejects.toThrow(/has ended|rolled back/)
+    await isMissing("late")
+  })
+})
+
+describe("a transaction", () => {
+  const schema = newSchema()
+  let runs: Runs<typeof Sale>
+  let driver: Driver
+  beforeAll(async () => {
+    driver = nodePostgres(server().url)
+    runs = await open(sale, { journal: PostgresJournal.layer({ url: server().url, schema }) })
+  })
+  afterAll(() => Promise.all([runs.close(), driver.end()]))
+
+  it("is an option of the functions for Effect", async () => {
+    await driver.transact((transaction) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Sale, "lamp", { id: "sold", transaction })
+        yield* Durable.signal(Sale, "sold", { ...pay, transaction })
+        yield* Durable.cancel(Sale, yield* Durable.start(Sale, "desk", { id: "void", transaction }), { transaction })
+        expect(yield* Durable.list(Sale)).toEqual([])
+      }).pipe(Effect.provide(runs.layer), Effect.runPromise)
+    )
+    expect((await runs.wait("sold")).payload).toBe("lamp for 5 €")
+    await expect(runs.wait("void")).rejects.toThrow("was cancelled")
+  })
+
+  it("that ends during an operation gets no write after its end", async () => {
+    await driver.transact(async (client, sql) => {
+      const late = async (text: string, values: Array<unknown>) => {
+        if (text.includes("sluice_create")) await sql("rollback; begin")
+        // This driver passes a client of node-postgres.
+        return (client as pg.PoolClient).query(text, values)
+      }
+      await expect(runs.with({ transaction: { query: late } }).start("cup", { id: "late" })).rejects.toThrow(
+        "has ended"
+      )
+    })
+    await expect(runs.get("late")).rejects.toMatchObject({ _tag: "RunNotFound" })
+  })
+
+  it("is refused by operations that cannot be part of it", () =>
+    driver.transact(async (transaction) => {
+      const within = runs.with({ transaction })
+      const id = await within.start("lamp")
+      await expect(within.signal(id, { signal: "Ask", payload: undefined })).rejects.toThrow(
+        "cannot wait for the reply to 'Ask'"
+      )
+      // @ts-expect-error
+      await expect(within.wait(id)).rejects.toThrow("`transaction` is not for `wait`")
+      // @ts-expect-error
+      await expect(within.retry(id)).rejects.toThrow("`transaction` is not for `retry`")
+      // @ts-expect-error
+      await expect(Array.fromAsync(within.follow(id))).rejects.toThrow("`transaction` is not for `follow`")
+      // @ts-expect-error
+      expect(() => within.handler({ api: "/sales" })).toThrow("`transaction` is not for `handler`")
+      const options = { id, transaction }
+      const others: ReadonlyArray<Effect.Effect<unknown, unknown, Layer.Success<typeof runs.layer>>> = [
+        Sale.run("lamp", options),
+        Effect.scoped(Sale.fork("lamp", options)),
+        Sale.signal(id, "Pay", "1 €", options)
+      ]
+      for (const other of others)
+        await expect(Effect.runPromise(Effect.provide(other, runs.layer))).rejects.toThrow("`transaction` is not for")
+    }))
+
+  it("is refused in another database, with or without tables of a journal", async () => {
+    await Effect.runPromise(query(server().url, "create database other"))
+    const url = server().url.replace(/postgres$/, "other")
+    const other = nodePostgres(url)
+    const start = () => other.transact((transaction) => runs.with({ transaction }).start("lamp"))
+    await expect(start()).rejects.toThrow("is in a database without the tables of the journal")
+    await using there = await open.client(Sale, { journal: PostgresJournal.layer({ url, schema }) })
+    await expect(start()).rejects.toThrow("is in another database than the journal")
+    expect(await there.list()).toEqual([])
+    await other.end()
+  })
+
+  it("is refused by another journal, or if it belongs to no driver", async () => {
+    await using inMemory = await open.client(Sale, { journal: MemoryJournal.layer })
+    await expect(inMemory.with({ transaction: driver.pool }).start("lamp")).rejects.toThrow(
+      "needs a journal in PostgreSQL"
+    )
+    expect(await inMemory.list()).toEqual([])
+    for (const transaction of [null, {}, Promise.resolve(driver.pool)]) {
+      // @ts-expect-error
+      await expect(runs.with({ transaction }).start("lamp")).rejects.toThrow("is not a client of node-postgres")
+    }
+  })
+
+  it.live("of a `PgClient` sees its own writes, too", () =>
+    Effect.gen(function* () {
+      const front = yield* program(Durable.client(Sale), server().url, { schema })
+      const work = Effect.gen(function* () {
+        yield* Durable.start(Sale, "desk", { id: "own" })
+        yield* Durable.signal(Sale, "own", nudge)
+        return yield* Effect.flip(Durable.start(Sale, "sofa", { id: "own" }))
+      })
+      const error = yield* front.run(Effect.flatMap(PgClient.PgClient, (sql) => sql.withTransaction(work)))
+      expect(error._tag).toBe("RunIdInUse")
+    })
+  )
+})
+
+it("the `url` of a journal is checked, and a server that refuses it is reported", async () => {
+  for (const url of ["", undefined, "localhost/shop"])
+    expect(() => PostgresJournal.layer({ url })).toThrow(/`url` is (empty|not a URL of PostgreSQL)/)
+  const journal = PostgresJournal.layer({ url: server().url.replace(/postgres$/, "missing") })
+  await expect(open.client(Sale, { journal })).rejects.toMatchObject({ _tag: "JournalUnavailable" })
+})
