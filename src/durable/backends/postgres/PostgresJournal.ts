@@ -479,7 +479,7 @@ const pairs = (served: Served): readonly [ReadonlyArray<string>, ReadonlyArray<n
  * `layer({ url: "postgres://sluice@db.example.com/greetings" })`, it needs nothing, and knows the transactions of no `PgClient`.
  *
  * ```ts
- * import { layer as clientLayer, PgClient } from "@effect/sql-pg"
+ * import { PgClient } from "@effect/sql-pg"
  * import { Layer, Redacted, Schema } from "effect"
  * import { Workflow } from "sluice"
  * import * as Durable from "sluice/durable"
