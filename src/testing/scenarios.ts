@@ -5,6 +5,8 @@ import { WorkflowDefinitionError } from "../core/base/Errors.ts"
 import { isError } from "../core/base/errorLine.ts"
 import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
 import type { Graph, GraphPlace } from "../core/graph/Graph.ts"
+import { sourceOf } from "../core/graph/standard/convert.ts"
+import { arbitraryOf } from "../core/graph/standard/shape.ts"
 import type { SignalKeys, StateKeys, TargetKeys } from "../core/types/Keys.ts"
 import type { PayloadSchema } from "../core/types/Place.ts"
 import type { NoProblem } from "../core/types/Problem.ts"
@@ -282,7 +284,8 @@ class Drawing {
       return fc.constant(undefined)
     }
     try {
-      const values = Arbitrary.schema(schema)
+      const source = sourceOf(schema)
+      const values = source === undefined ? Arbitrary.schema(schema) : arbitraryOf(source)
       sample(values, { seed: 0, size: 0 })
       // A smaller size gives smaller values. A smaller seed only gives different values.
       return fc.tuple(fc.nat(10), fc.noBias(fc.nat())).map(([size, seed]) => sample(values, { seed, size }))

@@ -7,6 +7,8 @@ import type { Exit, InMemory, KeptEvent, OwnEvent, PayloadSchema, Place, Signal,
 import type { Problem, Unchecked } from "./Problem.ts"
 import type { Converted, StandardSchema } from "./Standard.ts"
 
+type PayloadSchemaLike = PayloadSchema | StandardSchema
+
 /** Any record of places. */
 export type AnyPlaces = Readonly<
   Record<
@@ -39,7 +41,7 @@ export type CheckedPlaces<T, Known> = WithNames<T> & {
   readonly [N in keyof T]: N extends keyof Known | number
     ? Problem<Refusal<N, `'${N & string}' is declared twice`>>
     : {
-        readonly payload?: PayloadSchema | StandardSchema | undefined
+        readonly payload?: PayloadSchemaLike | undefined
         readonly to?: { readonly [Target in keyof (T & Known)]?: true | Inherited<Target> }
         readonly rollback?: boolean | undefined
         readonly final?: boolean | undefined
@@ -51,8 +53,8 @@ export type CheckedSignals<T, Known> = WithNames<T> & {
   readonly [N in keyof T]: N extends Known | number
     ? Problem<Refusal<N, `the signal '${N & string}' is declared twice`>>
     : {
-        readonly payload?: PayloadSchema | StandardSchema | undefined
-        readonly reply?: PayloadSchema | StandardSchema | undefined
+        readonly payload?: PayloadSchemaLike | undefined
+        readonly reply?: PayloadSchemaLike | undefined
         readonly early?: "keep" | "drop" | undefined
       }
 }
@@ -61,7 +63,7 @@ export type CheckedSignals<T, Known> = WithNames<T> & {
 export type CheckedEvents<T, Known> = WithNames<T> & {
   readonly [N in keyof T]: N extends Known | number
     ? Problem<Refusal<N, `the event '${N & string}' is declared twice`>>
-    : { readonly payload?: PayloadSchema | StandardSchema | undefined; readonly keep?: boolean | undefined }
+    : { readonly payload?: PayloadSchemaLike | undefined; readonly keep?: boolean | undefined }
 }
 
 type WithNames<T> = string extends keyof T

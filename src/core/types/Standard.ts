@@ -6,6 +6,7 @@
  */
 import type { Schema } from "effect"
 import type { PayloadSchema, TagSchema } from "./Place.ts"
+import type { Problem } from "./Problem.ts"
 import type { CellRecord } from "./Store.ts"
 
 /** Types that a Standard Schema reads and returns. */
@@ -31,7 +32,11 @@ export type GivenSchema<P, S> = unknown extends S ? P : StandardSchema<S>
 export type IfStandard<S, Rest extends ReadonlyArray<unknown>> = unknown extends S ? [never, never, never] : Rest
 
 /** Parameter that takes the schema of a tag. */
-export type GivenTag<P, S> = unknown extends S ? P : StandardSchema<S & StandardTypes<string | number | boolean>>
+export type GivenTag<P, S> = unknown extends S
+  ? P
+  : S extends StandardTypes<string | number | boolean>
+    ? StandardSchema<S>
+    : Problem<"the schema of a tag must accept only strings, numbers or booleans">
 
 /** Schema that the definition has for a `GivenSchema`. */
 export type TakenSchema<P, S> = unknown extends S ? P : Preferred<P, S>

@@ -10,13 +10,14 @@ import { isCell } from "../../core/graph/Store.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
 import { NoCompensation } from "../../durable/versions/completedParts.ts"
 import { LostSignal, type Served } from "../../durable/versions/Rehearsal.ts"
+import { astOf } from "./astOf.ts"
 import { doubtsOf } from "./compareSchemas.ts"
 import { droppedFields } from "./droppedFields.ts"
 import { examplesOf } from "./examples.ts"
 import { MadeUpRuns, type PartName, type StoredPiece } from "./madeUpRuns.ts"
 import { firstFormat, presentFormat } from "./PublishedFormat.ts"
 import type { Published } from "./publishedDefinitions.ts"
-import { astOf, describeSchema } from "./schemaCode.ts"
+import { describeSchema } from "./schemaCode.ts"
 import { storedForm } from "./storedForm.ts"
 
 /** Workflow in the form that its Layer uses. */
@@ -90,10 +91,7 @@ const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deplo
     describeSchema(now, firstFormat).text !== describeSchema(now, presentFormat).text
   const isDirect = graph.version === deployed.graph.version && !isUndone
   if (fits && isDirect && !isUnrecorded) return { _tag: "Known" }
-  const examples = examplesOf(
-    before,
-    doubts.map(({ narrowed }) => narrowed)
-  )
+  const examples = examplesOf(before, [...doubts.map(({ narrowed }) => narrowed), astOf(before)])
   // A missing compensation or branch is found without its value, so any text shows it.
   const failures = (examples.length === 0 ? ["null"] : examples).flatMap((example) => {
     const obstacle = piece.rehearse(example)

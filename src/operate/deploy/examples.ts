@@ -1,26 +1,26 @@
 /** Made-up stored values of a schema. They are the same each time. */
 import { Arbitrary, Array, Effect, Option, Predicate, Record, Result, Schema, type SchemaAST } from "effect"
+import { sourceOf } from "../../core/graph/standard/convert.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
-import { astOf } from "./schemaCode.ts"
 
 const sample = { count: 60, seed: 1 }
 
-/** Returns stored texts of a schema, also of narrower forms of it; none if no value can be generated. */
-export const examplesOf = (
-  schema: PayloadSchema,
-  narrowed: ReadonlyArray<SchemaAST.AST> = []
-): ReadonlyArray<string> => {
+/** Returns stored texts of a schema, from its structure and from narrower forms of that; none if no value can be generated. */
+export const examplesOf = (schema: PayloadSchema, forms: ReadonlyArray<SchemaAST.AST>): ReadonlyArray<string> => {
   const { decode, encode } = textCodec(schema)
-  const texts = [...narrowed, astOf(schema)].flatMap((ast) => {
+  const rewrite = (json: unknown): string => encode(decode(JSON.stringify(json)))
+  // The structure of a Standard Schema is that of its input.
+  const write = sourceOf(schema) === undefined ? encode : rewrite
+  const texts = forms.flatMap((ast) => {
     const values = attempt(() =>
       Effect.runSync(Arbitrary.sampleEffect(Arbitrary.schema(Schema.make<Schema.Schema<unknown>>(ast)), sample))
     )
     // Not every value of a narrower schema is valid for the whole schema.
-    return values.flat().flatMap((value) => attempt(() => encode(value)))
+    return values.flat().flatMap((value) => attempt(() => write(value)))
   })
   const large = texts.slice(-5).flatMap((text) => Array.take(enlarged(JSON.parse(text)), 50))
-  return Array.dedupe([...texts, ...large.flatMap((json) => attempt(() => encode(decode(JSON.stringify(json)))))])
+  return Array.dedupe([...texts, ...large.flatMap((json) => attempt(() => rewrite(json)))])
 }
 
 const attempt = <A>(make: () => A): ReadonlyArray<A> => Option.toArray(Result.getSuccess(Result.try(make)))

@@ -12,6 +12,7 @@ import type { LoadedRun, Step, Visit } from "../../durable/journal/Journal.ts"
 import type { AnyMigration } from "../../durable/versions/Migration.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
 import { type Obstacle, Rehearsal, type Served, serves } from "../../durable/versions/Rehearsal.ts"
+import { astOf } from "./astOf.ts"
 import { examplesOf } from "./examples.ts"
 import type { CompensatedWork, Published } from "./publishedDefinitions.ts"
 
@@ -146,7 +147,7 @@ export class MadeUpRuns {
   /** A branch, an item or unfinished work. The run is still in its state. */
   private work(state: string, [kind, name]: CompensatedWork, isUndone: boolean): StoredPiece {
     const { before, rehearse } = this.place("state", state)
-    const payload = examplesOf(before).find((text) => rehearse(text) === undefined)
+    const payload = examplesOf(before, [astOf(before)]).find((text) => rehearse(text) === undefined)
     const visit = this.visit(state, payload ?? "null")
     // Without a readable payload, the state accepts any. But a function of a migration needs one: then only the state is reported.
     const isMasked = payload === undefined && this.converts("states", state)

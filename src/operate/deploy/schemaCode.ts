@@ -1,6 +1,7 @@
 /** Schemas as code, with an expression for the stored form of each schema. */
 import { Array, Predicate, Record, Schema, type SchemaAST, SchemaRepresentation } from "effect"
 import type { PayloadSchema } from "../../core/types/Place.ts"
+import { astOf } from "./astOf.ts"
 import type { PublishedFormat } from "./PublishedFormat.ts"
 import { copy, makeStoredForm } from "./storedForm.ts"
 
@@ -51,9 +52,6 @@ export const writeSchemas = (
     constants: [...(code.hasOwnCheck ? [ownCheck] : []), ...constants]
   }
 }
-
-// Definitions with payloads that have no schema are not published.
-export const astOf = (payload: PayloadSchema): SchemaAST.AST => (payload as Schema.Top).ast
 
 /** Returns a name for the constant of a schema that is valid, and that nothing else in the file has. */
 const constantOf = (identifier: string): string => {

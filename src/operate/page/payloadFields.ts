@@ -1,5 +1,7 @@
 /** Form fields for a payload, made from its schema. Each property has a field. The field contains JSON if no other kind fits. */
 import { Predicate, Result, Schema, SchemaAST, SchemaIssue } from "effect"
+import { sourceOf } from "../../core/graph/standard/convert.ts"
+import { shapeOf } from "../../core/graph/standard/shape.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
 import { hidden, masked } from "../../durable/encoding/redaction.ts"
@@ -35,6 +37,8 @@ const schemaOf = ({ payload }: PayloadReceiver) => payload as Schema.Codec<unkno
 const fieldsOf = (given: PayloadReceiver): ReadonlyArray<Field> => {
   const schema = schemaOf(given)
   if (SchemaAST.isVoid(schema.ast)) return []
+  const source = sourceOf(schema)
+  if (source !== undefined) return inputFields(SchemaAST.toEncoded(Schema.toCodecJson(shapeOf(source)).ast))
   const ast = jsonOf(schema)
   if (!SchemaAST.isObjects(ast) || ast.indexSignatures.length > 0) return [fieldOf(undefined, ast, false)]
   const shown = jsonOf(masked(schema))
@@ -44,6 +48,14 @@ const fieldsOf = (given: PayloadReceiver): ReadonlyArray<Field> => {
     const isSecret = shownAs !== undefined && SchemaAST.isLiteral(shownAs) && shownAs.literal === hidden
     return fieldOf(String(name), type, isSecret)
   })
+}
+
+/** Returns the fields for the input of a Standard Schema. An object that allows other properties has fields for those that it names. */
+const inputFields = (ast: SchemaAST.AST): ReadonlyArray<Field> => {
+  if (SchemaAST.isNull(ast)) return []
+  return SchemaAST.isObjects(ast) && ast.propertySignatures.length > 0
+    ? ast.propertySignatures.map(({ name, type }) => fieldOf(String(name), type, false))
+    : [fieldOf(undefined, ast, false)]
 }
 
 const jsonOf = (schema: Schema.Codec<unknown, unknown>): SchemaAST.AST =>
@@ -109,9 +121,13 @@ export const readPayload = (
     return read.map((value) => [field, value] as const)
   })
   const isWhole = fields.some(({ property }) => property === undefined)
+  // A Standard Schema may keep properties that it does not name. They have no field, and stay as they are.
+  const others = Object.entries(Predicate.isObject(present?.stored) ? present.stored : {}).filter(
+    ([name]) => !fields.some(({ property }) => property === name)
+  )
   const payload = isWhole
     ? values[0]?.[1]
-    : Object.fromEntries(values.map(([{ property }, value]) => [property, value]))
+    : Object.fromEntries([...others, ...values.map(([{ property }, value]) => [property, value])])
   const read = Schema.decodeUnknownResult(Schema.toCodecJson(schemaOf(given)), { errors: "all" })
   return Result.mapError(read(fields.length === 0 ? null : payload), ({ issue }) => {
     const { issues } = SchemaIssue.makeFormatterStandardSchemaV1()(issue)

@@ -28,7 +28,7 @@ export const convertTag = <S>(schema: S): S => {
       )
     )
   // As in `convert`.
-  return codecOf(schema, Schema.Union([Schema.String, Schema.Finite, Schema.Boolean]), readText) as S
+  return codecOf(schema, readText) as S
 }
 
 /** Returns the Standard Schema from which a schema was converted, if it was. */
@@ -38,11 +38,9 @@ export const sourceOf = (schema: unknown): Foreign | undefined => {
   return (source as (() => Foreign) | undefined)?.()
 }
 
-const converted = Function.memoize(
-  (schema: Foreign): Schema.Top => codecOf(schema, Schema.Any, (json) => read(schema, json))
-)
+const converted = Function.memoize((schema: Foreign): Schema.Top => codecOf(schema, (json) => read(schema, json)))
 
-const codecOf = (schema: Foreign, encoded: Schema.Top, decode: (json: unknown) => Checked): Schema.Top => {
+const codecOf = (schema: Foreign, decode: (json: unknown) => Checked): Schema.Top => {
   // Effect checks each value that it has decoded. After a one-way transform, the schema would refuse its own output.
   let decoded: Checked | undefined
   const checkValue = (value: unknown): Checked => {
@@ -61,5 +59,5 @@ const codecOf = (schema: Foreign, encoded: Schema.Top, decode: (json: unknown) =
     encode: (value) => Effect.fromResult(write(schema, value))
   })
   const described = Schema.makeFilter(() => true, { toJsonSchema: () => descriptionOf(schema) })
-  return encoded.check(described).pipe(Schema.decodeTo(values, transformation))
+  return Schema.Any.check(described).pipe(Schema.decodeTo(values, transformation))
 }

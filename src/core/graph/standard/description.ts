@@ -45,17 +45,22 @@ export const mapChildren = (node: Node, f: (child: Node) => Node): Node => {
 const mostReferences = 1000
 
 /**
- * Returns a description that can be part of another document, so it has no references. Where a schema contains itself, it allows any value.
- *
- * It is also the fingerprint of the schema. So it has no defaults, which may be computed, and no patterns for formats, which change with the
- * library.
+ * Returns a description that can be part of another document. It is also the fingerprint of the schema. So it has no defaults, which may be
+ * computed, and no patterns for formats, which change with the library.
  */
 export const descriptionOf = (schema: Foreign): Node => {
+  const steady = ({ default: _, ...node }: Node): Node =>
+    mapChildren("format" in node ? Record.remove(node, "pattern") : node, steady)
+  return steady(withoutReferences(schema))
+}
+
+/** Returns the document of the library without references. Where a schema contains itself, it allows any value. */
+export const withoutReferences = (schema: Foreign): Node => {
   const root = documentOf(schema) ?? {}
   let replaced = 0
   const inline = (node: Node, within: ReadonlyArray<string>): Node => {
-    const { $defs, $id, $ref, $schema, default: _, ...rest } = node
-    const own = mapChildren("format" in rest ? Record.remove(rest, "pattern") : rest, (child) => inline(child, within))
+    const { $defs, $id, $ref, $schema, ...rest } = node
+    const own = mapChildren(rest, (child) => inline(child, within))
     if (!Predicate.isString($ref) || within.includes($ref) || replaced++ >= mostReferences) return own
     const name = $ref.replace("#/$defs/", "").replaceAll("~1", "/").replaceAll("~0", "~")
     const target = Predicate.hasProperty(root.$defs, name) ? root.$defs[name] : undefined
