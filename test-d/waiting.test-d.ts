@@ -287,9 +287,9 @@ declare const to: Workflow.Context<typeof Sale, "Pay">["to"]
 expectType<true>(same<Workflow.Transition<typeof Sale, "Sold">>()(to.Sold.after("1 second", "")))
 expectType<Duration.Duration | DateTime.DateTime | undefined>(to.Cool().after)
 expectType<true>(
-  {} as IsEqual<Parameters<typeof to.Sold.after>, [limit: Duration.Input | DateTime.DateTime, payload: string]>
+  {} as IsEqual<Parameters<typeof to.Sold.after>, [limit: Duration.Input | DateTime.DateTime | Date, payload: string]>
 )
-expectType<true>({} as IsEqual<Parameters<typeof to.Cool.after>, [limit: Duration.Input | DateTime.DateTime]>)
+expectType<true>({} as IsEqual<Parameters<typeof to.Cool.after>, [limit: Duration.Input | DateTime.DateTime | Date]>)
 to.Sold.after(DateTime.makeUnsafe("2030-01-01"), "")
 to.Cool.after(DateTime.makeUnsafe("2030-01-01"))
 expectError(to.Sold.after("1 second"))
