@@ -19,6 +19,7 @@ import { backoff, untilAvailable, whenAvailable } from "../journal/whenAvailable
 import type { EndingOf } from "../versions/completedParts.ts"
 import type { ReadableRun } from "../versions/Reader.ts"
 import { ActiveRuns } from "./ActiveRuns.ts"
+import { presentContext } from "./asyncContext.ts"
 import { EventWriter } from "./EventWriter.ts"
 import { Execution } from "./Execution.ts"
 import type { Host } from "./Host.ts"
@@ -151,7 +152,9 @@ export class Worker implements Host {
    */
   start(context: Context.Context<never>): Effect.Effect<void, never, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
-      this.fork = Effect.runForkWith(context)
+      const fork = Effect.runForkWith(context)
+      const inContext = presentContext()
+      this.fork = (effect) => inContext(() => fork(effect))
       const { workers } = this
       const { graph } = this.code
       workers.all.add(this)
