@@ -48,6 +48,7 @@ import { type Handler, HandlerTypes, isHandler, type Task } from "./Handler.ts"
 import { policiesOf } from "./makeHandlers.ts"
 import { forkRun, type RunHandle } from "./RunHandle.ts"
 import { type From, startingPoint } from "./startingPoint.ts"
+import { warnIfAwaited } from "./warnIfAwaited.ts"
 
 /** The failure that the option `id` adds to a signal. */
 export type JournalUnavailableOf<Id> = Uncalled extends Id ? never : Id extends undefined ? never : JournalUnavailable
@@ -233,7 +234,7 @@ export const assemble = (parts: WorkflowParts): AnyWorkflow => {
     return settings
   }
   const run = (node: Node, payload: unknown, input: unknown, settings: RunSettings | undefined) =>
-    Effect.withFiber((fiber) =>
+    warnIfAwaited(definition.name, (fiber) =>
       startRun(new Run(machine, node, input, checked(node, settings), watchOf(fiber)), payload)
     )
 
@@ -242,18 +243,18 @@ export const assemble = (parts: WorkflowParts): AnyWorkflow => {
     run: (input: unknown, options?: RunOptions & From) =>
       options?.from === undefined
         ? run(start, input, input, options)
-        : Effect.suspend(() => {
+        : warnIfAwaited(definition.name, () => {
             const [entry, payload] = startingPoint(definition, input, options)
             return run(nodeOf(entry), payload, input, options)
           }),
     fork: (input: unknown, options?: RunOptions & From) =>
-      Effect.suspend(() => {
+      warnIfAwaited(definition.name, () => {
         const [entry, payload] = startingPoint(definition, input, options)
         const node = nodeOf(entry)
         return forkRun(machine, node, payload, input, checked(node, options))
       }),
     signal: (runId: string, signal: string, payload?: unknown, options?: SendOptions) =>
-      sendSignal(machine, runId, signal, payload, options?.id),
+      warnIfAwaited(definition.name, () => sendSignal(machine, runId, signal, payload, options?.id)),
     [PartsKey]: parts,
     [CalleeKey]: {
       // The engine has made the options of a call.
@@ -265,7 +266,7 @@ export const assemble = (parts: WorkflowParts): AnyWorkflow => {
       terminate: () => Effect.void
     },
     step: (state: string, payload: unknown, options: StepOptions<unknown> = {}) =>
-      Effect.suspend(() => {
+      warnIfAwaited(definition.name, () => {
         const node = nodeOf(state)
         const given = inputOf(definition, options)
         const input = given === noInput && node === start ? payload : given

@@ -1,8 +1,9 @@
 /** Finds the service of a definition in the context of a fiber. */
-import { Context, Effect } from "effect"
+import { Context, type Effect } from "effect"
 import type { Graph } from "../graph/Graph.ts"
 import { oneCopy } from "./copies.ts"
 import { type Service, serviceOf } from "./service.ts"
+import { warnIfAwaited } from "./warnIfAwaited.ts"
 
 /** Returns a key without the number that makes it unique. */
 const labelOf = (key: string): string => key.replace(/#\d+$/, "")
@@ -13,7 +14,7 @@ export const serviceUser = (
 ): (<A, E, R>(use: (service: Service) => Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>) => {
   const tag = serviceOf(graph)
   return (use) =>
-    Effect.withFiber(({ context }) => {
+    warnIfAwaited(graph.name, ({ context }) => {
       const service = Context.getOrUndefined(context, tag)
       if (service === undefined && [...context.mapUnsafe.keys()].some((key) => labelOf(key) === labelOf(tag.key)))
         throw new Error(

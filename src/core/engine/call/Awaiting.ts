@@ -2,7 +2,7 @@
  * Waits for the Promise of a function. A Promise cannot be interrupted: an interruption aborts the `abortSignal` of the function. If a
  * compensation covers the function, the interruption then waits for the Promise. Otherwise, the function is left behind.
  */
-import { Context, Effect, Effectable, Exit, Fiber, Function } from "effect"
+import { Context, Effect, Effectable, Exit, Fiber, Function, Predicate } from "effect"
 import { InputNotGiven, InvalidLimit, InvalidPayload, Rejected } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Visit } from "../model.ts"
@@ -98,7 +98,8 @@ export class Awaiting extends Effectable.Class<unknown, unknown, unknown> {
 
 /** Whether the result of a function is a Promise. An operation of the store is an Effect, although `await` can run it. */
 export const isPromise = (result: unknown): result is PromiseLike<unknown> =>
-  typeof (result as Partial<PromiseLike<unknown>> | null | undefined)?.then === "function" && !Effect.isEffect(result)
+  // Reading `then` of an Effect counts as an `await`, for the warning of `warnIfAwaited`.
+  Predicate.hasProperty(result, "then") && !Effect.isEffect(result) && typeof result.then === "function"
 
 /** Whether the result of a prepared function is its Promise. */
 export const isAwaited = (result: unknown): result is Awaiting | PromiseLike<unknown> =>
