@@ -10,7 +10,7 @@
  * A guard can be used in `.guard(...)` of a handler, and in a branch, as `effect.pipe(guard)`. A branch that its join rule interrupts does
  * not count as a failure of the dependency.
  */
-import { type Context, Effect, type Semaphore } from "effect"
+import { Context, type Duration, Effect, Layer, type Semaphore } from "effect"
 import { CircuitBreaker, RateLimiter } from "effect/persistence"
 import { InvalidOptions } from "../core/base/Errors.ts"
 import { countProblems, periodProblems } from "../core/base/numbersAndTimes.ts"
@@ -98,6 +98,35 @@ export const bulkhead =
   <Id>(semaphore: Context.Key<Id, Semaphore.Semaphore>): Guard<never, Id> =>
   (effect) =>
     Effect.flatMap(semaphore, ({ withPermit }) => withPermit(effect))
+
+/**
+ * Provides the circuit breaker and the rate limiter, with their counts in memory. A circuit opens after `failures` failures in a row, at
+ * least 1. Default: 5. It stays open for `openDuration`. Default: 30 seconds. For other policies and stores, use the Layers of Effect.
+ *
+ * The counts belong to the value that this function returns, also if it is provided several times. Throws `InvalidOptions` for an invalid
+ * option.
+ *
+ * ```ts
+ * import * as Guard from "sluice/guard"
+ *
+ * const guards = Guard.layer({ failures: 3, openDuration: "1 minute" })
+ * ```
+ */
+export const layer = ({
+  failures = 5,
+  openDuration = "30 seconds"
+}: {
+  readonly failures?: number | undefined
+  readonly openDuration?: Duration.Input | undefined
+} = {}): Layer.Layer<CircuitBreaker.CircuitBreaker | RateLimiter.RateLimiter> => {
+  const problems = [...countProblems("failures", failures, 1), ...periodProblems("openDuration", openDuration)]
+  if (problems.length > 0) throw new InvalidOptions({ of: "Guard.layer", problems })
+  const breaker = CircuitBreaker.layer({ tripPolicy: CircuitBreaker.consecutive(failures), openDuration })
+  const stores = Layer.merge(CircuitBreaker.layerStoreMemory(), RateLimiter.layerStoreMemory)
+  // Each `toPromise` builds its Layers again, so the stores are made here. They have nothing to release.
+  const counts = Context.omit(Layer.CurrentMemoMap)(Effect.runSync(Effect.scoped(Layer.build(stores))))
+  return Layer.provide(Layer.fresh(Layer.merge(breaker, RateLimiter.layer)), Layer.succeedContext(counts))
+}
 
 const keyIn = <In extends ReadonlyArray<unknown>>(key: string | ((...context: In) => string), context: In): string =>
   typeof key === "string" ? key : key(...context)

@@ -1,5 +1,6 @@
 /** Binds the functions of `sluice/durable` to one definition. */
 import { Context, Effect, type Layer, Stream } from "effect"
+import { isTraced } from "../core/engine/effectInternals.ts"
 import type { HasGraph } from "../core/graph/Graph.ts"
 import type { AnyDefinition } from "../core/types/Table.ts"
 import type { TransactionOptions } from "../durable/client/DurableRun.ts"
@@ -20,6 +21,16 @@ export interface Opened {
 }
 
 type Arguments = ReadonlyArray<unknown>
+
+/** A run stores the span of Effect in which it was started. A new span is below the active one of OpenTelemetry, and links the two. */
+const startInSpan: typeof Durable.start = (definition, ...given) =>
+  Effect.withFiber((fiber) => {
+    const starting = Durable.start(definition, ...given)
+    const { name } = definition.graph
+    return isTraced(fiber)
+      ? Effect.withSpan(starting, `start ${name}`, { attributes: { "workflow.name": name } })
+      : starting
+  })
 
 export const bindRuns = (opened: Opened, options: CallOptions & TransactionOptions): object => {
   const { calls, close, definition, handler, layer } = opened
@@ -44,7 +55,7 @@ export const bindRuns = (opened: Opened, options: CallOptions & TransactionOptio
         call(f, [first, { ...own, transaction: own?.transaction === undefined ? transaction : own.transaction }])
       )
   return {
-    start: transactional(Durable.start),
+    start: transactional(startInSpan),
     signal: transactional(Durable.signal),
     wait: method("wait", Durable.wait),
     get: method("get", Durable.get),

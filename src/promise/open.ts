@@ -41,14 +41,21 @@ type Checked<D extends AnyDefinition, R, L extends AnyLayers, A extends AnyLayer
  * `open.client` takes a definition. Its process starts, signals and reads runs, and does not execute them.
  *
  * ```ts
+ * import { Workflow } from "sluice"
  * import * as SqliteJournal from "sluice/durable/sqlite"
  * import { open } from "sluice/promise"
+ * import { z } from "zod"
  *
- * const orders = await open(order, { journal: SqliteJournal.layer({ filename: "orders.db" }) })
- * const id = await orders.start({ item: "lamp" })
- * await orders.signal(id, { signal: "Approval", payload: { by: "Ada" } })
- * const outcome = await orders.wait(id)
- * await orders.close()
+ * class Greeting extends Workflow.define("Greeting")
+ *   .state("Greet", z.string(), ["Done"])
+ *   .exit("Done", z.string())
+ *   .start("Greet") {}
+ *
+ * const greeting = Greeting.implement({ Greet: ({ payload, to }) => to.Done(`Hello, ${payload}`) })
+ *
+ * const greetings = await open(greeting, { journal: SqliteJournal.layer({ filename: "greetings.db" }) })
+ * const outcome = await greetings.wait(await greetings.start("Ada"))
+ * await greetings.close()
  * ```
  */
 export const open: {

@@ -2,7 +2,8 @@
 import { Layer } from "effect"
 import type { IsUnchecked, Problem } from "../core/types/Problem.ts"
 
-export type AnyLayers = ReadonlyArray<Layer.Layer<never, unknown, unknown>>
+/** With `Layer<never, unknown, unknown>`, the compiler would infer that an observer needs `unknown`. */
+export type AnyLayers = ReadonlyArray<Layer.Any>
 
 /** Services that a list of Layers provides. */
 export type ProvidedBy<L extends AnyLayers> = IsUnchecked<L> extends true ? never : Layer.Success<L[number]>
@@ -37,4 +38,7 @@ type Lacking<Missing> = [Missing] extends [never]
 /** Makes one Layer from a list. Each Layer has the services of those before it, and closes before them. */
 export const inOrder = (layers: AnyLayers): Layer.Layer<never, unknown> =>
   // `Providing` has checked that each Layer has its services.
-  layers.reduce((earlier, layer) => Layer.provideMerge(layer, earlier), Layer.empty) as Layer.Layer<never, unknown>
+  (layers as ReadonlyArray<Layer.Layer<never, unknown>>).reduce(
+    (earlier, layer) => Layer.provideMerge(layer, earlier),
+    Layer.empty
+  )

@@ -17,9 +17,18 @@ export interface PromiseOptions<L> {
  * A run in memory sees the `AsyncLocalStorage` of the caller.
  *
  * ```ts
+ * import { Workflow } from "sluice"
  * import { toPromise } from "sluice/promise"
+ * import { z } from "zod"
  *
- * const outcome = await toPromise(order.run({ item: "lamp" }), { signal: AbortSignal.timeout(5000) })
+ * class Greeting extends Workflow.define("Greeting")
+ *   .state("Greet", z.string(), ["Done"])
+ *   .exit("Done", z.string())
+ *   .start("Greet") {}
+ *
+ * const greeting = Greeting.implement({ Greet: ({ payload, to }) => to.Done(`Hello, ${payload}`) })
+ *
+ * const outcome = await toPromise(greeting.run("Ada"), { signal: AbortSignal.timeout(5000) })
  * ```
  */
 export const toPromise: <A, E, R, const L extends AnyLayers = Unchecked>(

@@ -34,3 +34,13 @@ export const makeOrder = (note: (what: string) => void = () => {}) =>
   })
 
 export const approval = { signal: "Approval", payload: { by: "Ada" } } as const
+
+export class Payment extends Workflow.define("Payment")
+  .state("Charge", Schema.String, ["Paid"])
+  .exit("Paid", Schema.Void)
+  .start("Charge") {}
+
+/** Handler that declines each item. */
+export const declining = Payment.task("Charge", ({ payload, to }) =>
+  Effect.as(Effect.fail(new Declined({ item: payload })), to.Paid())
+)

@@ -7,11 +7,14 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import type { RunEvent } from "../../core/types/Event.ts"
 import type { ObserverOptions } from "./options.ts"
 
+/** Result of an observer for one event. */
+export type Observed<E, R> = Effect.Effect<unknown, E, R> | PromiseLike<unknown> | void
+
 /** Layer of an observer for the runs of some definitions. `of` is the name of the function with which the program made the observer. */
 export const observing = <E, R>(
   of: string,
   isObserved: (definition: Graph) => boolean,
-  observe: (event: RunEvent) => Effect.Effect<unknown, E, R>,
+  observe: (event: RunEvent) => Observed<E, R>,
   { capacity = 16_384, shutdownTimeout = "3 seconds" }: ObserverOptions = {}
 ): Layer.Layer<never, never, Exclude<R, Scope.Scope>> => {
   const problems = [...countProblems("capacity", capacity, 1), ...durationProblems("shutdownTimeout", shutdownTimeout)]
@@ -27,7 +30,10 @@ export const observing = <E, R>(
         return warning
       })
       const deliver = (event: RunEvent) =>
-        Effect.suspend(() => observe(event)).pipe(
+        Effect.suspend((): Effect.Effect<unknown, E, R> => {
+          const result = observe(event)
+          return Effect.isEffect(result) ? result : Effect.promise(async () => result)
+        }).pipe(
           Effect.scoped,
           Effect.catchCause((cause) => Effect.logError("Observer failed. It receives the next events", cause))
         )

@@ -1,19 +1,19 @@
 /**
  * Observers: functions that receive the events of every run in the program that a Layer is provided to.
  */
-import type { Effect, Layer, Scope } from "effect"
+import type { Layer, Scope } from "effect"
 import type { HasGraph } from "../../core/graph/Graph.ts"
 import type { RunEvent } from "../../core/types/Event.ts"
 import type { EventOf } from "../../core/types/EventOf.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
-import { observing } from "./callObserver.ts"
+import { type Observed, observing } from "./callObserver.ts"
 import type { ObserverOptions } from "./options.ts"
 
 export * from "./deprecated.ts"
 
 /**
- * Adds an observer for every run in the program that the Layer is provided to. The observer returns an Effect for each event. The Effects
- * run one after another, in the order of the events.
+ * Adds an observer for every run in the program that the Layer is provided to. The observer returns an Effect, a Promise or nothing for
+ * each event. The calls run one after another, in the order of the events.
  *
  * Several observers can be used together, by Layers side by side or one within another.
  *
@@ -43,7 +43,7 @@ export * from "./deprecated.ts"
  * ```
  */
 export const layer = <E = never, R = never>(
-  observe: (event: RunEvent) => Effect.Effect<unknown, E, R>,
+  observe: (event: RunEvent) => Observed<E, R>,
   options?: ObserverOptions
 ): Layer.Layer<never, never, Exclude<R, Scope.Scope>> => observing("Observer.layer", () => true, observe, options)
 
@@ -58,13 +58,13 @@ export const layer = <E = never, R = never>(
  */
 export const of = <D extends AnyDefinition, E = never, R = never>(
   { graph }: D & HasGraph,
-  observe: (event: EventOf<D>) => Effect.Effect<unknown, E, R>,
+  observe: (event: EventOf<D>) => Observed<E, R>,
   options?: ObserverOptions
 ): Layer.Layer<never, never, Exclude<R, Scope.Scope>> =>
   observing(
     "Observer.of",
     (definition) => definition === graph,
     // The events of a definition's runs have the types that it declares.
-    observe as (event: RunEvent) => Effect.Effect<unknown, E, R>,
+    observe as (event: RunEvent) => Observed<E, R>,
     options
   )

@@ -52,6 +52,6 @@ export const exposedEndpoints = (graph: Graph, { endpoints }: Exposure): Readonl
 export const warnIfOpen = (name: string, { endpoints }: Exposure): Effect.Effect<void> =>
   endpoints === undefined
     ? Effect.logWarning(
-        `The HTTP group '${name}' serves all endpoints. Any client that reaches it can list, read, signal and cancel every run, and retry a run in any state with any payload, past an approval. Give \`Http.group\` the option \`endpoints\`, such as ["start", "get"]`
+        `The HTTP group '${name}' serves all endpoints. Any client that reaches it can list, read, signal and cancel every run, and retry a run in any state with any payload, past an approval. Give \`Http.group\` or \`handler\` the option \`endpoints\`, such as ["start", "get"]`
       )
     : Effect.void

@@ -1,0 +1,69 @@
+/** `sluice/promise`: results, arguments, and the Layers that `provide` has to have. */
+import { Context, Effect, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Observer from "sluice/observer"
+import { open, type Runs, toPromise } from "sluice/promise"
+import * as Scheduler from "sluice/scheduler"
+import { expectAssignable, expectError, expectType } from "tsd"
+
+class Bank extends Context.Service<Bank, string>()("Bank") {}
+class Url extends Context.Service<Url, string>()("Url") {}
+
+class Order extends Workflow.define("Order")
+  .signal("Approval", Schema.String)
+  .state("Approve", Schema.Int, ["Shipped"])
+  .exit("Shipped", Schema.String)
+  .start("Approve") {}
+
+class Jobs extends Scheduler.define("Jobs", { daily: Scheduler.job(Order, { every: "1 day", input: 1 }) }) {}
+
+const order = Order.implement({ Approve: Order.wait("Approve", { Approval: ({ to }) => to.Shipped("a") }) })
+const banking = Order.implement({ Approve: ({ to }) => Effect.map(Bank, (bank) => to.Shipped(bank)) })
+const journal = MemoryJournal.layer
+const url = Layer.succeed(Url, "a")
+const bank = Layer.effect(Bank, Url)
+
+// `toPromise` needs every service, each before the Layers that use it.
+expectType<string>((await toPromise(order.run(1))).payload)
+expectType<string>((await toPromise(banking.run(1), { provide: [url, bank] })).payload)
+expectError(toPromise(banking.run(1)))
+expectError(toPromise(banking.run(1), {}))
+expectError(toPromise(banking.run(1), { provide: [url] }))
+expectError(toPromise(banking.run(1), { provide: [bank, url] }))
+expectError(toPromise(order))
+
+// So does `open`.
+const orders = await open(order, { journal, concurrency: 5 })
+expectType<Runs<typeof Order>>(orders)
+expectType<Runs<typeof Order>>(await open.client(Order, { journal }))
+expectType<Runs<typeof Order>>(await open(banking, { journal, provide: [url, bank, Observer.layer(async () => {})] }))
+expectError(open(banking, { journal }))
+expectError(open(banking, { journal, provide: [bank] }))
+expectError(open(order, { journal, concurency: 5 }))
+expectError(open(Order, { journal }))
+
+// Layers that use the runs are `alongside`.
+const scheduled = await open(order, { journal, alongside: [Jobs.layer(), Durable.metrics(Order)] })
+await toPromise(Jobs.pause("daily"), { provide: [scheduled.layer] })
+expectError(toPromise(Jobs.pause("daily"), { provide: [orders.layer] }))
+expectError(open(order, { journal, provide: [Jobs.layer()] }))
+expectError(open(order, { journal, alongside: [bank] }))
+
+// The methods have the types of the definition.
+expectType<Promise<string>>(orders.with({ signal: AbortSignal.abort() }).start(1))
+expectType<"Shipped">((await orders.wait("o-1"))._tag)
+expectType<"Shipped" | "Approve">((await orders.wait("o-1", { until: "Approve" }))._tag)
+expectType<Promise<Durable.Run<typeof Order>>>(orders.get("o-1"))
+expectType<AsyncIterable<Durable.Visit<typeof Order>>>(orders.follow("o-1"))
+expectAssignable<AsyncDisposable>(orders)
+await orders.signal("o-1", { signal: "Approval", payload: "Ada" })
+await orders.retry("o-1", { from: { Approve: 2 } })
+await orders.retry("o-1", { visit: 0 })
+orders.handler({ api: "/orders", endpoints: ["start", "signalApproval"] })
+expectError(orders.start("1"))
+expectError(orders.signal("o-1", { signal: "Approval", payload: 1 }))
+expectError(orders.wait("o-1", { until: "Shiped" }))
+expectError(orders.retry("o-1", { from: { Approve: "2" } }))
+expectError(orders.handler({ api: "/orders", endpoints: ["signalAproval"] }))
