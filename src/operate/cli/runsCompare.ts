@@ -5,7 +5,7 @@ import { firstOf } from "../../core/base/errorLine.ts"
 import { visible } from "../../core/base/visible.ts"
 import { count } from "../../core/base/words.ts"
 import { compareDecisions, type Decisions, type Difference, waysOf } from "../deploy/compareDecisions.ts"
-import { wayOf } from "../deploy/report.ts"
+import { notCalledIn, wayOf } from "../deploy/report.ts"
 import { place } from "./journal.ts"
 import { source } from "./loadModule.ts"
 import { findIn } from "./moduleExports.ts"
@@ -47,18 +47,20 @@ export const compare = Command.make(
 )
 
 const report = (workflow: string, decisions: Decisions, showsPayloads: boolean): string => {
-  const { asked, differences, notAsked, random, runs } = decisions
+  const { asked, differences, notAsked, notCalled, random, runs } = decisions
   const different = new Set(differences.map(({ runId }) => runId)).size
   const sum = [...asked.values()].reduce((sum, number) => sum + number, 0)
   const open = [...notAsked.keys()].filter((state) => !asked.has(state))
+  const but = notCalled.size === 0 ? "" : `, but ${count(notCalled.size, "state")} not looked at`
   return [
-    `${visible(workflow)}: ${count(runs, "run")}, ${different} would now take a different transition`,
+    `${visible(workflow)}: ${count(runs, "run")}, ${different} would now take a different transition${but}`,
     ...waysOf(differences).flatMap((alike) => [
       `  ${wayOf(alike[0])}: ${alike.length}`,
       `    ${firstOf(alike, ({ runId }) => visible(runId)).join(", ")}`,
       ...(showsPayloads ? alike.slice(0, 3).map(payloadsOf) : [])
     ]),
     `  ${count(sum, "decision")} repeated`,
+    ...notCalledIn(notCalled).map((line) => `  ${line}`),
     ...(random.size === 0
       ? []
       : [`  not comparable, since the result is random: ${[...random].map(visible).join(", ")}`]),

@@ -1,7 +1,7 @@
 /**
  * `sluice runs test`: writes a test for the state in which a run has failed.
  */
-import { Console, Effect, Option, Schema } from "effect"
+import { Console, Effect, Option, Result, Schema } from "effect"
 import { Argument, Command, Flag } from "effect/cli"
 import { visible } from "../../core/base/visible.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
@@ -35,11 +35,12 @@ export const testRun = Command.make(
     const { graph } = served
     if ([run.visit.place, graph.start].some((name) => isHidden(graph, name))) return yield* refusal.payloadHidden(id)
     const found = yield* refusing(smallestFailure(journal, { ...served, specs: served.specs }, run))
-    if (Option.isNone(found)) return yield* refusal.failsInEffect(id, run.visit.place)
-    const { input, mayQuote, payload, state, texts } = found.value
+    if (Result.isFailure(found))
+      return yield* (found.failure === "notCalled" ? refusal.notCalled : refusal.failsInEffect)(id, run.visit.place)
+    const { input, mayQuote, payload, state, texts } = found.success
     if (texts.length > 0 && !withTexts) return yield* refusal.needsTexts(id, texts)
     const error =
-      mayQuote && !withTexts ? (/^\w*Error\b/.exec(found.value.error)?.[0] ?? "an error") : found.value.error
+      mayQuote && !withTexts ? (/^\w*Error\b/.exec(found.success.error)?.[0] ?? "an error") : found.success.error
     const name = exports.found.find((one) => one.graph === graph)!.name
     const options = Option.match(input, {
       onNone: () => "",

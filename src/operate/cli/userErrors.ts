@@ -130,6 +130,13 @@ export const refusal = {
     refuse(
       `The payload alone does not make state '${visible(state)}' fail: run '${visible(id)}' failed in an Effect, or by a signal or a time, which this command does not repeat`
     ),
+  notCalled: (id: string, state: string): UserError =>
+    Object.assign(
+      refuse(
+        `Run '${visible(id)}' was not looked at: a call of the function of state '${visible(state)}' might do real work. Write the test by hand, with \`step\` and a stand-in for that work`
+      ),
+      { [Runtime.errorExitCode]: incomplete }
+    ),
   publishedOutdated: (file: string, module: string): UserError =>
     refuse(`'${visible(file)}' is out of date: run \`npx --no sluice publish ${visible(module)}\`, and commit it`),
   runsWouldStop: (file: string, workflows: ReadonlyArray<string>): UserError =>

@@ -1,6 +1,6 @@
 /**
  * Repeats past decisions of runs. It calls the functions of handlers with the data of that time. It does not run the Effects that they
- * return. So it changes nothing in the world, and writes nothing.
+ * return, and calls no function that might act by itself. So it changes nothing in the world, and writes nothing.
  */
 import { Cause, Effect, Exit, Predicate, Record } from "effect"
 import { match, P } from "ts-pattern"
@@ -26,6 +26,7 @@ import { readCells } from "../../durable/encoding/runStore.ts"
 import type { LoadedRun, Message, Part, Visit } from "../../durable/journal/Journal.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
 import type { Deployed } from "./compareDefinition.ts"
+import { isHarmless } from "./harmless.ts"
 
 /** Workflow with its handlers. */
 export interface Deciding extends Deployed {
@@ -59,6 +60,9 @@ export class Decider {
   private readonly machine: Machine
   /** Numbers of the signals that the last decision has used, or might have used. */
   readonly taken = new Set<number>()
+  /** Whether the last decision needed a function that is not known to be harmless. */
+  hasLeftOut = false
+  private readonly harmless = new Map<AnyFunction, boolean>()
   /** Data for the functions of the present decision. */
   private at = 0
   private store: AnyStore = makeStore({})
@@ -106,6 +110,7 @@ export class Decider {
   ): Effect.Effect<Exit.Exit<unknown, unknown>> {
     const { codecs, graph, machine, migrations } = this
     const deciding = Effect.suspend((): AnyEffect => {
+      this.hasLeftOut = false
       const { payload, place } = migrations.visit(visit)
       const read = () => codecs.payload(graph.start).decode(migrations.rest({ version, input, cells: {} }).input)
       const kept = migrations.rest({ version: visit.version, input, cells }).cells
@@ -154,9 +159,17 @@ export class Decider {
    */
   private atOnce(f: AnyFunction): AnyFunction {
     return (context: object) => {
+      if (!this.mayCall(f)) return refuse()
       const effect = toEffect(f({ ...context, store: this.store } as never))
       return Exit.isExit(effect) ? effect : refuse()
     }
+  }
+
+  private mayCall(f: AnyFunction): boolean {
+    const mayCall = this.harmless.get(f) ?? isHarmless(f)
+    this.harmless.set(f, mayCall)
+    this.hasLeftOut ||= !mayCall
+    return mayCall
   }
 
   /** Returns the stored value of a branch. */
@@ -172,9 +185,10 @@ export class Decider {
   /** Returns items that are available at once. A Stream is rejected, because it would have to be run. */
   private items(items: AnyFunction): AnyFunction {
     return (context: object) => {
+      if (!this.mayCall(items)) throw new NeedsEffect()
       const given: unknown = items({ ...context, store: this.store } as never)
       if (Predicate.isIterable(given) && !Effect.isEffect(given)) return given
-      throw new Error("The items need an Effect")
+      throw new NeedsEffect()
     }
   }
 

@@ -30,6 +30,8 @@ export interface Decisions {
   readonly asked: ReadonlyMap<string, number>
   /** Number of decisions that cannot be repeated without the world, by state. */
   readonly notAsked: ReadonlyMap<string, number>
+  /** Number of decisions whose function was not called, because it might act on the world, by state. */
+  readonly notCalled: ReadonlyMap<string, number>
   readonly differences: ReadonlyArray<Difference>
   /** States with random decisions: the same decision had two different results. */
   readonly random: ReadonlySet<string>
@@ -53,8 +55,8 @@ export const compareDecisions = (
       runs += page.length
       before = page.at(-1)!.key
     }
-    const { asked, differences, notAsked, random } = comparison
-    return { runs, asked, notAsked, differences, random }
+    const { asked, differences, notAsked, notCalled, random } = comparison
+    return { runs, asked, notAsked, notCalled, differences, random }
   })
 
 /** Number of runs that are read at once. */
@@ -78,6 +80,7 @@ export const pastOf = (journal: Journal, run: LoadedRun): Effect.Effect<Past, Jo
 class Comparison {
   readonly asked = new Map<string, number>()
   readonly notAsked = new Map<string, number>()
+  readonly notCalled = new Map<string, number>()
   readonly differences: globalThis.Array<Difference> = []
   readonly random = new Set<string>()
   private readonly deployed: Deciding
@@ -114,7 +117,8 @@ class Comparison {
         const { payload, place } = this.migrations.visit(next)
         // Without a migration, the present name of the chosen state is unknown.
         if (!this.deployed.graph.places.some(({ name }) => name === place)) return
-        add(answer === undefined ? this.notAsked : this.asked, visit.place)
+        const open = this.decider.hasLeftOut ? this.notCalled : this.notAsked
+        add(answer === undefined ? open : this.asked, visit.place)
         if (answer === undefined) continue
         if (answer.place === place && answer.payload === payload) continue
         const again = yield* decide

@@ -24,7 +24,7 @@ export interface Reported {
   /** Number of runs in progress by state, if a journal was read. */
   readonly runs?: ReadonlyMap<string, number>
   /** Past decisions that the present code would take differently, if a journal was read. */
-  readonly decisions?: Pick<Decisions, "runs" | "differences">
+  readonly decisions?: Pick<Decisions, "runs" | "differences" | "notCalled">
 }
 
 /** Returns whether some runs could not continue. */
@@ -84,20 +84,34 @@ export const writeMarkdown = (reported: Reported): string => {
   ].join("\n\n")
 }
 
-const verdict = ({ before, compared, isCovered, now }: Reported): string => {
+const verdict = ({ before, compared, decisions, isCovered, now }: Reported): string => {
   const { length } = compared.problems
   if (length > 0) return `its runs could not continue, for ${count(length, "reason")}`
   if (!isCovered)
     return `its runs could not continue: there is no migration from version ${before.version} to ${now.version}`
-  return compared.leftOut.length === 0
-    ? "all its runs can continue"
-    : `no problem found, but ${count(compared.leftOut.length, "part")} not looked at`
+  if (compared.leftOut.length > 0)
+    return `no problem found, but ${count(compared.leftOut.length, "part")} not looked at`
+  const size = decisions?.notCalled.size ?? 0
+  return `all its runs can continue${size === 0 ? "" : `, but the decisions of ${count(size, "state")} were not looked at`}`
 }
 
 /** Describes what was not looked at, and the warnings. */
-const remarksOn = ({ compared: { leftOut, warnings }, isOldFormat }: Reported): ReadonlyArray<string> => {
+const remarksOn = ({ compared: { leftOut, warnings }, decisions, isOldFormat }: Reported): ReadonlyArray<string> => {
   const line = (label: string) => (remark: Remark) => visible(`${label}: ${partOf(remark)}: ${remark.problem}`)
-  return [...leftOut.map(line("not looked at")), ...warnings.map(line("warning")), ...(isOldFormat ? [oldFormat] : [])]
+  return [
+    ...leftOut.map(line("not looked at")),
+    ...notCalledIn(decisions?.notCalled ?? new Map()),
+    ...warnings.map(line("warning")),
+    ...(isOldFormat ? [oldFormat] : [])
+  ]
+}
+
+/** Names the states whose functions were not called, in one line or none. */
+export const notCalledIn = (notCalled: Decisions["notCalled"]): ReadonlyArray<string> => {
+  const states = [...notCalled].map(([state, number]) => `${visible(state)} (${count(number, "decision")})`)
+  return states.length === 0
+    ? []
+    : [`not looked at, since a call of their functions might do real work: ${states.join(", ")}`]
 }
 
 const oldFormat =

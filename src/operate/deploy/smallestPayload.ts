@@ -24,12 +24,12 @@ export interface Failing {
   readonly mayQuote: boolean
 }
 
-/** Finds the smallest payload for the last visit of a run. It finds none if the state fails only because of the world. */
+/** Finds the smallest payload for the last visit of a run. It finds none if the state fails only in the world, or was not called. */
 export const smallestFailure = (
   journal: Journal,
   deployed: Deciding,
   run: LoadedRun
-): Effect.Effect<Option.Option<Failing>, JournalUnavailable> =>
+): Effect.Effect<Result.Result<Failing, "needsWorld" | "notCalled">, JournalUnavailable> =>
   Effect.gen(function* () {
     const decider = new Decider(deployed)
     const codecs = codecsOf(deployed.graph)
@@ -51,7 +51,7 @@ export const smallestFailure = (
       )
     const [payload, input]: ReadonlyArray<unknown> = [JSON.parse(visit.payload), JSON.parse(run.input)]
     const error = yield* failure(payload, input, true)
-    if (error === undefined) return Option.none()
+    if (error === undefined) return Result.fail(decider.hasLeftOut ? "notCalled" : "needsWorld")
     const needsInput = (yield* failure(payload, input, false)) !== error
     const { start } = deployed.graph
     const pattern = patternOf(error, [payload, input])
@@ -72,7 +72,7 @@ export const smallestFailure = (
       ...textsIn(smallest, "payload", true),
       ...textsIn(Option.getOrUndefined(smallestInput), "input", true)
     ]
-    return Option.some({
+    return Result.succeed({
       state: visit.place,
       error:
         (yield* failure(
