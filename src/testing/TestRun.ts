@@ -9,6 +9,7 @@ import type { RunEvent } from "../core/types/Event.ts"
 import type { RunOptions } from "../core/types/RunOptions.ts"
 import type { AnyDefinition } from "../core/types/Table.ts"
 import { readHistory } from "../observe/history/readHistory.ts"
+import { OpenPromises, watchingPromises } from "./OpenPromises.ts"
 import { Recording } from "./Recording.ts"
 import { compensationsOf, pathOf, type Report, type Stuck } from "./Report.ts"
 import { type Stubbed, withStubs } from "./stubs.ts"
@@ -36,7 +37,7 @@ const runOptionsOf = (settings: Settings): RunOptions =>
 
 export const defaultLimit: Duration.Duration = Duration.days(30)
 
-/** Real time that a run may take to continue if it waits only for stubs. It is enough for a resolved Promise. */
+/** Real time that a run may take to continue if it waits only for stubs. */
 const forStubs = Duration.millis(5)
 const forOthers = Duration.seconds(1)
 
@@ -45,7 +46,7 @@ export const reportOf = (workflow: object, input: unknown, options: object | und
   TestClock.testClockWith((clock) =>
     // The types of `Testing.run` accept only a workflow and options that match it.
     new TestRun(workflow as AnyWorkflow, { ...(options as Settings) }, clock).report(input)
-  ).pipe(Effect.provide(TestClock.layer({ warningDelay: "1 hour" })))
+  ).pipe(watchingPromises, Effect.provide(TestClock.layer({ warningDelay: "1 hour" })))
 
 class TestRun {
   private readonly settings: Settings
@@ -54,6 +55,7 @@ class TestRun {
   private readonly begin: number
   private readonly time: VirtualTime
   private readonly recording: Recording
+  private readonly promises = new Set<object>()
   private readonly fibers: Array<Fiber.Fiber<unknown, unknown>> = []
 
   constructor(workflow: AnyWorkflow, settings: Settings, clock: TestClock.TestClock) {
@@ -108,6 +110,7 @@ class TestRun {
     return Effect.sleep(Duration.sum(Duration.fromInputUnsafe(time), Duration.millis(1))).pipe(
       Effect.andThen(effect),
       Effect.provideService(Clock.Clock, this.time.clock),
+      Effect.provideService(OpenPromises, this.promises),
       Effect.forkDetach({ startImmediately: true }),
       Effect.tap((fiber) => Effect.sync(() => this.fibers.push(fiber)))
     )
@@ -128,7 +131,9 @@ class TestRun {
   }
 
   private pass(run: Fiber.Fiber<unknown, unknown>, limit: number): Effect.Effect<Reached> {
-    return this.time.pass(run, { limit, patience: () => this.patience() })
+    const { promises, settings, time } = this
+    const forPromises = Duration.fromInputUnsafe(settings.patience ?? forOthers)
+    return time.pass(run, { limit, patience: () => this.patience(), promises, forPromises })
   }
 
   private patience(): Duration.Duration {

@@ -9,8 +9,9 @@ export type Reached = "end" | "standstill" | "limit"
 export interface Until {
   readonly limit: number
   readonly patience: () => Duration.Duration
-  /** Open Promises of the run. Time does not pass before they have settled, or `patience` is over. */
-  readonly promises?: Set<object>
+  /** Open Promises of the run. Time does not pass before they have settled, or `forPromises` is over. */
+  readonly promises: Set<object>
+  readonly forPromises: Duration.Duration
 }
 
 export class VirtualTime {
@@ -39,11 +40,13 @@ export class VirtualTime {
   }
 
   /** Lets time pass, from one timer to the next. */
-  pass(run: Fiber.Fiber<unknown, unknown>, { limit, patience, promises }: Until): Effect.Effect<Reached> {
+  pass(run: Fiber.Fiber<unknown, unknown>, { forPromises, limit, patience, promises }: Until): Effect.Effect<Reached> {
     return Effect.gen({ self: this }, function* () {
       while (run.pollUnsafe() === undefined) {
-        if (promises !== undefined && promises.size > 0) {
-          if (!(yield* this.stirs(run, patience(), () => promises.size === 0))) promises.clear()
+        if (promises.size > 0) {
+          if (!(yield* this.stirs(run, forPromises, () => promises.size === 0))) promises.clear()
+          // The fibers that a Promise has continued may start the next one.
+          yield* this.set(this.now())
           continue
         }
         const next = [...this.due].reduce((next, { time }) => Math.min(next, time), Number.POSITIVE_INFINITY)

@@ -8,8 +8,16 @@ import type { IsEqual } from "type-fest"
 import { toLimit } from "../core/base/numbersAndTimes.ts"
 import type { RunStatus } from "../core/base/status.ts"
 import { count } from "../core/base/words.ts"
-import { type AnyWorkflow, PartsKey, type Workflow, type WorkflowParts } from "../core/builder/Implementation.ts"
+import {
+  type AnyWorkflow,
+  assemble,
+  PartsKey,
+  type Workflow,
+  type WorkflowParts
+} from "../core/builder/Implementation.ts"
+import { isPromise } from "../core/engine/call/Awaiting.ts"
 import { schedulerOf } from "../core/engine/effectInternals.ts"
+import { ignoreRejection } from "../core/engine/result.ts"
 import type { Storable } from "../core/types/Storable.ts"
 import type {
   AnyDefinition,
@@ -25,6 +33,7 @@ import * as operations from "../durable/client/operations.ts"
 import * as Durable from "../durable/index.ts"
 import { Journal } from "../durable/journal/Journal.ts"
 import { AssertionError } from "./AssertionError.ts"
+import { recordingSteps } from "./recordSteps.ts"
 import { type Bounds, type Event, explorePatiently, type Report, explore as search } from "./search/Search.ts"
 import { Stage } from "./search/Stage.ts"
 
@@ -198,7 +207,18 @@ export const explore = <D extends AnyDefinition, E, R, W extends object, S = nev
       const made = workflow as unknown as AnyWorkflow
       const { definition } = made[PartsKey]
       const outside = Layer.merge(Layer.succeedContext(context), services ?? Layer.empty)
-      const live = Layer.provide(Durable.layer(made as never, { readBack: true }), outside) as Layer.Layer<
+      let hasPromise = false
+      const begin = (_: unknown, result: unknown) => {
+        if (!isPromise(result)) return result
+        hasPromise = true
+        ignoreRejection(result)
+        return Effect.die(new Error("A Promise"))
+      }
+      const refusePromises = () => {
+        if (hasPromise) throw new Error("`Testing.explore` cannot order Promises: use `Testing.crashes`, or Effects")
+      }
+      const watched = assemble(recordingSteps(made[PartsKey], { begin }))
+      const live = Layer.provide(Durable.layer(watched as never, { readBack: true }), outside) as Layer.Layer<
         never,
         never,
         Journal
@@ -226,7 +246,10 @@ export const explore = <D extends AnyDefinition, E, R, W extends object, S = nev
       const report = searching(
         {
           releases: [live],
-          enter: (stage, present) => world.enter(stage, present),
+          enter: (stage, present) => {
+            refusePromises()
+            world.enter(stage, present)
+          },
           client: Layer.effect(Journal, Journal),
           start: sending((client) => client.start(definition.start, input, input, { id, origin: id })),
           events,
@@ -243,7 +266,10 @@ export const explore = <D extends AnyDefinition, E, R, W extends object, S = nev
         },
         { surprises, processes }
       )
-      return Effect.flatMap(report, concluded)
+      return Effect.flatMap(report, (report) => {
+        refusePromises()
+        return concluded(report)
+      })
     })
   )
 

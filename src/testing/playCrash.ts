@@ -130,8 +130,16 @@ class Play {
       yield* time.pass(end, {
         limit: begin + Duration.toMillis(Duration.fromInputUnsafe(limit)),
         patience: () => (this.steps.atWork > 0 ? patience.atWork : patience.waiting),
-        promises
+        promises,
+        forPromises: patience.atWork
       })
+      // A Promise of a dead process may still act on the world.
+      if (this.steps.promises.size > 0) {
+        const settled = Effect.promise(() => Promise.allSettled(this.steps.promises))
+        yield* TestClock.withLive(Effect.timeoutOption(settled, patience.atWork)).pipe(
+          Effect.provideService(Clock.Clock, time.clock)
+        )
+      }
       const run = client.views.run<AnyDefinition>(yield* this.kept)
       const { death, moments, steps } = this
       const replies = signals.map((_, n) => sent.get(n)?.pollUnsafe())

@@ -22,6 +22,8 @@ export class Steps {
   atWork = 0
   /** Number of processes that have died. */
   deaths = 0
+  /** Promises of steps that have not settled, in any process. */
+  readonly promises = new Set<Promise<unknown>>()
 
   /** Records a step, and returns its result. An Effect counts as in progress until it has ended. */
   begin(step: RecordedStep, result: unknown): unknown {
@@ -30,7 +32,12 @@ export class Steps {
       const { deaths } = this
       this.atWork++
       // Unlike an Effect, a Promise continues when its process has died.
-      return Promise.resolve(result).finally(() => deaths === this.deaths && this.atWork--)
+      const promise: Promise<unknown> = Promise.resolve(result).finally(() => {
+        this.promises.delete(promise)
+        if (deaths === this.deaths) this.atWork--
+      })
+      this.promises.add(promise)
+      return promise
     }
     const effect = toEffect(result)
     if (Exit.isExit(effect)) return effect
@@ -45,7 +52,7 @@ export class Steps {
 }
 
 /** Makes the functions of a workflow record their calls. */
-export const recordingSteps = (parts: WorkflowParts, steps: Steps): WorkflowParts => {
+export const recordingSteps = (parts: WorkflowParts, steps: Pick<Steps, "begin">): WorkflowParts => {
   const { name: workflow } = parts.definition
   const recorderOf =
     (state: string) =>

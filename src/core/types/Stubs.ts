@@ -4,6 +4,7 @@
  */
 import type { Effect } from "effect"
 import type { IsAny } from "type-fest"
+import type { Rejected } from "../base/Errors.ts"
 import type { AnyHandler, HandlerTypes } from "./AnyHandler.ts"
 import type { BranchContext, Context, ItemContext } from "./Context.ts"
 import type { Inherited, NameOf } from "./Name.ts"
@@ -198,7 +199,8 @@ type ErrorOf<Part> = Part extends { readonly work: Effect.Effect<unknown, infer 
 
 /** Types of the parts of a stub. It is an interface for the same reason as `Result`. */
 export interface OutcomeParts<S> {
-  readonly error: Result<OutOf<S>>["error"]
+  /** Every async function has `Rejected` in its type, so any stub may have it. */
+  readonly error: Exclude<Result<OutOf<S>>["error"], Rejected>
   readonly services: S extends Stub<infer _D, infer _N, infer R> ? R : Result<OutOf<S>>["services"]
 }
 
