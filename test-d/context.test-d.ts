@@ -1,6 +1,7 @@
 /** Contexts of the functions of handlers, the store, and the helper types: M1, M2, M4, M19. */
 import { Effect, type Option, Schema } from "effect"
 import { Join, type StoreKeyMissing, Workflow } from "sluice"
+import type { Awaitable } from "sluice/types"
 import { expectError, expectType } from "tsd"
 import type { IsEqual } from "type-fest"
 import { Busy, type Order, Shop, type Stock } from "./shop.js"
@@ -13,7 +14,9 @@ expectType<true>({} as Is<Pack["input"], Order>)
 expectType<true>({} as Is<Pack["payload"], Stock>)
 expectType<true>({} as Is<Pack["attempt"], number>)
 expectType<true>({} as Is<Pack["run"]["id"], string>)
-expectType<true>({} as Is<keyof Pack, "input" | "state" | "payload" | "store" | "attempt" | "emit" | "run" | "to">)
+expectType<true>(
+  {} as Is<keyof Pack, "abortSignal" | "input" | "state" | "payload" | "store" | "attempt" | "emit" | "run" | "to">
+)
 expectType<true>({} as Is<Pack["state"], "Pack">)
 expectType<true>({} as Is<keyof Pack["to"], "Shipped" | "Rejected" | "Check">)
 expectType<true>({} as Is<Parameters<Pack["to"]["Check"]>, [payload: Order]>)
@@ -30,7 +33,9 @@ expectError(() => {
 
 // A branch chooses no transition; a join has its results, a catch its error.
 type Branch = Workflow.BranchContext<typeof Shop, "Check">
-expectType<true>({} as Is<keyof Branch, "input" | "state" | "payload" | "store" | "attempt" | "emit" | "run">)
+expectType<true>(
+  {} as Is<keyof Branch, "abortSignal" | "input" | "state" | "payload" | "store" | "attempt" | "emit" | "run">
+)
 Shop.split("Check", {
   one: (context) => {
     expectType<true>({} as Is<typeof context, Branch>)
@@ -101,16 +106,16 @@ expectError(odd.Function((s: string) => s))
 
 // The store.
 declare const store: Pack["store"]
-expectType<true>({} as Is<typeof store.keys, Effect.Effect<ReadonlyArray<"seen" | "notes">>>)
-expectType<Effect.Effect<Option.Option<number>>>(store.getOption("seen"))
-expectType<Effect.Effect<number>>(store.update("seen", (seen) => seen + 1))
-expectType<Effect.Effect<ReadonlyArray<string>, StoreKeyMissing>>(store.update("notes", (notes) => [...notes, ""]))
-expectType<Effect.Effect<string>>(store.modify("seen", (seen) => [`${seen}`, seen]))
-expectType<Effect.Effect<boolean>>(store.has("notes"))
-expectType<Effect.Effect<void>>(store.set("notes", []))
-expectType<Effect.Effect<void>>(store.append("notes"))
-expectType<Effect.Effect<void>>(store.remove("notes"))
-expectType<Effect.Effect<void>>(store.clear)
+expectType<true>({} as Is<typeof store.keys, Awaitable<ReadonlyArray<"seen" | "notes">>>)
+expectType<Awaitable<Option.Option<number>>>(store.getOption("seen"))
+expectType<Awaitable<number>>(store.update("seen", (seen) => seen + 1))
+expectType<Awaitable<ReadonlyArray<string>, StoreKeyMissing>>(store.update("notes", (notes) => [...notes, ""]))
+expectType<Awaitable<string>>(store.modify("seen", (seen) => [`${seen}`, seen]))
+expectType<Awaitable<boolean>>(store.has("notes"))
+expectType<Awaitable<void>>(store.set("notes", []))
+expectType<Awaitable<void>>(store.append("notes"))
+expectType<Awaitable<void>>(store.remove("notes"))
+expectType<Awaitable<void>>(store.clear)
 expectError(store.getOption("typo"))
 expectError(store.set("notes", "one"))
 expectError(store.update("seen", (seen) => `${seen}`))

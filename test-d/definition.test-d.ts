@@ -3,6 +3,7 @@
  */
 import { Effect, Schema } from "effect"
 import { type StoreKeyMissing, Workflow } from "sluice"
+import type { Awaitable } from "sluice/types"
 import { expectAssignable, expectError, expectType } from "tsd"
 import type { Order, Shop } from "./shop.js"
 
@@ -47,8 +48,8 @@ class Built extends half
   .failure(Schema.Literal("closed"))
   .start("A") {}
 type BuiltStore = Workflow.Context<typeof Built, "A">["store"]
-expectType<Effect.Effect<number, StoreKeyMissing>>(({} as BuiltStore).get("total"))
-expectType<Effect.Effect<string, StoreKeyMissing>>(({} as BuiltStore).get("last"))
+expectType<Awaitable<number, StoreKeyMissing>>(({} as BuiltStore).get("total"))
+expectType<Awaitable<string, StoreKeyMissing>>(({} as BuiltStore).get("last"))
 Built.layer({ A: ({ to }) => Effect.as(Effect.fail("full" as const), to.Done()) })
 Built.layer({ A: ({ to }) => Effect.as(Effect.fail("closed" as const), to.Done()) })
 expectError(Built.layer({ A: ({ to }) => Effect.as(Effect.fail("other" as const), to.Done()) }))

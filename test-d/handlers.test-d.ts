@@ -101,7 +101,7 @@ expectError(
   })
 )
 expectError(Shop.task("Check", ({ to }) => to.Pack))
-expectError(Shop.task("Check", async ({ to }) => to.Pack(stock)))
+Shop.task("Check", async ({ to }) => to.Pack(stock))
 expectError(Shop.task("Check", () => Effect.void))
 declare const foreign: Workflow.Transition<typeof Other, "Rejected">
 expectError(Shop.task("Check", () => foreign))

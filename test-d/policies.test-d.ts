@@ -103,7 +103,7 @@ expectError(task.catch(({ to }) => to.Shipped()))
 expectError(task.catch(() => Effect.succeed("no transition")))
 expectError(task.catchTag("Busy", ({ to }) => to.Rejected))
 expectError(task.catchTags({ Busy: ({ to }) => (Math.random() > 0.5 ? to.Rejected("") : undefined) }))
-expectError(task.catchTags({ Busy: async ({ to }: Workflow.Context<typeof Shop, "Check">) => to.Rejected("") }))
+task.catchTags({ Busy: async ({ to }: Workflow.Context<typeof Shop, "Check">) => to.Rejected("") })
 
 // The policies of a branch change what it gives, fails with and needs, and nothing of the others.
 const find = Shop.split("Check", {

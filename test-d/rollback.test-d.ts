@@ -68,7 +68,9 @@ expectType<true>(
 task.compensate({
   Review: (context) => {
     expectType<true>(same<Workflow.CompensationContext<typeof Sale, "Review">>()(context))
-    expectType<true>({} as IsEqual<keyof typeof context, "input" | "store" | "run" | "payload" | "cause">)
+    expectType<true>(
+      {} as IsEqual<keyof typeof context, "abortSignal" | "input" | "store" | "run" | "payload" | "cause">
+    )
     expectType<true>(same<Stock>()(context.payload))
     expectType<true>(same<Order>()(context.input))
     expectType<true>(same<Cause.Cause<unknown>>()(context.cause))
@@ -153,7 +155,10 @@ expectType<true>(
         unfinished: (context) => {
           expectType<true>(same<Workflow.UnfinishedContext<typeof Sale, "Reserve">>()(context))
           expectType<true>(
-            {} as IsEqual<keyof typeof context, "input" | "store" | "run" | "payload" | "workKey" | "cause">
+            {} as IsEqual<
+              keyof typeof context,
+              "abortSignal" | "input" | "store" | "run" | "payload" | "workKey" | "cause"
+            >
           )
           expectType<true>(same<Order>()(context.payload))
           return Refunds.use((refunds) => refunds.give(context.workKey))
@@ -168,7 +173,7 @@ expectType<true>(
   )
 )
 expectError(task.compensate({}, { unfinished: ({ payload }) => payload.shelf }))
-expectError(task.compensate({}, { unfinished: async () => 1 }))
+task.compensate({}, { unfinished: async () => 1 })
 
 // M23: a target the handler never goes to, whether the state declares it or not.
 const gone = Sale.task("Reserve", ({ to }) => to.Gone())
@@ -182,7 +187,7 @@ expectError(task.compensate({ Review: ({ payload }) => Effect.log(payload.total)
 expectError(task.compensate({ Review: ({ to }) => to }))
 expectError(task.compensate({ Review: ({ error }) => error }))
 expectError(task.compensate({ Review: ({ value }) => value }))
-expectError(task.compensate({ Review: async ({ payload }) => payload.shelf }))
+task.compensate({ Review: async ({ payload }) => payload.shelf })
 expectError(
   task.compensate({ Review: () => Effect.promise(async () => [Promise.resolve()]).pipe(Effect.map((_) => _[0])) })
 )
@@ -195,7 +200,9 @@ const split = Sale.split("Reserve", {
 const undoneSplit = split.compensate({
   stock: (context) => {
     expectType<true>(same<Workflow.BranchCompensationContext<typeof Sale, "Reserve", Stock>>()(context))
-    expectType<true>({} as IsEqual<keyof typeof context, "input" | "store" | "run" | "payload" | "value" | "cause">)
+    expectType<true>(
+      {} as IsEqual<keyof typeof context, "abortSignal" | "input" | "store" | "run" | "payload" | "value" | "cause">
+    )
     expectType<true>(same<Order>()(context.payload))
     return Refunds.use((refunds) => refunds.give(context.value.shelf))
   }
@@ -230,7 +237,7 @@ undoneSplit.compensate({ sure: ({ value }) => expectType<true>(same<number>()(va
 expectError(split.compensate({ typo: () => Effect.void }))
 expectError(split.compensate({ sure: ({ value }) => value.shelf }))
 expectError(split.compensate({ sure: ({ item }) => item }))
-expectError(split.compensate({ sure: async () => 1 }))
+split.compensate({ sure: async () => 1 })
 expectError(joined.compensate({ stock: () => Effect.void }))
 
 // The items of a forEach.
@@ -242,7 +249,10 @@ const forEach = Sale.forEach(
 const undoneItems = forEach.compensate((context) => {
   expectType<true>(same<Workflow.ItemCompensationContext<typeof Sale, "Reserve", string, number>>()(context))
   expectType<true>(
-    {} as IsEqual<keyof typeof context, "input" | "store" | "run" | "payload" | "value" | "cause" | "item" | "index">
+    {} as IsEqual<
+      keyof typeof context,
+      "abortSignal" | "input" | "store" | "run" | "payload" | "value" | "cause" | "item" | "index"
+    >
   )
   return Refunds.use((refunds) => refunds.give(context.item))
 })
@@ -259,7 +269,7 @@ forEach.compensate(() => undefined, {
 expectError(forEach.compensate({ one: () => Effect.void }))
 expectError(forEach.compensate(({ value }) => value.shelf))
 expectError(forEach.compensate(({ branch }) => branch))
-expectError(forEach.compensate(async ({ item }) => item))
+forEach.compensate(async ({ item }) => item)
 
 // The failure itself.
 declare const failed: CompensationFailed

@@ -4,6 +4,7 @@
 import { Effect, type Exit, type Fiber, type Layer, Schema } from "effect"
 import { type InvalidInput, type StoreKeyMissing, Workflow } from "sluice"
 import { match } from "ts-pattern"
+import type { Awaitable } from "sluice/types"
 import { expectAssignable, expectError, expectType } from "tsd"
 import type { IsEqual } from "type-fest"
 import { Busy, type Order, type OutOfStock, Shelves, Shop, type Stock } from "./shop.js"
@@ -90,8 +91,8 @@ expectError(InMemory.decodeInput({}))
 // M19: the store.
 Shop.task("Check", function* ({ store, to }) {
   expectType<number>(yield* store.get("seen"))
-  expectType<Effect.Effect<number>>(store.get("seen"))
-  expectType<Effect.Effect<ReadonlyArray<string>, StoreKeyMissing>>(store.get("notes"))
+  expectType<Awaitable<number>>(store.get("seen"))
+  expectType<Awaitable<ReadonlyArray<string>, StoreKeyMissing>>(store.get("notes"))
   yield* store.append("notes", "a", "b")
   yield* store.set("seen", 1)
   return to.Rejected(yield* store.modify("seen", (n) => [`${n}`, n + 1] as const))

@@ -5,6 +5,7 @@
 import { Effect, Schema } from "effect"
 import { type Handler, Join, type RunIdInUse, type RunNotFound, Workflow } from "sluice"
 import type { JournalUnavailable } from "sluice/durable"
+import type { Awaitable } from "sluice/types"
 import { expectError, expectType } from "tsd"
 import type { IsEqual } from "type-fest"
 import {
@@ -45,8 +46,8 @@ expectError(Workflow.define("A").tag("customer", Schema.String, { concurency: 2 
 // Initial values of the store.
 Ping.task("Wait", function* ({ emit, store, to }) {
   yield* emit.Beat()
-  expectType<Effect.Effect<number>>(store.get("total"))
-  expectType<Effect.Effect<ReadonlyArray<string>>>(store.get("notes"))
+  expectType<Awaitable<number>>(store.get("total"))
+  expectType<Awaitable<ReadonlyArray<string>>>(store.get("notes"))
   expectError(expectType<Effect.Effect<string>>(store.get("owner")))
   return to.Stopped()
 })

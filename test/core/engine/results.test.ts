@@ -41,10 +41,10 @@ const rejected = () => Promise.reject(new Error("nobody hears it"))
 
 /** What is no value, by what the message calls it; made anew each time. */
 const notValues: ReadonlyArray<readonly [what: string, make: () => unknown]> = [
-  ["a Promise", () => Promise.resolve(1)],
-  ["a Promise", rejected],
+  ["a Promise within its result", () => Effect.succeed(Promise.resolve(1))],
+  ["a Promise within its result", () => Effect.succeed(rejected())],
   // biome-ignore lint/suspicious/noThenProperty: what only looks like a Promise is waited for by nobody either
-  ["a thenable", () => ({ then: () => {} })],
+  ["a thenable within its result", () => Effect.succeed({ then: () => {} })],
   ["an Effect within its result", () => Effect.succeed(Effect.sync(() => 1))],
   ["an async generator", async function* () {}]
 ]
@@ -106,10 +106,12 @@ describe("a function that gives a value", () => {
   )
 })
 
+const resultOf = (make: () => unknown) => given(make())
+
 describe("items", () => {
   // An async generator gives items.
   const given = [
-    ...notValues.filter(([what]) => what !== "an async generator").map(([, make]) => make),
+    ...notValues.filter(([what]) => what !== "an async generator").map(([, make]) => () => resultOf(make)),
     () => Effect.succeed([1, 2]),
     () => "abc",
     () => undefined,

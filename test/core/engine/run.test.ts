@@ -324,7 +324,13 @@ describe("what is no transition", () => {
     }
   }
 
-  const promised = "a Promise: return an Effect, made with `Effect.tryPromise`"
+  it.effect("is refused: a Promise within an Effect", () =>
+    Effect.gen(function* () {
+      const { waiting } = returning(() => Promise.resolve({ _tag: "Done", payload: 1 }))
+      const [defect] = defectsOf(yield* settle(waiting.run()))
+      expect(String(defect)).toContain("returned a Promise that nothing waits for: use `await` in an async function")
+    })
+  )
 
   const wrong = [
     { what: "an unknown tag", make: () => ({ _tag: "Typo", payload: 1 }), says: "a transition to 'Typo'" },
@@ -332,7 +338,6 @@ describe("what is no transition", () => {
     { what: "undefined", make: () => undefined, says: "undefined" },
     { what: "a string", make: () => "Done", says: "the text 'Done'" },
     { what: "an object", make: () => ({ to: "Done" }), says: "an object" },
-    { what: "a Promise", make: () => Promise.resolve({ _tag: "Done", payload: 1 }), says: promised },
     {
       what: "a transition that was not called",
       make: (to: To) => to.Done,

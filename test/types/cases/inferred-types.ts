@@ -1,6 +1,7 @@
 // Nothing here is wrong: these are the types that a consumer infers, compared exactly.
 import type { Effect, Layer, Types } from "effect"
 import type { JoinTimeout, StoreKeyMissing, ToleranceExceeded, Workflow } from "sluice"
+import type { Awaitable } from "sluice/types"
 import { Ship } from "../right/handlers.ts"
 import { branches, type tolerantShop } from "../right/parts.ts"
 import type { Bank, Order, OutOfStock, Shop, Stock, Unpaid } from "../right/shop.ts"
@@ -44,9 +45,9 @@ export const payload: Is<
   { readonly id: string; readonly parcels: number; readonly note?: string }
 > = true
 const total = context.store.get("total")
-export const cell: Is<typeof total, Effect.Effect<number>> = true
+export const cell: Is<typeof total, Awaitable<number>> = true
 const customer = context.store.get("customer")
-export const emptyCell: Is<typeof customer, Effect.Effect<string, StoreKeyMissing>> = true
+export const emptyCell: Is<typeof customer, Awaitable<string, StoreKeyMissing>> = true
 
 // Handlers and branches that were exported take policies and joins as before.
 export const bounded = Ship.timeout("1 second").catchTag("StateTimeout", ({ to }) => to.Cancelled())

@@ -11,8 +11,8 @@ export const caught = Ship.catch(({ error }) => error.message) // expect: "'Ship
 export const caughtTag = Ship.catchTag("OutOfStock", ({ to }) => to.Cancelled) // expect: 'to.Cancelled', 'call it'
 
 export const caughtTags = Ship.catchTags({
-  // expect: "'Ship'", 'Promise'
-  OutOfStock: async ({ to }) => to.Cancelled(),
+  // expect: "'Ship'", 'call it'
+  OutOfStock: async ({ to }) => to.Cancelled,
   // expect: "'Ship'", 'every path'
   *StateTimeout({ error, to }) {
     yield* Effect.void

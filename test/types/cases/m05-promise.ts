@@ -1,23 +1,29 @@
 import { Shop } from "../right/shop.ts"
 
-export const Check = Shop.task("Check", async ({ payload, to }) =>
-  // expect: "'Check'", 'Promise'
-  payload.total > 0 ? to.Gather(payload) : to.Rejected("nothing ordered")
-)
+declare const inStock: (id: string) => Promise<boolean>
+declare const parcels: Promise<number>
 
 export const route = Shop.route("Check", async ({ payload, to }) =>
-  // expect: "'Check'", 'Promise'
+  // expect: "route 'Check' returns a Promise", 'use .task'
   payload.total > 0 ? to.Gather(payload) : to.Rejected("nothing ordered")
 )
 
+export const wrongTarget = Shop.task("Check", async ({ to }) => to.Shipped({ parcels: await parcels })) // expect: "'Shipped'"
+
+export const noAwait = Shop.task("Pack", async ({ to }) => to.Shipped({ parcels })) // expect: 'Promise<number>'
+
+// expect: "'Check'", 'every path'
+export const noReturn = Shop.task("Check", async ({ payload, to }) => {
+  if (await inStock(payload.id)) return to.Gather(payload)
+})
+
 export const shop = Shop.implement({
-  // expect: "'Check'", 'Promise'
+  // expect: "'Check'", "'Rejected'", 'never goes there'
   async Check({ payload, to }) {
-    return payload.total > 0 ? to.Gather(payload) : to.Rejected("nothing ordered")
+    return to.Gather(payload)
   },
   Gather: ({ payload, to }) => (payload.total > 1 ? to.Ship({ id: payload.id, parcels: 1 }) : to.Rejected("no")),
   Ship: ({ payload, to }) => (payload.parcels > 0 ? to.Pack([]) : to.Cancelled()),
-  // expect: "'Pack'", 'Promise'
   Pack: ({ payload, to }) =>
     payload.length > 0 ? Promise.resolve(to.Shipped({ parcels: 1 })) : Promise.resolve(to.Cancelled())
 })

@@ -51,19 +51,10 @@ export const branchOfAnItem = forEach.compensate(({ branch }) => Effect.log(bran
 export const ofTheTarget = Charge.compensate({}, { unfinished: ({ payload }) => Effect.log(payload.charge) }) // expect: 'charge', 'parcels'
 export const valueOfNothing = split.compensate({ hold: () => {} }, { unfinished: ({ value }) => Effect.log(value) }) // expect: "'value'"
 export const unfinishedItem = forEach.compensate(() => {}, { unfinished: ({ item }) => Effect.log(item.parcels) }) // expect: 'parcels', 'string'
-export const unfinishedPromise = Charge.compensate({}, { unfinished: async ({ workKey }) => workKey }) // expect: 'Promise', 'Effect.tryPromise'
+export const unfinishedPromise = Charge.compensate({}, { unfinished: ({ workKey }) => [Promise.resolve(workKey)] }) // expect: 'Promise.all'
 export const misspeltOption = Charge.compensate({}, { unfinishd: () => Effect.void }) // expect: "'unfinishd'"
 
-// It is waited for, so it cannot be a Promise.
-export const promise = Charge.compensate({
-  // expect: 'Promise', 'Effect.tryPromise'
-  Review: async ({ payload }) => payload.charge
-})
-export const promiseOfABranch = split.compensate({
-  // expect: 'Promise', 'Effect.tryPromise'
-  hold: async ({ value }) => value.id
-})
-export const promiseOfAnItem = forEach.compensate(async ({ item }) => item) // expect: 'Promise', 'Effect.tryPromise'
+// Nothing waits for a Promise within the result.
 export const effectOfAPromise = Charge.compensate({
   // expect: 'Promise', 'Effect.tryPromise'
   Review: ({ payload }) => Effect.sync(() => Promise.resolve(payload.charge))

@@ -30,8 +30,8 @@ export const notATarget = Purchase.wait("Review", {
 })
 export const noTransition = Purchase.wait("Review", {
   Approval: ({ signal }) => signal.by, // expect: "'Review'", 'transition'
-  // expect: "'Review'", 'Promise'
-  Withdrawal: async ({ to }) => to.Cancelled("")
+  // expect: "'Review'", 'call it'
+  Withdrawal: async ({ to }) => to.Cancelled
 })
 export const noSignalWhenTheTimeIsUp = Purchase.wait("Review", {
   Approval: ({ payload, to }) => to.Track(payload)

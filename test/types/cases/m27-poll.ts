@@ -27,7 +27,6 @@ export const byHand = Purchase.poll("Track", ({ to }) => (Math.random() > 0.5 ? 
   schedule
 })
 export const uncalled = Purchase.poll("Track", ({ to }) => to.Pay, { schedule }) // expect: 'to.Pay', 'call it'
-export const promise = Purchase.poll("Track", async ({ pending }) => pending, { schedule }) // expect: "'Track'", 'Promise'
 export const generator = Purchase.poll(
   "Track",
   // expect: "'Track'", 'every path'

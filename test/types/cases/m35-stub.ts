@@ -27,7 +27,7 @@ Testing.run(shop, order, {
   // expect: "'Check'", 'on every path'
   stubs: { Check: ({ payload, to }) => (payload.total > 0 ? to.Gather(payload) : undefined) }
 })
-Testing.run(shop, order, { stubs: { Check: async ({ to }) => to.Rejected("") } }) // expect: "'Check'", 'Promise'
+Testing.run(shop, order, { stubs: { Check: async ({ to }) => to.Rejected } }) // expect: "'Check'", 'call it'
 Testing.run(shop, order, { stubs: { Check: ({ payload, to }) => to.Rejected(payload.parcels) } }) // expect: 'parcels'
 Testing.run(shop, order, { stubs: { Check: Effect.succeed("Rejected") } }) // expect: "the Effect for state 'Check' succeeds", 'to.X(...)'
 Testing.run(shop, order, { stubs: { Ship } }) // expect: "the stub for state 'Ship' is a handler", 'Testing.stub'
@@ -60,7 +60,6 @@ Testing.branches(Ship, { stock: Effect.never }) // expect: "'Ship'", "'stock'"
 Testing.branches(Gather, { stock: Effect.succeed("1") }) // expect: "'string'", "'number'"
 Testing.branches(Gather, { stock: () => "1" }) // expect: "'string'", 'number'
 Testing.branches(Gather, { stock: 1 }) // expect: "'number'"
-Testing.branches(Gather, { stock: async () => 1 }) // expect: 'Promise<number>'
 Testing.branches(Gather, { stock: ({ to }) => (to ? 1 : 2) }) // expect: "'to'"
 Testing.branches(Gather, { stock: Effect.fail(new Unpaid({ due: 1 })) }) // expect: "branch 'stock' fails with 'Unpaid'"
 Testing.branches(Gather, { stock: () => Effect.fail(new Unpaid({ due: 1 })) }) // expect: "branch 'stock' fails with 'Unpaid'"

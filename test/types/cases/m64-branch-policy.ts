@@ -14,7 +14,7 @@ export const typo = split.policy({ sotck: (branch) => branch.retry({ times: 2 })
 export const limit = split.policy({ stock: (branch) => branch.timeout("80 milis") }) // expect: '"80 milis"'
 export const option = split.policy({ stock: (branch) => branch.retry({ tims: 2 }) }) // expect: "'tims'"
 export const cannot = split.policy({ paid: (branch) => branch.catchTag("OutOfStock", () => 0) }) // expect: '"OutOfStock"', '"Unpaid"'
-export const late = split.policy({ stock: (branch) => branch.catch(async () => 0) }) // expect: 'the catch of a branch returns a Promise'
+export const late = split.policy({ stock: (branch) => branch.catch(() => [Promise.resolve(0)]) }) // expect: 'the catch of a branch returns an array of Promises'
 export const nothing = split.policy({ stock: () => undefined }) // expect: 'undefined', 'Branch<'
 export const called = split.policy({ stock: Effect.retry({ times: 2 }) }) // expect: 'Branch<'
 export const undone = split.policy({ stock: (branch) => branch.compensate({}) }) // expect: "'compensate'"

@@ -11,7 +11,9 @@ class A extends base.state("A", z.object({ at: z.date() }), ["Done"]).start("A")
 const a = A.implement({ A: ({ to }) => to.Done() })
 Durable.layer(a) // expect: "'A' has a payload whose schema wants a Date, which JSON does not have", "z.coerce.date()"
 
-class B extends base.places({ B: { payload: v.array(v.object({ cents: v.bigint() })), to: { Done: true } } }).start("B") {}
+class B extends base
+  .places({ B: { payload: v.array(v.object({ cents: v.bigint() })), to: { Done: true } } })
+  .start("B") {}
 const b = B.implement({ B: ({ to }) => to.Done() })
 Durable.layer(b) // expect: "'B' has a payload whose schema wants a bigint"
 

@@ -1,0 +1,38 @@
+/** Types of functions that return a Promise. */
+import { type Effect, Schema } from "effect"
+import { Join, type Rejected, type StateTimeout, Workflow } from "sluice"
+import { expectError, expectType } from "tsd"
+
+class Order extends Workflow.define("Order")
+  .store({ sum: Schema.Int }, { sum: 0 })
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid", Schema.Int)
+  .start("Pay") {}
+
+declare const errorOf: <E>(effect: Effect.Effect<unknown, E>) => E
+
+const Pay = Order.task("Pay", async ({ abortSignal, store, to }) => {
+  expectType<AbortSignal>(abortSignal)
+  expectType<number>(await store.get("sum"))
+  expectType<ReadonlyArray<"sum">>(await store.keys)
+  expectError(await store.set("sum", ""))
+  return to.Paid(1)
+})
+
+// A rejection is one failure among the others.
+expectType<Rejected>(errorOf(Order.implement({ Pay }).run()))
+expectType<Rejected | StateTimeout>(errorOf(Order.implement({ Pay: Pay.timeout("1 second") }).run()))
+expectType<never>(errorOf(Order.implement({ Pay: Pay.catchTag("Rejected", ({ to }) => to.Paid(0)) }).run()))
+expectType<Rejected>(errorOf(Order.implement({ Pay: Pay.catch(async ({ to }) => to.Paid(0)) }).run()))
+Pay.retry({ times: 3, while: ({ cause }) => !(cause instanceof TypeError) })
+
+// A branch has the value of its Promise, and an operation of the store is an Effect.
+const Split = Order.split("Pay", { price: async () => 1, sum: ({ store }) => store.get("sum") })
+Split.compensate({ price: async ({ value }) => expectType<number>(value) })
+Split.join(Join.all, ({ results, to }) => {
+  expectType<number>(results.price)
+  expectType<number>(results.sum)
+  return to.Paid(results.price)
+})
+const Stored = Order.split("Pay", { sum: ({ store }) => store.get("sum") }).join(Join.all, ({ to }) => to.Paid(0))
+expectType<never>(errorOf(Order.implement({ Pay: Stored }).run()))
