@@ -61,22 +61,29 @@ const withoutNames = (text: string, known: ReadonlyArray<string>): string => {
 const importsFile = (text: string, name: string | undefined): boolean => text.endsWith(` from "./${name}"`)
 
 /**
- * The text of a file for a block, in which each line has its own number. A block without imports continues the last correct
- * block before it that has some; one that imports a file continues the block that is that file.
+ * The blocks that a block continues, the earliest first. A block without imports continues the last correct block before it that has some;
+ * one that imports a file continues the block that is that file.
  */
-export const fileOf = (block: Block, all: ReadonlyArray<Block>): string => {
+const contextOf = (block: Block, all: ReadonlyArray<Block>): ReadonlyArray<Block> => {
   const before = all.filter(({ info, line, source }) => source === block.source && info === "ts" && line < block.line)
-  const imported = before.find((other) => block.code.some((text) => importsFile(text, nameOf(other))))
-  const context = hasImports(block) ? imported : before.findLast(hasImports)
-  const name = imported && nameOf(imported)
-  const known = context?.code.flatMap(namesIn) ?? []
+  const context = hasImports(block)
+    ? before.find((other) => block.code.some((text) => importsFile(text, nameOf(other))))
+    : before.findLast(hasImports)
+  return context === undefined ? [] : [...contextOf(context, all), context]
+}
+
+/** The text of a file for a block and those that it continues, in which each line has its own number. */
+export const fileOf = (block: Block, all: ReadonlyArray<Block>): string => {
+  const parts = [...contextOf(block, all), block]
   const lines: Array<string> = []
-  for (const part of context === undefined ? [block] : [context, block])
+  for (const part of parts) {
+    const known = lines.flatMap(namesIn)
     lines.push(
       ...Array.from({ length: part.line - 1 - lines.length }, () => ""),
       ...part.code.map((text) =>
-        importsFile(text, name) ? "" : part === block && context !== undefined ? withoutNames(text, known) : text
+        parts.some((other) => importsFile(text, nameOf(other))) ? "" : withoutNames(text, known)
       )
     )
+  }
   return `${lines.join("\n")}\nexport {}\n`
 }
