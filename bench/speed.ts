@@ -20,6 +20,10 @@ class Ring extends Workflow.define("Ring")
   .exit("Done", Schema.Number)
   .start("A") {}
 
+const fromA = ({ payload, to }: Workflow.Context<typeof Ring, "A">) =>
+  payload < steps ? to.B(payload + 1) : to.Done(payload)
+const fromB = ({ payload, to }: Workflow.Context<typeof Ring, "B">) => to.A(payload + 1)
+
 const ringOf = {
   succeed: Ring.implement({
     A: ({ payload, to }) => Effect.succeed(payload < steps ? to.B(payload + 1) : to.Done(payload)),
@@ -29,6 +33,11 @@ const ringOf = {
     A: ({ payload, to }) => (payload < steps ? to.B(payload + 1) : to.Done(payload)),
     B: ({ payload, to }) => to.A(payload + 1)
   }),
+  async: Ring.implement({
+    A: async ({ payload, to }) => (payload < steps ? to.B(payload + 1) : to.Done(payload)),
+    B: async ({ payload, to }) => to.A(payload + 1)
+  }),
+  passing: Ring.implement({ A: (context) => fromA(context), B: (context) => fromB(context) }),
   generator: Ring.implement({
     *A({ payload, to }) {
       const next = yield* Effect.succeed(payload + 1)
@@ -65,6 +74,10 @@ const byHand = (handlers: Handlers) =>
   })
 
 const hand = {
+  async: byHand({
+    A: (n) => Effect.promise(async () => (n < steps ? { _tag: "B", payload: n + 1 } : { _tag: "Done", payload: n })),
+    B: (n) => Effect.promise(async () => ({ _tag: "A", payload: n + 1 }))
+  }),
   succeed: byHand({
     A: (n) => Effect.succeed(n < steps ? { _tag: "B", payload: n + 1 } : { _tag: "Done", payload: n }),
     B: (n) => Effect.succeed({ _tag: "A", payload: n + 1 })
@@ -140,6 +153,11 @@ const transitions: Rows = {
   ...row("transition, generator that waits", 1.25, () => [
     promise(steps, ringOf.waiting.run(0)),
     promise(steps, hand.waiting)
+  ]),
+  ...row("transition, async function", 1.5, () => [promise(steps, ringOf.async.run(0)), promise(steps, hand.async)]),
+  ...row("transition, function that passes its context on", 4, () => [
+    sync(steps, ringOf.passing.run(0)),
+    sync(steps, hand.succeed)
   ]),
   ...row("transition, plain function, against XState", 1, () => [sync(steps, ringOf.plain.run(0)), xstateRing])
 }

@@ -283,7 +283,33 @@ it.effect("`then` of a result is called once", () =>
   })
 )
 
+it.effect("a function may copy its store, or take it apart", () =>
+  Effect.gen(function* () {
+    const Pay = Order.task("Pay", async ({ store, to }) => {
+      const { set } = store
+      set("sum", 1)
+      await { ...store }.update("sum", (sum) => sum + 1)
+      return to.Ship("")
+    })
+    expect((yield* Order.implement({ Pay, Ship }).run()).payload.sum).toBe(2)
+  })
+)
+
 describe("`abortSignal` of an Effect", () => {
+  it.effect("is not aborted after its success, although its run is interrupted later", () =>
+    Effect.gen(function* () {
+      const Pay = Order.task("Pay", ({ abortSignal, to }) =>
+        Effect.as(
+          Effect.sync(() => signals.push(abortSignal)),
+          to.Ship("")
+        )
+      )
+      const hanging = Order.task("Ship", ({ to }) => Effect.as(Effect.never, to.Done({ receipt: "", sum: 0 })))
+      yield* Fiber.interrupt(yield* start(Order.implement({ Pay, Ship: hanging }).run()))
+      expect(signals.at(-1)!.aborted).toBe(false)
+    })
+  )
+
   const signals: Array<AbortSignal> = []
   const hang = (signal: () => AbortSignal) =>
     Effect.andThen(Effect.yieldNow, () =>

@@ -4,18 +4,11 @@
  */
 import { Cause, Effect, Exit, Fiber, Record } from "effect"
 import { type Maker, Operation, operation } from "../../graph/Operation.ts"
-import type { AnyEffect } from "../../graph/Spec.ts"
-import type { AnyStore } from "../../types/Store.ts"
 import { isExit } from "../effectInternals.ts"
 import type { Emit, Visit } from "../model.ts"
 import { type EffectGenerator, isEffect, isGenerator } from "../result.ts"
 import { type Abortable, Awaiting, isPromise } from "./Awaiting.ts"
-
-/** Property of the store of a call with the store of the run. Another copy of this package can read it, too. */
-const InnerKey: unique symbol = Symbol.for("sluice/InnerStore")
-
-/** Returns the store of the run, of the branch or of the signal, from the store of a call. */
-export const innerStoreOf = (store: object): object => (store as { readonly [InnerKey]?: object })[InnerKey] ?? store
+import type { Gate } from "./callStore.ts"
 
 /** `emit` of a definition without events. */
 export const noEvents: Emit = Object.freeze({})
@@ -23,13 +16,15 @@ export const noEvents: Emit = Object.freeze({})
 /** Removes the observer by which a fiber aborts the last signal that it has read. */
 const observed = new WeakMap<object, () => void>()
 
-export class Call implements Abortable, Maker {
+export class Call implements Abortable, Gate, Maker {
   private result: "unknown" | "effect" | "promise" | "over" = "unknown"
   /** Operations before the result was known, and then those that have failed at once. */
   private operations: Array<Operation> | undefined = undefined
   private hasWritten = false
   private controller: AbortController | undefined = undefined
   private isAborted = false
+  /** Visit of a function that has returned an Effect. */
+  private visit: Visit | undefined = undefined
 
   get abortSignal(): AbortSignal {
     if (this.controller !== undefined) return this.controller.signal
@@ -39,13 +34,18 @@ export class Call implements Abortable, Maker {
     return this.controller.signal
   }
 
-  /** An Effect has read the signal while it runs, so nothing around the Effect knows of it. */
+  /**
+   * Aborts the signal if the fiber of an Effect is interrupted within its visit. A handler around the Effect would let an interruption come
+   * between its transition and the compensation of that.
+   */
   private abortWith(fiber: Fiber.Fiber<unknown, unknown> | undefined): void {
     if (fiber === undefined) return
+    const run = this.visit?.runtime
+    const seq = run?.seq
     observed.get(fiber)?.()
     observed.set(
       fiber,
-      fiber.addObserver((exit) => Exit.hasInterrupts(exit) && this.abort())
+      fiber.addObserver((exit) => Exit.hasInterrupts(exit) && run?.seq === seq && this.abort())
     )
   }
 
@@ -62,26 +62,17 @@ export class Call implements Abortable, Maker {
       return visit === undefined ? awaiting : awaiting.within(visit)
     }
     this.result = "effect"
+    this.visit = visit
     if (this.controller === undefined) return result
-    return isGenerator(result) ? this.abortingEach(result) : this.aborting(result)
+    const observing = Effect.withFiber((fiber) => Effect.succeed(this.abortWith(fiber)))
+    if (isGenerator(result)) return after(observing, result)
+    return isEffect(result) && !isExit(result) ? Effect.andThen(observing, result) : result
   }
 
   /** Whether the function has made an operation that changes something, although its result cannot run it. */
   hasLost(result: unknown): boolean {
     if (!this.hasWritten || (isEffect(result) ? !isExit(result) : isGenerator(result))) return false
     return this.operations!.every(({ isUsed }) => !isUsed)
-  }
-
-  private aborting<A>(result: A): A | AnyEffect {
-    if (!isEffect(result) || isExit(result)) return result
-    return Effect.onExitPrimitive(result, (exit) => void (Exit.hasInterrupts(exit) && this.abort()))
-  }
-
-  /** A generator stays one, so that nothing comes between its transition and the compensation of that. */
-  private *abortingEach(generator: EffectGenerator): EffectGenerator {
-    let state = generator.next()
-    while (!state.done) state = generator.next(yield this.aborting(state.value))
-    return state.value
   }
 
   /** From now on, operations act at once, as all calls in an async function do. Those that were made so far come first. */
@@ -106,7 +97,7 @@ export class Call implements Abortable, Maker {
   }
 
   /** Returns an operation of the store or an event for this call. Any other Effect stays as it is. */
-  private own<A>(made: A, writes: boolean): A {
+  own<A>(made: A, writes: boolean): A {
     if (this.result === "effect" || !(made instanceof Operation)) return made
     if (this.result === "over") return operation(refuse)
     if (this.result === "promise") this.settle(made)
@@ -120,30 +111,18 @@ export class Call implements Abortable, Maker {
   }
 
   /** Returns an operation that is a value. Reading it must do nothing, so it acts when it is awaited. */
-  private ownValue<A>(value: A): A {
+  ownValue<A>(value: A): A {
     return value instanceof Operation ? operation(() => (this.result === "over" ? refuse() : value.execute())) : value
-  }
-
-  storeOver(store: AnyStore): AnyStore {
-    const own: AnyStore & { readonly [InnerKey]: AnyStore } = {
-      get: (key) => this.own(store.get(key), false),
-      getOption: (key) => this.own(store.getOption(key), false),
-      set: (key, value) => this.own(store.set(key, value), true),
-      update: (key, f) => this.own(store.update(key, f), true),
-      modify: (key, f) => this.own(store.modify(key, f), true),
-      append: (key, ...items) => this.own(store.append(key, ...items), true),
-      remove: (key) => this.own(store.remove(key), true),
-      has: (key) => this.own(store.has(key), false),
-      keys: this.ownValue(store.keys),
-      clear: this.ownValue(store.clear),
-      [InnerKey]: store
-    }
-    return own
   }
 
   emitOver(emit: Emit): Emit {
     return emit === noEvents ? emit : Record.map(emit, (one) => (payload: unknown) => this.own(one(payload), true))
   }
+}
+
+function* after(first: Effect.Effect<void>, generator: EffectGenerator): EffectGenerator {
+  yield first
+  return yield* generator
 }
 
 const refuse = (): Exit.Exit<never, Error> =>

@@ -12,6 +12,7 @@ import type { AnyStore } from "../../types/Store.ts"
 import type { Emit, Perform, Run, Targets, Visit } from "../model.ts"
 import { toEffect } from "../result.ts"
 import { Call } from "./Call.ts"
+import { CallStore, plainStore } from "./callStore.ts"
 import { reachOf } from "./reach.ts"
 
 /** Prepares a function whose result is not awaited. */
@@ -21,7 +22,7 @@ export const asking = (f: AnyFunction): Perform =>
 
 /** Prepares a function that may return any form of a result. */
 export const performing = (f: AnyFunction): Perform => {
-  const { isByName, isGenerator, sees } = reachOf(f)
+  const { callsStore, isByName, isGenerator, sees } = reachOf(f)
   const seesSignal = sees("abortSignal")
   const mayAct = !isGenerator && (sees("store") || sees("emit"))
   if (!seesSignal && !mayAct) return asking(f)
@@ -29,7 +30,7 @@ export const performing = (f: AnyFunction): Perform => {
   return (visit) => {
     const call = new Call()
     const context = isByName
-      ? new PartsOfCall(visit, call)
+      ? new PartsOfCall(visit, call, callsStore)
       : ofCall(visit.withoutSignal, call, visit.runtime, seesSignal)
     // The context has what its type promises.
     const result = call.returned(f(context as never), visit)
@@ -62,7 +63,7 @@ interface Context {
 const ofCall = (given: object, call: Call, { machine }: Pick<Run, "machine">, seesSignal: boolean): object => {
   // Every context has these parts.
   const context = given as Context
-  if (machine.hasStore) context.store = call.storeOver(context.store)
+  if (machine.hasStore) context.store = plainStore(call, context.store)
   if (context.emit !== undefined) context.emit = call.emitOver(context.emit)
   return seesSignal ? WithSignal.add(context, call) : context
 }
@@ -101,13 +102,15 @@ class WithSignal extends Adopting {
 class PartsOfCall {
   private readonly visit: Visit
   private readonly call: Call
+  private readonly callsStore: boolean
   readonly payload: unknown
   readonly attempt: number
 
-  constructor(visit: Visit, call: Call) {
+  constructor(visit: Visit, call: Call, callsStore: boolean) {
     const { attempt, given, payload } = visit
     this.visit = visit
     this.call = call
+    this.callsStore = callsStore
     this.payload = payload
     this.attempt = attempt
     if (given !== undefined) Object.assign(this, given)
@@ -130,7 +133,7 @@ class PartsOfCall {
   }
 
   get store(): AnyStore {
-    return this.call.storeOver(this.visit.store)
+    return this.callsStore ? new CallStore(this.call, this.visit.store) : plainStore(this.call, this.visit.store)
   }
 
   get emit(): Emit {

@@ -7,6 +7,8 @@ export interface Reach {
   /** Whether it is a generator function, and so never returns a Promise. */
   readonly isGenerator: boolean
   readonly sees: (part: string) => boolean
+  /** Whether it takes `store` by that name, and only calls its methods. */
+  readonly callsStore: boolean
 }
 
 /** Matches `({ payload: { id }, to }) =>` and `*Charge() {`. */
@@ -21,7 +23,12 @@ export const reachOf = (f: AnyFunction): Reach => {
   const isHidden = /\b(?:arguments|eval)\b|\[native code\]/.test(source)
   const head = isHidden ? undefined : byName.exec(source)?.[0]
   const parts = isHidden ? undefined : (head?.split(/\W+/) ?? partsRead(source))
-  return { isByName: head !== undefined, isGenerator, sees: (part) => parts?.includes(part) ?? true }
+  const callsStore =
+    head !== undefined &&
+    /[{,]\s*store\s*[,}]/.test(head) &&
+    !/\bstore\s*:/.test(head) &&
+    !/\bstore\b(?!\.(?:keys\b|clear\b|\w+\())/.test(source.slice(head.length))
+  return { isByName: head !== undefined, isGenerator, callsStore, sees: (part) => parts?.includes(part) ?? true }
 }
 
 /** Returns the properties that a function reads from its parameter; `undefined` if it uses the parameter in any other way. */
