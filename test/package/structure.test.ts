@@ -98,8 +98,7 @@ describe("classes, and functions with inner functions", () => {
       ts.isClassLike(node) ? ofClass(node) : ts.isBlock(node) && ts.isFunctionLike(node.parent) ? ofBody(node) : []
     )
     const large = all.filter(({ members, mutable }) => members > 40 || mutable > 10)
-    const exceptions = ["durable/backends/sqlite/Runs.ts Runs"]
-    expect(large.map(({ name }) => name).sort(), JSON.stringify(large)).toEqual(exceptions)
+    expect(large.map(({ name }) => name).sort(), JSON.stringify(large)).toEqual([])
   })
 })
 

@@ -14,7 +14,7 @@ import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.t
 import { attempt } from "./connection.ts"
 import type { Database } from "./Database.ts"
 import { OwnerFile, touchedAt } from "./OwnerFile.ts"
-import type { Runs } from "./Runs.ts"
+import type { Rules } from "./rules/index.ts"
 
 /** Time after which a waiting process checks again whether it can become the owner, in milliseconds. */
 const lookEvery = 100
@@ -37,7 +37,7 @@ export class SqliteOwner {
   private readonly filename: string
   private readonly lease: number
   private readonly database: Database
-  private readonly runs: Runs
+  private readonly rules: Rules
   private turn: Turn | undefined
   /** Called when another process has become the owner of the runs. */
   private lost = Function.constVoid
@@ -45,11 +45,11 @@ export class SqliteOwner {
   private readonly over = Latch.makeUnsafe(true)
 
   /** `lease` is the time without a heartbeat after which an owner loses its turn, in milliseconds. */
-  constructor(filename: string, lease: number, database: Database, runs: Runs) {
+  constructor(filename: string, lease: number, database: Database, rules: Rules) {
     this.filename = filename
     this.lease = lease
     this.database = database
-    this.runs = runs
+    this.rules = rules
   }
 
   /** Keys of the runs that this process executes; `undefined` while it is not the owner. */
@@ -59,12 +59,12 @@ export class SqliteOwner {
 
   /** Whether any process is the owner, and its lease has not ended. */
   get hasOwner(): boolean {
-    return this.turn !== undefined || Date.now() - touchedAt(this.fileOf(this.runs.epoch())) < this.lease
+    return this.turn !== undefined || Date.now() - touchedAt(this.fileOf(this.rules.tables.epoch())) < this.lease
   }
 
   /** Checks in a transaction whether this process has lost its turn. */
   check(): void {
-    const epoch = this.runs.epoch()
+    const epoch = this.rules.tables.epoch()
     if (this.turn === undefined || this.turn.epoch === epoch) return
     this.end()
     // `lost` interrupts runs, which must not happen within a transaction.
@@ -94,7 +94,7 @@ export class SqliteOwner {
   /** Waits until this process is the owner. */
   private readonly next = Effect.gen({ self: this }, function* () {
     while (this.turn === undefined) {
-      const epoch = yield* this.database.read(() => this.runs.epoch())
+      const epoch = yield* this.database.read(() => this.rules.tables.epoch())
       yield* this.withFile(epoch, (file) => this.endOf(file))
       const hasBegun = (yield* this.begin(epoch, epoch + 1)) || (yield* this.begin(epoch, epoch + 2))
       if (!hasBegun) yield* this.beginWithNewFile(epoch)
@@ -123,7 +123,7 @@ export class SqliteOwner {
         const isLocked = yield* attempt(file.filename, () => file.lock())
         if (isLocked)
           yield* this.database.write(() => {
-            if (this.runs.changeOwner(ended, epoch)) this.database.afterCommit(() => this.start(epoch, file))
+            if (this.rules.ownership.changeOwner(ended, epoch)) this.database.afterCommit(() => this.start(epoch, file))
           })
         return isLocked
       })
@@ -136,7 +136,7 @@ export class SqliteOwner {
     const epoch = ended + 1
     const beginning = this.withFile(epoch, (file) =>
       this.database.write(() => {
-        if (this.runs.epoch() === ended && file.replace() && this.runs.changeOwner(ended, epoch))
+        if (this.rules.tables.epoch() === ended && file.replace() && this.rules.ownership.changeOwner(ended, epoch))
           this.database.afterCommit(() => this.start(epoch, file))
       })
     )

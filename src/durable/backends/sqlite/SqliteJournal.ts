@@ -15,18 +15,16 @@ import { Duration, Effect, Function, Layer, Option, RcRef, type Scope } from "ef
 import { InvalidOptions } from "../../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../../core/base/numbersAndTimes.ts"
-import { isEnded } from "../../../core/base/status.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { areAlike, type Codecs, codecProblems, encoded } from "../../journal/encodedJournal.ts"
 import { Journal } from "../../journal/Journal.ts"
-import { isWorkedOn } from "../../journal/runStatus.ts"
 import type { SqliteOptions } from "../journalOptions.ts"
 import { attempt } from "./connection.ts"
 import { Database } from "./Database.ts"
 import { filenameProblems, realPath } from "./fileProblems.ts"
 import { SqliteOwner } from "./Owner.ts"
-import { Runs } from "./Runs.ts"
-import { reading } from "./reading.ts"
+import { makeRules, type Rules } from "./rules/index.ts"
+import { methodsOf } from "./rules/methods.ts"
 import { transactionIn } from "./sqlClient.ts"
 
 export type { Codec } from "../../journal/encodedJournal.ts"
@@ -42,10 +40,11 @@ const make = (
     const database = yield* Database.open(
       filename,
       () => begun(),
-      () => runs.epoch()
+      () => tables.epoch()
     )
-    const runs = new Runs(database.db, () => database.afterCommit(ring))
-    const turns = new SqliteOwner(filename, lease, database, runs)
+    const rules = makeRules(database.db, () => database.afterCommit(ring))
+    const { ownership, reader, tables } = rules
+    const turns = new SqliteOwner(filename, lease, database, rules)
 
     const bell = `${filename}-bell`
     /** Called at the start of each transaction that writes. Notifies the owner after the commit, if that is another process. */
@@ -75,7 +74,7 @@ const make = (
       Effect.runFork(
         Effect.ignore(
           Effect.map(
-            database.read(() => runs.ended(awaited)),
+            database.read(() => reader.ended(awaited)),
             (ended) => {
               for (const run of ended) ends.notify(run)
             }
@@ -99,91 +98,18 @@ const make = (
      * Executes a write operation in the transaction of the caller, if it has one on this file. The owner of the runs is notified after the
      * commit.
      */
-    const join = <A>(write: (runs: Runs) => A, otherwise: Effect.Effect<A, JournalUnavailable>) =>
+    const join = <A>(write: (rules: Rules) => A, otherwise: Effect.Effect<A, JournalUnavailable>) =>
       Effect.withFiber<A, JournalUnavailable>((fiber) => {
         const transaction = transactionIn(fiber.context, filename)
         if (transaction === undefined) return otherwise
         transaction.afterCommit(turns.held === undefined ? ring : notifyOwners)
-        return attempt(filename, () => write(transaction.runs))
+        return attempt(filename, () => write(transaction.rules))
       })
 
     const journal: Journal = {
-      ...reading(database, runs),
+      ...methodsOf({ database, ends, join, rules, turns }),
       address: filename,
 
-      create: (run) =>
-        join(
-          (runs) => runs.start({ ...run, wakeAt: run.wakeAt ?? run.startedAt }, false),
-          database.write(() => {
-            const { held } = turns
-            const created = runs.start(run, held !== undefined && run.wakeAt === undefined)
-            if (created.isHeld) database.afterCommit(() => held?.add(created.key))
-            return created
-          })
-        ),
-
-      commit: (change) => {
-        const { held } = turns
-        return database.write(() => {
-          // If this process has lost its runs since, changes from before are lost, even if it owns the runs again.
-          if (held !== turns.held || !held?.has(change.run)) return "Lost"
-          const committed = runs.write(change, true)
-          const { standing } = change
-          if (committed !== "Lost" && committed !== "Told" && standing !== undefined && !isWorkedOn(standing))
-            database.afterCommit(() => {
-              held.delete(change.run)
-              if (isEnded(standing.status)) ends.notify(change.run)
-            })
-          return committed
-        })
-      },
-
-      take: (served, now, limit) =>
-        database.write(() => {
-          const { held } = turns
-          if (held === undefined) return []
-          const taken = runs.take(served, now, limit)
-          database.afterCommit(() => {
-            for (const { key } of taken) held.add(key)
-          })
-          return taken
-        }),
-
-      putOff: (keys, until) =>
-        database.write(() => {
-          const { held } = turns
-          if (held === undefined) return
-          runs.putOff(keys, until)
-          database.afterCommit(() => {
-            for (const key of keys) held.delete(key)
-          })
-        }),
-
-      bringForward: (key, at) => database.write(() => runs.bringForward(key, at)),
-
-      wakeWaiting: (which, at, after, limit) => database.write(() => runs.wakeWaiting(which, at, after, limit)),
-
-      requeue: (moves) => database.write(() => runs.requeue(moves)),
-
-      nextDue: (served) => database.read(() => runs.nextDue(served)),
-      send: ({ id, workflow }, message) =>
-        join(
-          (runs) => {
-            const delivery = runs.send(workflow, id, message)
-            // No process may receive the message before the transaction has ended.
-            return delivery._tag === "Sent" ? { _tag: "Known" } : delivery
-          },
-          database.write(() => runs.send(workflow, id, message))
-        ),
-      inbox: (keys) => database.read(() => runs.inbox(keys)),
-      asked: (run, signal, id) => database.read(() => runs.asked(run, signal, id)),
-      withdraw: (run, n) => database.write(() => runs.withdraw(run, n)),
-      aside: {
-        parts: (run) => database.read(() => runs.partsAside(run)),
-        giveBack: (run, signals) => database.write(() => runs.giveBack(run, signals))
-      },
-      lastMessage: database.read(() => runs.lastMessage()),
-      messagesSince: (n) => database.read(() => (turns.held === undefined ? [] : runs.messagesSince(n))),
       hasWorkers: database.read(() => turns.hasOwner),
       awaitEnd: (run) =>
         Effect.andThen(
@@ -192,26 +118,11 @@ const make = (
             run,
             Effect.suspend(() =>
               turns.held === undefined
-                ? database.write(() => runs.awaitEnd(run))
-                : database.read(() => runs.ended([run]).length > 0)
+                ? database.write(() => ownership.awaitEnd(run))
+                : database.read(() => reader.ended([run]).length > 0)
             )
           )
         ).pipe(Effect.scoped),
-      revise: (change, from) =>
-        join(
-          (runs) => runs.revise(change, from),
-          database.write(() => runs.revise(change, from))
-        ),
-      purge: (workflow, status, endedBefore, limit) =>
-        database.write(() => runs.purge(workflow, status, endedBefore, limit)),
-      trim: (run, before, limit) => database.write(() => runs.trim(run, before, limit)),
-      remove: (keys) => database.write(() => runs.remove(keys)),
-      note: (name, text) =>
-        text === undefined
-          ? database.read(() => runs.note(name, undefined))
-          : database.write(() => runs.note(name, text)),
-      replaceNote: (name, before, text) => database.write(() => runs.replaceNote(name, before, text)),
-
       own: (changed, lost = Function.constVoid) =>
         Effect.gen(function* () {
           yield* RcRef.get(turn)

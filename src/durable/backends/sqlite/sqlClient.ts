@@ -10,7 +10,7 @@ import { isError } from "../../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { connect, whileLocked } from "./connection.ts"
 import { filenameProblems, realPath } from "./fileProblems.ts"
-import { Runs } from "./Runs.ts"
+import { makeRules, type Rules } from "./rules/index.ts"
 import { valuesOf } from "./values.ts"
 
 /** Connection to the file of a journal. */
@@ -19,7 +19,7 @@ export class Connection implements SqlConnection.Connection {
   readonly db: DatabaseSync
   /** Functions to call when the present transaction is on disk. */
   private followUps: Array<() => void> = []
-  private ownRuns: Runs | undefined
+  private ownRules: Rules | undefined
 
   constructor(db: DatabaseSync, filename: string) {
     this.db = db
@@ -27,10 +27,10 @@ export class Connection implements SqlConnection.Connection {
   }
 
   /** Runs in the file, in the state that the present transaction reads. */
-  get runs(): Runs {
-    this.ownRuns ??= new Runs(this.db, Function.constVoid)
-    this.ownRuns.epoch()
-    return this.ownRuns
+  get rules(): Rules {
+    this.ownRules ??= makeRules(this.db, Function.constVoid)
+    this.ownRules.tables.epoch()
+    return this.ownRules
   }
 
   afterCommit(followUp: () => void): void {

@@ -1,11 +1,11 @@
 /** Statements for SQLite, except those for lists. Each one finds its rows by an index, however many there are. */
 
-import type { DatabaseSync, StatementSync } from "node:sqlite"
-import { priorities, runStatuses } from "../../../core/base/status.ts"
-import { firstSignals, maxBacklog, maxSignals } from "../../journal/Journal.ts"
-import { firstReplySeq, repliesPerSeq } from "../../journal/replies.ts"
-import { firstAsideSeq } from "../../journal/setAside.ts"
-import { presentPlace } from "../list.ts"
+import { priorities, runStatuses } from "../../../../core/base/status.ts"
+import { firstSignals, maxBacklog, maxSignals } from "../../../journal/Journal.ts"
+import { firstReplySeq, repliesPerSeq } from "../../../journal/replies.ts"
+import { firstAsideSeq } from "../../../journal/setAside.ts"
+import { presentPlace } from "../../list.ts"
+import type { Sql, Statement } from "./Sql.ts"
 
 /** Returns the statement that writes the row of a run. Format 1 does not have `column`. */
 const insertRun = (
@@ -279,7 +279,7 @@ export const statements = {
     on conflict (name) do update set text = excluded.text where sluice_note.text = ?`
 } as const
 
-export type Statements = Readonly<Record<keyof typeof statements, StatementSync>>
+export type Statements = Readonly<Record<keyof typeof statements, Statement>>
 
 /** Statements that are different for tables of format 1. This release does not execute runs in such tables. */
 const inFormat1 = {
@@ -301,7 +301,7 @@ const notBefore4 = {
 const notBefore5 = { queueDue: queueDue() }
 
 /** Prepares all statements for tables of a format. */
-export const prepare = (db: DatabaseSync, format: number): Statements => {
+export const prepare = (db: Sql, format: number): Statements => {
   const texts = {
     ...statements,
     ...(format < 5 ? notBefore5 : {}),

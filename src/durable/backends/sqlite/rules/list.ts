@@ -1,9 +1,8 @@
 /**
- * Finds the runs of a list in a file.
+ * Finds the runs of a list in SQLite.
  */
-import type { DatabaseSync, SQLInputValue } from "node:sqlite"
 import { Effect } from "effect"
-import type { RunFilter } from "../../journal/Journal.ts"
+import type { RunFilter } from "../../../journal/Journal.ts"
 import {
   findKeys,
   fitting,
@@ -14,9 +13,10 @@ import {
   type Tables,
   waysTo,
   workflowsQuery
-} from "../list.ts"
+} from "../../list.ts"
+import type { Sql, Value } from "./Sql.ts"
 
-type Connection = Pick<DatabaseSync, "prepare">
+type Connection = Pick<Sql, "prepare">
 
 const tables: Tables = { schema: "main", isHeld: "held = 1", isLeft: "held = 0" }
 
@@ -52,10 +52,11 @@ const lookAt = (
   )
   const [askRest, askFound] = [db.prepare(queries.rest), db.prepare(queries.found)]
   return ({ before, values }, most) => {
-    const part: ReadonlyArray<SQLInputValue> = [...values, before, most]
-    const { n: rest = null } = askRest.get(...part) ?? {}
+    const part: ReadonlyArray<Value> = [...values, before, most]
+    const { n = null } = askRest.get(...part) ?? {}
+    const rest = n === null ? null : Number(n)
     return {
-      rest: rest === null ? null : Number(rest),
+      rest,
       found: askFound.all(...part, rest, limit, ...conditions).map(({ n }) => Number(n))
     }
   }

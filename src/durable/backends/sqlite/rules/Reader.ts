@@ -1,0 +1,121 @@
+/** Reads runs and their history. */
+import type { RunStatus } from "../../../../core/base/status.ts"
+import type {
+  Backlog,
+  LoadedRun,
+  Message,
+  Part,
+  PartKey,
+  Past,
+  RunFilter,
+  Step,
+  VersionCount,
+  Visit
+} from "../../../journal/Journal.ts"
+import { afterVisits } from "../../../journal/replies.ts"
+import { listKeys } from "./list.ts"
+import { type ListedRow, type PartRow, type RunRow, toPart, toRun } from "./rows.ts"
+import { all, one } from "./Sql.ts"
+import type { Tables } from "./Tables.ts"
+
+export class Reader {
+  private readonly tables: Tables
+
+  constructor(tables: Tables) {
+    this.tables = tables
+  }
+
+  load(row: RunRow): LoadedRun {
+    const key = row.n
+    const visit = this.tables.visit(key)
+    return {
+      ...toRun(row, visit),
+      cells: this.cells(key, Number.POSITIVE_INFINITY),
+      parts: this.parts(key, visit.seq),
+      inbox: []
+    }
+  }
+
+  private loadListed(row: ListedRow): LoadedRun {
+    const { at, has_cells, has_parts, n: key, payload, visit_place: place, visit_seq: seq } = row
+    return {
+      ...toRun(row, { seq, place, payload, at, version: row.visit_version }),
+      cells: has_cells ? this.cells(key, Number.POSITIVE_INFINITY) : {},
+      parts: has_parts ? this.parts(key, seq) : [],
+      inbox: []
+    }
+  }
+
+  /** Returns the runs that match a filter, the newest first. */
+  list(filter: RunFilter, before: number, limit: number): ReadonlyArray<LoadedRun> {
+    const keys = JSON.stringify(listKeys(this.tables.db, filter, before, limit))
+    return all<ListedRow>(this.tables.sql.listed, keys).map((row) => this.loadListed(row))
+  }
+
+  /** Counts the runs of a workflow with a status, among the newest `most` before a key. Also returns the key of the last one. */
+  count(
+    workflow: string,
+    status: RunStatus,
+    place: string | undefined,
+    before: number,
+    most: number
+  ): { readonly count: number; readonly last: number } {
+    const given = [workflow, status, before, most]
+    return place === undefined ? one(this.tables.sql.count, ...given)! : one(this.tables.sql.countAt, ...given, place)!
+  }
+
+  versions(workflow: string, status: RunStatus, after: number, limit: number): ReadonlyArray<VersionCount> {
+    return all<VersionCount>(this.tables.sql.versions, workflow, status, after, limit)
+  }
+
+  backlog(workflow: string, now: number): Backlog {
+    const { length, since } = one<{ length: number; since: number | null }>(this.tables.sql.backlog, workflow, now)!
+    return { length, since: since ?? undefined }
+  }
+
+  /** Returns those of the given runs that have ended or were deleted. */
+  ended(keys: ReadonlyArray<number>): ReadonlyArray<number> {
+    const open = new Set(all<{ n: number }>(this.tables.sql.open, JSON.stringify(keys)).map(({ n }) => n))
+    return keys.filter((key) => !open.has(key))
+  }
+
+  /** Stamps of runs: texts that change with every change of a run. */
+  stamps(keys: ReadonlyArray<number>): ReadonlyMap<number, string> {
+    const stamps = all<{ n: number; stamp: string }>(this.tables.sql.stamps, JSON.stringify(keys))
+    return new Map(stamps.map(({ n, stamp }) => [n, stamp]))
+  }
+
+  visits(key: number, from: number, limit: number): ReadonlyArray<Visit> {
+    return all<Visit>(this.tables.sql.visits, key, from, limit)
+  }
+
+  firstVisit(key: number, places: ReadonlyArray<string>, from: number): Visit | undefined {
+    return one<Visit>(this.tables.sql.firstVisit, key, from, JSON.stringify(places))
+  }
+
+  over(key: number): ReadonlyArray<Part> {
+    return all<PartRow<Part>>(this.tables.sql.partsOver, key).map(toPart)
+  }
+
+  past(key: number): Past {
+    return {
+      parts: all<PartRow<Part>>(this.tables.sql.done, key).map(toPart),
+      signals: all<Message>(this.tables.sql.taken, key)
+    }
+  }
+
+  toUndo(key: number, before: PartKey | undefined, limit: number, from: number): ReadonlyArray<Step> {
+    const { n, seq } = before ?? afterVisits
+    return all<PartRow<Step>>(this.tables.sql.toUndo, key, from, seq, n, limit).map(toPart)
+  }
+
+  /** Returns the values of the store at the start of the visit `before`. */
+  cells(run: number, before: number): Readonly<Record<string, string>> {
+    const cells = all<{ name: string; value: string | null }>(this.tables.sql.cells, run, run, before)
+    return Object.fromEntries(cells.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])))
+  }
+
+  private parts(key: number, seq: number): ReadonlyArray<Part> {
+    return all<PartRow<Part>>(this.tables.sql.parts, key, seq).map(toPart)
+  }
+}

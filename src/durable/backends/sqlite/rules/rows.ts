@@ -1,0 +1,97 @@
+/** Rows of the tables, and their conversion to the records of a journal. */
+import type { Priority, RunStatus } from "../../../../core/base/status.ts"
+import type { LoadedRun, Part, StatusRecord, Visit } from "../../../journal/Journal.ts"
+
+/** Row of `sluice_run`. */
+export interface RunRow {
+  readonly n: number
+  readonly workflow: string
+  readonly id: string
+  readonly version: number
+  readonly input: string
+  readonly started_at: number
+  readonly deadline: number | null
+  readonly compensation_timeout: number | null
+  readonly caller: number | null
+  readonly tags: string
+  readonly queue: string | null
+  readonly is_first: number
+  readonly is_awaited: number
+  readonly priority: Priority
+  readonly trace: string | null
+  readonly status: RunStatus
+  readonly since: number
+  readonly wake_at: number | null
+  readonly waits_for: string
+  readonly notes: string | null
+  readonly reason: string | null
+  readonly held: number
+  readonly seq: number
+  readonly recoveries: number
+  readonly origin: string | null
+}
+
+/** Row of `sluice_run` with the present visit of the run. `has_cells` and `has_parts` say whether other tables have data of the run. */
+export interface ListedRow extends RunRow {
+  readonly visit_seq: number
+  readonly visit_place: string
+  readonly payload: string
+  readonly at: number
+  readonly visit_version: number
+  readonly has_cells: number
+  readonly has_parts: number
+}
+
+/** Row of `sluice_part`. */
+export interface PartRow<P extends Part> extends Omit<Part, "undo" | "kind" | "life"> {
+  readonly kind: P["kind"]
+  readonly life: string | null
+  readonly undo: number
+}
+
+/** Converts a row to a run in its present visit, without the data in other tables. */
+export const toRun = (row: RunRow, visit: Visit): Omit<LoadedRun, "cells" | "parts" | "inbox"> => {
+  // The row has data of the visit in which it was written. The run may have continued since.
+  const isPresent = row.seq === visit.seq
+  return {
+    workflow: row.workflow,
+    version: visit.version,
+    id: row.id,
+    origin: row.origin ?? undefined,
+    input: row.input,
+    startedAt: row.started_at,
+    deadline: row.deadline ?? undefined,
+    compensationTimeout: row.compensation_timeout ?? undefined,
+    caller: row.caller ?? undefined,
+    tags: JSON.parse(row.tags),
+    queue: row.queue ?? undefined,
+    priority: row.priority,
+    trace: row.trace ?? undefined,
+    ...toStanding(row),
+    notes: isPresent ? (row.notes ?? undefined) : undefined,
+    key: row.n,
+    isFirst: row.is_first === 1,
+    visit,
+    recoveries: isPresent ? row.recoveries : 0
+  }
+}
+
+export const toStanding = (row: RunRow): StatusRecord => ({
+  status: row.status,
+  since: row.since,
+  wakeAt: row.wake_at ?? undefined,
+  waitsFor: JSON.parse(row.waits_for),
+  notes: row.notes ?? undefined,
+  reason: row.reason ?? undefined
+})
+
+export const toPart = <P extends Part>(row: PartRow<P>): Part & Pick<P, "kind"> => ({
+  seq: row.seq,
+  n: row.n,
+  state: row.state,
+  kind: row.kind,
+  name: row.name,
+  value: row.value,
+  undo: row.undo === 1,
+  life: row.life ?? undefined
+})
