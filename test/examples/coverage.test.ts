@@ -21,6 +21,7 @@ import { Order as Fulfilment } from "../../examples/order-fulfilment/order.ts"
 import * as Selling from "../../examples/order-fulfilment/selling.ts"
 import * as Goods from "../../examples/order-fulfilment/services.ts"
 import * as Shipping from "../../examples/order-fulfilment/shipping.ts"
+import { makeOrder, Order as PlainOrder } from "../../examples/plain-orders/order.ts"
 import { inTurn } from "../support/runs.ts"
 
 const root = join(import.meta.dirname, "../..")
@@ -47,6 +48,17 @@ describe("every state, exit and edge is exercised of", () => {
       coverage.add(yield* Testing.run(durableOrder, lamp, { ...decision("Approval"), stubs: { Ship: away } }))
       expect(yield* expectCovered(coverage)).toBe("4/4 2/2 6/6")
     }).pipe(Effect.provide(Layer.mock(Suppliers)({ request: () => Effect.void, withdraw: () => Effect.void })))
+  )
+
+  it.effect("the order without Effect", () =>
+    Effect.gen(function* () {
+      const order = makeOrder({ charge: async () => "r-1", refund: async () => {} })
+      const coverage = Testing.coverage(order)
+      const signals = [{ at: "1 day", signal: "Decision", payload: { approved: true } }] as const
+      coverage.add(yield* Testing.run(order, { cents: 1 }, { signals }))
+      coverage.add(yield* Testing.run(order, { cents: 1 }))
+      expect(yield* expectCovered(coverage)).toBe("2/2 2/2 3/3")
+    })
   )
 
   it.effect("the onboarding", () =>
@@ -224,6 +236,6 @@ describe("every state, exit and edge is exercised of", () => {
 it("no other workflow is defined by an example", () => {
   const files = globSync("examples/**/*.ts", { cwd: root }).map((file) => readFileSync(join(root, file), "utf8"))
   const names = files.flatMap((text) => [...text.matchAll(/Workflow\.define\("(\w+)"\)/g)].map(([, name]) => name))
-  const known = [durableOrder, Fulfilment, adExchange, onboarding, agent]
+  const known = [durableOrder, Fulfilment, adExchange, onboarding, agent, PlainOrder]
   expect(names.toSorted()).toEqual(known.map(({ graph }) => graph.name).toSorted())
 })

@@ -1,0 +1,20 @@
+/** Client for the bank. A charge is a resource under its idempotency key, so a repeated request acts only once. */
+export interface Bank {
+  /** Returns the receipt. */
+  charge(key: string, cents: number): Promise<string>
+  /** Refunds the charge with this key, if there is one. */
+  refund(key: string): Promise<void>
+}
+
+export const bankAt = (url: string): Bank => {
+  const send = async (method: string, key: string, body: string | null): Promise<string> => {
+    const signal = AbortSignal.timeout(60_000)
+    const response = await fetch(`${url}/charges/${encodeURIComponent(key)}`, { method, body, signal })
+    if (!response.ok) throw new Error(`The bank has answered ${method} of '${key}' with ${response.status}`)
+    return response.text()
+  }
+  return {
+    charge: (key, cents) => send("PUT", key, String(cents)),
+    refund: async (key) => void (await send("DELETE", key, null))
+  }
+}
