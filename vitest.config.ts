@@ -12,7 +12,8 @@ const packaged = [
 ]
 
 /** Tests whose programs only `npm run test:long` installs. */
-const downloading = process.env.SLUICE_LONG === "true" ? [] : ["test/setups/runtimes.test.ts"]
+const downloading =
+  process.env.SLUICE_LONG === "true" ? [] : ["test/setups/runtimes.test.ts", "test/install/frameworks.test.ts"]
 
 /** Short files whose tests take long, most of it because they start other programs or wait for them. */
 const long =
@@ -52,7 +53,10 @@ export default defineConfig({
         extends: true,
         test: { name: "library", include: ["test/**/*.test.ts"], exclude: [...packaged, ...downloading] }
       },
-      { extends: true, test: { name: "package", include: packaged, globalSetup: "test/support/packed.ts" } }
+      {
+        extends: true,
+        test: { name: "package", include: packaged, exclude: downloading, globalSetup: "test/support/packed.ts" }
+      }
     ],
     coverage: { provider: "v8", include: ["src/**/*.ts"], reporter: ["text", "json-summary"] }
   }

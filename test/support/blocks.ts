@@ -58,7 +58,8 @@ const withoutNames = (text: string, known: ReadonlyArray<string>): string => {
 }
 
 /** Whether a line imports from a file of the same page. */
-const importsFile = (text: string, name: string | undefined): boolean => text.endsWith(` from "./${name}"`)
+const importsFile = (text: string, name: string | undefined): boolean =>
+  name !== undefined && / from "(?:\.\.?\/)+(.+)"$/.exec(text)?.[1] === name
 
 /**
  * The blocks that a block continues, the earliest first. A block without imports continues the last correct block before it that has some;

@@ -1,0 +1,92 @@
+/** The code of "Without Effect", with the packed package outside of the repository: in vitest, in Next.js and in Express. */
+import { spawn } from "node:child_process"
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { dirname, join } from "node:path"
+import { afterAll, beforeAll, expect, inject, it, vi } from "vitest"
+import { blocksOf } from "../support/blocks.ts"
+import { execute, kill, whileAlive } from "../support/children.ts"
+import { freePort } from "../support/ports.ts"
+
+const page = readFileSync(join(import.meta.dirname, "../../docs/without-effect.md"), "utf8")
+const partners = `const partners: Partners = { quote: async () => 500, charge: async (cents) => "r-" + cents, refund: async () => {} }`
+const env = { ...process.env, NEXT_TELEMETRY_DISABLED: "1", NODE_ENV: "production" }
+const next = "node_modules/next/dist/bin/next"
+
+let cwd: string
+beforeAll(async () => {
+  cwd = realpathSync(mkdtempSync(join(tmpdir(), "sluice-frameworks-")))
+  writeFileSync(join(cwd, "package.json"), JSON.stringify({ private: true, type: "module" }))
+  for (const { code } of blocksOf("page", page)) {
+    const name = /^\/\/ (\S+\.[jt]s)$/.exec(code[0]!)?.[1]
+    if (name === undefined) continue
+    mkdirSync(dirname(join(cwd, name)), { recursive: true })
+    writeFileSync(join(cwd, name), code.join("\n").replace("declare const partners: Partners", partners))
+  }
+  const compilerOptions = { strict: true, noEmit: true, skipLibCheck: true, allowImportingTsExtensions: true }
+  writeFileSync(
+    join(cwd, "tsconfig.json"),
+    JSON.stringify({ compilerOptions: { ...compilerOptions, target: "esnext", types: ["node"] } })
+  )
+  const packages =
+    "effect zod typescript @types/node vitest next react react-dom @types/react express @hono/node-server"
+  await execute("npm", ["install", "--no-audit", "--no-fund", inject("packed"), ...packages.split(" ")], { cwd })
+})
+afterAll(() => rmSync(cwd, { recursive: true }))
+
+/** Starts a server, and uses it on the loopback interface. */
+const serving = async (args: ReadonlyArray<string>, use: (url: string) => Promise<void>) => {
+  const port = await freePort()
+  const url = `http://127.0.0.1:${port}`
+  const child = spawn(process.execPath, args, {
+    cwd,
+    env: { ...env, PORT: String(port) },
+    stdio: ["ignore", "ignore", "inherit"]
+  })
+  try {
+    const listening = vi.waitFor(() => fetch(url, { method: "HEAD" }), { timeout: 120_000, interval: 100 })
+    await whileAlive(
+      child,
+      listening.then(() => use(url))
+    )
+  } finally {
+    await kill(child)
+  }
+}
+
+const post = async (url: string, body: object) => {
+  const headers = { "content-type": "application/json" }
+  const response = await fetch(url, { method: "POST", headers, body: JSON.stringify(body) })
+  expect(response.ok, await response.text()).toBe(true)
+}
+
+/** Starts an order, kills the server, and approves the order in the next one. */
+const expectAccepted = async (args: ReadonlyArray<string>, id: string) => {
+  await serving(args, async (url) => {
+    await post(`${url}/orders`, { id, input: { item: "lamp", cents: 4000 } })
+    expect((await fetch(`${url}/orders/${id}?until=Approve&wait=45s`)).status).toBe(200)
+  })
+  await serving(args, async (url) => {
+    await post(`${url}/approvals`, { id, by: "Ada" })
+    const { outcome } = await (await fetch(`${url}/orders/${id}?wait=45s`)).json()
+    expect(outcome).toEqual({ _tag: "Accepted", payload: { receipt: "r-4500", by: "Ada" } })
+  })
+}
+
+it("passes the tests of the page", async () => {
+  const output = await execute(
+    process.execPath,
+    ["node_modules/vitest/vitest.mjs", "run", "--reporter=tap-flat", "--testTimeout=480000"],
+    {
+      cwd
+    }
+  )
+  expect(output.match(/^ok /gm)).toHaveLength(2)
+})
+
+it("starts and signals a run in Express", () => expectAccepted(["express.js"], "e-1"))
+
+it("starts and signals a run in routes of Next.js", async () => {
+  await execute(process.execPath, [next, "build"], { cwd, env })
+  await expectAccepted([next, "start", "--hostname", "127.0.0.1"], "n-1")
+})
