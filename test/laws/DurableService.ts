@@ -17,10 +17,12 @@ import type { World } from "./World.ts"
 interface Process {
   readonly Order: Order
   readonly scope: Scope.Closeable
-  isAlive: boolean
+  readonly death: AbortController
   /** Present as soon as the process has started. */
   services?: Context.Context<ServiceOf<Order>>
 }
+
+const isAlive = ({ death }: Process) => !death.signal.aborted
 
 const tags = () => ({ account: "Ada" })
 
@@ -66,7 +68,7 @@ export class DurableService implements Service {
   /** Sends a plain signal through the worker, if there is one. A request comes from the other process, which outlives the worker. */
   send(sending: Sending) {
     const { process } = this
-    const isOwn = process?.isAlive && process.services !== undefined && !isRequest(sending)
+    const isOwn = process?.services !== undefined && isAlive(process) && !isRequest(sending)
     const [Order, services] = isOwn ? [process.Order, process.services!] : [this.Order, this.client]
     // All signals have the same payload.
     return Effect.provide(Order.signal(this.id, sending.signal as "Tip", sending.id), services)
@@ -100,14 +102,14 @@ export class DurableService implements Service {
   }
 
   kill(seconds: number, meanwhile: Effect.Effect<void> = Effect.void) {
-    this.process!.isAlive = false
+    this.process!.death.abort()
     this.world.time.fork(this.restart(1, Effect.andThen(meanwhile, Effect.sleep(seconds * 1000))))
     return Effect.never
   }
 
   replace(version: number) {
     const process = this.process!
-    const stopping = this.world.time.fork(Scope.close(process.scope, Exit.void), () => process.isAlive)
+    const stopping = this.world.time.fork(Scope.close(process.scope, Exit.void), () => isAlive(process))
     this.world.time.fork(this.restart(version, Effect.andThen(Fiber.await(stopping), Effect.sleep("1 second"))))
     return Effect.void
   }
@@ -131,7 +133,7 @@ export class DurableService implements Service {
   })
 
   private readonly end = Effect.suspend(() => {
-    if (this.process !== undefined) this.process.isAlive = false
+    this.process?.death.abort()
     this.world.executing.clear()
     // The queries of the process end first.
     return Effect.delay(this.journal.release, 1)
@@ -151,18 +153,19 @@ export class DurableService implements Service {
     return Effect.sync(() => {
       const { catalog, circumstance, journal, scenario, world } = this
       const Order = catalog.order(version, circumstance.isQueued === true)
-      const { callee, inMemory, order } = implement(world, scenario, Order, catalog.callee)
+      const death = new AbortController()
+      const { callee, inMemory, order } = implement(world, scenario, Order, catalog.callee, death.signal)
       const options = { shutdownTimeout: "500 millis" } as const
       const layer = Durable.layer(order, { ...options, tags, migrations: migrationsTo(this.Order, Order) }).pipe(
         Layer.provide(Layer.merge(Durable.layer(callee, options), inMemory)),
         Layer.provide(Layer.succeed(Durable.Journal, journal.connect(true)))
       )
-      const process: Process = { Order, scope: Scope.makeUnsafe(), isAlive: true }
+      const process: Process = { Order, scope: Scope.makeUnsafe(), death }
       this.process = process
       const starting = Effect.map(Layer.buildWithScope(layer, process.scope), (services) => {
         process.services = services
       })
-      world.time.fork(starting, () => process.isAlive)
+      world.time.fork(starting, () => isAlive(process))
     })
   }
 

@@ -14,6 +14,9 @@ export class Simulation {
     return this.millis / 1000
   }
 
+  /** Whether functions return Promises. Time then stands until all that can settle have settled. */
+  hasPromises = false
+
   private millis = 0
   private readonly tasks: Array<() => void> = []
   private readonly timers = new Set<{ readonly at: number; readonly ring: () => void }>()
@@ -75,12 +78,18 @@ export class Simulation {
     return Effect.suspend(() => (seconds > this.now ? Effect.sleep((seconds - this.now) * 1000) : Effect.void))
   }
 
+  private async continuesAfterPromises(fiber: Fiber.Fiber<unknown, unknown>): Promise<boolean> {
+    await setImmediate()
+    return this.tasks.length > 0 || this.queries.size > 0 || fiber.pollUnsafe() !== undefined
+  }
+
   /** Lets time pass until an Effect has ended. Returns `undefined` if the fibers spin, or if all of them wait without a timer. */
   async run<A, E>(effect: Effect.Effect<A, E>): Promise<Exit.Exit<A, E> | undefined> {
     const fiber = this.fork(effect)
     for (let turns = 0; fiber.pollUnsafe() === undefined && turns < mostTurns; turns++) {
       if (this.tasks.length > 0) for (const task of this.tasks.splice(0)) task()
       else if (this.queries.size > 0) await Promise.race(this.queries)
+      else if (this.hasPromises && (await this.continuesAfterPromises(fiber))) continue
       else {
         const [next] = [...this.timers].sort((one, other) => one.at - other.at)
         if (next === undefined || next.at === Number.POSITIVE_INFINITY) break

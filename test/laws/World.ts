@@ -97,26 +97,41 @@ export class World {
     })
   }
 
-  /** Records a call of the function for a signal or for the deadline. */
+  /**
+   * Records that the function for a signal or for the deadline is called. Returns the function that records its end. Once `leftBehind` is
+   * aborted, later calls do not count as beside this one.
+   */
+  beginCall(id: string, leftBehind?: AbortSignal): (hasReturned: boolean) => void {
+    const beside = [...this.executing].filter((other) => !isWork(other))
+    const call: Call = { id, began: this.time.now, beside }
+    this.calls.push(call)
+    const end = this.begin(id)
+    leftBehind?.addEventListener("abort", end)
+    return (hasReturned) => {
+      if (!leftBehind?.aborted) end()
+      Object.assign(call, { ended: this.time.now, hasReturned })
+    }
+  }
+
+  begin(id: string): () => void {
+    this.executing.add(id)
+    return () => void this.executing.delete(id)
+  }
+
   call<A, E>(id: string, effect: Effect.Effect<A, E>): Effect.Effect<A, E> {
     return Effect.suspend(() => {
-      const beside = [...this.executing].filter((other) => !isWork(other))
-      const call: Call = { id, began: this.time.now, beside }
-      this.calls.push(call)
-      return Effect.onExit(this.during(id, effect), (exit) =>
-        Effect.sync(() => Object.assign(call, { ended: this.time.now, hasReturned: Exit.isSuccess(exit) }))
-      )
+      const end = this.beginCall(id)
+      return Effect.onExit(effect, (exit) => Effect.sync(() => end(Exit.isSuccess(exit))))
     })
   }
 
   during<A, E>(id: string, effect: Effect.Effect<A, E>): Effect.Effect<A, E> {
-    return Effect.suspend(() => {
-      this.executing.add(id)
-      return Effect.ensuring(
-        effect,
-        Effect.sync(() => this.executing.delete(id))
-      )
-    })
+    return Effect.suspend(() => Effect.ensuring(effect, Effect.sync(this.begin(id))))
+  }
+
+  /** Records whether the store that a function has read has a change by work that has not ended. */
+  peek(id: string, booked: ReadonlyArray<string>): void {
+    if (booked.some((entry) => isWork(entry) && this.executing.has(entry))) this.peeks.push(id)
   }
 }
 

@@ -56,8 +56,12 @@ export const shuffled = <A>(items: ReadonlyArray<A>, seed: string): ReadonlyArra
     .sort((one, other) => (one.rank < other.rank ? -1 : 1))
     .map(({ item }) => item)
 
-export const pairsOf = (cell: Cell): ReadonlyArray<string> =>
-  Object.entries(cell).flatMap((one, n, all) => all.slice(n + 1).map((other) => `${one} ${other}`))
+/** Returns the place of a cell, and its pairs of values. In those, all places with Promises are one value, which keeps a sample small. */
+export const pairsOf = (cell: Cell): ReadonlyArray<string> => {
+  const { abort }: Place = places[cell.place]
+  const values = Object.entries(abort === undefined ? cell : { ...cell, place: "Promise" })
+  return [cell.place, ...values.flatMap((one, n) => values.slice(n + 1).map((other) => `${one} ${other}`))]
+}
 
 /** Returns few of the cells, in which each pair of values still meets. */
 export const pairwise = (cells: ReadonlyArray<Cell>, seed: string): ReadonlyArray<Cell> => {

@@ -1,6 +1,6 @@
 /** Definitions of the workflows under test. Each play has its own names, so that many plays can share a database. */
 import { Schema } from "effect"
-import { CompensationFailed, Workflow } from "sluice"
+import { CompensationFailed, Rejected, Workflow } from "sluice"
 import { Down } from "./World.ts"
 
 /**
@@ -10,7 +10,7 @@ import { Down } from "./World.ts"
 export const defineOrder = (suffix: string, version: number, isLimited: boolean) =>
   // The types need literals. No code depends on their values.
   Workflow.define(`Order${suffix}` as "Order", { version: version as 1 })
-    .failure(Schema.Union([Down, CompensationFailed]))
+    .failure(Schema.Union([Down, Rejected, CompensationFailed]))
     .tag("account", Schema.String, isLimited ? { concurrency: 1, latest: true } : {})
     .signal("Card", Schema.String)
     .signal("Deposit", Schema.String)

@@ -12,13 +12,16 @@ import type { World } from "./World.ts"
 /** A durable run parks for a pause of this length. */
 const retry = { times: 3, schedule: Schedule.spaced("6 seconds") }
 
-export const implement = (world: World, scenario: Scenario, Order: Order, Callee: Callee) => {
+/** `death` is aborted when the process dies. */
+export const implement = (world: World, scenario: Scenario, Order: Order, Callee: Callee, death: AbortSignal) => {
   const place: Place = places[scenario.place]
   const { policy }: Disturbance = disturbances[scenario.disturbance]
   const isWork = place.endedBy === "work"
   // A backlog lasts beyond the deadline, unless the state has work to finish before then.
-  const parts = makeParts(world, scenario, Order, Callee, isWork ? 0.05 : 1)
-  const { charge, due, expire, isSent, others, own, refund, undo } = parts
+  const parts = makeParts(world, scenario, Order, Callee, { abort: place.abort, death, perSignal: isWork ? 0.05 : 1 })
+  const { charge, due, isSent } = parts
+  const { expire, others, own, refund, undo } = place.abort === undefined ? parts : parts.promised
+  world.time.hasPromises = place.abort !== undefined
 
   const guarded = (step: Step, timeout: number) => {
     if (policy === undefined || policy === "catch") return step
@@ -35,7 +38,8 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
   if (!place.refundsItself) step = step.compensate({ Ship: refund }, undo)
   step = listening(step)
   if (!place.isWait && place.endedBy !== "deadline") step = step.after(deadline * 1000, expire)
-  if (policy === "catch") step = step.catchTag("Down", ({ to }: Workflow.Context<Order, "Pay">) => to.Expired())
+  const failure = place.abort === undefined ? "Down" : "Rejected"
+  if (policy === "catch") step = step.catchTag(failure, ({ to }: Workflow.Context<Order, "Pay">) => to.Expired())
 
   const Ship = Order.task("Ship", ({ run, to }) =>
     Effect.as(
@@ -59,7 +63,7 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
     Announce: ({ run, to }) => Effect.as(world.ask("notice", "announcement", run.idempotencyKey, 1), to.Charge()),
     Charge: Callee.task("Charge", (context) =>
       Effect.as(Effect.andThen(due(), charge(context)), context.to.Charged())
-    ).compensate({ Charged: refund }, undo)
+    ).compensate({ Charged: parts.refund }, parts.undo)
   })
   const mail = Mail.implement({
     Send: ({ payload, run, to }) =>

@@ -1,18 +1,31 @@
 /** Functions from which the places make their handlers. */
 import { Effect } from "effect"
 import type { Workflow } from "sluice"
+import { type Abort, makeAsyncParts } from "./asyncParts.ts"
 import type { Scenario } from "./cells.ts"
 import { beginningOf, type Circumstance, circumstances } from "./circumstances.ts"
 import type { Callee, Order } from "./definitions.ts"
 import { disturbances } from "./disturbances.ts"
-import { type Down, isWork, type World } from "./World.ts"
+import type { Down, World } from "./World.ts"
 
 type Context = Pick<Workflow.Context<Order, "Pay">, "run" | "store">
 type Choosing = Context & Pick<Workflow.Context<Order, "Pay">, "to">
 type Hearing<S extends "Card" | "Deposit" | "Tip"> = Workflow.SignalContext<Order, "Pay", S>
 
-/** `perSignal` is the time that a function for a signal of a backlog takes, in seconds. */
-export const makeParts = (world: World, scenario: Scenario, Order: Order, Callee: Callee, perSignal: number) => {
+interface Options {
+  /** Time that a function for a signal of a backlog takes, in seconds. */
+  readonly perSignal: number
+  readonly abort: Abort | undefined
+  readonly death: AbortSignal
+}
+
+export const makeParts = (
+  world: World,
+  scenario: Scenario,
+  Order: Order,
+  Callee: Callee,
+  { abort, death, perSignal }: Options
+) => {
   const circumstance: Circumstance = circumstances[scenario.circumstance]
   const { signals, works } = circumstance
   const { time } = world
@@ -35,14 +48,13 @@ export const makeParts = (world: World, scenario: Scenario, Order: Order, Callee
   /** Function for a signal or a time. It changes the store first, so that a failure has something to discard. */
   const take = <A>(context: Context, id: string, request: Effect.Effect<void, Down>, result: () => A) => {
     // A store can repeat an `update` on another value, but not a `get` and a `set`. So both ways occur.
-    const peek = Effect.map((id === "first" ? readAndBook : book)(context, id), (booked) => {
-      if (booked.some((entry) => isWork(entry) && world.executing.has(entry))) world.peeks.push(id)
-    })
+    const peek = Effect.map((id === "first" ? readAndBook : book)(context, id), (booked) => world.peek(id, booked))
     return world.call(id, peek.pipe(Effect.andThen(request), Effect.map(result)))
   }
+  const secondsFor = (id: string) => (id.startsWith("backlog") ? perSignal : 1)
   const notice = <A>(context: Context & { readonly signal: string }, result: () => A) => {
     const { run, signal: id } = context
-    const request = world.ask("notice", id, run.idempotencyKey, id.startsWith("backlog") ? perSignal : 1)
+    const request = world.ask("notice", id, run.idempotencyKey, secondsFor(id))
     return take(context, id, request, result)
   }
   const pay = (context: Choosing, id: string) => take(context, id, charge(context, id), () => context.to.Ship())
@@ -51,11 +63,17 @@ export const makeParts = (world: World, scenario: Scenario, Order: Order, Callee
 
   const isSent = (signal: string) => signals.some((sending) => sending.signal === signal)
   const chargesAt = beginningOf(circumstance) + 20
+  const losesRun = scenario.disturbance === "failover"
+  const promised = makeAsyncParts(world, { abort, chargesAt, death, losesRun, secondsFor, works })
+  const isCertain = "isCertain" in disturbances[scenario.disturbance]
+  // A cancellation waits for a Promise that has a compensation, and undoes its late success. That must not need `unfinished`.
+  const isAwaited = abort === "ignored" && scenario.disturbance === "cancel"
 
   return {
     ...{ Order, Callee, world, charge, work, pay, refund, isSent },
+    promised: { ...promised, undo: isCertain || isAwaited ? undoing : { ...undoing, unfinished: promised.refund } },
     /** Options of each `.compensate`. */
-    undo: "isCertain" in disturbances[scenario.disturbance] ? undoing : { ...undoing, unfinished: refund },
+    undo: isCertain ? undoing : { ...undoing, unfinished: refund },
     /** Functions for the signals that a wait takes itself, and for those of `.on`. */
     own: { Deposit: plain, Tip: request },
     others: { Note: plain, Question: request },

@@ -2,6 +2,7 @@
 import { Effect, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import type { BranchWork, Policy, Work } from "../../src/core/graph/Spec.ts"
+import type { Abort } from "./asyncParts.ts"
 import { deadline, type Sending } from "./circumstances.ts"
 import { Mail } from "./definitions.ts"
 import type { Parts } from "./parts.ts"
@@ -27,6 +28,8 @@ export interface Place {
   readonly charges?: number
   /** Whether a branch or a callee refunds the charge. Otherwise the compensation of the state does. */
   readonly refundsItself?: boolean
+  /** Present if the functions of the state return Promises, also those for signals and its compensations. */
+  readonly abort?: Abort
 }
 
 const millis = deadline * 1000
@@ -162,6 +165,65 @@ export const places = {
           isDue() ? work(context, Effect.as(charge(context), context.to.Ship())) : Effect.succeed(context.pending),
         { schedule: Schedule.spaced("10 seconds") }
       )
+  },
+  "async task": {
+    ...{ endedBy: "work", abort: "obeyed" },
+    handler: ({ Order, promised: { charge, due, work } }) =>
+      Order.task("Pay", async (context) =>
+        work(context, async (book) => {
+          book()
+          await due(context)
+          await charge(context)
+          return context.to.Ship()
+        })
+      )
+  },
+  "task that returns a Promise": {
+    ...{ endedBy: "work", abort: "ignored" },
+    handler: ({ Order, promised: { charge, due, work } }) =>
+      Order.task("Pay", (context) =>
+        work(context, (book) =>
+          due(context)
+            .then(() => charge(context))
+            .then(book)
+            .then(() => context.to.Ship())
+        )
+      )
+  },
+  "async branch": {
+    ...{ endedBy: "work", charges: 2, refundsItself: true, abort: "obeyed" },
+    handler: ({ Order, promised: { charge, due, refund, undo, work } }) =>
+      Order.split("Pay", {
+        goods: async (context) =>
+          work(context, async (book) => {
+            book()
+            await due(context, 0, "ignored")
+            await charge(context, "goods", "ignored")
+          }),
+        postage: async (context) => {
+          await due(context, 1)
+          await charge(context, "postage")
+        }
+      })
+        .journal({ goods: Schema.Void, postage: Schema.Void })
+        .compensate({ goods: refund, postage: refund }, undo)
+        .join(Join.all, async ({ to }) => to.Ship())
+  },
+  "async function of a wait": {
+    ...{ endedBy: "signal", isWait: true, signals: [expiredCard, card], abort: "ignored" },
+    handler: ({ Order, promised: { card, expire, own } }) =>
+      Order.wait("Pay", { ...own, Card: card }).after(millis, expire)
+  },
+  "async function of .on": {
+    ...{ endedBy: "signal", signals: [expiredCard, card], abort: "ignored" },
+    handler: ({ Order, promised: { card, untilAborted, work } }) =>
+      Order.task("Pay", async (context) =>
+        work(context, async (book) => {
+          book()
+          await untilAborted(context)
+          return context.to.Expired()
+        })
+      ).on({ Card: card })
   }
 } satisfies Record<string, Place>
 
@@ -173,16 +235,16 @@ type Kind =
 
 /** Places by kind of work, or the reason why a kind has none. A new kind does not compile until it has its row. */
 export const kinds: Record<Kind, readonly [keyof typeof places, ...Array<keyof typeof places>] | { reason: string }> = {
-  task: ["task"],
+  task: ["task", "async task", "task that returns a Promise"],
   route: { reason: "a route chooses without an Effect, so it cannot call a partner" },
-  split: ["branch", "join"],
+  split: ["branch", "join", "async branch"],
   forEach: ["item", "within of a join"],
-  wait: ["first signal of a wait", "later signal of a wait", "deadline of a wait"],
+  wait: ["first signal of a wait", "later signal of a wait", "deadline of a wait", "async function of a wait"],
   poll: ["poll"],
   call: ["callee", "hedged callee"],
   "branch call": ["branch that calls", "callee in memory"],
   "branch signal": ["branch that waits for a signal"],
-  on: [".on"],
+  on: [".on", "async function of .on"],
   after: [".after"],
   catch: ["catch"],
   catchTags: ["catch"]

@@ -32,7 +32,13 @@ export interface Service {
 
 export const startInMemory = (world: World, scenario: Scenario): Effect.Effect<Service, never, Scope.Scope> =>
   Effect.gen(function* () {
-    const { callee, inMemory, order } = implement(world, scenario, firstCatalog.order(1, false), firstCatalog.callee)
+    const { callee, inMemory, order } = implement(
+      world,
+      scenario,
+      firstCatalog.order(1, false),
+      firstCatalog.callee,
+      new AbortController().signal
+    )
     const services = yield* Layer.build(Layer.merge(Workflow.layer(callee), inMemory))
     const run = yield* Effect.provide(order.fork(1, { from: { Open: undefined } }), services)
     const impossible = () => Effect.die("this disturbance needs a journal")
