@@ -14,7 +14,7 @@ import { type Server, startServer } from "../server.ts"
 import { check, type Findings } from "./check.ts"
 import { filesOf, type Share } from "./orders.ts"
 import { nameOf } from "./storage.ts"
-import { killAll, type Program, random, start } from "./torture.ts"
+import { killAll, type Program, type Programs, random, start } from "./torture.ts"
 
 /** What can happen to a program. */
 const strikes = ["killed", "stopped", "frozen", "cut off", "without server"] as const
@@ -30,11 +30,9 @@ const ofParcel = 1000
 /** Lease that lets a process lose its runs often, in milliseconds. On a busy machine, that can happen without a strike. */
 export const shortLease = 500
 
-interface Options {
+interface Options extends Programs {
   /** Default: `shortLease`. */
   readonly lease?: number
-  /** Program of an earlier release. */
-  readonly earlier?: string | undefined
   /** Whether the programs reach the server through PgBouncer in transaction mode. */
   readonly isPooled?: boolean
   readonly signal?: AbortSignal
@@ -70,7 +68,7 @@ const deliver = async (
   database: string,
   parcels: number,
   times: number,
-  { earlier, isPooled = false, lease = shortLease, signal }: Options
+  { earlier, isAsync, isPooled = false, lease = shortLease, signal }: Options
 ): Promise<Report> => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-torture-"))
   await tell(server.url, `create database ${database}`)
@@ -96,7 +94,7 @@ const deliver = async (
     const share: Share = { ...shared, first, isWorker: first < size - 1 }
     // From the middle on, whoever begins is of the next version.
     const version = struck * 2 < times * size ? 1 : 2
-    const one = start(release, { folder, parcels, life, share }, version)
+    const one = start(release, { folder, parcels, life, share, isAsync }, version)
     started.push(one)
     return { ...one, name: nameOf(life) }
   }

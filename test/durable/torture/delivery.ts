@@ -81,7 +81,7 @@ const leave = (
     (stops): Parcel => ({ ...payload, path: [...payload.path, state], stops, receipts })
   )
 
-class Down extends Data.TaggedError("Down") {}
+export class Down extends Data.TaggedError("Down") {}
 
 /** Half of the time, nobody answers. */
 const ask = Effect.suspend(() => (Math.random() < 0.5 ? Effect.fail(new Down()) : Effect.void))

@@ -1,12 +1,18 @@
 /**
  * `npm run torture -- --kills 1000`: kills a program so many times, and prints what has come of its durable runs. With `--beside 447b08d`, the
- * program of that commit begins, and comes back in every other life.
+ * program of that commit begins, and comes back in every other life. With `--async`, the handlers are async functions.
  */
 import { parseArgs } from "node:util"
 import { bundle, torture } from "./torture.ts"
 
-const { beside, kills, parcels } = parseArgs({
+const {
+  async: isAsync,
+  beside,
+  kills,
+  parcels
+} = parseArgs({
   options: {
+    async: { type: "boolean", default: false },
     beside: { type: "string" },
     kills: { type: "string", default: "1000" },
     parcels: { type: "string", default: "200" }
@@ -17,13 +23,10 @@ const { program, remove } = await bundle()
 const earlier = beside === undefined ? undefined : await bundle(beside)
 const rows: Array<Readonly<Record<string, number>>> = []
 let survived = 0
-for await (const { faults, kills: killed, ...counts } of torture(
-  program,
-  Number(kills),
-  Number(parcels),
-  undefined,
-  earlier?.program
-)) {
+for await (const { faults, kills: killed, ...counts } of torture(program, Number(kills), Number(parcels), undefined, {
+  earlier: earlier?.program,
+  isAsync
+})) {
   rows.push({ ...counts, ...killed, faults: faults.length })
   survived += Object.values(killed).reduce((sum, count) => sum + count, 0)
   console.log(`${counts.runs} runs have ended, with ${faults.length} faults; ${survived} of ${kills} kills so far`)

@@ -22,6 +22,8 @@ export interface Orders {
         readonly signal?: "SIGKILL" | "SIGTERM" | undefined
       }
     | undefined
+  /** Whether its handlers are async functions. The program of a release without them ignores this. */
+  readonly isAsync?: boolean | undefined
   /** Where the runs are if they are in no file, and what it does that is one of several programs. */
   readonly share?: Share | undefined
 }

@@ -110,6 +110,13 @@ export const killAll = async (programs: ReadonlyArray<Program>): Promise<void> =
 
 export const random = (below: number) => Math.floor(Math.random() * below)
 
+export interface Programs {
+  /** Program of an earlier release. */
+  readonly earlier?: string | undefined
+  /** Whether the handlers are async functions, in the releases that have them. */
+  readonly isAsync?: boolean
+}
+
 /** What a torture has come to. */
 export interface Report extends Findings {
   readonly kills: Readonly<Record<(typeof boundaries)[number] | "any moment", number>>
@@ -124,7 +131,7 @@ const deliver = async (
   parcels: number,
   mostKills: number,
   signal: AbortSignal,
-  earlier = program
+  { earlier = program, isAsync }: Programs
 ): Promise<Report> => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-torture-"))
   const kills = { worked: 0, committing: 0, committed: 0, taken: 0, "any moment": 0 }
@@ -137,7 +144,13 @@ const deliver = async (
       const at = boundaries[Math.floor((mostKills - life) / 2) % boundaries.length]!
       const count = 1 + random(at === "taken" ? 3 : 100)
       const halt = isLast || isAnyMoment ? undefined : ({ at, count, signal: "SIGKILL" } as const)
-      const { ended, kill, says } = start(isAnyMoment && !isLast ? earlier : program, { folder, parcels, life, halt })
+      const { ended, kill, says } = start(isAnyMoment && !isLast ? earlier : program, {
+        folder,
+        parcels,
+        life,
+        halt,
+        isAsync
+      })
       const stop = () => kill("SIGKILL")
       signal.addEventListener("abort", stop)
       // An earlier release refuses the tables of a later one, and is never ready then.
@@ -165,10 +178,10 @@ export async function* torture(
   kills: number,
   parcels: number,
   signal = new AbortController().signal,
-  earlier = program
+  programs: Programs = {}
 ): AsyncGenerator<Report> {
   for (let left = kills; left > 0; ) {
-    const report = await deliver(program, parcels, left, signal, earlier)
+    const report = await deliver(program, parcels, left, signal, programs)
     left -= Object.values(report.kills).reduce((sum, count) => sum + count, 0)
     yield report
   }

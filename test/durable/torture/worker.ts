@@ -6,6 +6,7 @@ import { readSync, writeSync } from "node:fs"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Clock, Console, Effect, Layer, Random, Schedule } from "effect"
 import * as Durable from "sluice/durable"
+import { implementAsync } from "./asyncDelivery.ts"
 import {
   Delivery,
   delivery,
@@ -72,8 +73,11 @@ const journal = Layer.effect(
 
 // By the fast clock, a minute and a half.
 const options = { maxRecoveries: Number.MAX_SAFE_INTEGER, stopWithin: "1 day" } as const
-const working = Durable.layer(Delivery.implement(delivery), { ...options, migrations }).pipe(
-  Layer.provideMerge(Durable.layer(Insurance.implement(insurance), options)),
+const workflows = orders.isAsync
+  ? implementAsync(ledger)
+  : { delivery: Delivery.implement(delivery), insurance: Insurance.implement(insurance) }
+const working = Durable.layer(workflows.delivery, { ...options, migrations }).pipe(
+  Layer.provideMerge(Durable.layer(workflows.insurance, options)),
   Layer.provide(Layer.succeed(Ledger, ledger))
 )
 const live = (share?.isWorker === false ? Durable.client(Delivery) : working).pipe(
