@@ -115,6 +115,7 @@ export {
 export { Journal } from "./journal/Journal.ts"
 export { migrate } from "./versions/Migration.ts"
 export { once } from "./worker/once.ts"
+export { work } from "./worker/work.ts"
 
 /**
  * Provides a workflow as the service of its definition, like `Workflow.layer`, but stores its runs in a journal. The runs continue

@@ -59,6 +59,8 @@ export class Poller {
   /** Held by the worker whose fiber executes the search. */
   private readonly lead = Semaphore.makeUnsafe(1)
   private readonly woken = Latch.makeUnsafe()
+  /** Open while the search sleeps, and nothing has woken it. */
+  private readonly asleep = Latch.makeUnsafe()
   private retryAfter = shortestPause
 
   constructor(journal: Journal) {
@@ -70,13 +72,13 @@ export class Poller {
     const member = this.members.get(taker)
     if (member === undefined || at >= member.next) return
     member.next = at
-    this.woken.openUnsafe()
+    this.lookAgain()
   }
 
   /** Starts a search for the due runs of all workers. */
   wakeAll(): void {
     for (const member of this.members.values()) member.next = Number.NEGATIVE_INFINITY
-    this.woken.openUnsafe()
+    this.lookAgain()
   }
 
   /** Records that another process has blocked a run. */
@@ -86,14 +88,25 @@ export class Poller {
 
   /** Wakes the search, because a worker has room again or stops, or because the next suspect may start. */
   lookAgain(): void {
+    this.asleep.closeUnsafe()
     this.woken.openUnsafe()
+  }
+
+  /** Whether the search has found no due run of a worker, and nothing has woken it since. */
+  isRestingFor(taker: Taker): boolean {
+    return this.asleep.isOpen() && this.members.has(taker)
+  }
+
+  /** Waits until the search sleeps. */
+  get whenAsleep(): Effect.Effect<void> {
+    return this.asleep.await
   }
 
   /** Starts the runs of a worker when they are due, until the worker stops. */
   serve(taker: Taker): Effect.Effect<void> {
     const join = Effect.sync(() => {
       this.members.set(taker, { taker, next: Number.NEGATIVE_INFINITY, blocked: new Set() })
-      this.woken.openUnsafe()
+      this.lookAgain()
     })
     const leave = Effect.sync(() => this.members.delete(taker))
     return Effect.acquireUseRelease(
@@ -133,6 +146,7 @@ export class Poller {
           yield* leader.waitFor(Effect.suspend(() => this.takeDue(leader)))
           continue
         }
+        if (!this.woken.isOpen()) this.asleep.openUnsafe()
         const isWoken = yield* Effect.raceFirst(
           Effect.as(this.woken.await, true),
           Effect.as(sleepTowards(until, longestIdle), false)

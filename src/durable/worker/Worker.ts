@@ -2,7 +2,7 @@
  * Executes the durable runs of one workflow: it takes due runs, starts new ones, and delivers messages to them.
  */
 
-import { type Clock, Context, Effect, type Exit, Option, Scope } from "effect"
+import { type Clock, Context, type Duration, Effect, type Exit, Latch, Option, Scope } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { type EndedStatus, isEnded } from "../../core/base/status.ts"
 import { count } from "../../core/base/words.ts"
@@ -16,6 +16,7 @@ import { Listeners } from "../journal/Listeners.ts"
 import { limitName } from "../journal/names.ts"
 import { isSignal } from "../journal/runStatus.ts"
 import { backoff, untilAvailable, whenAvailable } from "../journal/whenAvailable.ts"
+import { writeNote } from "../journal/writeNote.ts"
 import type { EndingOf } from "../versions/completedParts.ts"
 import type { ReadableRun } from "../versions/Reader.ts"
 import { ActiveRuns } from "./ActiveRuns.ts"
@@ -24,11 +25,12 @@ import { EventWriter } from "./EventWriter.ts"
 import { Execution } from "./Execution.ts"
 import type { Host } from "./Host.ts"
 import { Intake } from "./Intake.ts"
-import { maintain } from "./maintenance/index.ts"
+import { maintain, prepare } from "./maintenance/index.ts"
 import { publishLimits } from "./maintenance/limits.ts"
 import { OldVisits } from "./maintenance/retention.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { Poller } from "./Poller.ts"
+import { Shift, type ShiftMember } from "./Shift.ts"
 import { Transfers } from "./Transfers.ts"
 import { WorkerGroup } from "./WorkerGroup.ts"
 import { compileCode, type WorkflowCode } from "./WorkflowCode.ts"
@@ -158,11 +160,14 @@ export class Worker implements Host {
       const { workers } = this
       const { graph } = this.code
       workers.all.add(this)
+      const shift = Context.get(context, Shift)
+      const prepared = Latch.makeUnsafe()
+      shift?.workers.push(this.forOneCall(prepared))
       // The turn lasts until all runs in progress are written.
       const turn = yield* Effect.acquireRelease(Scope.make(), (scope, exit) => Scope.close(scope, exit))
       yield* Effect.addFinalizer(() =>
         Effect.ensuring(
-          this.stop,
+          this.stop(this.options.stopWithin),
           Effect.sync(() => workers.all.delete(this))
         )
       )
@@ -181,9 +186,10 @@ export class Worker implements Host {
         )
         yield* this.waitFor(workers.skipMessages)
         this.isOwner = true
-        yield* this.waitFor(this.journal.note(limitName(graph.name), String(this.options.payloadLimit)))
+        yield* this.waitFor(writeNote(this.journal, limitName(graph.name), String(this.options.payloadLimit)))
         yield* this.waitFor(publishLimits(this.journal, graph))
-        yield* maintain(this)
+        yield* shift === undefined ? maintain(this) : prepare(this)
+        yield* prepared.open
         yield* this.due.serve(this.intake)
       })
       yield* Effect.forkScoped(owning, { startImmediately: true })
@@ -281,11 +287,23 @@ export class Worker implements Host {
     )
   }
 
-  private get stop(): Effect.Effect<void> {
+  /** Returns the worker as a call of `work` needs it. `prepared` opens when it begins to search for runs. */
+  private forOneCall(prepared: Latch.Latch): ShiftMember {
+    const { code, due, intake, journal } = this
+    const nextDue = Effect.suspend(() => journal.nextDue({ [code.graph.name]: code.migrations.versions }))
+    return {
+      isResting: () => !this.isBusy && due.isRestingFor(intake),
+      whenResting: Effect.all([prepared.await, this.whenQuiet, due.whenAsleep], { discard: true }),
+      stop: (within) => this.stop(within),
+      next: Effect.map(nextDue, (at) => at ?? Number.POSITIVE_INFINITY)
+    }
+  }
+
+  private stop(within: Duration.Duration): Effect.Effect<void> {
     const stopping = Effect.gen({ self: this }, function* () {
       this.isStopping = true
       this.due.lookAgain()
-      if (Option.isSome(yield* Effect.timeoutOption(this.whenQuiet, this.options.stopWithin))) return
+      if (Option.isSome(yield* Effect.timeoutOption(this.whenQuiet, within))) return
       this.isClosed = true
       const { size } = this.active.all
       this.active.interruptAll("suspended")

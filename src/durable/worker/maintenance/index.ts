@@ -53,3 +53,11 @@ export const maintain = Effect.fnUntraced(function* (worker: Maintained): Effect
   for (const job of [waking, unblocking, givingBack]) yield* Effect.forkScoped(job(worker), { startImmediately: true })
   for (const job of [warning, retention, trimming]) yield* Effect.forkScoped(job(worker))
 })
+
+/** Does the jobs that make runs due, for a worker that stops as soon as none is. Counts for the log would read all open runs in each call. */
+export const prepare: Job = Effect.fnUntraced(function* (worker) {
+  const { code, journal, options } = worker
+  yield* waking(worker)
+  yield* worker.waitFor(unblock(journal, code.graph.name, code.migrations.versions, options.maxRecoveries))
+  yield* givingBack(worker)
+})

@@ -8,6 +8,7 @@ import type { Journal } from "../../journal/Journal.ts"
 import { limitsName, queuesName } from "../../journal/names.ts"
 import { queued } from "../../journal/runStatus.ts"
 import { limitsOf, moveOf, type QueueLimits } from "../../journal/tagLimits.ts"
+import { writeNote } from "../../journal/writeNote.ts"
 
 /**
  * Writes the limits of a workflow to the journal, for all processes. If they have changed, open runs move to the queues of their tags. The
@@ -20,7 +21,7 @@ export const publishLimits = (journal: Journal, graph: Graph): Effect.Effect<voi
     const text = limits && JSON.stringify(limits)
     // The note comes first, so that the next process finishes the moves if this one dies. Without limits, new runs have no queue. They have
     // to move if the limits return.
-    if ((yield* journal.note(limitsName(name))) !== text) yield* journal.note(queuesName(name), "stale")
+    if ((yield* journal.note(limitsName(name))) !== text) yield* writeNote(journal, queuesName(name), "stale")
     if (limits === undefined || (yield* journal.note(queuesName(name))) !== "stale") return
     yield* journal.note(limitsName(name), text)
     yield* requeue(journal, graph, limits)

@@ -48,7 +48,7 @@ export const compare = (
     if (gone.length > 0) yield* wakeAll(journal, { workflow: name, signals: gone, states: [] })
     const older = migrations.flatMap(({ from }) => from.signals.map(({ name }) => name))
     yield* wakeMigrated(journal, name, older.filter(isGone))
-    yield* journal.note(note, text)
+    if (kept !== text) yield* journal.note(note, text)
   })
 
 /** Searches for the runs that wait for signals of older versions, as a journal keeps them. Times are those of the first and the last one. */
