@@ -77,6 +77,52 @@ describe("a stored value", () => {
     expect(codecOf(z.object({ a: z.string() })).encode({ a: "a", b: 1 })).toBe('{"a":"a"}')
   })
 
+  const [short, long] = [z.object({ id: z.int() }), z.object({ id: z.int(), cents: z.int() })]
+  const paid = { id: 1, cents: 500 }
+  const tree: z.ZodType = z.object({ leaf: z.union([short, long]), children: z.array(z.lazy(() => tree)) })
+
+  it.each<Row>([
+    ["a union", z.union([short, long]), paid],
+    ["a union in a tuple", z.object({ a: z.tuple([z.union([short, long]).nullable()]) }), { a: [paid] }],
+    ["a union of lists", z.union([z.array(short), z.array(long)]), [paid]],
+    ["a union with a record", z.union([short, z.record(z.string(), z.int())]), paid],
+    ["a schema that contains itself", tree, { leaf: { id: 1 }, children: [{ leaf: paid, children: [] }] }],
+    [
+      "a codec",
+      z.codec(z.int(), long.partial({ cents: true }), { decode: (id) => ({ id }), encode: ({ id }) => id }),
+      paid
+    ]
+  ])("is refused if it would lose a property of the output type of Zod: %s", (_, schema, value) => {
+    expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*cents/)
+  })
+
+  const tagged = z.discriminatedUnion("is", [
+    short.extend({ is: z.literal("free") }),
+    long.extend({ is: z.literal("paid") })
+  ])
+
+  it.each<Row>([
+    ["no member declares it", z.union([long, short]), { ...paid, extra: 1 }],
+    ["only a member with another tag declares it", tagged, { ...paid, is: "free" }],
+    ["within a list", z.array(short.nullable()), [paid]],
+    ["within a record", z.record(z.string(), short), { a: paid }],
+    ["an intersection", short.and(long), { ...paid, extra: 1 }],
+    ["within itself", tree, { leaf: { id: 1 }, children: [{ leaf: { id: 1, extra: 1 }, children: [] }] }]
+  ])("lacks a property that is not in its type: %s", (_, schema, value) => {
+    expect(JSON.parse(codecOf(schema).encode(value))).toEqual((schema as z.ZodType).parse(value))
+  })
+
+  it.each<Row>([
+    ["JSON has `null` in place of `undefined`", z.string().nullish(), undefined],
+    ["it has a default for this missing value", z.object({ a: z.string().default("x") }), {}],
+    ["it has a default for this missing value", z.object({ a: z.string().nullable().default(null) }), {}],
+    ["it has a default for this missing value", z.string().default("x"), undefined],
+    ["JSON has no NaN", z.unknown(), Number.NaN],
+    ["declare a type that it reads from JSON", z.unknown(), at]
+  ])("is refused with the cause: %s", (cause, schema, value) => {
+    expect(() => codecOf(schema).encode(value)).toThrow(cause)
+  })
+
   // Vitest fails if a rejection is not handled.
   it.each<Row>([
     ["Zod", z.object({ a: z.string().refine(() => Promise.reject(new Error("down"))) }), { a: "a" }],

@@ -24,10 +24,10 @@ const libraryOptions: Readonly<Record<string, Record<string, unknown>>> = {
 }
 
 /** Returns the document of the library; `undefined` if it makes none. */
-export const documentOf = ({ "~standard": standard }: Foreign): Node | undefined =>
+export const documentOf = ({ "~standard": standard }: Foreign, side: "input" | "output" = "input"): Node | undefined =>
   Result.getOrUndefined(
     Result.try(() =>
-      standard.jsonSchema?.input({ target: "draft-2020-12", libraryOptions: libraryOptions[standard.vendor] })
+      standard.jsonSchema?.[side]({ target: "draft-2020-12", libraryOptions: libraryOptions[standard.vendor] })
     )
   )
 
@@ -39,6 +39,13 @@ export const mapChildren = (node: Node, f: (child: Node) => Node): Node => {
     if (/^(properties|patternProperties|\$defs)$/.test(key) && Predicate.isObject(part)) return Record.map(part, each)
     return /^(items|prefixItems|additionalProperties|propertyNames|not|(all|any|one)Of)$/.test(key) ? each(part) : part
   })
+}
+
+/** Returns the part of a document that a reference names. */
+export const targetOf = (root: Node, reference: string): unknown => {
+  if (reference === "#") return root
+  const name = reference.replace("#/$defs/", "").replaceAll("~1", "/").replaceAll("~0", "~")
+  return Predicate.hasProperty(root.$defs, name) ? root.$defs[name] : undefined
 }
 
 /** Number of references that one description replaces. Schemas that contain each other could otherwise grow exponentially. */
@@ -62,8 +69,7 @@ export const withoutReferences = (schema: Foreign): Node => {
     const { $defs, $id, $ref, $schema, ...rest } = node
     const own = mapChildren(rest, (child) => inline(child, within))
     if (!Predicate.isString($ref) || within.includes($ref) || replaced++ >= mostReferences) return own
-    const name = $ref.replace("#/$defs/", "").replaceAll("~1", "/").replaceAll("~0", "~")
-    const target = Predicate.hasProperty(root.$defs, name) ? root.$defs[name] : undefined
+    const target = targetOf(root, $ref)
     return Predicate.isObject(target) ? { ...inline(target, [...within, $ref]), ...own } : own
   }
   return inline(root, ["#"])

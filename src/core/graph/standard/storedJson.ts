@@ -1,6 +1,7 @@
 /** Stored form of the values of a Standard Schema. Such a schema only reads, so a value is written as JSON that it reads as that value. */
 import { Predicate, Result } from "effect"
 import { type Checked, type Foreign, refusal, reverse, validate } from "./library.ts"
+import { isUndeclared } from "./outputType.ts"
 
 /** Reads input or stored JSON. As a whole value, `null` also stands for `undefined`. */
 export const read = (schema: Foreign, json: unknown): Checked => {
@@ -24,7 +25,7 @@ export const write = (schema: Foreign, value: unknown): Checked => {
   return Result.flatMap(toJson(reversed === undefined ? value : reversed.input), (json) =>
     Result.flatMap(read(schema, json), (again) => {
       // Only a schema that can be reversed shows that a dropped property is not in its output type.
-      const change = changeOf(value, again, reversed !== undefined)
+      const change = changeOf(value, again, (path) => reversed !== undefined && isUndeclared(schema, value, path))
       return change === undefined ? Result.succeed(json) : Result.fail(refusal(change.message, change.path))
     })
   )
@@ -42,30 +43,49 @@ interface Change {
   readonly path: ReadonlyArray<string>
 }
 
-const changed: Change = {
-  message: "The schema would read the stored value as another one: remove its transform, or use a codec",
+const changed = (advice: string): Change => ({
+  message: `The schema would read the stored value as another one: ${advice}`,
   path: []
+})
+
+const defaulted = changed("it has a default for this missing value, so pass a value")
+
+/** Says why a value was read as another one. */
+const replaced = (value: unknown, copy: unknown): Change => {
+  if (value === undefined)
+    return copy === null ? changed("JSON has `null` in place of `undefined`, so pass `null`") : defaulted
+  if (typeof value === "number" && !Number.isFinite(value))
+    return changed(`JSON has no ${value}, so pass a finite number`)
+  return kindOf(value) === kindOf(copy)
+    ? changed("remove its transform, or use a codec")
+    : changed("declare a type that it reads from JSON, remove its transform, or use a codec")
 }
 
-const dropped = "The schema would drop this property of the stored value: declare it, or leave it out"
+const dropped =
+  "The schema would drop this property of the stored value: declare it, or leave it out. In a union, put the member that has it first"
 
 const kindOf = (value: unknown): string => Object.prototype.toString.call(value)
 
 /** Returns the first difference between a value and its copy. A property that is `undefined` equals a missing one. */
-const changeOf = (value: unknown, copy: unknown, mayDrop: boolean): Change | undefined => {
-  if (kindOf(value) !== kindOf(copy)) return changed
+const changeOf = (
+  value: unknown,
+  copy: unknown,
+  mayDrop: (path: ReadonlyArray<string>) => boolean
+): Change | undefined => {
+  if (kindOf(value) !== kindOf(copy)) return replaced(value, copy)
   if (!Predicate.isObjectKeyword(value) || !Predicate.isObjectKeyword(copy))
-    return value === copy || Object.is(value, copy) ? undefined : changed
+    return value === copy || Object.is(value, copy) ? undefined : replaced(value, copy)
   const [parts, copies] = [partsOf(value), partsOf(copy)]
   for (const key of new Set([...parts.keys(), ...copies.keys()])) {
     const part = parts.get(key)
     // `JSON.stringify` leaves out functions and symbols, also where the schema would keep them.
     const isStripped = !copies.has(key) && !["undefined", "function", "symbol"].includes(typeof part)
     if (isStripped && kindOf(value) === "[object Object]") {
-      if (mayDrop) continue
+      if (mayDrop([key])) continue
       return { message: dropped, path: [key] }
     }
-    const change = changeOf(part, copies.get(key), mayDrop)
+    const isFilled = part === undefined && copies.get(key) !== undefined && kindOf(value) === "[object Object]"
+    const change = isFilled ? defaulted : changeOf(part, copies.get(key), (path) => mayDrop([key, ...path]))
     if (change !== undefined) return { ...change, path: hasJson(value) ? [] : [key, ...change.path] }
   }
   return undefined
