@@ -254,6 +254,29 @@ describe("`store` and `emit`", () => {
     })
   )
 
+  it.effect("warn once for each state if they come after their function has returned", () =>
+    Effect.gen(function* () {
+      const lines: Array<unknown> = []
+      const late: Array<() => unknown> = []
+      const Pay = Order.task("Pay", async ({ store, to }) => {
+        late.push(() => store.set("sum", 1))
+        return to.Ship("")
+      })
+      const Ship = Order.task("Ship", async ({ emit, to }) => {
+        late.push(() => emit.Progress(1))
+        return to.Done({ receipt: "", sum: 0 })
+      })
+      const logger = Logger.layer([Logger.make(({ message }) => void lines.push(`${message}`))])
+      yield* Effect.provide(Effect.replicateEffect(Order.implement({ Pay, Ship }).run(), 2), logger)
+      expect(lines).toEqual([])
+      for (const write of late) write()
+      expect(lines).toEqual([
+        expect.stringMatching(/state 'Pay' in workflow 'Order'.*after it has returned.*await that work/),
+        expect.stringContaining("state 'Ship'")
+      ])
+    })
+  )
+
   it.effect("stay Effects in other functions, which are warned once if they drop one", () =>
     Effect.gen(function* () {
       const lines: Array<unknown> = []

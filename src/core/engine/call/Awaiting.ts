@@ -14,8 +14,11 @@ export type Late = (value: unknown) => AnyEffect | undefined
 /** Call of a function that can see `abortSignal`, `store` or `emit`. */
 export interface Abortable {
   abort(): void
-  /** Ends the call, so that it can change nothing any more. Returns the error of an operation that the function has not awaited. */
-  end(): { readonly error: unknown } | undefined
+  /**
+   * Ends the call, so that it can change nothing any more. Returns the error of an operation that the function has not awaited. With
+   * `services`, a later change logs a warning.
+   */
+  end(services?: Context.Context<never>): { readonly error: unknown } | undefined
 }
 
 /**
@@ -52,11 +55,12 @@ export class Awaiting extends Effectable.Class<unknown, unknown, unknown> {
 
   asEffect(): AnyEffect {
     return Effect.callback<unknown, unknown, unknown>((resume) => {
-      if (Fiber.getCurrent()?.getRef(IsCovered)) this.late ??= Function.constUndefined
+      const fiber = Fiber.getCurrent()
+      if (fiber?.getRef(IsCovered)) this.late ??= Function.constUndefined
       let isStopped = false
       const settle = (exit: Exit.Exit<unknown, unknown>) => {
         if (isStopped) return
-        const unheard = this.call?.end()
+        const unheard = this.call?.end(fiber?.context)
         resume(unheard === undefined || Exit.isFailure(exit) ? exit : failureOf(unheard.error))
       }
       this.promise.then(

@@ -2,10 +2,10 @@
  * One call of a function that can see `abortSignal`, `store` or `emit`. Its result decides what they do. If it is a Promise, operations act
  * at once, until the run no longer waits for it. Otherwise, they are Effects.
  */
-import { Cause, Effect, Exit, Fiber, Record } from "effect"
+import { Cause, type Context, Effect, Exit, Fiber, Record } from "effect"
 import { type Maker, Operation, operation } from "../../graph/Operation.ts"
 import { isExit } from "../effectInternals.ts"
-import type { Emit, Visit } from "../model.ts"
+import type { Emit, Run, Visit } from "../model.ts"
 import { type EffectGenerator, isEffect, isGenerator } from "../result.ts"
 import { type Abortable, Awaiting, isPromise } from "./Awaiting.ts"
 import type { Gate } from "./callStore.ts"
@@ -16,7 +16,12 @@ export const noEvents: Emit = Object.freeze({})
 /** Removes the observer by which a fiber aborts the last signal that it has read. */
 const observed = new WeakMap<object, () => void>()
 
+/** States that have warned of a late operation, by workflow. */
+const warned = new WeakMap<object, Set<string>>()
+
 export class Call implements Abortable, Gate, Maker {
+  private readonly run: Pick<Run, "machine" | "workflow">
+  private readonly state: string
   private result: "unknown" | "effect" | "promise" | "over" = "unknown"
   /** Operations before the result was known, and then those that have failed at once. */
   private operations: Array<Operation> | undefined = undefined
@@ -25,6 +30,13 @@ export class Call implements Abortable, Gate, Maker {
   private isAborted = false
   /** Visit of a function that has returned an Effect. */
   private visit: Visit | undefined = undefined
+  /** Services of the fiber that has received the result of the Promise. They have its logger. */
+  private services: Context.Context<never> | undefined = undefined
+
+  constructor(run: Pick<Run, "machine" | "workflow">, state: string) {
+    this.run = run
+    this.state = state
+  }
 
   get abortSignal(): AbortSignal {
     if (this.controller !== undefined) return this.controller.signal
@@ -90,7 +102,8 @@ export class Call implements Abortable, Gate, Maker {
     this.operations.push(operation)
   }
 
-  end(): { readonly error: unknown } | undefined {
+  end(services?: Context.Context<never>): { readonly error: unknown } | undefined {
+    this.services = services
     this.result = "over"
     const exit = this.operations?.find(({ isUsed }) => !isUsed)?.settle()
     return exit !== undefined && Exit.isFailure(exit) ? { error: Cause.squash(exit.cause) } : undefined
@@ -99,7 +112,10 @@ export class Call implements Abortable, Gate, Maker {
   /** Returns an operation of the store or an event for this call. Any other Effect stays as it is. */
   own<A>(made: A, writes: boolean): A {
     if (this.result === "effect" || !(made instanceof Operation)) return made
-    if (this.result === "over") return operation(refuse)
+    if (this.result === "over") {
+      if (writes) this.warnOfLateWrite()
+      return operation(refuse)
+    }
     if (this.result === "promise") this.settle(made)
     else {
       made.maker = this
@@ -108,6 +124,19 @@ export class Call implements Abortable, Gate, Maker {
       else this.operations.push(made)
     }
     return made
+  }
+
+  /** A function that was interrupted has made no mistake, and has no `services`. */
+  private warnOfLateWrite(): void {
+    const { run, services, state } = this
+    const states = warned.get(run.machine) ?? new Set()
+    if (services === undefined || states.has(state)) return
+    warned.set(run.machine, states.add(state))
+    Effect.runForkWith(services)(
+      Effect.logWarning(
+        `A function of state '${state}' in workflow '${run.workflow}' calls \`store\` or \`emit\` after it has returned, which does nothing: await that work in the function, such as by \`Promise.all\` in place of \`forEach\``
+      )
+    )
   }
 
   /** Returns an operation that is a value. Reading it must do nothing, so it acts when it is awaited. */

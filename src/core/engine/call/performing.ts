@@ -28,7 +28,7 @@ export const performing = (f: AnyFunction): Perform => {
   if (!seesSignal && !mayAct) return asking(f)
   let hasWarned = false
   return (visit) => {
-    const call = new Call()
+    const call = new Call(visit.runtime, visit.node.name)
     const context = isByName
       ? new PartsOfCall(visit, call, callsStore)
       : ofCall(visit.withoutSignal, call, visit.runtime, seesSignal)
@@ -41,8 +41,13 @@ export const performing = (f: AnyFunction): Perform => {
 }
 
 /** Calls a compensation with its context. */
-export const callUndo = (undo: AnyFunction, context: object, run: Pick<Run, "machine">): AnyEffect => {
-  const call = new Call()
+export const callUndo = (
+  undo: AnyFunction,
+  context: object,
+  run: Pick<Run, "machine" | "workflow">,
+  state: string
+): AnyEffect => {
+  const call = new Call(run, state)
   // The context has what its type promises.
   return toEffect(call.returned(undo(ofCall(context, call, run, true) as never)))
 }

@@ -412,7 +412,7 @@ export class Rollback implements Steps {
         ...(undo.kind === "unfinished" && { workKey })
       })
     const once = Effect.suspend(() =>
-      Effect.map(callUndo(compensation.undo, contextOf(), origin), (value) => {
+      Effect.map(callUndo(compensation.undo, contextOf(), origin, state), (value) => {
         if (!isUsable(value)) throw invalidResult(origin.workflow, state, giverOf(step), value)
       })
     )
