@@ -27,11 +27,23 @@ export const command = (client: Client, id: string, kind: Command): Effect.Effec
     yield* client.send(id, { kind, name: "", payload, at: yield* Clock.currentTimeMillis })
   })
 
-/** Continues a paused run. */
+/** Continues a paused run. It cannot withdraw a pause, because the process of the run may have begun to obey it. */
 export const resume = (client: Client, id: string): Effect.Effect<void, Failure | RunNotReady> =>
-  revise(client, id, "resume", "a run that is paused", ["paused"], (run, now) => ({
-    standing: going(now, { notes: run.notes && JSON.stringify(afterPause(JSON.parse(run.notes), run.since, now)) })
-  }))
+  Effect.gen(function* () {
+    const advice = (yield* isPausing(client, id)) ? ". A pause is on its way: resume the run once it is paused" : ""
+    yield* revise(client, id, "resume", `a run that is paused${advice}`, ["paused"], (run, now) => ({
+      standing: going(now, { notes: run.notes && JSON.stringify(afterPause(JSON.parse(run.notes), run.since, now)) })
+    }))
+  })
+
+/** Whether a run has been told to pause, and has yet to do so. A run that has to end does not pause first. */
+const isPausing = (client: Client, id: string): Effect.Effect<boolean, Failure> =>
+  Effect.gen(function* () {
+    const { key, status } = yield* client.find(id)
+    if (status !== "running" && status !== "waiting" && status !== "queued") return false
+    const kinds = new Set((yield* client.journal.inbox([key])).map(({ kind }) => kind))
+    return kinds.has("pause") && !kinds.has("cancel") && !kinds.has("terminate")
+  })
 
 /**
  * Continues a run that is failed, blocked or cancelled. If `entry` is given, the run continues in that state. Otherwise, it continues in

@@ -85,6 +85,19 @@ const waits = Job.wait("Second", { Go: ({ signal, to }) => to.Third(signal) }).c
 const endless = Job.task("First", ({ payload, to }) => Effect.delay(Effect.succeed(to.Second(payload)), "1000 days"))
 
 describe("pause", () => {
+  it.effect("that is on its way is named by the refusal of `resume`", () =>
+    among(Durable.layer(Job.implement({ ...handlers, First: endless })), () =>
+      Effect.gen(function* () {
+        const refusal = Effect.map(Effect.flip(Durable.resume(Job, "j")), String)
+        yield* Durable.start(Job, "a", { id: "j" })
+        yield* hours(1)
+        assert.match(yield* refusal, /is running: `resume` needs a run that is paused$/)
+        yield* Durable.pause(Job, "j")
+        yield* hours(1)
+        assert.match(yield* refusal, /RunNotReady.*is running.*A pause is on its way: resume the run once it is paused/)
+      })
+    )
+  )
   it.effect("lets a transition that takes effect later wait for its time", () =>
     Effect.gen(function* () {
       const later = Job.task("Second", ({ payload, to }) => to.Third.after("10 hours", payload))
