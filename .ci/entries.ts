@@ -5,6 +5,7 @@ export const entries = {
   sluice: "src/index.ts",
   "sluice/diagram": "src/observe/diagram/index.ts",
   "sluice/durable": "src/durable/index.ts",
+  "sluice/durable/cloudflare": "src/operate/cloudflare/ObjectJournal.ts",
   "sluice/durable/memory": "src/durable/backends/memory/index.ts",
   "sluice/durable/postgres": "src/durable/backends/postgres/PostgresJournal.ts",
   "sluice/durable/sqlite": "src/durable/backends/sqlite/SqliteJournal.ts",

@@ -19,6 +19,7 @@ export const writtenPages: ReadonlyArray<string> = ["event-order.md"]
 const namespaces: Readonly<Record<string, string>> = {
   "sluice/diagram": "Diagram",
   "sluice/durable": "Durable",
+  "sluice/durable/cloudflare": "ObjectJournal",
   "sluice/durable/memory": "MemoryJournal",
   "sluice/durable/postgres": "PostgresJournal",
   "sluice/durable/sqlite": "SqliteJournal",

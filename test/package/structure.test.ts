@@ -47,6 +47,7 @@ describe("folders", () => {
     ["operate/http/", "operate/deploy/"],
     ["operate/page/"],
     ["operate/cli/", "promise/"],
+    ["operate/cloudflare/"],
     ["index.ts", "types.ts", "deprecated.ts"]
   ]
   const longestFirst = rows

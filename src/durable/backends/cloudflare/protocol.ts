@@ -1,0 +1,58 @@
+/**
+ * Calls from a Worker to an object. During a deploy, the two belong to different releases. So a change of a method, of its arguments or of its
+ * result needs a new `protocol`, and objects go on to answer the earlier ones.
+ */
+import type { Journal } from "../../journal/Journal.ts"
+
+export const protocol = 1
+
+/** Members of the journal that a Worker may call. */
+export type Remote = Required<Pick<Journal, Exclude<Method, "partsAside" | "giveBack" | "hasEnded">>> & {
+  readonly partsAside: NonNullable<Journal["aside"]>["parts"]
+  readonly giveBack: NonNullable<Journal["aside"]>["giveBack"]
+}
+
+/** Effect of each method. A write that `wakes` can make something due. */
+export const methods = {
+  create: "wakes",
+  giveBack: "wakes",
+  replaceNote: "wakes",
+  revise: "wakes",
+  send: "wakes",
+  purge: "writes",
+  remove: "writes",
+  withdraw: "writes",
+  asked: "reads",
+  backlog: "reads",
+  cellsAt: "reads",
+  counts: "reads",
+  find: "reads",
+  firstVisit: "reads",
+  /** Waits for the end of a run for a limited time, and returns whether it has come. */
+  hasEnded: "reads",
+  inbox: "reads",
+  list: "reads",
+  namedSignals: "reads",
+  /** May store a text, which does no harm if it is repeated. */
+  note: "reads",
+  over: "reads",
+  partsAside: "reads",
+  past: "reads",
+  stamps: "reads",
+  toUndo: "reads",
+  versions: "reads",
+  visits: "reads"
+} as const
+
+export type Method = keyof typeof methods
+
+export interface ObjectCall {
+  readonly protocol: number
+  readonly method: string
+  readonly given: ReadonlyArray<unknown>
+  /** The same in each repetition of a write. */
+  readonly ticket?: { readonly at: number; readonly id: string } | undefined
+}
+
+/** An object does not throw. So an error of a call comes from the platform, and says nothing about its effect. */
+export type ObjectAnswer = { readonly value: unknown } | { readonly unavailable: string } | { readonly defect: string }

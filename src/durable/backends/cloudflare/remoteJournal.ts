@@ -1,0 +1,86 @@
+/** The Worker's side of the protocol: the journal of an object, as another process sees it. */
+import { Clock, Effect, Predicate, Record, Schedule } from "effect"
+import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import type { Journal } from "../../journal/Journal.ts"
+import { backoff } from "../../journal/whenAvailable.ts"
+import { type Method, methods, type ObjectAnswer, type ObjectCall, protocol, type Remote } from "./protocol.ts"
+
+export interface Stub {
+  journal(call: ObjectCall): Promise<ObjectAnswer>
+}
+
+/** A deploy restarts each object, and breaks the calls that it has not answered. */
+const repetitions = Schedule.max([backoff, Schedule.recurs(12)])
+
+/** A stub that has thrown stays broken, so `stub` makes a new one for each call. */
+export const remoteJournal = (stub: () => Stub): Journal => {
+  const call = (method: Method, given: ReadonlyArray<unknown>, needsTicket = methods[method] !== "reads") => {
+    /** Stays until an answer has come, also if the caller executes this Effect again after a failure. */
+    let ticket: ObjectCall["ticket"]
+    const unanswered = (error: unknown) =>
+      new JournalUnavailable({ reason: String(error), ...(methods[method] !== "reads" && { mayBeDone: true }) })
+    return Effect.tryPromise({
+      try: async () => {
+        if (needsTicket) ticket ??= { at: Date.now(), id: crypto.randomUUID() }
+        return stub().journal({ protocol, method, given, ticket })
+      },
+      catch: (error) => error
+    }).pipe(
+      Effect.retry({ schedule: repetitions, while: (error) => !isOverloaded(error) }),
+      Effect.provideService(Clock.Clock, Clock.Clock.defaultValue()),
+      Effect.mapError(unanswered),
+      Effect.flatMap((answer) => {
+        if ("defect" in answer) return Effect.die(new Error(answer.defect))
+        // An earlier call may have lost its answer.
+        if ("unavailable" in answer) return Effect.fail(unanswered(answer.unavailable))
+        ticket = undefined
+        return Effect.succeed(answer.value)
+      })
+    )
+  }
+  const forward =
+    (method: Method) =>
+    (...given: ReadonlyArray<unknown>) =>
+      call(method, given)
+  // The object answers each call with the result of the member of its name.
+  const { giveBack, partsAside, ...remote } = Record.map(methods, (_, method) => forward(method)) as unknown as Remote
+  // The same holds here.
+  const create = ((run) => call("create", [run], run.latest === true)) as Journal["create"]
+  // And here.
+  const send = ((run, message) => call("send", [run, message], message.id === undefined)) as Journal["send"]
+  return {
+    ...remote,
+    ...ofOwners,
+    // An id makes a repetition harmless, without the rows of a receipt.
+    create,
+    send,
+    aside: { parts: partsAside, giveBack },
+    awaitEnd: (run) => Effect.asVoid(Effect.repeat(call("hasEnded", [run]), { until: (hasEnded) => hasEnded === true })),
+    hasWorkers: Effect.succeed(true)
+  }
+}
+
+/** The platform asks callers not to repeat such a call. */
+const isOverloaded = (error: unknown): boolean => Predicate.hasProperty(error, "overloaded") && error.overloaded === true
+
+const refuse = (): Effect.Effect<never> =>
+  Effect.suspend(() =>
+    Effect.die(
+      new Error(
+        "Only a Durable Object executes its runs. Use `Durable.client` with `ObjectJournal.layer`, and give `Durable.layer` to `ObjectJournal.make`"
+      )
+    )
+  )
+
+const ofOwners = {
+  own: refuse,
+  take: refuse,
+  commit: refuse,
+  putOff: refuse,
+  bringForward: refuse,
+  nextDue: refuse,
+  wakeWaiting: refuse,
+  trim: refuse,
+  messagesSince: refuse,
+  lastMessage: refuse()
+}

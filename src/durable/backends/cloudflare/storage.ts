@@ -1,0 +1,128 @@
+/** Journal in the SQLite of a Durable Object. The platform lets one instance of an object live, so there are no locks and no leases. */
+import { Effect } from "effect"
+import { isError } from "../../../core/base/errorLine.ts"
+import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { EndWaiters } from "../../journal/EndWaiters.ts"
+import { type Codecs, encoded } from "../../journal/encodedJournal.ts"
+import type { Journal } from "../../journal/Journal.ts"
+import { checkFormat, formatOf, newest, upgrade } from "../sqlite/rules/formats.ts"
+import { makeRules } from "../sqlite/rules/index.ts"
+import { methodsOf, type SqliteHost } from "../sqlite/rules/methods.ts"
+import type { Sql } from "../sqlite/rules/Sql.ts"
+
+/** What Sluice uses of `ctx.storage`. */
+export interface ObjectStorage {
+  readonly sql: {
+    exec(text: string, ...values: Array<string | number | null>): { toArray(): Array<Record<string, unknown>> }
+  }
+  transactionSync<A>(transaction: () => A): A
+  setAlarm(at: number): Promise<void>
+  deleteAlarm(): Promise<void>
+}
+
+export interface OpenStorage {
+  readonly journal: Journal
+  /** Whether the object had no tables before. */
+  readonly isNew: boolean
+  /** Tells the workers and the waiters of the object that a caller from outside has written something. */
+  notify(): void
+}
+
+export const openStorage = (storage: ObjectStorage, codec?: Codecs): OpenStorage => {
+  const db = sqlOf(storage)
+  const format = formatOf(db)
+  checkFormat(db, format)
+  if (format < newest) storage.transactionSync(() => upgrade(db))
+  const rules = makeRules(db, () => {})
+  const { ownership, reader, tables } = rules
+  const database = databaseOf(storage)
+  const ends = new EndWaiters()
+  const owners = new Set<{ readonly changed: () => void }>()
+  const turns: { held: Set<number> | undefined } = { held: undefined }
+
+  const journal: Journal = {
+    ...methodsOf({ database, ends, join: (_, otherwise) => otherwise, rules, turns }),
+    // Whatever makes a run due also sets the alarm.
+    hasWorkers: Effect.succeed(true),
+    awaitEnd: (run) =>
+      ends.wait(
+        run,
+        database.read(() => reader.ended([run]).length > 0)
+      ),
+    own: (changed) => {
+      const owner = { changed }
+      const begin = database.write(() => {
+        // A new epoch writes rows, which are billed. It is only needed after a death.
+        if (turns.held === undefined && db.prepare("select 1 from sluice_run where held = 1 limit 1").get())
+          ownership.changeOwner(tables.epoch(), tables.epoch() + 1)
+        database.afterCommit(() => {
+          turns.held ??= new Set()
+          owners.add(owner)
+        })
+      })
+      const end = Effect.sync(() => {
+        owners.delete(owner)
+        if (owners.size === 0) turns.held = undefined
+      })
+      return Effect.acquireRelease(begin, () => end)
+    }
+  }
+  return {
+    journal: codec === undefined ? journal : encoded(journal, codec),
+    isNew: format === 0,
+    notify: () => {
+      for (const { changed } of owners) changed()
+      if (ends.runs.length > 0) for (const run of reader.ended(ends.runs)) ends.notify(run)
+    }
+  }
+}
+
+/** The platform caches prepared statements. Its `rowsWritten` includes indexes, so `changes` needs a query, which few callers cause. */
+const sqlOf = ({ sql }: ObjectStorage): Sql => {
+  const ask = (what: string) => Number(sql.exec(`select ${what}() as n`).toArray()[0]!.n)
+  return {
+    exec: (text) => void sql.exec(text.replaceAll(/^--.*$/gm, "select 1")).toArray(),
+    prepare: (text) => ({
+      all: (...values) => sql.exec(text, ...values).toArray(),
+      get: (...values) => sql.exec(text, ...values).toArray()[0],
+      run: (...values) => {
+        sql.exec(text, ...values).toArray()
+        return {
+          get changes() {
+            return ask("changes")
+          },
+          get lastInsertRowid() {
+            return ask("last_insert_rowid")
+          }
+        }
+      }
+    })
+  }
+}
+
+/** No write waits for the disk here. The platform holds back all that the object sends until the writes before it are safe. */
+const databaseOf = (storage: ObjectStorage): SqliteHost["database"] => {
+  let followUps: Array<() => void> = []
+  return {
+    read: attempt,
+    write: (write) =>
+      attempt(() => {
+        followUps = []
+        const result = storage.transactionSync(write)
+        for (const followUp of followUps.splice(0)) followUp()
+        return result
+      }),
+    afterCommit: (followUp) => void followUps.push(followUp)
+  }
+}
+
+const attempt = <A>(use: () => A): Effect.Effect<A, JournalUnavailable> =>
+  Effect.suspend(() => {
+    try {
+      return Effect.succeed(use())
+    } catch (error) {
+      return isError(error) && /SQLITE_(FULL|NOMEM|IOERR)/.test(error.message)
+        ? Effect.fail(new JournalUnavailable({ reason: error.message }))
+        : Effect.die(error)
+    }
+  })

@@ -1,0 +1,63 @@
+/** Executes the runs of an object under its alarm. Between two alarms, no timer is left, so the object may hibernate. */
+import { DateTime, Effect } from "effect"
+import type { ObjectStorage } from "../../durable/backends/cloudflare/storage.ts"
+
+/**
+ * Time between two alarms while an object works, in milliseconds. The next alarm wakes an object that has died. The platform would try only
+ * six times, which is less than `maxRecoveries`: one poison run would put all runs of its object to sleep. The limits of the platform are
+ * for one alarm, so the work goes on from one to the next.
+ */
+const watchdog = 5000
+
+/** Time until an object tries again whose Layer has failed, in milliseconds. */
+const afterFailure = 60_000
+
+export class Alarm {
+  private readonly storage: ObjectStorage
+  private readonly work: Effect.Effect<DateTime.Utc | undefined, unknown>
+  /** Whether a caller has written something that no work has begun after. The alarm is then set, or the work goes on. */
+  private hasNews = false
+  private working: Promise<void> | undefined
+
+  /** `work` does what is due, and returns when something is due again. */
+  constructor(storage: ObjectStorage, work: Effect.Effect<DateTime.Utc | undefined, unknown>) {
+    this.storage = storage
+    this.work = work
+  }
+
+  /** Records that something may be due. The alarm is set only once, as each later time would put it off. */
+  wake(): void {
+    if (!this.hasNews && this.working === undefined) void this.storage.setAlarm(Date.now())
+    this.hasNews = true
+  }
+
+  async ring(): Promise<void> {
+    await this.storage.setAlarm(Date.now() + watchdog)
+    this.working ??= this.workUntilIdle()
+    const { working } = this
+    await Effect.runPromise(
+      Effect.timeoutOption(
+        Effect.promise(() => working),
+        watchdog
+      )
+    )
+  }
+
+  private async workUntilIdle(): Promise<void> {
+    const once = Effect.matchCauseEffect(this.work, {
+      onSuccess: (next) => Effect.succeed(next && DateTime.toEpochMillis(next)),
+      onFailure: (cause) =>
+        Effect.as(
+          Effect.logError("The Durable Object cannot execute its runs, and tries again in a minute", cause),
+          Date.now() + afterFailure
+        )
+    })
+    let next: number | undefined
+    do {
+      this.hasNews = false
+      next = await Effect.runPromise(once)
+    } while (this.hasNews)
+    this.working = undefined
+    await (next === undefined ? this.storage.deleteAlarm() : this.storage.setAlarm(Math.max(next, Date.now())))
+  }
+}
