@@ -15,6 +15,9 @@ const packaged = [
 const downloading =
   process.env.SLUICE_LONG === "true" ? [] : ["test/setups/runtimes.test.ts", "test/install/frameworks.test.ts"]
 
+/** Whole suites that `npm run test:long` repeats in workerd. */
+const inWorkerd = process.env.SLUICE_LONG === "true" ? [] : ["test/durable/backends/cloudflare/{contract,laws}.test.ts"]
+
 /** Short files whose tests take long, most of it because they start other programs or wait for them. */
 const long =
   /\/(torture|crashes|postgres-(dropped|failover|pooler)|proxy|browser|onboarding|explorer|laws|property)\.test\.ts$/
@@ -51,7 +54,7 @@ export default defineConfig({
     projects: [
       {
         extends: true,
-        test: { name: "library", include: ["test/**/*.test.ts"], exclude: [...packaged, ...downloading] }
+        test: { name: "library", include: ["test/**/*.test.ts"], exclude: [...packaged, ...downloading, ...inWorkerd] }
       },
       {
         extends: true,

@@ -48,7 +48,8 @@ export interface Workerd {
 
 const root = join(import.meta.dirname, "../..")
 const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
-const binary: string = createRequire(import.meta.url)("workerd").default
+const require = createRequire(import.meta.url)
+const binary: string = require("workerd").default
 
 /** Longest wait for a start or an answer, in milliseconds. It is far above the time that a busy machine needs. */
 const patience = 240_000
@@ -110,7 +111,7 @@ const config :Workerd.Config = (
 `
 }
 
-/** Starts workerd, and waits until it listens. It ends with this process at the latest. */
+/** Starts workerd, and waits until it listens. It is killed when this process exits. */
 export const startWorkerd = async (first: Options): Promise<Workerd> => {
   let options = first
   let code = await bundleWorker(options.entry, options)

@@ -1,0 +1,66 @@
+/** The contract of journals, within a Durable Object in workerd. */
+import { join } from "node:path"
+import { afterAll, describe, expect, it } from "vitest"
+import { startWorkerd } from "../../../support/workerd.ts"
+import * as kit from "./contractKit.ts"
+
+/** Cases that cannot apply to an object. */
+const excused = [
+  // The platform lets one instance of an object live, so a new one has nobody to wait for.
+  "own > waits until the process before it has ended, and finds due what that worked on",
+  // An object always has a worker: its alarm starts one.
+  "says whether somebody works on runs"
+]
+
+/** Cases in which two living processes hear of each other. Two instances never do that, so the second process is a Worker. */
+const withWorker = [
+  "awaitEnd > waits until a run has ended, in whichever process",
+  "own > tells all who work in the process when another one has written something"
+]
+
+const workerd = await startWorkerd({
+  entry: join(import.meta.dirname, "contractWorker.ts"),
+  objects: { CASES: "Case" },
+  replace: { "@effect/vitest": join(import.meta.dirname, "contractKit.ts") }
+})
+afterAll(workerd.stop)
+
+const names: ReadonlyArray<string> = await (await workerd.fetch("/")).json()
+const withoutKind = (name: string) => name.replace(/^.*? > /, "")
+const applies = (name: string) =>
+  !excused.includes(withoutKind(name)) && name.startsWith("with a Worker") === withWorker.includes(withoutKind(name))
+
+describe("the journal of an object", () => {
+  for (const [n, name] of names.entries())
+    if (applies(name)) it(name, async () => expect(await (await workerd.fetch(`/${n}`)).text()).toBe("passed"))
+
+  it("is excused only from cases that the contract has", () => {
+    expect(names.map(withoutKind)).toEqual(expect.arrayContaining([...excused, ...withWorker]))
+  })
+})
+
+it.each(["toEqual", "toMatchObject"] as const)(
+  "the stand-in for vitest accepts only what vitest accepts: %s",
+  (matcher) => {
+    const values = [
+      ...[1, "1", null, undefined, {}, { b: undefined }, { b: 1 }, { b: 2 }, { b: 1, c: 1 }],
+      ...[[], [1], [1, 2], [2, 1], [{ b: 1 }], [{ b: 1, c: 1 }], new Set([1, 2]), new Set([2, 1]), new Set([1])],
+      ...[new Map([[1, 2]]), new Map([[1, 3]])]
+    ]
+    const passes = (check: () => void) => {
+      try {
+        check()
+        return true
+      } catch {
+        return false
+      }
+    }
+    for (const got of values)
+      for (const wanted of values) {
+        const ours = passes(() => kit.expect({ a: got })[matcher]({ a: wanted }))
+        const real = expect({ a: got })
+        const theirs = passes(() => Reflect.apply(real[matcher], real, [{ a: wanted }]))
+        if (ours || got === wanted) expect({ got, wanted, ours, theirs }).toMatchObject({ ours: true, theirs: true })
+      }
+  }
+)

@@ -1,0 +1,32 @@
+/** The cells of `test/laws` within a Durable Object in workerd, each at one moment. */
+import { join } from "node:path"
+import { Array } from "effect"
+import { afterAll, describe, expect, it } from "vitest"
+import { cellsIn, isPossible, shuffled } from "../../../laws/cells.ts"
+import { seeds } from "../../../support/seeds.ts"
+import { startWorkerd } from "../../../support/workerd.ts"
+import type { Job, Report } from "./lawsWorker.ts"
+
+const seed = String(seeds[0])
+const cells = shuffled(cellsIn("SQLite").filter(isPossible), seed)
+
+const workerd = await startWorkerd({
+  entry: join(import.meta.dirname, "lawsWorker.ts"),
+  objects: { TABLES: "Table" },
+  nodejsCompat: true,
+  replace: { [join(import.meta.dirname, "../../../laws/journals.ts")]: join(import.meta.dirname, "lawsJournals.ts") }
+})
+afterAll(workerd.stop)
+
+describe(`the seven laws in an object, in ${cells.length} cells, with seed ${seed}`, () => {
+  it.each(Array.chunksOf(cells, 100).map((cells) => ({ cells })))("hold in part %$", async ({ cells }) => {
+    const body = JSON.stringify({ cells, moments: 1, seed } satisfies Job)
+    const response = await workerd.fetch("/", { method: "POST", body })
+    expect(response.status, workerd.logs()).toBe(200)
+    const { faults, missed, plays, runs }: Report = await response.json()
+    expect(faults).toEqual([])
+    expect(plays).toBe(cells.length)
+    expect(missed).toBeLessThan(0.1 * plays + 1)
+    expect(runs).toBeGreaterThanOrEqual(plays)
+  })
+})
