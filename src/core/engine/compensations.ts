@@ -7,9 +7,10 @@ import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, S
 import type { AnyFunction } from "../types/Result.ts"
 import { covered, isAwaited } from "./call/Awaiting.ts"
 import { performing } from "./call/performing.ts"
-import type { BegunStep, CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "./model.ts"
+import type { CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "./model.ts"
 import { tagOf, tapEffect, toEffect } from "./result.ts"
 import { Parked } from "./run/checkpoint.ts"
+import type { Begun } from "./run/frame.ts"
 import { runOf } from "./run/Run.ts"
 
 /** Turns a function that chooses the transition into the work of a state. */
@@ -146,19 +147,37 @@ export const undoneUnless = (
   undo: Undo,
   begun: CompletedBranch,
   { frame, named, runtime: run }: Visit,
-  work: (finish: () => void, step: BegunStep) => AnyEffect
+  work: (finish: () => void, registered: Begun) => AnyEffect
 ): AnyEffect =>
   Effect.suspend(() => {
-    const step = run.steps.begin(undo, begun, frame, run.keys.generationOf(named, frame))
+    let step = run.steps.begin(undo, begun, frame, run.keys.generationOf(named, frame))
     let hasFinished = false
-    const finish = () => {
-      if (hasFinished) return
-      hasFinished = true
+    const drop = () => {
       run.steps.finish(step)
       run.journal?.parts.ended(step, true)
     }
+    const finish = () => {
+      if (hasFinished) return
+      hasFinished = true
+      drop()
+    }
+    const registered: Begun = {
+      undo,
+      frame,
+      get generation() {
+        return step.generation
+      },
+      moveTo: (generation) =>
+        Effect.uninterruptible(
+          Effect.suspend(() => {
+            drop()
+            step = run.steps.begin(undo, begun, frame, generation)
+            return run.journal?.parts.register(step) ?? Effect.void
+          })
+        )
+    }
     const all = Effect.onExitPrimitive(
-      Effect.suspend(() => work(finish, step)),
+      Effect.suspend(() => work(finish, registered)),
       (exit) => {
         // Parked work has not ended: it continues later.
         if (Exit.isSuccess(exit) && exit.value instanceof Parked) return undefined

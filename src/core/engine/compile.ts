@@ -15,6 +15,7 @@ import {
   finishing,
   registering,
   registeringLate,
+  undoOfWork,
   undosOf
 } from "./compensations.ts"
 import type { Edge, Machine, Node, Perform, Targets, Transition, Undos } from "./model.ts"
@@ -25,6 +26,7 @@ import {
   type Placed,
   repeatable,
   sharedPolicies,
+  underPresentKey,
   withPolicies,
   withShared
 } from "./policies.ts"
@@ -64,6 +66,7 @@ export const compile = (graph: Graph, specs: ReadonlyMap<string, Spec>, shared: 
     graph,
     nodes,
     compensates: [...specs.values()].some(compensates),
+    hasCompensations: [...specs.values()].some(hasCompensations),
     hasStore: Object.keys(graph.cells).length > 0,
     answered: new Set(graph.signals.flatMap(({ name, reply }) => (reply === undefined ? [] : name))),
     droppedSignals: new Set(graph.signals.flatMap((signal) => (isFleeting(signal) ? signal.name : []))),
@@ -74,14 +77,15 @@ export const compile = (graph: Graph, specs: ReadonlyMap<string, Spec>, shared: 
 }
 
 /** Whether a handler may have steps to undo, including steps of its callees. */
-const compensates = ({ policies, work }: Spec): boolean =>
+const compensates = (spec: Spec): boolean => hasCompensations(spec) || calleesOf(spec.work).length > 0
+
+const hasCompensations = ({ policies, work }: Spec): boolean =>
   policies.some((policy) => policy._tag === "compensate") ||
   match(work)
     .with({ _tag: "split" }, ({ compensations }) => Object.keys(compensations).length > 0)
     .with({ _tag: "forEach" }, ({ compensation }) => compensation !== undefined)
     .with({ _tag: P.union("task", "route", "wait", "poll", "call") }, () => false)
-    .exhaustive() ||
-  calleesOf(work).length > 0
+    .exhaustive()
 
 const hasCompensation = ({ policies, work }: Spec, branch: string | undefined): boolean => {
   if (branch === undefined) return policies.some(({ _tag }) => _tag === "compensate")
@@ -198,7 +202,7 @@ const compileHandler = (graph: Graph, state: string, spec: Spec, shared: SharedP
   const isBare = own.length === 0 && others.length === 0
   const finish = finisherOf(undos)
   const perform = finish(makeWork(state, spec, registering(undos), isBare))
-  const once = attempt(perform)
+  const once = attempt(undoOfWork(state, policies) === undefined ? perform : underPresentKey(perform))
   const layers = layersOf([...own, ...others])
   const heard = heardBy(state, spec, isShared ? shared.policies : [], [...own, ...others])
   const policySignals = new Set(heard?.signals.keys())

@@ -126,6 +126,8 @@ export interface Machine {
   readonly nodes: ReadonlyMap<string, Node>
   /** Whether runs of the workflow may have steps to undo. */
   readonly compensates: boolean
+  /** Whether a state or a branch of the workflow itself has a compensation. */
+  readonly hasCompensations: boolean
   /** Whether the store has keys. */
   readonly hasStore: boolean
   /** The signals that have a reply. */

@@ -204,11 +204,29 @@ export const finished = (inner: Around, visit: Visit, undo: Undo): AnyEffect => 
   if (call?.beside !== undefined)
     return undoneUnless(isFinished, undo, begun, visit.within({ ...run.frame(call.beside), call }), () => inner(visit))
   return allOrNothing(visit, (visit) =>
-    undoneUnless(isFinished, undo, begun, visit, (_, step) =>
-      inner(visit.within({ ...run.frame(visit.frame), begun: step }))
+    undoneUnless(isFinished, undo, begun, visit, (_, registered) =>
+      inner(visit.within({ ...run.frame(visit.frame), begun: registered }))
     )
   )
 }
+
+/**
+ * Keeps `unfinished` at the key of the work. A timeout or a retry inside it may have undone a success, so that the next attempt, or a catch,
+ * has another key.
+ */
+export const underPresentKey =
+  (perform: Perform): Perform =>
+  (visit) => {
+    const { frame, node, runtime: run } = visit
+    const begun = frame?.call === undefined ? begunAround(frame) : undefined
+    if (begun === undefined) return perform(visit)
+    const generation = run.keys.generationOf(undefined, frame)
+    if (isSame(begun.generation, generation)) return perform(visit)
+    const work = repeatable(perform)
+    // Among the starts of a guard, a failed callee changes the key although nothing has undone the work. Both keys need `unfinished` then.
+    if (node.callees.length > 0 && guardStartOf(frame) !== undefined) return finished(work, visit, begun.undo)
+    return Effect.andThen(begun.moveTo(generation), work(visit))
+  }
 
 /**
  * Executes work within a guard. A guard is any function from Effect to Effect. It may interrupt the work, restart it, or start it several
@@ -306,7 +324,7 @@ const placed = (
   layer,
   timedOut: (duration) => new Timeout({ state, duration }),
   recover: (handle) => {
-    const recovering = finisherOf(undos)(registering(undos)(handle))
+    const recovering = underPresentKey(finisherOf(undos)(registering(undos)(handle)))
     return (visit, error) => recovering(failed(visit, error))
   }
 })

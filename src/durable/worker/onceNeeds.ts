@@ -2,14 +2,8 @@
 import { Exit } from "effect"
 import { deadlineOfWait, type NotesData } from "../../core/engine/run/checkpoint.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
+import { repeaterOf } from "../../core/engine/run/unkeptSteps.ts"
 import type { Execution } from "./Execution.ts"
-
-/** Returns the run that can repeat the steps of a run: the nearest one with a journal, or else the outermost caller. */
-export const repeaterOf = (run: Run): Run => {
-  // A call passes the run that makes it.
-  const caller = run.settings?.callingRun as Run | undefined
-  return run.journal !== undefined || caller === undefined ? run : repeaterOf(caller)
-}
 
 /** Returns the number of the signal whose function has a key; `undefined` for other work. */
 export const signalOfKey = (key: string, origin: string): number | undefined =>

@@ -21,6 +21,8 @@ export interface Begun {
   readonly generation?: Generation | undefined
   /** Frame in which the work has started. */
   readonly frame: Frame | undefined
+  /** Registers the work with a later generation, in place of one that was undone. */
+  moveTo(generation: Generation | undefined): AnyEffect
 }
 
 /**

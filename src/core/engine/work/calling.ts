@@ -11,6 +11,7 @@ import type { BegunStep, Perform, Steps, Transition, Undo, Visit } from "../mode
 import { invalidResult, isUsable, tagOf } from "../result.ts"
 import { Parked } from "../run/checkpoint.ts"
 import { begunAround, guardStartOf } from "../run/frame.ts"
+import { warnOfUnkeptSteps } from "../run/unkeptSteps.ts"
 import { refusedCall, repeatedCallees } from "./repeatedCalls.ts"
 
 /** Makes the work of a call. In memory, signals find the callee by its id: the id of this run, and the name of the state. */
@@ -75,7 +76,7 @@ const running = (
       Effect.suspend(() => {
         called = { id, mayBeMissing: true }
         step = run.steps.begin(undo, { named: { name: id }, value: called, payload, label: {} }, frame, generation)
-        return run.journal?.parts.register(step) ?? Effect.void
+        return run.journal?.parts.register(step) ?? warnOfUnkeptSteps(run) ?? Effect.void
       }),
     address: run.journal?.address
   })
