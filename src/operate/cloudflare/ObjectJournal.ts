@@ -4,6 +4,7 @@
  *
  * Only workerd loads this module. It needs no `nodejs_compat`. The class must be in `new_sqlite_classes`.
  */
+// biome-ignore lint/suspicious/noTsIgnore: there is no error where the types of Cloudflare are installed.
 // @ts-ignore Only workerd has this module, and only a program for it has its types.
 import { DurableObject } from "cloudflare:workers"
 import { Effect, Layer } from "effect"
@@ -19,16 +20,16 @@ import { work } from "../../durable/worker/work.ts"
 import { type AnyLayers, inOrder, type NeededBy } from "../../promise/provide.ts"
 import { Alarm } from "./Alarm.ts"
 
-/** Durable Object with a journal. Its methods are for the platform and for `layer`. */
-interface JournalObject {
+/** Durable Object with a journal. Its methods are for the platform and for `layer`. A user's declaration file can spell out this alias. */
+type JournalObject = {
   /** The types of Cloudflare know the classes of objects by this. */
   readonly __DURABLE_OBJECT_BRAND: never
-  journal(call: ObjectCall): Promise<ObjectAnswer>
+  journal(call: never): Promise<unknown>
   alarm(): Promise<void>
 }
 
 /** `unknown` if the Layers need only the journal and the Layers before them. */
-type Complete<L, Missing = Exclude<NeededBy<L extends AnyLayers ? L : readonly [L & Layer.Any]>, Journal>> = [
+type Complete<L, Missing = Exclude<NeededBy<L extends AnyLayers ? L : readonly [Extract<L, Layer.Any>]>, Journal>> = [
   Missing
 ] extends [never]
   ? unknown
@@ -60,7 +61,7 @@ export const make = <Env, const L extends Layer.Any | AnyLayers>(
   workflows: ((env: Env) => L) & NoInfer<Complete<L>>,
   { codec }: { readonly codec?: ((env: Env) => Codecs) | undefined } = {}
 ): (new (
-  ctx: { readonly storage: ObjectStorage },
+  ctx: { readonly storage: unknown },
   env: Env
 ) => JournalObject) =>
   // The constructor of the platform takes what the platform has given.
@@ -71,15 +72,16 @@ export const make = <Env, const L extends Layer.Any | AnyLayers>(
     readonly #alarm: Alarm
     #opened: OpenStorage | undefined
 
-    constructor(ctx: { readonly storage: ObjectStorage }, env: Env) {
+    constructor(ctx: { readonly storage: unknown }, env: Env) {
       super(ctx, env)
-      this.#storage = ctx.storage
+      // `storageProblems` checks it before its first use.
+      this.#storage = ctx.storage as ObjectStorage
       this.#env = env
       const working = Effect.suspend(() => {
         const layers = inOrder([workflows(env)].flat())
         return Effect.provideService(work(layers), Journal, this.#open().journal)
       })
-      this.#alarm = new Alarm(ctx.storage, working)
+      this.#alarm = new Alarm(this.#storage, working)
     }
 
     journal(call: ObjectCall): Promise<ObjectAnswer> {
