@@ -192,7 +192,9 @@ export class Worker implements Host {
         yield* prepared.open
         yield* this.due.serve(this.intake)
       })
-      yield* Effect.forkScoped(owning, { startImmediately: true })
+      const report = (defect: unknown) =>
+        Effect.logError(`This process executes no runs of workflow '${graph.name}': ${defect}`)
+      yield* Effect.forkScoped(Effect.tapDefect(owning, report), { startImmediately: true })
       if (graph.events.some(({ keep }) => keep)) yield* Effect.forkScoped(this.eventWriter.write)
     })
   }

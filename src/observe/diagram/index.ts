@@ -19,6 +19,8 @@ export class GraphvizUnavailable extends Data.TaggedError("GraphvizUnavailable")
   readonly cause: unknown
 }> {
   override get message(): string {
+    if (globalThis.navigator?.userAgent === "Cloudflare-Workers")
+      return "SVG needs Graphviz, which a Cloudflare Worker cannot load: use `Diagram.mermaid` or `Diagram.dot`"
     return `SVG needs the package '${this.package}', which could not be loaded: run \`npm install ${this.package}\``
   }
 }

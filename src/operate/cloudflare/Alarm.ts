@@ -17,6 +17,8 @@ export class Alarm {
   private readonly work: Effect.Effect<DateTime.Utc | undefined, unknown>
   /** Whether a caller has written something that no work has begun after. The alarm is then set, or the work goes on. */
   private hasNews = false
+  /** Whether an alarm is set only in case that the object dies. */
+  private isWatched = false
   private working: Promise<void> | undefined
 
   /** `work` does what is due, and returns when something is due again. */
@@ -31,8 +33,10 @@ export class Alarm {
     this.hasNews = true
   }
 
-  async ring(): Promise<void> {
-    await this.storage.setAlarm(Date.now() + watchdog)
+  /** The platform repeats an alarm in which the object dies. So the first one needs no watchdog, whose row is billed. */
+  async ring(isRetry: boolean): Promise<void> {
+    this.isWatched = false
+    if (isRetry) await this.watch()
     this.working ??= this.workUntilIdle()
     const { working } = this
     await Effect.runPromise(
@@ -41,6 +45,12 @@ export class Alarm {
         watchdog
       )
     )
+    if (this.working !== undefined) await this.watch(0)
+  }
+
+  private watch(after: number = watchdog): Promise<void> {
+    this.isWatched = true
+    return this.storage.setAlarm(Date.now() + after)
   }
 
   private async workUntilIdle(): Promise<void> {
@@ -58,6 +68,7 @@ export class Alarm {
       next = await Effect.runPromise(once)
     } while (this.hasNews)
     this.working = undefined
-    await (next === undefined ? this.storage.deleteAlarm() : this.storage.setAlarm(Math.max(next, Date.now())))
+    if (next !== undefined) await this.storage.setAlarm(Math.max(next, Date.now()))
+    else if (this.isWatched) await this.storage.deleteAlarm()
   }
 }

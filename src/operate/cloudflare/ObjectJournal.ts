@@ -25,7 +25,7 @@ type JournalObject = {
   /** The types of Cloudflare know the classes of objects by this. */
   readonly __DURABLE_OBJECT_BRAND: never
   journal(call: never): Promise<unknown>
-  alarm(): Promise<void>
+  alarm(info?: { readonly isRetry: boolean }): Promise<void>
 }
 
 /** `unknown` if the Layers need only the journal and the Layers before them. */
@@ -59,7 +59,7 @@ type Complete<L, Missing = Exclude<NeededBy<L extends AnyLayers ? L : readonly [
  */
 export const make = <Env, const L extends Layer.Any | AnyLayers>(
   workflows: ((env: Env) => L) & NoInfer<Complete<L>>,
-  { codec }: { readonly codec?: ((env: Env) => Codecs) | undefined } = {}
+  { codec }: { readonly codec?: ((env: Env) => Codecs | undefined) | undefined } = {}
 ): (new (
   ctx: { readonly storage: unknown },
   env: Env
@@ -93,8 +93,9 @@ export const make = <Env, const L extends Layer.Any | AnyLayers>(
       )
     }
 
-    alarm(): Promise<void> {
-      return this.#alarm.ring()
+    alarm(info?: { readonly isRetry: boolean }): Promise<void> {
+      // A subclass may not have passed the argument on.
+      return this.#alarm.ring(info?.isRetry ?? true)
     }
 
     /** The constructor does not open the storage, as callers would take its errors for those of the platform. */

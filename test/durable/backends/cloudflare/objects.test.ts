@@ -1,0 +1,136 @@
+/** Durable Objects in workerd, as a Worker uses them. */
+import { describe, expect, it } from "vitest"
+import { startShop } from "./withShop.ts"
+
+const lamp = { item: "lamp" }
+const decide = (payload: boolean) => ({ signal: "Decision", payload })
+const decided = { until: "Decide" }
+const eventually = { timeout: 120_000, interval: 200 }
+
+describe("a Durable Object", () => {
+  it("charges, takes signals and requests, and undoes, in a Worker without Node", async () => {
+    await using shop = await startShop()
+    const { call, keys, workerd } = shop
+    const id = await call("Order/start", lamp)
+    await call("Order/wait", id, decided)
+    await call("Order/signal", id, { signal: "Tip", payload: 5 })
+    expect(await call("Order/signal", id, { signal: "Total" })).toBe(5)
+    await call("Order/signal", id, decide(false))
+    expect(await call("Order/wait", id)).toMatchObject({ _tag: "Refused" })
+    expect(keys("charge")).toHaveLength(1)
+    expect(keys("refund")).toEqual(keys("charge"))
+    expect(await call("effect/client")).toMatchObject({ _tag: "Done" })
+    await call("effect/worker")
+    expect(workerd.logs()).toContain("Only a Durable Object executes its runs")
+    await expect(call("Order/get?object=other", id)).rejects.toThrow("RunNotFound")
+    expect(await (await workerd.fetch(`/api/${id}`)).json()).toMatchObject({ id, state: "Refused" })
+    const list = await (await workerd.fetch("/runs?workflow=Order")).text()
+    const page = await (await workerd.fetch(new RegExp(`href="([^"]*${id})"`).exec(list)![1]!)).text()
+    expect(page).toContain("lamp")
+    expect(page).toContain("which a Cloudflare Worker cannot load")
+  })
+})
+
+if (process.env.SLUICE_LONG === "true")
+  describe("a Durable Object, at length", () => {
+    it("goes on after SIGKILL in a charge and in its refund, with no request to wake it", async () => {
+      await using shop = await startShop({ variables: { PATIENCE: "300" } })
+      const { call, hanging, heard, keys, workerd } = shop
+      hanging.add("charge").add("refund")
+      const id = await call("Order/start", lamp)
+      await heard("charge", 1)
+      await workerd.restart()
+      await heard("refund", 1)
+      await workerd.restart()
+      await heard("refund", 2)
+      expect(await call("Order/wait", id)).toMatchObject({ _tag: "Refused" })
+      const [key] = keys("charge")
+      expect([keys("charge"), keys("refund")]).toEqual([
+        [key, key],
+        [key, key]
+      ])
+    })
+
+    it("is evicted while a run waits, and wakes for its timer", async () => {
+      await using shop = await startShop({ variables: { PATIENCE: "25000" } })
+      await shop.call("Order/start", lamp)
+      await shop.heard("refund", 1)
+      expect(await shop.call("used")).toMatchObject({ instances: 2 })
+    })
+
+    it("blocks a poison run after more deaths than the platform retries, and goes on with the others", async () => {
+      await using shop = await startShop()
+      const { call, heard, keys } = shop
+      const id = await call("Job/start", "poison")
+      await heard("poison", 8)
+      await expect.poll(() => call("Job/get", id), eventually).toMatchObject({ status: "blocked" })
+      expect(await call("Job/wait", await call("Job/start", "harmless"))).toMatchObject({ _tag: "Done" })
+      expect(keys("poison")).toHaveLength(8)
+    })
+
+    it("keeps limits, and undoes called runs", async () => {
+      await using shop = await startShop()
+      const { call, keys } = shop
+      const [first, second] = [await call("Trip/start", "ada"), await call("Trip/start", "ada")]
+      await call("Trip/wait", first, decided)
+      expect(await call("Trip/get", second)).toMatchObject({ status: "queued" })
+      await call("Trip/signal", first, decide(false))
+      await call("Trip/wait", second, decided)
+      await call("Trip/signal", second, decide(true))
+      expect(await call("Trip/wait", second)).toMatchObject({ _tag: "Booked" })
+      expect(keys("charge")).toHaveLength(2)
+      expect(keys("refund")).toEqual(keys("charge").slice(0, 1))
+    })
+
+    it("takes a start and a signal once if each answer is lost", async () => {
+      await using shop = await startShop()
+      const { call, keys } = shop
+      const id = await call("Order/start?losing", lamp)
+      await call("Order/signal?losing", id, { signal: "Tip", payload: 5 })
+      await call("Order/signal?losing", id, { signal: "Tip", payload: 5 })
+      await call("Order/signal?losing", id, decide(true))
+      expect(await call("Order/wait?losing", id)).toEqual({ _tag: "Accepted", payload: 10 })
+      expect(keys("charge")).toHaveLength(1)
+    })
+
+    it("lets a wait survive its reset, and migrates its runs after a deploy", async () => {
+      await using shop = await startShop()
+      const { call, workerd } = shop
+      const [one, other] = [await call("Order/start", lamp), await call("Order/start", lamp)]
+      for (const id of [one, other]) await call("Order/wait", id, decided)
+      const { calls } = await call("used")
+      const waiting = call("Order/wait", one)
+      await expect.poll(async () => (await call("used")).calls, eventually).toBeGreaterThan(calls + 1)
+      await expect(call("object/reset")).rejects.toThrow("its code was updated")
+      await call("Order/signal", one, decide(true))
+      expect(await waiting).toMatchObject({ _tag: "Accepted" })
+      await workerd.restart({ variables: { VERSION: "2" } })
+      await call("Order2/signal", other, decide(true))
+      expect(await call("Order2/wait", other)).toMatchObject({ _tag: "Accepted" })
+      expect(await call("Order2/get", other)).toMatchObject({ version: 2 })
+    })
+
+    it("stores data through its codec, and deletes ended runs while it sleeps", async () => {
+      await using shop = await startShop({ variables: { CODEC: "reversed", KEEP: "4000" } })
+      const { call } = shop
+      const id = await call("Order/start", lamp)
+      await call("Order/wait", id, decided)
+      expect(await call("Order/get", id)).toMatchObject({ input: lamp })
+      const inputs = () => call("object/query", "select input from sluice_run")
+      expect(await inputs()).toEqual([{ input: 'encoded:}"pmal":"meti"{' }])
+      await call("Order/signal", id, decide(true))
+      await expect.poll(inputs, eventually).toEqual([])
+    })
+
+    it("fires the ticks of a scheduler from its first call on, each once, also after SIGKILL", async () => {
+      await using shop = await startShop()
+      const { call, heard, keys, workerd } = shop
+      await call("Ticks/list")
+      await heard("tick", 2)
+      expect(new Set(keys("tick")).size).toBe(2)
+      await workerd.restart()
+      await heard("tick", 5)
+      // The kill may repeat the step of one tick.
+      expect(new Set(keys("tick")).size).toBeGreaterThanOrEqual(keys("tick").length - 1)
+    })
+  })

@@ -1,0 +1,31 @@
+/** What released mains have stored in an object, and what their Workers send to it. These files never change. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it } from "vitest"
+import { startShop } from "./withShop.ts"
+
+const read = (name: string) => readFileSync(join(import.meta.dirname, name), "utf8")
+
+it("continues the runs of format 6, and answers the calls of protocol 1", async () => {
+  await using shop = await startShop({ variables: { PATIENCE: String(100 * 365 * 86_400_000) } })
+  const { call, keys } = shop
+  await call("object/query", read("format-6.sql"))
+  const answers = []
+  for (const sent of JSON.parse(read("protocol-1.json"))) answers.push(await call("object/journal", sent))
+  expect(answers.filter((answer) => "defect" in answer || "unavailable" in answer)).toEqual([])
+  expect(answers[1]).toEqual({ value: { key: expect.any(Number), isNew: true, isHeld: false } })
+  expect(answers[4]).toMatchObject({ value: { id: "done", status: "done", input: '{"item":"desk"}' } })
+  expect(answers.at(-1)).toMatchObject({ value: { _tag: "Sent" } })
+
+  expect(await call("Order/wait", "waiting")).toEqual({ _tag: "Accepted", payload: 7 })
+  await call("Order/wait", "new", { until: "Decide" })
+  await call("Trip/signal", "first", { signal: "Decision", payload: false })
+  await call("Trip/wait", "second", { until: "Decide" })
+  expect(keys("refund")).toEqual(["first/zs6zc1r2/0/1/0"])
+
+  for (const newer of [
+    { protocol: 2, method: "find", given: [] },
+    { protocol: 1, method: "commit", given: [] }
+  ])
+    expect(await call("object/journal", newer)).toEqual({ unavailable: expect.stringContaining("deploy the class") })
+})

@@ -1,0 +1,231 @@
+/** A Worker for the tests. Its handlers report to a mock, which may hold its answer back. */
+import { Effect, Layer, Schema } from "effect"
+import { CompensationFailed, Rejected, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as ObjectJournal from "sluice/durable/cloudflare"
+import { open } from "sluice/promise"
+import * as Scheduler from "sluice/scheduler"
+import type { ObjectStorage } from "../../../../src/durable/backends/cloudflare/storage.ts"
+
+const tell = async (what: string, key: string): Promise<string> =>
+  (await fetch(`http://bank.test/${what}?key=${encodeURIComponent(key)}`)).text()
+
+class Payment extends Workflow.define("Payment")
+  .state("Charge", Schema.String, ["Paid"])
+  .exit("Paid", Schema.String)
+  .failure(Rejected)
+  .failure(CompensationFailed)
+  .start("Charge") {}
+
+const payment = Payment.implement({
+  Charge: Payment.task("Charge", async ({ run, to }) => to.Paid(await tell("charge", run.idempotencyKey))).compensate({
+    Paid: ({ run }) => tell("refund", run.workKey)
+  })
+})
+
+const Basket = Schema.Struct({ item: Schema.String })
+
+const orderOf = (version: 1) =>
+  Workflow.define("Order", { version })
+    .signal("Decision", Schema.Boolean)
+    .signal("Tip", Schema.Number)
+    .signal("Total", Schema.Void, { reply: Schema.Number })
+    .state("Charge", Basket, ["Decide"])
+    .state("Decide", Schema.Number, ["Decide", "Accepted", "Refused"])
+    .exit("Accepted", Schema.Number)
+    .exit("Refused", Schema.Void, { rollback: true })
+    .failure(Rejected)
+    .failure(CompensationFailed)
+    .start("Charge")
+
+class Order extends orderOf(1) {}
+/** The next version has the same states, so the types of the first one fit it. */
+class Order2 extends orderOf(2 as 1) {}
+
+const orderFor = (definition: typeof Order, patience: number) =>
+  definition.implement({
+    Charge: definition
+      .task("Charge", async ({ run, to }) => {
+        await tell("charge", run.idempotencyKey)
+        return to.Decide(0)
+      })
+      .compensate({ Decide: ({ run }) => tell("refund", run.workKey) }),
+    Decide: definition
+      .wait("Decide", {
+        Decision: ({ payload, signal, to }) => (signal ? to.Accepted(payload) : to.Refused()),
+        Tip: ({ payload, signal, to }) => to.Decide(payload + signal),
+        Total: ({ payload, stay }) => stay(payload)
+      })
+      .after(patience, ({ to }) => to.Refused())
+  })
+
+class Trip extends Workflow.define("Trip")
+  .tag("customer", Schema.String, { concurrency: 1 })
+  .signal("Decision", Schema.Boolean)
+  .state("Pay", Schema.String, ["Decide"])
+  .state("Decide", Schema.Void, ["Booked", "Refused"])
+  .exit("Booked", Schema.Void)
+  .exit("Refused", Schema.Void, { rollback: true })
+  .failure(Rejected)
+  .failure(CompensationFailed)
+  .start("Pay") {}
+
+const trip = Trip.implement({
+  Pay: Workflow.call(Payment, ({ payload }) => payload, { Paid: ({ to }) => to.Decide() }),
+  Decide: Trip.wait("Decide", { Decision: ({ signal, to }) => (signal ? to.Booked() : to.Refused()) })
+})
+const tags = ({ input }: { input: string }) => ({ customer: input })
+
+class Job extends Workflow.define("Job")
+  .state("Work", Schema.String, ["Done"])
+  .exit("Done", Schema.Void)
+  .failure(Rejected)
+  .start("Work") {}
+
+/** The object that works. Only one is at work in a test that aborts it. */
+let working: { abort(reason: string): void } | undefined
+
+const job = Job.implement({
+  Work: async ({ payload, run, to }) => {
+    await tell(payload, run.idempotencyKey)
+    if (payload === "poison") working?.abort("poison")
+    return to.Done()
+  }
+})
+
+class Jobs extends Scheduler.define("Jobs", { tick: Scheduler.job(Job, { every: "2 seconds", input: "tick" }) }) {}
+
+interface Env {
+  readonly ORDERS: { getByName(name: string): Record<string, (...given: Array<unknown>) => Promise<unknown>> }
+  readonly TICKS: Env["ORDERS"]
+  readonly PATIENCE?: string
+  readonly KEEP?: string
+  readonly VERSION?: string
+  readonly CODEC?: string
+}
+
+const reversed = (text: string) => [...text].reverse().join("")
+
+const Base = ObjectJournal.make(
+  (env: Env) => {
+    const patience = Number(env.PATIENCE ?? 86_400_000)
+    const keep = env.KEEP === undefined ? {} : { keep: { done: Number(env.KEEP) } }
+    return [
+      env.VERSION === "2"
+        ? Durable.layer(orderFor(Order2 as never, patience), {
+            migrations: [Durable.migrate(Order, Order2 as never, {} as never)] as never as []
+          })
+        : Durable.layer(orderFor(Order, patience), keep),
+      Durable.layer(payment),
+      Durable.layer(trip, { tags }),
+      Durable.layer(job, { maxRecoveries: 7 })
+    ]
+  },
+  { codec: (env) => (env.CODEC === undefined ? undefined : { encode: reversed, decode: reversed }) }
+)
+
+/** What the objects of this process have used. */
+const used = { instances: 0, rows: 0, alarmsSet: 0, alarms: 0, calls: 0 }
+
+/** The calls that they have got. */
+const calls: Array<unknown> = []
+
+type State = { readonly storage: ObjectStorage; abort(reason: string): void }
+
+export class Orders extends Base {
+  readonly #state: State
+
+  constructor(state: State, env: Env) {
+    const { storage } = state
+    const exec = storage.sql.exec.bind(storage.sql)
+    storage.sql.exec = (...given) => {
+      const cursor = exec(...given)
+      const rows = cursor.toArray()
+      used.rows += Reflect.get(cursor, "rowsWritten")
+      return { toArray: () => rows }
+    }
+    for (const name of ["setAlarm", "deleteAlarm"] as const) {
+      const set = storage[name].bind(storage)
+      storage[name] = (...given: [number?]) => {
+        used.alarmsSet += 1
+        return set(...(given as [number]))
+      }
+    }
+    super(state, env)
+    this.#state = state
+    used.instances += 1
+  }
+
+  override alarm(info?: { isRetry: boolean }) {
+    working = this.#state
+    used.alarms += 1
+    return super.alarm(info)
+  }
+
+  override journal(call: never) {
+    used.calls += 1
+    calls.push(call)
+    return super.journal(call)
+  }
+
+  query(text: string) {
+    return this.#state.storage.sql.exec(text).toArray()
+  }
+
+  /** Does what a deploy does to an object. */
+  reset() {
+    this.#state.abort("Durable Object reset because its code was updated")
+  }
+}
+
+export class Ticks extends ObjectJournal.make(() => [Durable.layer(job), Jobs.layer()]) {}
+
+/** A binding that loses the first answer to each call. */
+const losing = (objects: Env["ORDERS"]) => {
+  const seen = new Set<string>()
+  return {
+    getByName: (name: string) => ({
+      journal: async (call: unknown) => {
+        const answer = await objects.getByName(name).journal!(call)
+        if (seen.delete(JSON.stringify(call))) return answer
+        seen.add(JSON.stringify(call))
+        throw new Error("Network connection lost.")
+      }
+    })
+  }
+}
+
+const serve = async (request: Request, env: Env): Promise<Response> => {
+  const { pathname, searchParams } = new URL(request.url)
+  const [, first, method = ""] = pathname.split("/")
+  const name = searchParams.get("object") ?? "acme"
+  const objects = first === "Ticks" ? env.TICKS : env.ORDERS
+  const journal = ObjectJournal.layer(searchParams.has("losing") ? losing(objects) : objects, name)
+  if (first === "used") return Response.json(used)
+  if (first === "calls") return Response.json(calls)
+  if (first === "api" || first === "runs") {
+    await using orders = await open.client(Order, { journal })
+    const response = await orders.handler({ api: "/api", endpoints: ["start", "get", "signals"], page: "/runs" })(
+      request
+    )
+    return new Response(await response.text(), response)
+  }
+  const given: Array<unknown> = JSON.parse(await request.text(), (_, value) => value ?? undefined)
+  if (first === "object") return Response.json((await objects.getByName(name)[method]!(...given)) ?? null)
+  if (first === "effect") {
+    const started = Effect.flatMap(Durable.start(Job, "effect"), (id) => Durable.wait(Job, id))
+    const layer = method === "worker" ? Durable.layer(job) : Durable.client(Job)
+    return Response.json(await Effect.runPromise(Effect.provide(started, Layer.provide(layer, journal))))
+  }
+  const definition = { Order, Order2, Trip, Job, Ticks: Job }[first!]
+  await using runs = await open.client(definition as typeof Trip, {
+    journal,
+    tags: (first === "Trip" ? tags : undefined)!
+  })
+  return Response.json((await Reflect.get(runs, method)(...given)) ?? null)
+}
+
+export default {
+  fetch: (request: Request, env: Env) =>
+    serve(request, env).catch((error) => new Response(String(error), { status: 500 }))
+}
