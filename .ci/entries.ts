@@ -37,7 +37,7 @@ export const forOldDeclarations = [
 ]
 
 /** Files that `sluice/types/*` would export, and that no declaration file names. */
-export const closed = ["sluice/types/AnyKey", "sluice/types/Event", "sluice/types/Snapshot"]
+export const closed = ["sluice/types/AnyKey", "sluice/types/Event", "sluice/types/Snapshot", "sluice/types/Standard"]
 
 /** Older names of modules, each with the present one. */
 export const oldNames = {

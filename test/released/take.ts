@@ -39,7 +39,8 @@ const put = (path: string, text: string) => writeFileSync(join(directory, path),
 
 cpSync(join(root, "examples"), join(directory, "examples"), {
   recursive: true,
-  filter: (path) => !/\.(md|png)$/.test(path)
+  // The demonstration for Cloudflare starts workerd by a module of the tests.
+  filter: (path) => !/\.(md|png)$|cloudflare-orders\/main\.ts$/.test(path)
 })
 for (const folder of ["program", "right"]) {
   cpSync(join(root, "test/types", folder), join(directory, folder), { recursive: true })
