@@ -1,10 +1,10 @@
 /** `sluice/promise`: results, arguments, and the Layers that `provide` has to have. */
-import { Context, Effect, Layer, Schema } from "effect"
+import { Context, type DateTime, Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Observer from "sluice/observer"
-import { open, type Runs, toPromise } from "sluice/promise"
+import { open, type Runs, toPromise, work } from "sluice/promise"
 import * as Scheduler from "sluice/scheduler"
 import { expectAssignable, expectError, expectType } from "tsd"
 
@@ -67,3 +67,12 @@ expectError(orders.signal("o-1", { signal: "Approval", payload: 1 }))
 expectError(orders.wait("o-1", { until: "Shiped" }))
 expectError(orders.retry("o-1", { from: { Approve: "2" } }))
 expectError(orders.handler({ api: "/orders", endpoints: ["signalAproval"] }))
+
+// `work` takes the options of `open`, and needs the same services.
+expectType<Date | undefined>(await work(order, { journal, timeout: "50 seconds", alongside: [Jobs.layer()] }))
+expectType<Date | undefined>(await work(banking, { journal, provide: [url, bank], concurrency: 5 }))
+expectError(work(banking, { journal }))
+expectError(work(Order, { journal }))
+expectType<Effect.Effect<DateTime.Utc | undefined, Durable.JournalUnavailable, Durable.Journal | Bank>>(
+  Durable.work(Durable.layer(banking))
+)

@@ -4,3 +4,4 @@
 export { open } from "./open.ts"
 export type { Runs } from "./Runs.ts"
 export { toPromise } from "./toPromise.ts"
+export { work } from "./work.ts"

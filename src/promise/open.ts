@@ -27,9 +27,11 @@ export interface OpenOptions<L, A> {
 }
 
 /** Options of `Durable.layer` or `Durable.client`, as one object. */
-type OptionsIn<Arguments extends ReadonlyArray<unknown>> = Arguments extends readonly [] ? unknown : Arguments[0] & {}
+export type OptionsIn<Arguments extends ReadonlyArray<unknown>> = Arguments extends readonly []
+  ? unknown
+  : Arguments[0] & {}
 
-type Checked<D extends AnyDefinition, R, L extends AnyLayers, A extends AnyLayers> = OpenOptions<L, A> &
+export type Checked<D extends AnyDefinition, R, L extends AnyLayers, A extends AnyLayers> = OpenOptions<L, A> &
   Providing<Exclude<R | NeededBy<A>, ServiceOf<D>>, L, Journal>
 
 /**
@@ -91,17 +93,22 @@ export const open: {
   // The signatures have the types of the definition, which the code does not use.
 ) as never
 
-type AnyOptions = OpenOptions<AnyLayers, AnyLayers>
+export type AnyOptions = OpenOptions<AnyLayers, AnyLayers>
 
 /** Journals that are open, by their Layers. Other Layers are not shared: they depend on what is before them. */
-const journals = /* @__PURE__ */ Layer.makeMemoMapUnsafe()
+export const journals = /* @__PURE__ */ Layer.makeMemoMapUnsafe()
 
-const openRuns = async (definition: HasGraph, shown: HasGraph, runs: AnyLayers[number], options: AnyOptions) => {
+/** Throws if options have no journal. */
+export const checkJournal = (of: string, options: AnyOptions): void => {
   if (!Layer.isLayer(options?.journal))
     throw new InvalidOptions({
-      of: "open",
+      of,
       problems: ["`journal` must be a journal, such as `SqliteJournal.layer({ filename })`"]
     })
+}
+
+const openRuns = async (definition: HasGraph, shown: HasGraph, runs: AnyLayers[number], options: AnyOptions) => {
+  checkJournal("open", options)
   const { alongside = [], journal, provide = [] } = options
   const scope = Scope.makeUnsafe()
   let closing: Promise<void> | undefined

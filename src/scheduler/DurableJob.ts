@@ -10,7 +10,9 @@ import type { AnyDefinition } from "../core/types/Table.ts"
 import type { Client } from "../durable/client/Client.ts"
 import { command } from "../durable/client/operations.ts"
 import { ClientKey, type DurableService } from "../durable/client/service.ts"
+import type { LoadedRun } from "../durable/journal/Journal.ts"
 import { jobName } from "../durable/journal/names.ts"
+import type { AnyExit } from "./Due.ts"
 import type { Job } from "./Job.ts"
 import type { JobState } from "./JobState.ts"
 
@@ -41,8 +43,18 @@ export class DurableJob {
     change: (state: JobState) => JobState,
     onState: (state: JobState) => void
   ): Effect.Effect<boolean> {
+    // The scheduler may stop while the journal is unavailable. The change is then left to other processes.
+    return Effect.orElseSucceed(this.oneAtATime(this.waitFor(this.changeOnce(initial, change, onState))), () => false)
+  }
+
+  /** Same as `change`, but does not wait for a journal that is not available. */
+  changeOnce(
+    initial: JobState,
+    change: (state: JobState) => JobState,
+    onState: (state: JobState) => void
+  ): Effect.Effect<boolean, JournalUnavailable> {
     const { journal } = this.client
-    const changing = Effect.gen({ self: this }, function* () {
+    return Effect.gen({ self: this }, function* () {
       while (true) {
         const text = yield* journal.note(this.name)
         const before: JobState = text === undefined ? initial : JSON.parse(text)
@@ -53,12 +65,15 @@ export class DurableJob {
         return after !== before
       }
     })
-    // The scheduler may stop while the journal is unavailable. The change is then left to other processes.
-    return Effect.orElseSucceed(this.oneAtATime(this.waitFor(changing)), () => false)
   }
 
   /** Starts a run, and returns when it is in the journal. A run that already has this id belongs to the same tick. */
   start(id: string, input: unknown, options: Omit<RunOptions, "id">): Effect.Effect<void, JournalUnavailable> {
+    return Effect.uninterruptible(this.waitFor(this.startOnce(id, input, options)))
+  }
+
+  /** Same as `start`, but does not wait for a journal that is not available. */
+  startOnce(id: string, input: unknown, options: Omit<RunOptions, "id">): Effect.Effect<void, JournalUnavailable> {
     const { client } = this
     const starting = Effect.suspend(() => client.start(client.graph.start, input, input, { ...options, id }))
     const started = Effect.catchIf(
@@ -66,7 +81,16 @@ export class DurableJob {
       (error) => error instanceof RunIdInUse,
       () => Effect.void
     )
-    return Effect.uninterruptible(Effect.asVoid(this.waitFor(started)))
+    return Effect.uninterruptible(Effect.asVoid(started))
+  }
+
+  find(run: string): Effect.Effect<LoadedRun | undefined, JournalUnavailable> {
+    return this.client.journal.find(this.client.graph.name, run)
+  }
+
+  /** Returns the result of a run that has ended. */
+  exitOf(run: LoadedRun): Effect.Effect<AnyExit> {
+    return Effect.exit(Effect.suspend(() => this.client.exitOf(run, undefined)))
   }
 
   /**
@@ -83,16 +107,21 @@ export class DurableJob {
       let isBlocked = false
       for (let wait = minute; ; wait = Math.min(2 * wait, 60 * minute)) {
         yield* Effect.sleep(isBlocked ? minute : wait)
-        const { reason, status } = yield* this.waitFor(this.client.find(run))
-        if (isBlocked && status === "blocked") return yield* Effect.die(new Error(`Run '${run}' is blocked: ${reason}`))
-        isBlocked = status === "blocked"
+        const found = yield* this.waitFor(this.client.find(run))
+        if (isBlocked && found.status === "blocked") return yield* Effect.die(blocked(found))
+        isBlocked = found.status === "blocked"
       }
     }).pipe(Effect.catch(() => Effect.never))
   }
 
   /** Cancels a run. Each process that waits for the run then sees its end. */
   end(run: string): void {
-    this.fork(Effect.ignore(command(this.client, run, "cancel")))
+    this.fork(Effect.ignore(this.cancel(run)))
+  }
+
+  /** Cancels a run, unless it has ended. */
+  cancel(run: string): Effect.Effect<void, JournalUnavailable> {
+    return Effect.catchTag(command(this.client, run, "cancel"), "RunNotFound", () => Effect.void)
   }
 
   private waitFor<A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> {
@@ -100,6 +129,9 @@ export class DurableJob {
     return Effect.retry(effect, { schedule: Schedule.spaced("1 second"), while: isAway })
   }
 }
+
+/** Defect with which a blocked run counts as failed. */
+export const blocked = ({ id, reason }: LoadedRun): Error => new Error(`Run '${id}' is blocked: ${reason}`)
 
 /** Returns the `DurableJob` of a job; `undefined` if the runs of its workflow are in memory. */
 export const durableJobOf = (

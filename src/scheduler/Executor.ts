@@ -8,7 +8,7 @@ import { Backoff } from "./Backoff.ts"
 import { type AnyExit, type Due, inputOf } from "./Due.ts"
 import { runOptionsOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
-import { begin, end } from "./JobState.ts"
+import { begin, end, type JobState } from "./JobState.ts"
 import type { RunQueue } from "./RunQueue.ts"
 import type { SharedState } from "./SharedState.ts"
 import type { CompletedRun } from "./Status.ts"
@@ -56,8 +56,8 @@ export class Executor {
     const run = { id, scheduled: DateTime.toEpochMillis(due.scheduled), started, triggered }
     const begun = isGoingOn ? Effect.succeed(false) : this.shared.change((state) => begin(state, run))
     return Effect.flatMap(begun, (isOwn) => {
-      if (isOwn) return this.annotate(id, this.run(due))
-      if (isGoingOn || this.shared.isKnown(due)) return this.annotate(id, this.follow(due))
+      if (isOwn) return annotate(this.job, id, this.run(due))
+      if (isGoingOn || this.shared.isKnown(due)) return annotate(this.job, id, this.follow(due))
       this.queue.running = undefined
       this.queue.putBack(due)
       return Effect.void
@@ -124,19 +124,23 @@ export class Executor {
         ))
       this.queue.running = undefined
       Deferred.doneUnsafe(awaited, Exit.succeed(exit))
-      if (failure !== undefined && isFirst) yield* this.log(id, failure)
+      if (failure !== undefined && isFirst) yield* logFailure(this.job, this.shared.state, id, failure)
     })
   }
-
-  private log(run: string, cause: Cause.Cause<unknown>): Effect.Effect<void> {
-    const { failures, tripped } = this.shared.state
-    const stop = tripped
-      ? `. Its job has stopped after ${count(failures, "failure")} in a row: call \`reset\` to continue it`
-      : ""
-    return this.annotate(run, Effect.logError(`Scheduled run failed${stop}`, cause))
-  }
-
-  private annotate<A, E>(run: string, effect: Effect.Effect<A, E>): Effect.Effect<A, E> {
-    return Effect.annotateLogs(effect, { scheduler: this.job.scheduler, entry: this.job.id, run })
-  }
 }
+
+/** Logs a failed run. `state` has counted the failure. */
+export const logFailure = (
+  job: JobSetup,
+  { failures, tripped }: JobState,
+  run: string,
+  cause: Cause.Cause<unknown>
+): Effect.Effect<void> => {
+  const stop = tripped
+    ? `. Its job has stopped after ${count(failures, "failure")} in a row: call \`reset\` to continue it`
+    : ""
+  return annotate(job, run, Effect.logError(`Scheduled run failed${stop}`, cause))
+}
+
+const annotate = <A, E>(job: JobSetup, run: string, effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>
+  Effect.annotateLogs(effect, { scheduler: job.scheduler, entry: job.id, run })

@@ -27,6 +27,8 @@ export interface JobState {
   /** Timetable of the last tick. */
   readonly of?: string | undefined
   readonly run: Begun | undefined
+  /** Ticks that wait for a later call of `Durable.work`. A process that stays has its queue in memory. */
+  readonly queued?: ReadonlyArray<number> | undefined
   /** Ids of the last runs that ended. A process that is late with one of their ticks does not start the run again. */
   readonly ended: ReadonlyArray<string>
 }

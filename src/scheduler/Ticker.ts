@@ -8,7 +8,7 @@ import type { SharedState } from "./SharedState.ts"
 import { Ticks } from "./Ticks.ts"
 
 /** Delay up to which a tick counts as taken in time, in milliseconds. */
-const late = 60_000
+export const late = 60_000
 
 export class Ticker {
   private readonly job: JobSetup

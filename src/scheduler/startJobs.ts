@@ -3,12 +3,16 @@
  */
 import { Clock, type Duration, Effect, Exit, Result, Scope } from "effect"
 import { countProblems, durationProblems } from "../core/base/numbersAndTimes.ts"
+import { Shift } from "../durable/worker/Shift.ts"
+import { refuse } from "../durable/worker/work.ts"
 import { durableJobOf } from "./DurableJob.ts"
 import type { JobValue } from "./Job.ts"
 import type { JobSetup, Runnable } from "./JobSetup.ts"
 import { initial, withTimetable } from "./JobState.ts"
+import { OneCallJob } from "./OneCallJob.ts"
 import { Runner } from "./Runner.ts"
 import type { SchedulerOptions } from "./Scheduler.ts"
+import { SchedulerDefinitionError } from "./schedulerErrors.ts"
 import { timetable } from "./Trigger.ts"
 
 /** Service that the Layer of a scheduler provides. */
@@ -32,9 +36,14 @@ export const start = Effect.fnUntraced(function* (
   const untilStopped = shutdownTimeout ?? stopWithin ?? defaultShutdownTimeout
   const clock = yield* Clock.Clock
   const now = clock.currentTimeMillisUnsafe()
-  const runners = yield* Effect.forEach(entries, ([id, entry]) =>
+  const shift = yield* Shift
+  const jobs = yield* Effect.forEach(entries, ([id, entry]) =>
     Effect.gen(function* () {
       const durable = yield* durableJobOf(entry, scheduler, id)
+      if (shift !== undefined && durable === undefined && entry.trigger._tag !== "manual")
+        refuse(
+          `job '${id}' of scheduler '${scheduler}' has its runs in memory, and no call would know the ticks of the last one: provide its workflow with \`Durable.layer\``
+        )
       let state = initial(now)
       const of = JSON.stringify(entry.trigger)
       yield* durable?.change(
@@ -56,9 +65,14 @@ export const start = Effect.fnUntraced(function* (
         historyLength: history,
         durable
       }
-      return new Runner(job, state)
+      return { job, state }
     })
   )
+  if (shift !== undefined) {
+    for (const { job, state } of jobs) if (job.durable) shift.jobs.push(new OneCallJob(job, job.durable, state))
+    return withoutOperations(scheduler)
+  }
+  const runners = jobs.map(({ job, state }) => new Runner(job, state))
   const ticking = yield* Scope.fork(yield* Effect.scope)
   for (const runner of runners) {
     yield* Effect.forkScoped(runner.executor.work)
@@ -74,6 +88,22 @@ export const start = Effect.fnUntraced(function* (
   yield* Effect.addFinalizer(() => stop())
   return { runners: new Map(runners.map((runner) => [runner.job.id, runner])), stop }
 })
+
+/** Service of a scheduler within a call of `Durable.work`, where no fiber would answer an operation. */
+const withoutOperations = (scheduler: string): Service => {
+  const refused = (): never => {
+    throw new SchedulerDefinitionError({
+      scheduler,
+      problems: ["its operations are not available within `Durable.work`: provide it with `Durable.client` for them"]
+    })
+  }
+  return {
+    get runners() {
+      return refused()
+    },
+    stop: () => Effect.sync(refused)
+  }
+}
 
 /** Problems of the options of a scheduler. */
 export const layerProblems = ({

@@ -32,7 +32,7 @@ export const durationOf = (limit: Limit, clock: Clock.Clock): Duration.Duration 
     : Duration.millis(Math.max(0, DateTime.toEpochMillis(limit) - clock.currentTimeMillisUnsafe()))
 
 /** Last instant that a `Date` can represent, in milliseconds since the epoch. It means "never", because JSON cannot represent infinity. */
-const lastInstant = 8.64e15
+export const lastInstant = 8.64e15
 
 /** Returns the deadline with a name that counts from the first visit of a state; `undefined` before that visit. */
 export const firstDeadlineIn = (carried: ReadonlyMap<string, number>, name: string): number | undefined => {

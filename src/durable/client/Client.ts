@@ -655,7 +655,7 @@ export class Client {
   }
 
   /** Returns the result of an ended run. `madeFinal` is called if the run has final steps. */
-  private exitOf(run: LoadedRun, madeFinal: (() => void) | undefined): Ended {
+  exitOf(run: LoadedRun, madeFinal: (() => void) | undefined): Ended {
     const { reason, status, visit } = run
     if (madeFinal !== undefined && (this.isAtFinalExit(run) || hasFinalSteps(run))) madeFinal()
     const exit = status === "done" || status === "undone" ? readExit(this.graph, this.codecs, visit) : undefined

@@ -512,6 +512,16 @@ export interface Journal {
   // Optional features
 
   /**
+   * Returns the earliest time from `from` on at which a run of a workflow has ended with a status; `undefined` if there is no such run. For a
+   * journal without this method, `work` asks for a call each hour.
+   */
+  readonly firstEnd?: (
+    workflow: string,
+    status: EndedStatus,
+    from: number
+  ) => Effect.Effect<number | undefined, JournalUnavailable>
+
+  /**
    * Moves runs to other queues, unless they have ended. It lets no run begin. In a journal without this method, a run stays in the queue in
    * which it was started.
    */

@@ -63,5 +63,8 @@ export const setAsideName = (workflow: string): string => `signals set aside of 
 /** Name of the note with the last runs that have set a signal aside, for processes that get no notifications. */
 export const lastAsideName = "last signals set aside"
 
+/** Name of the note with the runs whose old visits a later call of `work` deletes. */
+export const oldVisitsName = (workflow: string): string => `old visits of ${workflow}`
+
 /** Name of the note with the state of a scheduler's job. */
 export const jobName = (scheduler: string, id: string): string => `entry ${id} of scheduler ${scheduler}`

@@ -1,6 +1,7 @@
 /** Runs that one worker executes now. */
 import { Effect, Fiber } from "effect"
 import type { Execution } from "./Execution.ts"
+import type { Transfers } from "./Transfers.ts"
 
 export class ActiveRuns {
   /** Executions by run key. */
@@ -28,9 +29,14 @@ export class ActiveRuns {
     })
   }
 
-  /** Waits for the end of the present executions. */
-  get whenAllLeft(): Effect.Effect<unknown> {
-    return Fiber.awaitAll([...this.all.values()].flatMap(({ stop }) => stop.fiber ?? []))
+  /** Waits until the worker executes no run, and none of its transfers is in progress. */
+  whenQuiet(transfers: Transfers): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      while (this.all.size + transfers.underWay > 0) {
+        yield* transfers.settled.await
+        yield* Fiber.awaitAll([...this.all.values()].flatMap(({ stop }) => stop.fiber ?? []))
+      }
+    })
   }
 
   /** Interrupts all runs. Another process will continue them, or does so already. */

@@ -10,8 +10,12 @@ import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Host } from "./Host.ts"
 import type { Inbox } from "./Inbox.ts"
 import { statusRecord } from "./nextStatus.ts"
+import { lastBegin } from "./Shift.ts"
 import type { Stop } from "./Stop.ts"
 import type { VisitParts } from "./VisitParts.ts"
+
+/** Shortest wait of a schedule that is left to a journal, in milliseconds. A run waits in memory for shorter ones, if its worker lasts. */
+const shortest = 5_000
 
 /** The execution that waits. */
 interface Waiter {
@@ -78,7 +82,22 @@ export class Parking implements JournalWaits {
   }
 
   longWaits(frame: Frame | undefined): Leave {
-    return (park) => (guardStartOf(frame) === undefined ? Effect.fail(new Parked(park)) : this.hold(park))
+    const { shift } = this.host
+    return (park, millis) => {
+      if (millis < shortest && (shift === undefined || park.until! < lastBegin(shift))) return undefined
+      if (guardStartOf(frame) === undefined) return Effect.fail(new Parked(park))
+      return shift === undefined ? this.hold(park) : this.giveUp(park)
+    }
+  }
+
+  /** Leaves a wait within a guard to the next call of `work`, as if the process stopped. */
+  private giveUp(park: Park): Effect.Effect<never> {
+    return Effect.suspend(() => {
+      this.held = this.parkedFor(park)
+      const leave = Effect.sync(() => this.owner.stop.leave("suspended"))
+      this.host.fork(Effect.andThen(Effect.yieldNow, leave))
+      return Effect.never
+    })
   }
 
   hold(park: Park): Effect.Effect<void> {

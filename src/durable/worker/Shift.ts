@@ -1,24 +1,60 @@
 /** One call of `work`, as the workers and jobs that start within it see it. */
-import { Context, type Duration, type Effect } from "effect"
+import { Context, type Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
-/** A worker or a job that lives for one call of `work`. */
-export interface ShiftMember {
-  /** Whether it does nothing, and knows of nothing that is due. */
+/** A worker that lives for one call. */
+export interface ShiftWorker {
+  /** Whether it executes no run, and knows of none that is due. */
   readonly isResting: () => boolean
   /** Waits until it may be resting. */
   readonly whenResting: Effect.Effect<void>
-  /** Begins nothing more, and interrupts what has not ended within a time. */
-  readonly stop: (within: Duration.Duration) => Effect.Effect<void>
-  /** Time at which it has something to do again, once it has stopped. Infinite if there is none. */
-  readonly next: Effect.Effect<number, JournalUnavailable>
+  /** Begins no further step, and interrupts those that have not ended in time. */
+  readonly stop: Effect.Effect<void>
+  /** Deletes some of the runs and visits whose retention is over. */
+  readonly tidy: Effect.Effect<Tidied, JournalUnavailable>
+  /** Time at which its next run is due. Infinite if there is none, like all times here. */
+  readonly nextDue: Effect.Effect<number, JournalUnavailable>
+}
+
+export interface Tidied {
+  /** Whether runs were deleted. There may be more of them, and their callees are no longer needed. */
+  readonly hasDeleted: boolean
+  /** Time of the next deletion. */
+  readonly next: number
+}
+
+/** A job of a scheduler that lives for one call. */
+export interface ShiftJob {
+  /** Takes ticks while the workers are busy, until it is interrupted. */
+  readonly ticks: Effect.Effect<never>
+  /** Records the end of its run, and takes its due ticks. Returns whether that has made a run due. */
+  readonly advance: Effect.Effect<boolean, JournalUnavailable>
+  /** Time at which it has to advance again. */
+  readonly next: () => number
 }
 
 export interface Shift {
-  readonly workers: Array<ShiftMember>
+  readonly workers: Array<ShiftWorker>
+  readonly jobs: Array<ShiftJob>
+  /** Start of the call, in milliseconds since the epoch. */
+  readonly began: number
+  /** Longest time of the call, in milliseconds. */
+  readonly timeout: number
 }
+
+/** Time after which no step begins. */
+export const lastBegin = ({ began, timeout }: Shift): number => began + timeout / 2
+
+/** Time at which steps are interrupted. The rest of the call is for writing that. */
+export const lastEnd = ({ began, timeout }: Shift): number => began + 0.9 * timeout
 
 /** The call of `work` that builds a Layer; `undefined` in a process that stays. */
 export const Shift: Context.Reference<Shift | undefined> = Context.Reference<Shift | undefined>("sluice/Shift", {
   defaultValue: () => undefined
 })
+
+/** Name of the workflow whose durable run a fiber belongs to. */
+export const WithinRun: Context.Reference<string | undefined> = Context.Reference<string | undefined>(
+  "sluice/WithinRun",
+  { defaultValue: () => undefined }
+)

@@ -2,7 +2,7 @@
  * Executes the durable runs of one workflow: it takes due runs, starts new ones, and delivers messages to them.
  */
 
-import { type Clock, Context, type Duration, Effect, type Exit, Latch, Option, Scope } from "effect"
+import { type Clock, Context, Duration, Effect, type Exit, Latch, Option, Scope } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { type EndedStatus, isEnded } from "../../core/base/status.ts"
 import { count } from "../../core/base/words.ts"
@@ -23,6 +23,7 @@ import { ActiveRuns } from "./ActiveRuns.ts"
 import { presentContext } from "./asyncContext.ts"
 import { EventWriter } from "./EventWriter.ts"
 import { Execution } from "./Execution.ts"
+import { forOneCall } from "./forOneCall.ts"
 import type { Host } from "./Host.ts"
 import { Intake } from "./Intake.ts"
 import { maintain, prepare } from "./maintenance/index.ts"
@@ -30,7 +31,7 @@ import { publishLimits } from "./maintenance/limits.ts"
 import { OldVisits } from "./maintenance/retention.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { Poller } from "./Poller.ts"
-import { Shift, type ShiftMember } from "./Shift.ts"
+import { lastEnd, Shift, WithinRun } from "./Shift.ts"
 import { Transfers } from "./Transfers.ts"
 import { WorkerGroup } from "./WorkerGroup.ts"
 import { compileCode, type WorkflowCode } from "./WorkflowCode.ts"
@@ -63,6 +64,7 @@ export class Worker implements Host {
   readonly waiters = new Listeners<string, (exit: Exit.Exit<unknown, unknown>, hasFinalSteps: boolean) => void>()
   /** Functions that are called when this process has written a change of a run, by run key. */
   readonly followers = new Listeners<number, () => void>()
+  shift: Shift | undefined
   isStopping = false
   /** Whether the worker has stopped waiting for a journal that is not available. */
   private isClosed = false
@@ -154,15 +156,15 @@ export class Worker implements Host {
    */
   start(context: Context.Context<never>): Effect.Effect<void, never, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
-      const fork = Effect.runForkWith(context)
+      const { graph } = this.code
+      const shift = Context.get(context, Shift)
+      this.shift = shift
+      const fork = Effect.runForkWith(Context.add(Context.omit(Shift)(context), WithinRun, graph.name))
       const inContext = presentContext()
       this.fork = (effect) => inContext(() => fork(effect))
       const { workers } = this
-      const { graph } = this.code
       workers.all.add(this)
-      const shift = Context.get(context, Shift)
       const prepared = Latch.makeUnsafe()
-      shift?.workers.push(this.forOneCall(prepared))
       // The turn lasts until all runs in progress are written.
       const turn = yield* Effect.acquireRelease(Scope.make(), (scope, exit) => Scope.close(scope, exit))
       yield* Effect.addFinalizer(() =>
@@ -194,7 +196,8 @@ export class Worker implements Host {
       })
       const report = (defect: unknown) =>
         Effect.logError(`This process executes no runs of workflow '${graph.name}': ${defect}`)
-      yield* Effect.forkScoped(Effect.tapDefect(owning, report), { startImmediately: true })
+      const serving = yield* Effect.forkScoped(Effect.tapDefect(owning, report), { startImmediately: true })
+      shift?.workers.push(forOneCall(this, shift, serving, prepared))
       if (graph.events.some(({ keep }) => keep)) yield* Effect.forkScoped(this.eventWriter.write)
     })
   }
@@ -289,24 +292,16 @@ export class Worker implements Host {
     )
   }
 
-  /** Returns the worker as a call of `work` needs it. `prepared` opens when it begins to search for runs. */
-  private forOneCall(prepared: Latch.Latch): ShiftMember {
-    const { code, due, intake, journal } = this
-    const nextDue = Effect.suspend(() => journal.nextDue({ [code.graph.name]: code.migrations.versions }))
-    return {
-      isResting: () => !this.isBusy && due.isRestingFor(intake),
-      whenResting: Effect.all([prepared.await, this.whenQuiet, due.whenAsleep], { discard: true }),
-      stop: (within) => this.stop(within),
-      next: Effect.map(nextDue, (at) => at ?? Number.POSITIVE_INFINITY)
-    }
-  }
-
-  private stop(within: Duration.Duration): Effect.Effect<void> {
+  /** Begins no further step, and interrupts those that have not ended within a time, or before the end of a call of `work`. */
+  stop(within: Duration.Duration, beforeInterrupting: Effect.Effect<void> = Effect.void): Effect.Effect<void> {
+    const quiet = this.active.whenQuiet(this.transfers)
     const stopping = Effect.gen({ self: this }, function* () {
       this.isStopping = true
       this.due.lookAgain()
-      if (Option.isSome(yield* Effect.timeoutOption(this.whenQuiet, within))) return
+      const left = this.shift === undefined ? within : Duration.millis(Math.max(0, lastEnd(this.shift) - this.now()))
+      if (Option.isSome(yield* Effect.timeoutOption(quiet, Duration.min(within, left)))) return
       this.isClosed = true
+      yield* beforeInterrupting
       const { size } = this.active.all
       this.active.interruptAll("suspended")
       const { name } = this.code.graph
@@ -314,7 +309,7 @@ export class Worker implements Host {
         yield* Effect.logInfo(
           `Workflow '${name}' stopped with ${count(size, "run")} in progress. The next process restarts the current step of each`
         )
-      yield* this.whenQuiet
+      yield* quiet
     })
     return Effect.ensuring(
       stopping,
@@ -322,16 +317,6 @@ export class Worker implements Host {
         this.isClosed = true
       })
     )
-  }
-
-  /** Waits until this process executes no run, and no transfer is in progress. */
-  private get whenQuiet(): Effect.Effect<void> {
-    return Effect.gen({ self: this }, function* () {
-      while (this.isBusy) {
-        yield* this.transfers.settled.await
-        yield* this.active.whenAllLeft
-      }
-    })
   }
 
   /**

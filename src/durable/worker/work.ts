@@ -1,44 +1,99 @@
 /** Work without a living process: the Layers of workflows live for one call. */
 import { Clock, DateTime, Duration, Effect, Layer } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
-import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import { durationProblems } from "../../core/base/numbersAndTimes.ts"
-import { Shift, type ShiftMember } from "./Shift.ts"
+import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { periodProblems } from "../../core/base/numbersAndTimes.ts"
+import { lastInstant } from "../../core/engine/time.ts"
+import { lastBegin, lastEnd, Shift, WithinRun } from "./Shift.ts"
 
 /**
- * Builds a Layer of durable workflows, executes the runs that are due, and closes the Layer. Returns the time at which to call it again;
- * `undefined` if only a start or a signal can make a run due. Afterwards, the process owns no run, and may be frozen.
+ * Builds a Layer of durable workflows, does what is due, and closes the Layer. Use it where no process stays up: in a function, or in a
+ * cron job. It executes runs, takes the ticks of a scheduler in the Layer, and deletes what `keep` no longer keeps. Afterwards, the process
+ * owns no run, and may be frozen.
+ *
+ * Returns the time at which to call it again, which may have passed; `undefined` if only a start or a signal can give it work. That time
+ * does not include the runs of a call that was killed. So call it at regular intervals, too. Several calls may overlap.
+ *
+ * It returns as soon as nothing is due. `timeout` is the longest time of the call, at least one millisecond. Default: no limit. Steps begin
+ * in the first half of that time. After nine tenths of it, they are interrupted, and the next call restarts them. That does not count for
+ * `maxRecoveries`.
+ *
+ * Fails with `JournalUnavailable` if the journal is still not available at the end of `timeout`. Without one, it waits for the journal.
+ * Dies with `InvalidOptions` within a durable run, if the Layer executes no runs, or if it has a job whose runs are in memory.
+ *
+ * ```ts
+ * const next = Durable.work(Durable.layer(order), { timeout: "50 seconds" }).pipe(
+ *   Effect.provide(SqliteJournal.layer({ filename: "orders.db" }))
+ * )
+ * ```
  */
 export const work = <A, E, R>(
   layer: Layer.Layer<A, E, R>,
-  { timeout = Duration.infinity }: { readonly timeout?: Duration.Input | undefined } = {}
+  { timeout }: { readonly timeout?: Duration.Input | undefined } = {}
 ): Effect.Effect<DateTime.Utc | undefined, E | JournalUnavailable, R> =>
   Effect.gen(function* () {
-    refuse(durationProblems("timeout", timeout))
-    const clock = yield* Clock.Clock
-    const began = clock.currentTimeMillisUnsafe()
-    const until = (share: number) =>
-      Duration.millis(Math.max(0, began + share * Duration.toMillis(timeout) - clock.currentTimeMillisUnsafe()))
-    const shift: Shift = { workers: [] }
+    if (timeout !== undefined) refuse(...periodProblems("`timeout`", timeout))
+    const outer = yield* WithinRun
+    if (outer !== undefined)
+      refuse(`it is called within a run of workflow '${outer}': call it outside of handlers, where the program begins`)
+    const began = yield* Clock.currentTimeMillis
+    const shift: Shift = { workers: [], jobs: [], began, timeout: Duration.toMillis(timeout ?? Duration.infinity) }
+    const { jobs, workers } = shift
     // A Layer that the caller has built already would start no workers.
-    yield* Effect.provideService(Layer.build(Layer.fresh(layer)), Shift, shift)
-    const { workers } = shift
-    if (workers.length === 0) refuse(["its Layer executes no runs: pass one that contains `Durable.layer`"])
-    yield* Effect.timeoutOption(rest(workers), until(0.5))
-    const left = until(0.9)
-    yield* Effect.forEach(workers, ({ stop }) => stop(left), { concurrency: "unbounded", discard: true })
-    const next = Math.min(...(yield* Effect.forEach(workers, ({ next }) => next, { concurrency: "unbounded" })))
-    return Number.isFinite(next) ? DateTime.makeUnsafe(Math.ceil(next)) : undefined
+    yield* Effect.timeoutOrElse(Effect.provideService(Layer.build(Layer.fresh(layer)), Shift, shift), {
+      duration: yield* until(lastEnd(shift)),
+      orElse: () => new JournalUnavailable({ reason: "The Layer of `work` was not ready within its `timeout`" })
+    })
+    if (workers.length === 0) refuse("its Layer executes no runs: pass one that contains `Durable.layer`")
+
+    const working = Effect.raceAllFirst([untilDone(shift), ...jobs.map(({ ticks }) => ticks)])
+    const isDone = yield* Effect.timeoutOrElse(Effect.as(working, true), {
+      duration: yield* until(lastBegin(shift)),
+      orElse: () => Effect.succeed(false)
+    })
+    yield* Effect.forEach(workers, ({ stop }) => stop, atOnce)
+    if (!isDone) yield* advance(shift)
+    const deletion = yield* tidy(shift)
+    const due = yield* Effect.forEach(workers, ({ nextDue }) => nextDue, atOnce)
+    const next = Math.min(deletion, ...due, ...jobs.map(({ next }) => next()))
+    return next <= lastInstant ? DateTime.makeUnsafe(Math.ceil(next)) : undefined
   }).pipe(Effect.scoped)
 
-const refuse = (problems: ReadonlyArray<string>): void => {
-  if (problems.length > 0) throw new InvalidOptions({ of: "`Durable.work`", problems })
+const atOnce = { concurrency: "unbounded" } as const
+
+/** Throws if a call of `work` has problems. */
+export const refuse = (...problems: ReadonlyArray<string>): void => {
+  if (problems.length > 0) throw new InvalidOptions({ of: "Durable.work", problems })
 }
 
-/** Waits until all members rest at the same time. Each may give another something to do. */
-const rest = Effect.fnUntraced(function* (members: ReadonlyArray<ShiftMember>): Effect.fn.Return<void> {
-  do {
-    for (const { whenResting } of members) yield* whenResting
+const until = (instant: number): Effect.Effect<Duration.Duration> =>
+  Effect.map(Clock.currentTimeMillis, (now) => Duration.millis(Math.max(0, instant - now)))
+
+/** Waits until no worker and no job has anything to do. Each may give another something. */
+const untilDone = Effect.fnUntraced(function* (shift: Shift): Effect.fn.Return<void, JournalUnavailable> {
+  const areResting = () => shift.workers.every(({ isResting }) => isResting())
+  while (true) {
+    for (const { whenResting } of shift.workers) yield* whenResting
     yield* Effect.yieldNow
-  } while (!members.every(({ isResting }) => isResting()))
+    if (areResting() && !(yield* advance(shift)) && areResting()) return
+  }
+})
+
+const advance = ({ jobs }: Shift): Effect.Effect<boolean, JournalUnavailable> =>
+  Effect.map(
+    Effect.forEach(jobs, ({ advance }) => advance, atOnce),
+    (all) => all.includes(true)
+  )
+
+/** Largest number of rounds in which one call deletes runs. No run executes meanwhile. */
+const mostRounds = 20
+
+/** Deletes what is no longer kept, and returns the time of the next deletion. */
+const tidy = Effect.fnUntraced(function* (shift: Shift): Effect.fn.Return<number, JournalUnavailable> {
+  for (let round = 1; ; round++) {
+    const all = yield* Effect.forEach(shift.workers, ({ tidy }) => tidy, atOnce)
+    if (!all.some(({ hasDeleted }) => hasDeleted)) return Math.min(...all.map(({ next }) => next))
+    const now = yield* Clock.currentTimeMillis
+    if (round === mostRounds || now >= lastEnd(shift)) return now
+  }
 })

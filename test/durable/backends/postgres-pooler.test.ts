@@ -1,14 +1,18 @@
 /** Programs behind PgBouncer in transaction mode, with no option for it. `bench/cluster.ts` measures their times. */
+import { fork } from "node:child_process"
+import { join } from "node:path"
 import { PgClient } from "@effect/sql-pg"
 import { afterAll, beforeAll, describe, expect, it } from "@effect/vitest"
-import { Effect, Exit, Fiber, Schema, Scope } from "effect"
+import { Effect, Exit, Fiber, Latch, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { identifier } from "../../../src/durable/backends/postgres/names.ts"
+import { kill, whileAlive } from "../../support/children.ts"
 import { newRun, testJournal, to } from "../journal/journal.ts"
 import { startPooler } from "../pooler.ts"
 import { connect, newSchema, openIn, postgresJournal, serverOfTests, until } from "../postgres.ts"
 import { begin } from "../processes.ts"
+import { type Said, Sale } from "./charging.ts"
 import {
   client,
   go,
@@ -252,3 +256,51 @@ describe("the runs of a worker continue in another one", () => {
     })
   )
 })
+
+if (isLong)
+  it.live("three calls of `work` charge each run once, while one is killed and one is frozen after its answer", () =>
+    Effect.gen(function* () {
+      const schema = newSchema()
+      const front = yield* program(Durable.client(Sale), pooler.url, { schema })
+      const ids = idsOf("sale", 200)
+      yield* front.run(Effect.forEach(ids, (id) => Durable.start(Sale, undefined, { id }), { concurrency: 10 }))
+
+      const charges: Array<{ readonly by: string; readonly run: string; readonly key: string }> = []
+      const allCharge = Latch.makeUnsafe()
+      const functions = yield* Effect.forEach(["killed", "frozen", "last"], (by) =>
+        Effect.gen(function* () {
+          const execArgv = ["--import", join(import.meta.dirname, "../../support/register.mjs")]
+          const child = yield* Effect.acquireRelease(
+            Effect.sync(() => fork(join(import.meta.dirname, "charging.ts"), [pooler.url, schema], { execArgv })),
+            (child) => Effect.promise(() => kill(child))
+          )
+          // Each call listens for the end of the process.
+          child.setMaxListeners(0)
+          let answer = () => {}
+          child.on("message", async (said: Said) => {
+            if (said._tag === "Answer") return answer()
+            charges.push({ by, ...said })
+            if (new Set(charges.map(({ by }) => by)).size === 3) allCharge.openUnsafe()
+            await Effect.runPromise(allCharge.await)
+            if (by === "killed") child.kill("SIGKILL")
+            else child.send(said.key)
+          })
+          const call = Effect.promise(() => {
+            child.send("work")
+            return whileAlive(child, new Promise<void>((resolve) => (answer = resolve)))
+          })
+          return { child, call }
+        })
+      )
+      const [killed, frozen, last] = [functions[0]!, functions[1]!, functions[2]!]
+      const freeze = Effect.sync(() => frozen.child.kill("SIGSTOP"))
+      yield* Effect.all([Effect.exit(killed.call), Effect.andThen(frozen.call, freeze), last.call], { concurrency: 3 })
+      expect(killed.child.signalCode).toBe("SIGKILL")
+      yield* until(Effect.andThen(last.call, front.run(Durable.counts(Sale))), ({ done }) => done === ids.length)
+
+      expect(new Set(charges.map(({ key }) => key)).size).toBe(ids.length)
+      const confirmed = charges.filter(({ by }) => by !== "killed")
+      expect(confirmed.map(({ run }) => run).toSorted()).toEqual(ids.toSorted())
+      expect(charges.length).toBeGreaterThan(ids.length)
+    })
+  )

@@ -1379,6 +1379,12 @@ export const testJournal = (
           yield* end("young", "done", 3000)
           yield* end("failed", "failed", 1000)
           yield* parked(journal, "open", { since: 1000 })
+          if (journal.firstEnd !== undefined) {
+            const ends = [Number.MIN_SAFE_INTEGER, 1000.5, 3000, 3001].map((from) =>
+              journal.firstEnd!("Order", "done", from)
+            )
+            expect(yield* Effect.all(ends)).toEqual([1000, 2000, 3000, undefined])
+          }
           expect(yield* journal.purge("Refund", "done", 3000, 9)).toBe(0)
           expect(yield* journal.purge("Order", "done", 3000, 1)).toBe(1)
           expect(yield* journal.find("Order", "first")).toBeUndefined()

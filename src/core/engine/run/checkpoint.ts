@@ -50,11 +50,11 @@ type AnySchedule = Schedule.Schedule<unknown, unknown, unknown, unknown>
 /** Describes a wait until an instant, with the number of attempts in a row that had failed before it. */
 type Parking = (until: number) => Park & { readonly failed?: number }
 
-/** Leaves a long wait to the journal. If a guard has to see the end of the wait, the run waits in its fiber instead. */
-export type Leave = (park: Park) => Effect.Effect<void, Parked>
-
-/** Shortest wait of a schedule that is left to a journal, in milliseconds. A run waits in memory for shorter ones. */
-const shortest = 5_000
+/**
+ * Leaves a long wait to the journal. If a guard has to see the end of the wait, the run waits in its fiber instead. Returns `undefined` if
+ * the wait is too short for that.
+ */
+export type Leave = (park: Park, millis: number) => Effect.Effect<void, Parked> | undefined
 
 /** Layers of the timeouts and retries around the work of a state, by descriptive names. */
 export type Layers = ReadonlyMap<string, number>
@@ -375,9 +375,10 @@ export class Checkpoint implements WaitNotes {
               const { failed = 0, ...rest } = park(now + wait)
               // The next attempt may leave a wait to the journal, too.
               this.tries.set(layer, { count, since, failed })
-              return wait < shortest
+              const left = leave(rest, wait)
+              return left === undefined
                 ? Effect.succeed<[unknown, Duration.Duration]>([output, duration])
-                : Effect.as(leave(rest), [output, Duration.zero])
+                : Effect.as(left, [output, Duration.zero])
             })
           )
       })

@@ -170,7 +170,9 @@ interface Written {
 }
 
 /** Makes a journal on a memory. Default: a memory of its own. */
-export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "requeue" | "over" | "aside">> => {
+export const make = (
+  memory = new Memory()
+): Journal & Required<Pick<Journal, "requeue" | "over" | "aside" | "firstEnd">> => {
   const { keys, notes, runs } = memory
   let own: Turn | undefined
 
@@ -517,6 +519,14 @@ export const make = (memory = new Memory()): Journal & Required<Pick<Journal, "r
   return {
     ...journal,
     aside: aside(memory),
+    firstEnd: (workflow, status, from) =>
+      Effect.sync(() => {
+        let first: number | undefined
+        for (const { record, standing } of runs.values())
+          if (record.workflow === workflow && standing.status === status && standing.since >= from)
+            first = Math.min(first ?? standing.since, standing.since)
+        return first
+      }),
     over: (run) => Effect.sync(() => runs.get(run)?.parts.over ?? []),
     requeue: (moves) => Effect.sync(() => moves.forEach(requeue))
   }

@@ -132,6 +132,7 @@ export const openStored = (
       wakeWaiting: writing(journal.wakeWaiting),
       requeue: writing(journal.requeue),
       withdraw: writing(journal.withdraw),
+      firstEnd: reading(journal.firstEnd),
       purge: writing(journal.purge),
       trim: writing(journal.trim),
       remove: writing(journal.remove),

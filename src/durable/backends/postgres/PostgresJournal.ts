@@ -415,6 +415,8 @@ const make = (
         })
       },
 
+      firstEnd: (workflow, status, from) =>
+        Effect.map(ask<{ since: number }>(client, sql.firstEnd, workflow, status, from), ([row]) => row?.since),
       purge: (workflow, status, endedBefore, limit) =>
         Effect.map(ask(client, sql.purge, workflow, status, endedBefore, limit), ({ length }) => length),
       trim: (run, before, limit) =>

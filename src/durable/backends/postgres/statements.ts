@@ -290,6 +290,8 @@ const statementsIn = (
       select n, version from ${schema}.sluice_run where workflow = $1 and status = $2 and n > $3 order by n limit $4
     ) as page group by version`,
   cells: `select ${schema}.sluice_cells($1, $2) as cells`,
+  firstEnd: `select since from ${schema}.sluice_run
+    where workflow = $1 and status = $2 and status in ${ended} and since >= $3 order by since limit 1`,
   purge: deleting(schema, `workflow = $1 and status = $2 and since < $3`, "order by since, n limit $4"),
   remove: deleting(schema, "n = any ($1::bigint[])"),
   // Each part of the statement reads the tables as they were before it. A value of a cell is deleted if another one was written before the

@@ -54,10 +54,18 @@ export const maintain = Effect.fnUntraced(function* (worker: Maintained): Effect
   for (const job of [warning, retention, trimming]) yield* Effect.forkScoped(job(worker))
 })
 
-/** Does the jobs that make runs due, for a worker that stops as soon as none is. Counts for the log would read all open runs in each call. */
-export const prepare: Job = Effect.fnUntraced(function* (worker) {
+/**
+ * Does the jobs that make runs due, for a worker that stops as soon as none is. Only the first call after a deploy counts runs for the log.
+ * The retention starts here only for a call that lasts long.
+ */
+export const prepare = Effect.fnUntraced(function* (worker: Maintained): Effect.fn.Return<void, never, Scope.Scope> {
   const { code, journal, options } = worker
-  yield* waking(worker)
-  yield* worker.waitFor(unblock(journal, code.graph.name, code.migrations.versions, options.maxRecoveries))
+  const { graph, migrations } = code
+  const isNew = yield* worker.waitFor(compare(journal, graph, options.migrations))
+  yield* worker.waitFor(wakeChanged(journal, graph))
+  yield* worker.waitFor(unblock(journal, graph.name, migrations.versions, options.maxRecoveries))
   yield* givingBack(worker)
+  if (isNew) yield* warning(worker)
+  yield* Effect.forkScoped(Effect.delay(retention(worker), "1 hour"))
+  yield* Effect.forkScoped(trimming(worker))
 })

@@ -1,12 +1,14 @@
 /**
  * Retention: deletes ended runs after a time, and old visits of open runs.
  */
-import { Clock, Duration, Effect, Schedule } from "effect"
+import { Clock, Duration, Effect, Record, Schedule } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { EndedStatus } from "../../../core/base/status.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import type { Journal } from "../../journal/Journal.ts"
+import { oldVisitsName } from "../../journal/names.ts"
 import { limitsOf } from "../../journal/tagLimits.ts"
+import type { Tidied } from "../Shift.ts"
 
 /** Retention of ended runs, by status. */
 export type Keep = { readonly [S in EndedStatus]: Duration.Duration }
@@ -14,37 +16,68 @@ export type Keep = { readonly [S in EndedStatus]: Duration.Duration }
 /** Largest number of runs or visits that one transaction deletes. */
 const batch = 100
 
+/** Time between two deletions of runs, in milliseconds. */
+const hour = 3_600_000
+
 /**
- * Deletes ended runs whose retention is over, in batches. If the workflow has a rate limit, ended runs count for it. So they stay at least
- * as long as its window.
+ * Returns the statuses whose runs are deleted, with their retention in milliseconds. If the workflow has a rate limit, ended runs count for
+ * it. So they stay at least as long as its window.
  */
-export const purge = (
-  journal: Journal,
-  { name: workflow, tags }: Graph,
-  keep: Keep
-): Effect.Effect<void, JournalUnavailable> => {
+const retentions = ({ tags }: Graph, keep: Keep): ReadonlyArray<readonly [EndedStatus, number]> => {
   const shortest = limitsOf(tags)?.rate?.window ?? 0
-  const all = Object.entries(keep) as ReadonlyArray<[EndedStatus, Duration.Duration]>
-  const limited = all.filter(([, kept]) => Duration.isFinite(kept))
+  return Record.toEntries(keep)
+    .filter(([, kept]) => Duration.isFinite(kept))
+    .map(([status, kept]) => [status, Math.max(shortest, Duration.toMillis(kept))])
+}
+
+/** Deletes ended runs whose retention is over, in batches, again and again. */
+export const purge = (journal: Journal, graph: Graph, keep: Keep): Effect.Effect<void, JournalUnavailable> => {
+  const limited = retentions(graph, keep)
   if (limited.length === 0) return Effect.void
   const purgeOnce = Effect.gen(function* () {
     const now = yield* Clock.currentTimeMillis
-    for (const [status, kept] of limited) {
-      const before = now - Math.max(shortest, Duration.toMillis(kept))
-      while ((yield* journal.purge(workflow, status, before, batch)) === batch) yield* Effect.yieldNow
-    }
+    for (const [status, kept] of limited)
+      while ((yield* journal.purge(graph.name, status, now - kept, batch)) === batch) yield* Effect.yieldNow
   })
-  return Effect.asVoid(Effect.repeat(purgeOnce, Schedule.spaced("1 hour")))
+  return Effect.asVoid(Effect.repeat(purgeOnce, Schedule.spaced(hour)))
 }
 
-/** Time between two searches for old visits. The replies of a visit can be read for at least this time. */
-const trimEvery = "10 seconds"
+/**
+ * Deletes one batch of each status. The next deletion is at a full hour, so that not each run needs a call of its own. A callee that only
+ * stays for its caller needs none: it is deleted in the call that deletes the caller.
+ */
+export const purgeSome = Effect.fnUntraced(function* (
+  journal: Journal,
+  graph: Graph,
+  keep: Keep
+): Effect.fn.Return<Tidied, JournalUnavailable> {
+  const now = yield* Clock.currentTimeMillis
+  let [deleted, next] = [0, Number.POSITIVE_INFINITY]
+  for (const [status, kept] of retentions(graph, keep)) {
+    const firstEnd = (from: number) => journal.firstEnd?.(graph.name, status, from) ?? Effect.succeed(from)
+    let first = yield* firstEnd(Number.MIN_SAFE_INTEGER)
+    if (first !== undefined && first < now - kept) {
+      deleted += yield* journal.purge(graph.name, status, now - kept, batch)
+      first = yield* firstEnd(now - kept)
+    }
+    if (first !== undefined) next = Math.min(next, (Math.floor((first + kept) / hour) + 1) * hour)
+  }
+  return { hasDeleted: deleted > 0, next }
+})
+
+/** Time between two searches for old visits, in milliseconds. The replies of a visit can be read for at least this time. */
+const trimEvery = 10_000
+
+/** A run with old visits, as a note has it: its key, the number of a visit that it has begun, and the time of the deletion. */
+type Left = readonly [run: number, present: number, at: number]
 
 /** Old visits of open runs. The last `visits` of each run stay. */
 export class OldVisits {
   private readonly visits: number
   /** Runs with visits to delete, by run key, with the number of their present visit. */
   private readonly long = new Map<number, number>()
+  /** Those of the previous search. */
+  private before: ReadonlyArray<readonly [run: number, present: number]> = []
 
   constructor(visits: number) {
     this.visits = visits
@@ -60,14 +93,39 @@ export class OldVisits {
    * of its signals have read the replies.
    */
   trim(journal: Journal): Effect.Effect<void, JournalUnavailable> {
-    const { long, visits } = this
-    let before: ReadonlyArray<readonly [run: number, present: number]> = []
-    const trimOnce = Effect.gen(function* () {
-      for (const [run, present] of before)
-        while ((yield* journal.trim(run, present + 1 - visits, batch)) === batch) yield* Effect.yieldNow
-      before = [...long]
-      long.clear()
+    const trimOnce = Effect.gen({ self: this }, function* () {
+      for (const [run, present] of this.before) yield* this.trimRun(journal, run, present)
+      this.before = [...this.long]
+      this.long.clear()
     })
     return Effect.asVoid(Effect.repeat(trimOnce, Schedule.spaced(trimEvery)))
+  }
+
+  /** Leaves the old visits to a later call of `work`, and deletes those that earlier calls have left. Returns the time of the next deletion. */
+  trimBetweenCalls(journal: Journal, workflow: string): Effect.Effect<number, JournalUnavailable> {
+    return Effect.gen({ self: this }, function* () {
+      const name = oldVisitsName(workflow)
+      const now = yield* Clock.currentTimeMillis
+      const own = [...new Map([...this.before, ...this.long])].map(
+        ([run, present]): Left => [run, present, now + trimEvery]
+      )
+      this.before = []
+      this.long.clear()
+      while (true) {
+        const text = yield* journal.note(name)
+        const left: ReadonlyArray<Left> = JSON.parse(text ?? "[]")
+        for (const [run, present, at] of left) if (at <= now) yield* this.trimRun(journal, run, present)
+        const later = [...left.filter(([, , at]) => at > now), ...own]
+        const written = JSON.stringify(later)
+        if (written === (text ?? "[]") || (yield* journal.replaceNote(name, text, written)))
+          return later.reduce((next, [, , at]) => Math.min(next, at), Number.POSITIVE_INFINITY)
+      }
+    })
+  }
+
+  private trimRun(journal: Journal, run: number, present: number): Effect.Effect<void, JournalUnavailable> {
+    return Effect.gen({ self: this }, function* () {
+      while ((yield* journal.trim(run, present + 1 - this.visits, batch)) === batch) yield* Effect.yieldNow
+    })
   }
 }

@@ -21,13 +21,14 @@ const wakeAll = (journal: Journal, which: Waiting): Effect.Effect<void, JournalU
 
 /**
  * Logs the changes of a definition that has the same version as before. Its runs in flight continue only if their stored data fits the new
- * definition. Runs that wait for removed signals restart their states, because nothing else would wake them.
+ * definition. Runs that wait for removed signals restart their states, because nothing else would wake them. Returns whether the
+ * definition is new to the journal.
  */
 export const compare = (
   journal: Journal,
   graph: Graph,
   migrations: ReadonlyArray<AnyMigration>
-): Effect.Effect<void, JournalUnavailable> =>
+): Effect.Effect<boolean, JournalUnavailable> =>
   Effect.gen(function* () {
     const { name, version } = graph
     const note = fingerprintName(name, version)
@@ -49,6 +50,7 @@ export const compare = (
     const older = migrations.flatMap(({ from }) => from.signals.map(({ name }) => name))
     yield* wakeMigrated(journal, name, older.filter(isGone))
     if (kept !== text) yield* journal.note(note, text)
+    return kept !== text
   })
 
 /** Searches for the runs that wait for signals of older versions, as a journal keeps them. Times are those of the first and the last one. */

@@ -6,6 +6,7 @@ import type { EndWaiters } from "../../../journal/EndWaiters.ts"
 import type { Counts, Journal } from "../../../journal/Journal.ts"
 import { isWorkedOn } from "../../../journal/runStatus.ts"
 import type { Rules } from "./index.ts"
+import { one } from "./Sql.ts"
 
 /** A file, or a Durable Object. */
 export interface SqliteHost {
@@ -116,6 +117,8 @@ export const methodsOf = ({
       ({ runs }) => runs.revise(change, from),
       database.write(() => runs.revise(change, from))
     ),
+  firstEnd: (workflow, status, from) =>
+    database.read(() => one<{ since: number }>(tables.sql.firstEnd, workflow, status, from)?.since),
   purge: (workflow, status, endedBefore, limit) =>
     database.write(() => runs.purge(workflow, status, endedBefore, limit)),
   trim: (run, before, limit) => database.write(() => runs.trim(run, before, limit)),

@@ -39,11 +39,14 @@ const queueDue = (index = ""): string => `update sluice_run as run ${index}
       and not exists (select 1 from sluice_message where run = run.n and taken = 0 and kind in ('cancel', 'terminate', 'pause'))`
 
 /**
- * Condition that a run may be deleted: it has ended, and its caller, if any, is deleted. SQLite only uses an index with a condition if the
+ * Condition that a run has ended. SQLite only uses an index with a condition if the
  * query repeats this condition. The index of the first two formats has the list, and the index of the third one has the comparisons.
  */
-const isOver = `status in ('done', 'undone', 'failed', 'cancelled')
-      and (status = 'done' or status = 'undone' or status = 'failed' or status = 'cancelled')
+const hasEnded = `status in ('done', 'undone', 'failed', 'cancelled')
+      and (status = 'done' or status = 'undone' or status = 'failed' or status = 'cancelled')`
+
+/** Condition that a run may be deleted: it has ended, and its caller, if any, is deleted. */
+const isOver = `${hasEnded}
       and not exists (select 1 from sluice_run as caller where caller.n = old.caller) and old.caller is not -1`
 
 export const statements = {
@@ -242,6 +245,7 @@ export const statements = {
     cross join sluice_run as run on run.n = message.run
     where message.n > ? and taken = 0 and held = 1 order by message.n`,
 
+  firstEnd: `select since from sluice_run where workflow = ? and status = ? and ${hasEnded} and since >= ? order by since limit 1`,
   old: `select n from sluice_run as old where workflow = ? and status = ? and ${isOver} and since < ? order by since limit ?`,
   over: `select n from sluice_run as old where n in (select value from json_each(?) as listed) and ${isOver}`,
   deleteTags: `delete from sluice_tag where (name, value, run) in (

@@ -1,0 +1,125 @@
+/** A job within a call of `Durable.work`. No process outlasts its runs, so its queue is stored, too. */
+import { Cause, Duration, Effect, Exit, Result, Semaphore } from "effect"
+import type { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
+import { isEnded } from "../core/base/status.ts"
+import { sleepUntil } from "../core/engine/time.ts"
+import type { ShiftJob } from "../durable/worker/Shift.ts"
+import { Backoff } from "./Backoff.ts"
+import { type AnyExit, inputOf, makeDue } from "./Due.ts"
+import { blocked, type DurableJob } from "./DurableJob.ts"
+import { logFailure } from "./Executor.ts"
+import { runOptionsOf } from "./Job.ts"
+import type { JobSetup } from "./JobSetup.ts"
+import { type Begun, end, type JobState } from "./JobState.ts"
+import { beginQueued, queueTicks } from "./storedQueue.ts"
+
+/** Time within which a triggered run that another process has begun must appear in the journal, in milliseconds. */
+const untilStarted = 10_000
+
+/** Longest time for which a due tick waits for the last run at the start of a call, in milliseconds. */
+const headStart = 5_000
+
+export class OneCallJob implements ShiftJob {
+  private readonly job: JobSetup
+  private readonly durable: DurableJob
+  private readonly backoff: Backoff
+  private readonly oneAtATime = Semaphore.makeUnsafe(1)
+  private state: JobState
+  /** Id of the last run that this call has cancelled. */
+  private cancelled: string | undefined
+  /** Time at which a run that is not in the journal yet counts as interrupted. */
+  private expected = Number.POSITIVE_INFINITY
+
+  constructor(job: JobSetup, durable: DurableJob, state: JobState) {
+    this.job = job
+    this.durable = durable
+    this.state = state
+    this.backoff = new Backoff(job.options.backoff, job.now)
+  }
+
+  readonly next = (): number => {
+    const { backoffUntil, last, queued = [], run } = this.state
+    const isHeldBack = run === undefined && queued.length > 0
+    const tick = this.job.timetable.after(last) ?? Number.POSITIVE_INFINITY
+    return Math.min(tick, this.expected, isHeldBack ? backoffUntil : Number.POSITIVE_INFINITY)
+  }
+
+  readonly advance: Effect.Effect<boolean, JournalUnavailable> = this.oneAtATime.withPermit(
+    Effect.gen({ self: this }, function* () {
+      this.expected = Number.POSITIVE_INFINITY
+      let isDue = false
+      yield* this.change((state) => state)
+      for (let seen: string | undefined; ; ) {
+        const { run } = this.state
+        if (run !== undefined && run.id !== seen) isDue = (yield* this.follow(run)) || isDue
+        seen = run?.id
+        const now = this.job.now()
+        const moved = (state: JobState) => beginQueued(this.job, queueTicks(this.job, state, now), now)
+        if (moved(this.state) !== this.state) yield* this.change(moved)
+        if (this.state.run === undefined || this.state.run.id === seen) return (yield* this.makeRoom) || isDue
+      }
+      // A run that has begun in the state of the job has to reach the journal, too.
+    }).pipe(Effect.uninterruptible)
+  )
+
+  readonly ticks: Effect.Effect<never> = Effect.gen({ self: this }, function* () {
+    // The last run may only be late, because no call came in time. It may end first, so that it does not overlap with a due tick.
+    const now = this.job.now()
+    const patience = Math.min(now + headStart, (this.job.timetable.after(now) ?? Number.POSITIVE_INFINITY) - 1)
+    for (let at = Math.max(this.next(), this.state.run === undefined ? now : patience); ; ) {
+      // A queued tick waits for the end of a run, of which nothing notifies the job.
+      const limit = Math.min(at - this.job.now(), this.state.queued === undefined ? Number.POSITIVE_INFINITY : 1000)
+      yield* sleepUntil(Duration.millis(Math.max(0, limit)))
+      const advanced = yield* Effect.result(this.advance)
+      at = Result.isSuccess(advanced) ? this.next() : this.job.now() + 1000
+    }
+  })
+
+  private change(change: (state: JobState) => JobState): Effect.Effect<boolean, JournalUnavailable> {
+    return this.durable.changeOnce(this.state, change, (state) => {
+      this.state = state
+    })
+  }
+
+  /** Starts the run of a tick if it is not in the journal, and returns whether it did. Records the end of a run that has ended. */
+  private follow(run: Begun): Effect.Effect<boolean, JournalUnavailable> {
+    return Effect.gen({ self: this }, function* () {
+      const { durable, job } = this
+      const found = yield* durable.find(run.id)
+      if (found === undefined && !run.triggered) {
+        const due = makeDue(job, run.scheduled, job.options.input, false)
+        const starting = Effect.suspend(() => durable.startOnce(run.id, inputOf(due), runOptionsOf(job.options)))
+        return yield* Effect.catchDefect(Effect.as(starting, true), (defect) =>
+          Effect.as(this.finish(run, Exit.die(defect), job.now()), false)
+        )
+      }
+      if (found === undefined) {
+        if (job.now() < run.started + untilStarted) this.expected = run.started + untilStarted
+        else yield* this.finish(run, Exit.interrupt(), job.now())
+      } else if (isEnded(found.status)) yield* this.finish(run, yield* durable.exitOf(found), found.since)
+      else if (found.status === "blocked") yield* this.finish(run, Exit.die(blocked(found)), job.now())
+      return false
+    })
+  }
+
+  private finish({ id }: Begun, exit: AnyExit, at: number): Effect.Effect<void, JournalUnavailable> {
+    return Effect.gen({ self: this }, function* () {
+      const failure = Exit.isFailure(exit) && !Cause.hasInterruptsOnly(exit.cause) ? exit.cause : undefined
+      const delay = failure === undefined ? 0 : yield* this.backoff.after(this.state.failures + 1, failure)
+      const { trip } = this.job.options
+      const isFirst = yield* this.change((state) => end(state, id, { exit, at, delay, trip, isShared: true }))
+      if (failure !== undefined && isFirst) yield* logFailure(this.job, this.state, id, failure)
+    })
+  }
+
+  /** Cancels the run in progress if the overlap policy says so, and returns whether it did. */
+  private readonly makeRoom: Effect.Effect<boolean, JournalUnavailable> = Effect.suspend(() => {
+    const { queued: [tick] = [], run } = this.state
+    const isOvertaken = run !== undefined && tick !== undefined && tick > run.scheduled
+    if (this.job.options.overlap !== "cancel" || !isOvertaken || this.cancelled === run.id) return Effect.succeed(false)
+    return Effect.map(this.durable.cancel(run.id), () => {
+      this.cancelled = run.id
+      return true
+    })
+  })
+}
