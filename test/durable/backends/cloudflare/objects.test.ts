@@ -5,6 +5,7 @@ import { startShop } from "./withShop.ts"
 const lamp = { item: "lamp" }
 const decide = (payload: boolean) => ({ signal: "Decision", payload })
 const decided = { until: "Decide" }
+const hour = 3_600_000
 const eventually = { timeout: 120_000, interval: 200 }
 
 describe("a Durable Object", () => {
@@ -110,8 +111,8 @@ if (process.env.SLUICE_LONG === "true")
       expect(await call("Order2/get", other)).toMatchObject({ version: 2 })
     })
 
-    it("stores data through its codec, and deletes ended runs while it sleeps", async () => {
-      await using shop = await startShop({ variables: { CODEC: "reversed", KEEP: "4000" } })
+    it("stores data through its codec, and sets its alarm to delete ended runs", async () => {
+      await using shop = await startShop({ variables: { CODEC: "reversed", KEEP: String(2 * hour) } })
       const { call } = shop
       const id = await call("Order/start", lamp)
       await call("Order/wait", id, decided)
@@ -119,7 +120,13 @@ if (process.env.SLUICE_LONG === "true")
       const inputs = () => call("object/query", "select input from sluice_run")
       expect(await inputs()).toEqual([{ input: 'encoded:}"pmal":"meti"{' }])
       await call("Order/signal", id, decide(true))
+      await call("Order/wait", id)
+      const [{ since }] = await call("object/query", "select since from sluice_run")
+      await expect.poll(() => call("object/nextAlarm"), eventually).toBe((Math.floor(since / hour) + 3) * hour)
+      await call("object/query", `update sluice_run set since = since - ${3 * hour}`)
+      await call("object/ringNow")
       await expect.poll(inputs, eventually).toEqual([])
+      await expect.poll(() => call("object/nextAlarm"), eventually).toBeNull()
     })
 
     it("fires the ticks of a scheduler from its first call on, each once, also after SIGKILL", async () => {

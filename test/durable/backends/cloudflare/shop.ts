@@ -130,7 +130,7 @@ const used = { instances: 0, rows: 0, alarmsSet: 0, alarms: 0, calls: 0 }
 /** The calls that they have got. */
 const calls: Array<unknown> = []
 
-type State = { readonly storage: ObjectStorage; abort(reason: string): void }
+type State = { readonly storage: ObjectStorage & { getAlarm(): Promise<number | null> }; abort(reason: string): void }
 
 export class Orders extends Base {
   readonly #state: State
@@ -170,6 +170,15 @@ export class Orders extends Base {
 
   query(text: string) {
     return this.#state.storage.sql.exec(text).toArray()
+  }
+
+  nextAlarm() {
+    return this.#state.storage.getAlarm()
+  }
+
+  /** Lets the time until the alarm pass. */
+  ringNow() {
+    return this.#state.storage.setAlarm(Date.now())
   }
 
   /** Does what a deploy does to an object. */
