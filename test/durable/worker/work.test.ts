@@ -138,6 +138,20 @@ describe.each([
       expect(warnings).toEqual([warning, warning])
     }))
 
+  test("lets a step end in the second half of the timeout, and begins no other", () =>
+    Effect.gen(function* () {
+      const begun = Latch.makeUnsafe()
+      const slow = Task.implement({
+        Do: ({ to }) => Effect.as(Effect.andThen(begun.open, Effect.sleep("6 seconds")), to.Done())
+      })
+      for (const n of [1, 2]) yield* tasks(Durable.start(Task, n))
+      const calling = yield* Effect.forkChild(call(Durable.layer(slow, { concurrency: 1 }), "10 seconds"))
+      yield* begun.await
+      yield* TestClock.adjust("6 seconds")
+      expect(yield* Fiber.join(calling)).toBe(0)
+      expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 1, running: 1 })
+    }))
+
   test("hands back a short retry that would begin in the second half of the timeout, with its attempts", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
@@ -229,6 +243,21 @@ describe.each([
         expect(yield* callAt(35 * minute, layer)).toBe(40 * minute)
         expect(seen).toEqual(ticks)
       }))
+
+  test("takes a tick while a long step keeps the call busy", () =>
+    Effect.gen(function* () {
+      const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      const waiting = Task.implement({
+        Do: ({ payload, to }) =>
+          Effect.as(payload === 0 ? Effect.andThen(begun.open, ticked.await) : ticked.open, to.Done())
+      })
+      yield* tasks(Durable.start(Task, 0))
+      const calling = yield* Effect.forkChild(call(scheduled(waiting, {})))
+      yield* begun.await
+      yield* TestClock.adjust("10 minutes")
+      expect(yield* Fiber.join(calling)).toBe(20 * minute)
+      expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 2 })
+    }))
 
   test("holds a tick back after a failure, and trips the job", () =>
     Effect.gen(function* () {
