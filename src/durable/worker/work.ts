@@ -22,6 +22,15 @@ import { lastBegin, lastEnd, Shift, WithinRun } from "./Shift.ts"
  * Dies with `InvalidOptions` within a durable run, if the Layer executes no runs, or if it has a job whose runs are in memory.
  *
  * ```ts
+ * import { Effect, Schema } from "effect"
+ * import { Workflow } from "sluice"
+ * import * as Durable from "sluice/durable"
+ * import * as SqliteJournal from "sluice/durable/sqlite"
+ *
+ * class Order extends Workflow.define("Order").state("Pack", Schema.String, ["Shipped"]).exit("Shipped").start("Pack") {}
+ *
+ * const order = Order.implement({ Pack: ({ to }) => to.Shipped.after("1 hour") })
+ *
  * const next = Durable.work(Durable.layer(order), { timeout: "50 seconds" }).pipe(
  *   Effect.provide(SqliteJournal.layer({ filename: "orders.db" }))
  * )
