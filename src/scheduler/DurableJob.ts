@@ -1,6 +1,6 @@
 /** State of a job in the journal of its workflow. All processes with the scheduler share this state, and it outlives them. */
 
-import { Context, Effect, Option, Schedule, Semaphore } from "effect"
+import { Context, Effect, type Exit, Option, Schedule, Semaphore } from "effect"
 import { RunIdInUse } from "../core/base/Errors.ts"
 import { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
 import { serviceOf } from "../core/builder/service.ts"
@@ -12,7 +12,6 @@ import { command } from "../durable/client/operations.ts"
 import { ClientKey, type DurableService } from "../durable/client/service.ts"
 import type { LoadedRun } from "../durable/journal/Journal.ts"
 import { jobName } from "../durable/journal/names.ts"
-import type { AnyExit } from "./Due.ts"
 import type { Job } from "./Job.ts"
 import type { JobState } from "./JobState.ts"
 
@@ -89,7 +88,7 @@ export class DurableJob {
   }
 
   /** Returns the result of a run that has ended. */
-  exitOf(run: LoadedRun): Effect.Effect<AnyExit> {
+  exitOf(run: LoadedRun): Effect.Effect<Exit.Exit<unknown, unknown>> {
     return Effect.exit(Effect.suspend(() => this.client.exitOf(run, undefined)))
   }
 

@@ -111,7 +111,13 @@ const resultOf = (make: () => unknown) => given(make())
 describe("items", () => {
   // An async generator gives items.
   const given = [
-    ...notValues.filter(([what]) => what !== "an async generator").map(([, make]) => () => resultOf(make)),
+    ...notValues
+      .filter(([what]) => what !== "an async generator")
+      .map(
+        ([, make]) =>
+          () =>
+            resultOf(make)
+      ),
     () => Effect.succeed([1, 2]),
     () => "abc",
     () => undefined,

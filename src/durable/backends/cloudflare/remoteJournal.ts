@@ -55,13 +55,15 @@ export const remoteJournal = (stub: () => Stub): Journal => {
     create,
     send,
     aside: { parts: partsAside, giveBack },
-    awaitEnd: (run) => Effect.asVoid(Effect.repeat(call("hasEnded", [run]), { until: (hasEnded) => hasEnded === true })),
+    awaitEnd: (run) =>
+      Effect.asVoid(Effect.repeat(call("hasEnded", [run]), { until: (hasEnded) => hasEnded === true })),
     hasWorkers: Effect.succeed(true)
   }
 }
 
 /** The platform asks callers not to repeat such a call. */
-const isOverloaded = (error: unknown): boolean => Predicate.hasProperty(error, "overloaded") && error.overloaded === true
+const isOverloaded = (error: unknown): boolean =>
+  Predicate.hasProperty(error, "overloaded") && error.overloaded === true
 
 const refuse = (): Effect.Effect<never> =>
   Effect.suspend(() =>
