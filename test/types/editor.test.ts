@@ -359,7 +359,7 @@ describe("with the packed library", () => {
       [
         "a transition that takes effect later as a function of a limit and its payload",
         'Purchase.task("Pay", ({ to }) => to.Done.aft|er("1 day", ""))',
-        '(limit: DateTime | Input, payload: string) => Transition<typeof Purchase, "Done">'
+        '(limit: Date | DateTime | Input, payload: string) => Transition<typeof Purchase, "Done">'
       ],
       [
         "the error of a run with a limit of time",

@@ -45,11 +45,11 @@ const mistakes: Readonly<Record<string, Mistake>> = {
     "every path"
   ),
   "no transition": inHandlers("to.Review(r)", "r", "'Charge'", "call a function of the 'to'"),
-  "a Promise": inHandlers(
+  "a Promise of no transition": inHandlers(
     'Checkout.pause("Wait", "1 second", ({ to }) =>',
-    'Checkout.task("Wait", async ({ to }) =>',
+    'Checkout.task("Wait", async ({ to }) => Math.random() < 1 ? undefined :',
     "'Wait'",
-    "Promise"
+    "every path"
   ),
   "no transition of a poll": inHandlers(
     "(attempt > 3 ? to.Pay(1) : pending)",
@@ -106,16 +106,10 @@ const mistakes: Readonly<Record<string, Mistake>> = {
   // What else a handler is made of.
   "'to' in an undo": inHandlers("Charge: ({ payload }) =>", "Charge: ({ payload, to }) =>", "'to'"),
   "'to' in the undo of a branch": inHandlers("local: ({ value }) =>", "local: ({ value, to }) =>", "'to'"),
-  "an undo that gives a Promise": inHandlers(
+  "'to' in an async undo": inHandlers(
     "Charge: ({ payload }) => Stock.use((_) => _.release(payload.n))",
-    "Charge: async ({ payload }) => {}",
-    "Promise"
-  ),
-  "a branch that gives a Promise": inHandlers(
-    "remote: () => Effect.succeed(1)",
-    "remote: async () => 1",
-    "'remote'",
-    "Promise"
+    "Charge: async ({ to }) => {}",
+    "'to'"
   ),
   "an unknown result": inHandlers("to.Poll(results.local)", "to.Poll(results.lokal)", "'lokal'"),
   "a quorum above the branches": inHandlers(
