@@ -2,12 +2,8 @@
 import { DateTime, Effect } from "effect"
 import type { ObjectStorage } from "../../durable/backends/cloudflare/storage.ts"
 
-/**
- * Time between two alarms while an object works, in milliseconds. The next alarm wakes an object that has died. The platform would try only
- * six times, which is less than `maxRecoveries`: one poison run would put all runs of its object to sleep. The limits of the platform are
- * for one alarm, so the work goes on from one to the next.
- */
-const watchdog = 5000
+/** Longest time of one alarm, in milliseconds. The limits of the platform are for one alarm, so longer work goes on from one to the next. */
+const longestAlarm = 5000
 
 /** Time until an object tries again whose Layer has failed, in milliseconds. */
 const afterFailure = 60_000
@@ -33,22 +29,25 @@ export class Alarm {
     this.hasNews = true
   }
 
-  /** The platform repeats an alarm in which the object dies. So the first one needs no watchdog, whose row is billed. */
+  /**
+   * The platform repeats an alarm in which the object dies, but only six times, which is less than `maxRecoveries`. One poison run would
+   * put all runs of its object to sleep. So each repetition sets a new alarm first. A first alarm does not, as that row is billed.
+   */
   async ring(isRetry: boolean): Promise<void> {
     this.isWatched = false
-    if (isRetry) await this.watch()
+    if (isRetry) await this.watch(longestAlarm)
     this.working ??= this.workUntilIdle()
     const { working } = this
     await Effect.runPromise(
       Effect.timeoutOption(
         Effect.promise(() => working),
-        watchdog
+        longestAlarm
       )
     )
     if (this.working !== undefined) await this.watch(0)
   }
 
-  private watch(after: number = watchdog): Promise<void> {
+  private watch(after: number): Promise<void> {
     this.isWatched = true
     return this.storage.setAlarm(Date.now() + after)
   }

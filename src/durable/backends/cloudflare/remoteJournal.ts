@@ -44,14 +44,13 @@ export const remoteJournal = (stub: () => Stub): Journal => {
       call(method, given)
   // The object answers each call with the result of the member of its name.
   const { giveBack, partsAside, ...remote } = Record.map(methods, (_, method) => forward(method)) as unknown as Remote
-  // The same holds here.
+  // An id makes a repetition harmless, without the rows of a receipt. The answer is the result of `create`.
   const create = ((run) => call("create", [run], run.latest === true)) as Journal["create"]
-  // And here.
+  // The answer is the result of `send`.
   const send = ((run, message) => call("send", [run, message], message.id === undefined)) as Journal["send"]
   return {
     ...remote,
     ...ofOwners,
-    // An id makes a repetition harmless, without the rows of a receipt.
     create,
     send,
     aside: { parts: partsAside, giveBack },

@@ -81,6 +81,7 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs): OpenStorage
 const sqlOf = ({ sql }: ObjectStorage): Sql => {
   const ask = (what: string) => Number(sql.exec(`select ${what}() as n`).toArray()[0]!.n)
   return {
+    // The platform refuses a text that has only a comment, as the upgrade to format 6 does.
     exec: (text) => void sql.exec(text.replaceAll(/^--.*$/gm, "select 1")).toArray(),
     prepare: (text) => ({
       all: (...values) => sql.exec(text, ...values).toArray(),

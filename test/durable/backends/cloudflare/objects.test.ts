@@ -24,6 +24,7 @@ describe("a Durable Object", () => {
     await call("effect/worker")
     expect(workerd.logs()).toContain("Only a Durable Object executes its runs")
     await expect(call("Order/get?object=other", id)).rejects.toThrow("RunNotFound")
+    await expect(call("Order/get?object=", id)).rejects.toThrow("the name of an object must be a text")
     expect(await (await workerd.fetch(`/api/${id}`)).json()).toMatchObject({ id, state: "Refused" })
     const list = await (await workerd.fetch("/runs?workflow=Order")).text()
     const page = await (await workerd.fetch(new RegExp(`href="([^"]*${id})"`).exec(list)![1]!)).text()
@@ -50,6 +51,18 @@ if (process.env.SLUICE_LONG === "true")
         [key, key],
         [key, key]
       ])
+    })
+
+    it("keeps a long step across alarms, and wakes if it dies in a later one", async () => {
+      await using shop = await startShop()
+      const { call, hanging, heard, keys, workerd } = shop
+      hanging.add("charge")
+      await call("Order/start", lamp)
+      await expect.poll(async () => (await call("used")).alarms, eventually).toBeGreaterThanOrEqual(3)
+      expect(keys("charge")).toHaveLength(1)
+      await workerd.restart()
+      await heard("charge", 2)
+      expect(new Set(keys("charge")).size).toBe(1)
     })
 
     it("is evicted while a run waits, and wakes for its timer", async () => {
