@@ -10,9 +10,10 @@ import {
   repeatingFirst,
   writeEarlier
 } from "../encoding/earlierVisits.ts"
+import { isRecordedSoFar, recordedVisit } from "../encoding/onceRecords.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { carriedCell, earlierCell } from "../journal/names.ts"
+import { carriedCell, earlierCell, onceCell } from "../journal/names.ts"
 
 export type Entries = Readonly<Record<string, string>>
 
@@ -22,6 +23,10 @@ const withCarried = (cells: Entries, carried: Readonly<Record<string, number>>):
   Record.isEmptyRecord(carried)
     ? Record.remove(cells, carriedCell)
     : { ...cells, [carriedCell]: JSON.stringify(carried) }
+
+/** Returns the carried number that says that the visit is recorded from which an operator moves a run, if it is. */
+export const markOfLeft = (run: LoadedRun): Readonly<Record<string, number>> =>
+  isRecordedSoFar(run, carriedIn(run.cells)) ? { [recordedVisit]: run.visit.seq } : {}
 
 /** Returns an earlier store for another run, which has its own signals and visits. */
 export const forAnotherRun = (cells: Entries): Entries =>
@@ -35,15 +40,18 @@ export const forAnotherRun = (cells: Entries): Entries =>
  * `visits`. Without these, they all have new keys, and the run still knows which keys its completed steps had.
  */
 export const forSameRun = (
-  cells: Entries,
+  past: Entries,
   run: LoadedRun,
   to: number,
   visits: ReadonlyArray<EarlierVisit> | undefined
 ): Entries => {
   const present = carriedIn(run.cells)
+  // A later retry may go behind the visit that the run leaves.
+  const cells = { ...past, ...Record.filter(run.cells, (_, name) => name === onceCell) }
   const carried = {
     ...Record.filter(carriedIn(cells), (_, name) => !isAboutKeys(name)),
-    ...Record.filter(present, (_, name) => isCallOfSignal(name))
+    ...Record.filter(present, (_, name) => isCallOfSignal(name)),
+    ...markOfLeft(run)
   }
   if (visits !== undefined)
     return withCarried(
@@ -53,7 +61,7 @@ export const forSameRun = (
   const earlier = run.cells[earlierCell]
   if (earlier === undefined) return withCarried(cells, carried)
   const repeats = Record.filter(present, (_, name) => isAboutKeys(name))
-  return withCarried({ ...cells, [earlierCell]: earlier }, { ...carried, ...repeats, [noMoreRepeats]: 1 })
+  return withCarried({ ...cells, [earlierCell]: earlier }, { ...repeats, ...carried, [noMoreRepeats]: 1 })
 }
 
 /**

@@ -15,6 +15,7 @@ import {
   unclaimedWait,
   writeEarlier
 } from "../encoding/earlierVisits.ts"
+import { joinRecords, recordOf } from "../encoding/onceRecords.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
 import { carriedCell, handlersName } from "../journal/names.ts"
@@ -105,9 +106,11 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
           doubt ??= `an earlier release has not stored what it has undone in state '${place}'`
       }
       const waits = handler ? handler.kind === "wait" && !!handler.signals?.length : client.graph.signals.length > 0
-      const carried = carriedIn(seq < present.seq ? yield* journal.cellsAt(key, seq + 1) : run.cells)
+      const cells = seq < present.seq ? yield* journal.cellsAt(key, seq + 1) : run.cells
+      const carried = carriedIn(cells)
+      const once = recordOf(run, seq, cells, carried)
       const signal = waits ? signalOf(run, seq, carried, last) : undefined
-      const work = { id, origin, seq, undone, signal, uses: usesOf(seq, carried), before: earlier?.workOf(seq) }
+      const work = { id, origin, seq, undone, signal, once, uses: usesOf(seq, carried), before: earlier?.workOf(seq) }
       visits.push({
         place,
         payload,
@@ -131,9 +134,8 @@ const shortened = (work: EarlierWork, handler: GraphWork | undefined): EarlierWo
     return work
   if (own.lives?.[pieces.state] !== undefined || own.undone?.includes(pieces.state)) return own
   if (before.isRenewed && before.before === undefined) return own
-  return !before.isRenewed && before.uses === undefined && !before.undone?.length && before.signal === undefined
-    ? before
-    : work
+  if (before.isRenewed || before.uses !== undefined || before.undone?.length || before.signal !== undefined) return work
+  return before.once && own.once ? { ...before, once: joinRecords(before.once, own.once) } : work
 }
 
 /** Returns the states in which a run may have been between the visits that its journal still has. */

@@ -7,13 +7,18 @@ import { isEnded, type RunStatus, runStatuses } from "../../core/base/status.ts"
 import { afterPause, Checkpoint } from "../../core/engine/run/checkpoint.ts"
 import { Generations, generationOfCallee, originOf, visitOfCallee } from "../../core/engine/run/idempotencyKeys.ts"
 import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
+import { readEarlier } from "../encoding/earlierVisits.ts"
 import { readFinalCalls } from "../encoding/finalCalls.ts"
+import { asUnwritten, undecidedOf } from "../encoding/onceRecords.ts"
 import { storeChange } from "../encoding/runStore.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
-import type { Change, LoadedRun, Message, Over, StatusRecord, Step } from "../journal/Journal.ts"
+import type { Change, LoadedRun, Message, Over, Part, StatusRecord, Step } from "../journal/Journal.ts"
+import { carriedCell } from "../journal/names.ts"
 import { unblocked } from "../journal/runStatus.ts"
+import { readGeneration } from "../versions/completedParts.ts"
+import { repeatSame } from "../worker/repeatedVisits.ts"
 import type { Client } from "./Client.ts"
-import { forAnotherRun, forSameRun, valuesOfSignals } from "./earlierStore.ts"
+import { carriedIn, forAnotherRun, forSameRun, markOfLeft, valuesOfSignals } from "./earlierStore.ts"
 import { visitsOfRetry } from "./keptKeys.ts"
 
 type Failure = JournalUnavailable | RunNotFound
@@ -122,21 +127,36 @@ const retryHere = (
   entry: { readonly state: string; readonly payload: unknown } | undefined
 ): Effect.Effect<void, Failure | RunNotReady> =>
   revise(client, id, "retry", retryNeeds, ["failed", "blocked", "cancelled"], (run, now) => {
-    if (entry === undefined)
-      return {
-        standing:
-          run.status === "blocked"
-            ? unblocked(run, now)
-            : going(now, { notes: run.notes && JSON.stringify({ ...JSON.parse(run.notes), endedAt: run.since }) })
-      }
+    const undecided = undecidedOf(run)
+    if (entry === undefined) {
+      if (run.status === "blocked" && undecided === undefined) return { standing: unblocked(run, now) }
+      const notes = run.notes && JSON.stringify({ ...JSON.parse(run.notes), undecided: undefined, endedAt: run.since })
+      return { cells: undecided && asUnwritten(run, undecided.key), standing: going(now, { notes }) }
+    }
     const { payload, state: place } = entry
     const { codecs, graph, migrations } = client
     if (!migrations.versions.includes(run.version)) return undefined
     const next = { place, payload: codecs.payload(place).encode(payload), at: now, version: graph.version }
-    if (run.version === graph.version) return { next, standing: going(now) }
+    // The operator has said that the work is complete, so no rollback may undo it as unfinished.
+    const settled = undecided?.isBeside === false ? run.parts.filter(isUnfinishedState) : undefined
+    const change = { next, settled, cells: carriedTo(client, run, next), standing: going(now) }
+    if (run.version === graph.version) return change
     const { cells, input } = migrations.rest(run)
-    return { input, cells: storeChange(run.cells, cells, graph.cells), next, standing: going(now) }
+    return { ...change, input, cells: { ...storeChange(run.cells, cells, graph.cells), ...change.cells } }
   })
+
+const isUnfinishedState = (part: Part): boolean => {
+  const { branch, call } = readGeneration(part)
+  return part.kind === "unfinished" && branch === undefined && call === undefined
+}
+
+/** Returns the entry with the carried numbers for a visit that an operator has chosen. It repeats an earlier visit as any other does. */
+const carriedTo = (client: Client, run: LoadedRun, next: NonNullable<Change["next"]>): Change["cells"] => {
+  const carried = new Map(Object.entries({ ...carriedIn(run.cells), ...markOfLeft(run) }))
+  const earlier = readEarlier(run, { carried })
+  if (earlier !== undefined) repeatSame(client, earlier, run.visit.seq + 1, next)
+  return { [carriedCell]: JSON.stringify(Object.fromEntries(carried)) }
+}
 
 /** Moves a run back to an earlier visit, with the store as it was then. */
 export const rewind = (

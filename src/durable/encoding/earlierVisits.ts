@@ -19,6 +19,7 @@ import { carriedUse, pieceOf, readUse, useName } from "../../core/engine/run/key
 import { formatOf } from "../../core/engine/run/RunFormat.ts"
 import type { Over, RunRecord, Visit } from "../journal/Journal.ts"
 import { earlierCell } from "../journal/names.ts"
+import type { OnceRecord } from "./onceRecords.ts"
 
 /** What decides the keys that the work of a visit had. `id` and `origin` are those of its run. */
 export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
@@ -35,6 +36,8 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   readonly uses?: Readonly<Record<string, number>> | undefined
   /** Only an earlier release writes it: a callee has failed in the visit, and the work of the state has got a new key. */
   readonly isRenewed?: true
+  /** What `Durable.once` has done in the visit. Earlier releases do not write it. */
+  readonly once?: OnceRecord | undefined
   /** Work that the visit has repeated itself. */
   readonly before?: EarlierWork | undefined
 }
@@ -74,7 +77,7 @@ const rowName = (seq: number, index: number): string => `keys/${seq}/${index}`
 
 /** Whether a carried number is about the keys of visits. */
 export const isAboutKeys = (name: string): boolean =>
-  /^keys\/(unclaimed|closed|\d+\/\d+)$/.test(name) || readUse(name) !== undefined
+  /^keys\/(unclaimed|closed|recorded|times|\d+\/\d+)$/.test(name) || readUse(name) !== undefined
 
 /** Returns the carried number that lets the visit `seq` repeat the first of the earlier visits. */
 export const repeatingFirst = (seq: number): Readonly<Record<string, number>> => ({ [rowName(seq, 0)]: 1 })

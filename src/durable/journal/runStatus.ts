@@ -11,6 +11,9 @@ export const initialStatus = ({ startedAt, wakeAt }: NewRun): StatusRecord => {
     : { ...rest, status: "waiting", notes: beginningAt(wakeAt) }
 }
 
+/** Whether a run was called. The keys of a callee begin with its id alone, also if its caller is in memory. */
+export const isCallee = ({ caller, id, origin }: LoadedRun): boolean => caller !== undefined || origin === id
+
 /** Status of a run that the present code cannot continue. */
 export const blocked = ({ notes, reason, status }: LoadedRun, since: number, why: string): StatusRecord => {
   const undoing: NotesData = { ...noNotes, undoing: { reason } }

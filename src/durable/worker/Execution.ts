@@ -28,6 +28,7 @@ import { Inbox } from "./Inbox.ts"
 import { joined } from "./joined.ts"
 import { KeptEvents } from "./KeptEvents.ts"
 import { statusAfter, statusOfFailure, statusRecord } from "./nextStatus.ts"
+import { markRecorded } from "./OnceResults.ts"
 import { Parking } from "./Parking.ts"
 import { noteRepeats } from "./repeatedVisits.ts"
 import { Stop } from "./Stop.ts"
@@ -158,12 +159,14 @@ export class Execution implements RunJournal {
     if (stopped === "suspended") {
       const { reason } = this
       const { held } = this.waits
-      if (held !== undefined) return this.write({ standing: held })
+      const { asBlocked } = this.stop
+      if (held !== undefined && asBlocked === undefined) return this.write({ standing: held })
       const status = this.status === "undoing" ? "undoing" : "running"
       // The next process repeats the work, and with it the changes of the store. Those of stored branches are written already.
       if (status === "running") this.cells.settle()
       const notes = this.visit.notesOfRestart
-      const standing = this.standing(status, { wakeAt: this.host.now(), notes, reason })
+      const due = this.standing(status, { wakeAt: this.host.now(), notes, reason })
+      const standing = asBlocked?.(due) ?? due
       return this.write({ standing, parts: status === "running" ? this.parts.writeCompleted() : undefined })
     }
     if (Exit.isSuccess(exit)) {
@@ -330,6 +333,7 @@ export class Execution implements RunJournal {
     if (stop.reason === "lost") return Effect.interrupt
     const { forgotten, next } = change
     noteRepeats(host.code, run, this.earlier, next)
+    if (next !== undefined) markRecorded(this)
     const calls = this.inbox.takeSettled()
     const hasNotes = next !== undefined || !calls?.hasCall || this.status === "undoing"
     const standing = change.standing ?? (hasNotes ? undefined : this.continuing)

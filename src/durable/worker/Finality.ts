@@ -13,6 +13,7 @@ import { readFinalCalls, writeFinalCall } from "../encoding/finalCalls.ts"
 import { isDone } from "../encoding/keptItems.ts"
 import type { Change, LoadedRun, Part, StatusRecord, Step } from "../journal/Journal.ts"
 import { finalCell } from "../journal/names.ts"
+import { isCallee } from "../journal/runStatus.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Host } from "./Host.ts"
 
@@ -36,6 +37,8 @@ interface FinalRun {
 export class Finality {
   private readonly host: Host
   private readonly owner: FinalRun
+  /** Whether a retry may go behind a visit of the run, or a new callee may repeat the run. */
+  readonly mayBeRepeated: boolean
   /** Number of the last visit before which the journal has no step to undo. */
   private since: number
   /** Number of the visit in which the run was loaded, if its place is final. Later visits to final places need only their transitions. */
@@ -46,6 +49,7 @@ export class Finality {
   constructor(host: Host, owner: FinalRun, loaded: LoadedRun) {
     this.host = host
     this.owner = owner
+    this.mayBeRepeated = host.code.compensates || isCallee(loaded)
     this.since = readSince(loaded)
     this.loadedAtFinal = owner.run.node.isFinal ? loaded.visit.seq : undefined
   }

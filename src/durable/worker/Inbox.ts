@@ -13,6 +13,7 @@ import type { RunEncoder } from "../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
 import type { Change, LoadedRun, Message, Part } from "../journal/Journal.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
+import type { Finality } from "./Finality.ts"
 import type { Host } from "./Host.ts"
 import { joined } from "./joined.ts"
 import { OnceResults } from "./OnceResults.ts"
@@ -33,6 +34,7 @@ interface Recipient {
   /** Writes the notes from which another process would restart the visit, and what is settled. */
   readonly writeNotes: Effect.Effect<void>
   readonly isLeft: boolean
+  readonly finality: Finality
 }
 
 /** Signals and times that are final while the run stays in its state, until they are written. */
@@ -172,7 +174,8 @@ export class Inbox implements JournalInbox {
       Option.isSome(value) ? encoder.value(name, value.value) : null
     ])
     const replies = signal === undefined ? [] : this.writeReply(signal, reply)
-    const ofOnce = call && OnceResults.of(this.owner).withFunction(call.draft, this.host.code.codecs)
+    const ofOnce =
+      call && OnceResults.of(this.owner).withFunction(call.draft, signal === undefined, this.host.code.codecs)
     this.conflicts.push(...(call?.draft?.commit() ?? []))
     cells.keep(changed, call?.draft)
     if (changed.size > 0) cells.noteChanges(changed.keys(), signal !== undefined, visit.seq)

@@ -4,6 +4,7 @@ import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { cellOfMessage } from "../encoding/actions.ts"
 import type { Migrated } from "../encoding/migratedRun.ts"
+import { undecidedOf } from "../encoding/onceRecords.ts"
 import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
 import type { Change, Created, LoadedRun, Message, NewRun, StatusRecord } from "../journal/Journal.ts"
 import { blocked, delayed, queued, terminated, unblocked, woken } from "../journal/runStatus.ts"
@@ -123,6 +124,7 @@ export class Intake implements Taker {
     const unblocking = Effect.gen({ self: this }, function* () {
       const [run] = yield* this.worker.journal.list({ workflow, statuses: ["blocked"] }, key + 1, 1)
       if (run?.key !== key || run.recoveries > this.worker.options.maxRecoveries) return
+      if (undecidedOf(run) !== undefined) return
       if (Result.isFailure(this.worker.code.reader.read({ ...run, inbox: yield* this.worker.journal.inbox([key]) })))
         return
       const standing = unblocked(run, this.now())

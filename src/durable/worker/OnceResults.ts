@@ -1,24 +1,23 @@
 /**
  * Results of `Durable.once` in the journal. The entry `onceCell` has those of one visit, and is written with its transition. A retry
- * that repeats the visit finds them there, when their rows are deleted.
+ * that repeats the visit finds them there, when their rows are deleted. A result that the entry lacks keeps its row.
  */
 import { Option, Record } from "effect"
 import { type Draft, putValue, type Update, valueIn } from "../../core/graph/storeChanges.ts"
 import type { Codecs } from "../encoding/codecs.ts"
+import {
+  isRecordedSoFar,
+  type NotedResult,
+  recordedTimes,
+  recordedVisit,
+  type ResultsOfVisit
+} from "../encoding/onceRecords.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
 import { DraftBesideWork } from "../encoding/unwrittenChanges.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
-import { onceCell } from "../journal/names.ts"
-import type { Changes, StoredResult } from "./onceResult.ts"
-
-export interface NotedResult {
-  /** Absent if the function has failed, and so has written nothing. */
-  readonly stored?: StoredResult
-  /** Values that the changed keys of the store had before the function. */
-  readonly before?: Changes | undefined
-  /** Whether the function is the work of its state, and not one for a time. */
-  readonly isWork?: boolean
-}
+import { carriedCell, onceCell } from "../journal/names.ts"
+import type { Changes, StoredResult } from "../encoding/onceResult.ts"
+import type { Finality } from "./Finality.ts"
 
 /** Changes of the store by work whose transaction may not have been committed. They count only if its row exists. */
 interface Expected {
@@ -29,20 +28,13 @@ interface Expected {
   readonly cells: string
 }
 
-interface Entry {
-  readonly seq?: number
-  readonly results?: Record<string, NotedResult>
+/** Keys of the last rows that no retry needs, of any visit: one of the work, and one of the functions beside it. */
+type Replaceable = { readonly [Slot in "work" | "beside"]?: string }
+
+interface Entry extends ResultsOfVisit {
   readonly expected?: Expected | undefined
+  readonly replaceable?: Replaceable
 }
-
-const entryIn = (cells: Readonly<Record<string, string>>, seq: number): Entry => {
-  const entry: Entry = JSON.parse(cells[onceCell] ?? "{}")
-  return entry.seq === seq ? entry : {}
-}
-
-/** Returns the results of the visit `seq` among the entries of a store, by idempotency key. */
-export const resultsIn = (cells: Readonly<Record<string, string>>, seq: number): Map<string, NotedResult> =>
-  new Map(Object.entries(entryIn(cells, seq).results ?? {}))
 
 /** Changes of one function, by store key. */
 type Updates = ReadonlyMap<string, Update>
@@ -59,38 +51,53 @@ const updated = (texts: Changes, updates: Updates, codecs: Codecs): Changes =>
 /** Number of functions whose changes a visit remembers for work that has not restarted yet. */
 const mostMissed = 1000
 
-/** Number of results after which a visit keeps no more of its times. A time may come again without end. */
+/** Number of results after which further times of a visit keep their rows instead. A time may come again without end. */
 const mostResults = 20
 
 interface ExecutedRun {
   readonly seq: number
   readonly loaded: LoadedRun
   readonly cells: StoreBuffer
+  readonly finality: Finality
+}
+
+/** Whether the present visit is recorded, apart from what this process will record. */
+const isRecorded = ({ finality, loaded, seq }: ExecutedRun): boolean =>
+  finality.mayBeRepeated &&
+  (seq > loaded.visit.seq || isRecordedSoFar(loaded, JSON.parse(loaded.cells[carriedCell] ?? "{}")))
+
+/** Marks the present visit as recorded, for the write of its transition. */
+export const markRecorded = (run: ExecutedRun): void => {
+  if (isRecorded(run)) run.cells.carried.set(recordedVisit, run.seq)
 }
 
 const known = new WeakMap<ExecutedRun, OnceResults>()
 
 export class OnceResults {
-  private readonly cells: StoreBuffer
+  private readonly run: ExecutedRun
   private readonly seq: number
   private readonly results: Map<string, NotedResult>
   private expected: Expected | undefined
+  private replaceable: Replaceable
   /** Changes of the functions beside the work in this process. A row of an earlier process lacks them. */
   private readonly missed: Array<Updates> = []
   /** Values of the store without the changes of the open transaction of the work. Functions change them, too. */
   base: Map<string, unknown> | undefined
   private hasNews = false
 
-  private constructor({ cells, loaded, seq }: ExecutedRun) {
-    this.cells = cells
-    this.seq = seq
-    this.results = resultsIn(loaded.cells, seq)
-    this.expected = entryIn(loaded.cells, seq).expected
+  private constructor(run: ExecutedRun, previous: OnceResults | undefined) {
+    const entry: Entry = previous ? {} : JSON.parse(run.loaded.cells[onceCell] ?? "{}")
+    const { expected, results = {} } = entry.seq === run.seq ? entry : {}
+    this.run = run
+    this.seq = run.seq
+    this.results = new Map(Object.entries(results))
+    this.expected = expected
+    this.replaceable = previous?.replaceable ?? entry.replaceable ?? {}
   }
 
   /** Returns the results of the present visit of a run. */
   static of(run: ExecutedRun): OnceResults {
-    if (known.get(run)?.seq !== run.seq) known.set(run, new OnceResults(run))
+    if (known.get(run)?.seq !== run.seq) known.set(run, new OnceResults(run, known.get(run)))
     return known.get(run)!
   }
 
@@ -122,19 +129,41 @@ export class OnceResults {
     return { ...stored, cells: JSON.stringify(changes) }
   }
 
+  /** Notes the result of a function, unless the visit has too many. */
   note(key: string, result: NotedResult): void {
     if (!result.isWork && !this.results.has(key) && this.results.size >= mostResults) return
     this.results.set(key, result)
+    this.changed()
+  }
+
+  /** Notes that no retry needs the row of a key, so that a later visit may replace it. */
+  release(key: string, isBeside: boolean): void {
+    if (!this.run.finality.mayBeRepeated) return
+    this.replaceable = { ...this.replaceable, [isBeside ? "beside" : "work"]: key }
+    this.changed()
+  }
+
+  /** Whether a retry may need the row of a key, because the journal may lack its result. */
+  needsRow(key: string): boolean {
+    const { replaceable, results, run } = this
+    return (
+      run.finality.mayBeRepeated && results.get(key)?.stored === undefined && !Object.values(replaceable).includes(key)
+    )
+  }
+
+  private changed(): void {
     this.hasNews = true
-    this.cells.keepEvent(onceCell, () => this.text)
+    this.run.cells.keepEvent(onceCell, () => this.text)
   }
 
   /**
    * Returns the entry to write with a function that stays. The changes of the function are added to those of the work: if the work
    * restarts, it sets these values.
    */
-  withFunction(draft: Draft | undefined, codecs: Codecs): Readonly<Record<string, string>> {
+  withFunction(draft: Draft | undefined, isTime: boolean, codecs: Codecs): Readonly<Record<string, string>> {
     if (draft?.changed?.size) this.add(draft, codecs)
+    const { run, seq } = this
+    if (isTime && isRecorded(run)) run.cells.carried.set(recordedTimes, seq)
     if (!this.hasNews) return {}
     this.hasNews = false
     return { [onceCell]: this.text }
@@ -162,7 +191,8 @@ export class OnceResults {
     return JSON.stringify({
       seq: this.seq,
       results: Object.fromEntries(this.results),
-      expected: this.expected
+      expected: this.expected,
+      replaceable: this.replaceable
     } satisfies Entry)
   }
 }

@@ -1,6 +1,7 @@
 /** Early end of an execution, before its run parks or ends. */
 import { Effect, type Fiber, Latch } from "effect"
 import type { AnyEffect } from "../../core/graph/Spec.ts"
+import type { StatusRecord } from "../journal/Journal.ts"
 
 const reasons = { cancel: "cancelled", terminate: "terminated", pause: "paused" } as const
 
@@ -9,6 +10,8 @@ export class Stop {
   reason: "suspended" | "lost" | "paused" | "cancelled" | "terminated" | undefined
   /** Fiber that executes the run, once it has started. */
   fiber: Fiber.Fiber<unknown, unknown> | undefined
+  /** Turns the status from which the visit would restart into that of a blocked run. Present if the run is left for an operator. */
+  asBlocked: ((due: StatusRecord) => StatusRecord) | undefined
   /** Opened when the run is left to another process. It is created when the first compensation starts. */
   private leaving: Latch.Latch | undefined
 

@@ -18,20 +18,22 @@ import type { AnyEffect, Result } from "../../core/types/Result.ts"
 import type { Fine } from "../../core/types/Value.ts"
 import type { AnyStore } from "../../core/types/Store.ts"
 import { codecsOf } from "../encoding/codecs.ts"
+import type { NotedResult } from "../encoding/onceRecords.ts"
 import type { Journal } from "../journal/Journal.ts"
 import { withTransaction } from "../journal/transaction.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import type { Execution } from "./Execution.ts"
-import { type NotedResult, OnceResults } from "./OnceResults.ts"
+import { OnceResults } from "./OnceResults.ts"
 import { isCountedTime, mayRepeat, needOf, type Progress, signalOfKey } from "./onceNeeds.ts"
-import { earlierResult, workWithKey } from "./onceRepeated.ts"
-import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "./onceResult.ts"
+import { blockForDecision, earlierResult, workWithKey } from "./onceRepeated.ts"
+import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../encoding/onceResult.ts"
 import {
   deleteEnded,
   deleteLater,
   keptNameOf,
   onceTable,
   readRows,
+  type Row,
   replaceRow,
   rowNameOf,
   slotOf,
@@ -130,7 +132,8 @@ const checkStep = (
  *
  * If the function fails, nothing is written, and the task fails with the same error. The task can also fail with `SqlError`. The table
  * `sluice_once` is created if it is missing, and has a row for each result that may be needed again. When nothing can repeat the step, a
- * later `once` deletes the row. `Durable.retry` does not repeat the SQL, unless the step was undone. A branch cannot use `once`.
+ * later `once` deletes the row. `Durable.retry` does not repeat the SQL, unless the step was undone. If an earlier release has left no
+ * record of the step, the run is blocked until an operator decides. A branch cannot use `once`.
  *
  * ```ts
  * import { Effect, Schema } from "effect"
@@ -177,8 +180,10 @@ export const once =
     const turn = running.turns.find((turn) => turn.isCalling && turn.store === innerStoreOf(store))
     const signal = turn?.signal
     const answered = signal !== undefined && machine.answered.has(signal.name) ? signal.name : undefined
+    const ofVisit = journal && OnceResults.of(journal)
     // No retry repeats the function for a signal that is taken.
-    const results = journal === undefined || signal !== undefined ? undefined : OnceResults.of(journal)
+    const results = signal === undefined ? ofVisit : undefined
+    const isOnlyRecord = (key: string) => signalOfKey(key, origin) === undefined && ofVisit?.needsRow(key) === true
     const repeated = journal?.earlier?.workOf(seq)
     const earlier = workWithKey(repeated, key)
     const isRepeating = repeated !== undefined || (journal?.earlier?.rest.length ?? 0) > 0
@@ -231,13 +236,16 @@ export const once =
         (journal !== undefined && rows.some(({ visit }) => signalOfKey(visit, origin) !== undefined))
       const checked = { seq: visitOfRepeater, key, signal: number, readsInbox }
       const progress = repeater.journal && (yield* checkStep(repeater, repeater.journal, checked))
+      const isNeeded = ({ visit }: Row) => isOnlyRecord(visit) || mayRepeat(running, visit, isRepeating, progress)
+      // A later retry may only know the visit that has first had the key.
+      if (earlier.length > 0) yield* replaceRow(sql, { ...stored, run: kept, visit: key }, undefined)
       for (const run of copy) {
         const other = rowIn(run)
-        if (other === undefined || !mayRepeat(running, other.visit, isRepeating, progress))
+        if (other === undefined || !isNeeded(other))
           yield* Effect.ignore(withTransaction(sql, replaceRow(sql, { ...stored, run, visit: key }, other)))
       }
       const names = [row, kept, ...copy]
-      if (former === undefined || !mayRepeat(running, former.visit, isRepeating, progress)) return { names }
+      if (former === undefined || !isNeeded(former)) return { names }
       const run = yield* rowNameOf(sql, keptNameOf(former.visit))
       // The row may have been moved from another slot before.
       yield* replaceRow(sql, { ...former, run }, former)
@@ -261,10 +269,7 @@ export const once =
         const latest = ofWork?.upToDate(key, stored, codecs) ?? stored
         return { names, ...(yield* replaying(latest, undefined)) }
       }
-      if (noted === "unknown")
-        yield* Effect.logWarning(
-          `${step} may write the SQL of \`Durable.once\` a second time: a retry repeats the step, and the journal has no result of it. Check the data of this run`
-        )
+      if (noted === "unknown") return undefined
       const result =
         Object.prototype.toString.call(work) === "[object AsyncFunction]" ? Promise.resolve() : work(context)
       if (isPromise(result)) {
@@ -293,11 +298,12 @@ export const once =
       let noted: NotedResult | "unknown" | undefined = results?.get(key)
       if (journal !== undefined && results !== undefined && noted === undefined && earlier.length > 0) {
         const source = journal.address.journal as Journal
-        noted = yield* whenAvailable(source, running.workflow, earlierResult(source, running.workflow, earlier, key))
+        const reading = earlierResult(source, running.workflow, earlier, key, turn !== undefined)
+        noted = yield* whenAvailable(source, running.workflow, reading)
       }
       const before = new Map(yield* valuesOf(store))
       if (ofWork !== undefined) ofWork.base = before
-      const done: Effect.Effect<Done, unknown, unknown> = Effect.catch(
+      const done: Effect.Effect<Done | undefined, unknown, unknown> = Effect.catch(
         withTransaction(sql, working(sql, before, noted)),
         (error) =>
           error instanceof Repeat
@@ -305,17 +311,23 @@ export const once =
             : Effect.fail(error)
       )
       // If the first statement fails, the table may be missing. The function was not called then.
-      const { chosen, moved, names, ...result } = yield* done.pipe(
+      const found = yield* done.pipe(
         Effect.catch((error) => (hasRead ? Effect.fail(error) : Effect.andThen(onceTable, done))),
         Effect.tapError(() => Effect.sync(() => hasRead && noted === undefined && results?.note(key, {})))
       )
+      // Only a run with a journal has earlier work.
+      if (found === undefined) return yield* blockForDecision(journal!, { key, isBeside })
+      const { chosen, moved, names, ...result } = found
       const stored = ofWork?.committed(key, result.stored) ?? result.stored
       results?.note(key, { ...result, stored, isWork: turn === undefined })
+      if (signalOfKey(key, origin) === undefined && (signal !== undefined || !isOnlyRecord(key)))
+        ofVisit?.release(key, isBeside)
       if (journal === undefined && turn === undefined) applied.set(running, key)
       // The next step replaces the other rows.
       if (repeater !== running || (journal !== undefined && signalOfKey(key, origin) === undefined))
-        deleteLater(sql, { names, key, need: needOf(running, key) })
-      if (moved !== undefined && repeater === running) deleteLater(sql, { ...moved, need: needOf(running, moved.key) })
+        deleteLater(sql, { names, key, need: needOf(running, key, isOnlyRecord(key)) })
+      if (moved !== undefined && repeater === running)
+        deleteLater(sql, { ...moved, need: needOf(running, moved.key, isOnlyRecord(moved.key)) })
       return chosen
     }) as never
   }

@@ -3,6 +3,7 @@ import { Exit } from "effect"
 import { deadlineOfWait, type NotesData } from "../../core/engine/run/checkpoint.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
 import { repeaterOf } from "../../core/engine/run/unkeptSteps.ts"
+import { isCallee } from "../journal/runStatus.ts"
 import type { Execution } from "./Execution.ts"
 
 /** Returns the number of the signal whose function has a key; `undefined` for other work. */
@@ -44,8 +45,8 @@ export const mayRepeat = (run: Run, key: string, isRepeating: boolean, progress:
 /** Need for a row. With `unknown`, this process will not learn when the need ends. */
 export type Need = "needed" | "over" | "unknown"
 
-/** Returns the function that says whether the row for a key of the present visit of a run is still needed. */
-export const needOf = (run: Run, key: string): (() => Need) => {
+/** Returns the function that says whether the row for a key of the present visit of a run is still needed. `isOnlyRecord` is true if a retry needs the row. */
+export const needOf = (run: Run, key: string, isOnlyRecord: boolean): (() => Need) => {
   const repeater = repeaterOf(run)
   const { seq } = repeater
   // A signal that is put back has the same key in a later visit.
@@ -54,7 +55,7 @@ export const needOf = (run: Run, key: string): (() => Need) => {
   const journal = repeater.journal as Execution | undefined
   if (journal === undefined) return needInMemory(new WeakRef(repeater), isOfSignal ? Number.POSITIVE_INFINITY : seq)
   // A retry may repeat a callee in memory until its caller has succeeded, and the journal has no results of that callee.
-  return needInJournal(journal, isOfSignal || repeater !== run ? Number.POSITIVE_INFINITY : seq)
+  return needInJournal(journal, isOfSignal || isOnlyRecord || repeater !== run ? Number.POSITIVE_INFINITY : seq)
 }
 
 const needInMemory = (reference: WeakRef<Run>, lastVisit: number) => (): Need => {
@@ -64,8 +65,6 @@ const needInMemory = (reference: WeakRef<Run>, lastVisit: number) => (): Need =>
 
 const needInJournal = (journal: Execution, lastVisit: number) => (): Need => {
   const { loaded, outcome, seq } = journal
-  // The keys of a callee begin with its id alone, also if its caller is in memory.
-  const isCallee = loaded.caller !== undefined || loaded.origin === loaded.id
-  if (seq > lastVisit || (outcome !== undefined && Exit.isSuccess(outcome) && !isCallee)) return "over"
+  if (seq > lastVisit || (outcome !== undefined && Exit.isSuccess(outcome) && !isCallee(loaded))) return "over"
   return journal.isLeft || outcome !== undefined ? "unknown" : "needed"
 }

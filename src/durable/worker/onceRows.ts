@@ -5,7 +5,7 @@ import { Array, Clock, Effect } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
 import { withTransaction } from "../journal/transaction.ts"
 import type { Need } from "./onceNeeds.ts"
-import type { StoredResult } from "./onceResult.ts"
+import type { StoredResult } from "../encoding/onceResult.ts"
 
 /** Creates the table of stored transitions in the database of the program, unless it exists. Only the creation needs a right to create. */
 export const onceTable: Effect.Effect<unknown, SqlError.SqlError, SqlClient.SqlClient> = SqlClient.SqlClient.use(

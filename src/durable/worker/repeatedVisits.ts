@@ -20,9 +20,15 @@ export const noteRepeats = (
   if (next === undefined) return
   forgetUses(run, earlier)
   if (isUnclaimedWait(code, run)) run.signals.carried.set(unclaimedWait, run.seq)
-  if (earlier === undefined) return
+  if (earlier !== undefined) repeatSame(code, earlier, run.seq + 1, next)
+}
+
+type Texts = Pick<WorkflowCode, "codecs" | "migrations">
+
+/** Lets the next visit, `seq`, repeat an earlier one with the same state and the same payload, if there is one. */
+export const repeatSame = (code: Texts, earlier: EarlierVisits, seq: number, next: Next): void => {
   const text = textOf(next)
-  earlier.repeat(run.seq + 1, (visit) => presentTextOf(code, visit) === text)
+  earlier.repeat(seq, (visit) => presentTextOf(code, visit) === text)
 }
 
 /** Removes the uses of earlier visits, which the journal has with those. Those that decide `run.workKey` of a repeated visit stay. */
@@ -49,7 +55,7 @@ const textOf = ({ payload, place }: Pick<Next, "place" | "payload">): string =>
 const texts = new WeakMap<EarlierVisit, string>()
 
 /** Returns the state and the payload of a visit as the present code would write them; an empty text if it cannot read them. */
-const presentTextOf = ({ codecs, migrations }: WorkflowCode, visit: EarlierVisit): string => {
+const presentTextOf = ({ codecs, migrations }: Texts, visit: EarlierVisit): string => {
   const convert = () => {
     const { payload, place } = migrations.visit({ ...visit, seq: visit.work.seq, at: 0 })
     const codec = codecs.payload(place)

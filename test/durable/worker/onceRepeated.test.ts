@@ -7,7 +7,6 @@ import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../src/durable/journal/Journal.ts"
-import { onceCell } from "../../../src/durable/journal/names.ts"
 import { newFile } from "../files.ts"
 
 class Order extends Workflow.define("Order")
@@ -107,16 +106,5 @@ it.live.each([
   Effect.gen(function* () {
     assert.deepStrictEqual(yield* retried(make(new Memory()), isUndone), [])
     assert.deepStrictEqual(yield* booked, [...rows])
-  }).pipe(withLedger)
-)
-
-it.live("a repeated step warns if the journal has no result of it", () =>
-  Effect.gen(function* () {
-    const real = make(new Memory())
-    // An earlier release has not written the entry.
-    const cellsAt: Journal["cellsAt"] = (run, seq) =>
-      Effect.map(real.cellsAt(run, seq), ({ [onceCell]: _, ...cells }) => cells)
-    const [warning] = yield* retried({ ...real, cellsAt })
-    assert.match(warning ?? "", /State 'Pay' .* may write the SQL of `Durable.once` a second time/)
   }).pipe(withLedger)
 )

@@ -2,11 +2,12 @@
 import { Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../../core/base/status.ts"
+import { undecidedOf } from "../../encoding/onceRecords.ts"
 import { forEachPage } from "../../journal/forEachPage.ts"
 import type { Counts, Journal } from "../../journal/Journal.ts"
 import { unblocked } from "../../journal/runStatus.ts"
 
-/** Continues blocked runs of the versions for which this process has the code. Poison runs stay blocked until an operator retries them. */
+/** Continues blocked runs of the versions for which this process has the code. Poison runs, and those that need a decision, wait for an operator. */
 export const unblock = (
   journal: Journal,
   workflow: string,
@@ -16,7 +17,9 @@ export const unblock = (
   forEachPage(journal, { workflow, statuses: ["blocked"] }, (runs) =>
     Effect.gen(function* () {
       const now = yield* Clock.currentTimeMillis
-      const others = runs.filter((run) => run.recoveries <= maxRecoveries && versions.includes(run.version))
+      const others = runs.filter(
+        (run) => run.recoveries <= maxRecoveries && versions.includes(run.version) && undecidedOf(run) === undefined
+      )
       // The journal combines concurrent changes into one transaction.
       yield* Effect.forEach(
         others,

@@ -4,7 +4,7 @@ import { type LimitInput, toLimit } from "../../core/base/numbersAndTimes.ts"
 import { type Answered, StayResult } from "../../core/engine/contexts.ts"
 import type { Targets, Transition } from "../../core/engine/model.ts"
 import { instantOf } from "../../core/engine/time.ts"
-import type { Codecs } from "../encoding/codecs.ts"
+import type { Codecs } from "./codecs.ts"
 
 export type OnceResult = Transition | Answered | StayResult
 

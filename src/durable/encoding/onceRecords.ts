@@ -1,0 +1,86 @@
+/**
+ * What the journal knows about `Durable.once` in a visit. A visit is recorded if each transaction that was committed in it has its
+ * result in the entry `onceCell`, or keeps its row. Earlier releases have not ensured that, so their visits lack the mark.
+ */
+import type { NotesData } from "../../core/engine/run/checkpoint.ts"
+import type { LoadedRun } from "../journal/Journal.ts"
+import { onceCell } from "../journal/names.ts"
+import type { Changes, StoredResult } from "./onceResult.ts"
+
+export interface NotedResult {
+  /** Absent if the function has written nothing: it has failed, or an operator has said so. */
+  readonly stored?: StoredResult
+  /** Values that the changed keys of the store had before the function. */
+  readonly before?: Changes | undefined
+  /** Whether the function is the work of its state, and not one for a time. */
+  readonly isWork?: boolean
+}
+
+/** The part of the entry `onceCell` that a retry needs. */
+export interface ResultsOfVisit {
+  readonly seq?: number
+  /** Results by idempotency key. */
+  readonly results?: Readonly<Record<string, NotedResult>> | undefined
+}
+
+export interface OnceRecord extends Pick<ResultsOfVisit, "results"> {
+  /** Present if a function without a result and without a row may have written its SQL. */
+  readonly hasGaps?: true | undefined
+}
+
+type Entries = Readonly<Record<string, string>>
+type Carried = Readonly<Record<string, number>>
+
+/** Name of the carried number of the last recorded visit that the run has left. */
+export const recordedVisit = "keys/recorded"
+
+/** Name of the carried number of the last visit whose calls for times are recorded so far. */
+export const recordedTimes = "keys/times"
+
+/** Whether the present visit of a run is recorded so far. The row of its work is never deleted before its transition. */
+export const isRecordedSoFar = ({ notes, visit }: Pick<LoadedRun, "notes" | "visit">, carried: Carried): boolean => {
+  const { alarm, heard }: Partial<NotesData> = JSON.parse(notes ?? "{}")
+  const times = [...Object.values(heard?.times ?? {}), ...(alarm ? [alarm] : [])]
+  return carried[recordedTimes] === visit.seq || times.every(({ calls }) => calls === 0)
+}
+
+const resultsIn = (cells: Entries, seq: number): ResultsOfVisit["results"] => {
+  const entry: ResultsOfVisit = JSON.parse(cells[onceCell] ?? "{}")
+  return entry.seq === seq ? entry.results : undefined
+}
+
+/** Returns the record of the visit `seq` of a run, from the entries and the carried numbers at the end of that visit. */
+export const recordOf = (run: LoadedRun, seq: number, cells: Entries, carried: Carried): OnceRecord => {
+  const isRecorded = seq === run.visit.seq ? isRecordedSoFar(run, carried) : carried[recordedVisit] === seq
+  return { results: resultsIn(cells, seq), hasGaps: isRecorded ? undefined : true }
+}
+
+/** Returns one record for a visit and for the visit that has repeated it. */
+export const joinRecords = (earlier: OnceRecord, later: OnceRecord): OnceRecord => ({
+  results: (earlier.results ?? later.results) && { ...earlier.results, ...later.results },
+  hasGaps: earlier.hasGaps ?? later.hasGaps
+})
+
+/** Function of which only an operator can say whether it has written its SQL. */
+export interface Undecided {
+  readonly key: string
+  /** Whether the function executes beside the work of its state. */
+  readonly isBeside: boolean
+}
+
+/** Returns the notes of a run that is blocked until an operator decides. */
+export const withUndecided = (notes: string | undefined, undecided: Undecided): string =>
+  JSON.stringify({ ...JSON.parse(notes ?? "{}"), undecided })
+
+/** Returns the function for which a run is blocked; `undefined` if it is not blocked for one. */
+export const undecidedOf = ({ notes, status }: Pick<LoadedRun, "notes" | "status">): Undecided | undefined =>
+  status === "blocked" ? JSON.parse(notes ?? "{}").undecided : undefined
+
+/** Returns the entry which says that the function with a key has written nothing so far. */
+export const asUnwritten = ({ cells, visit: { seq } }: LoadedRun, key: string): Entries => ({
+  [onceCell]: JSON.stringify({
+    ...JSON.parse(cells[onceCell] ?? "{}"),
+    seq,
+    results: { ...resultsIn(cells, seq), [key]: {} }
+  })
+})
