@@ -197,6 +197,7 @@ const nothing: Callee = {
   finalExits: [],
   run: () => Effect.succeed(done),
   within: Function.identity,
+  machine: Effect.undefined,
   undo: () => Effect.void,
   failAgain: () => Effect.void,
   terminate: () => Effect.void

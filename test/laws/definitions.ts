@@ -43,5 +43,13 @@ export class Mail extends Workflow.define("Mail")
   .exit("Sent", Schema.Void)
   .start("Send") {}
 
+/** Another one. It charges a sum to check a card, and always gives it back. */
+export class CardCheck extends Workflow.define("CardCheck")
+  .failure(Schema.Union([Down, CompensationFailed]))
+  .state("Reserve", Schema.Void, ["Verify"])
+  .state("Verify", Schema.Void, ["Checked"])
+  .exit("Checked", Schema.Void, { rollback: true })
+  .start("Reserve") {}
+
 export type Order = ReturnType<typeof defineOrder>
 export type Callee = ReturnType<typeof defineCallee>

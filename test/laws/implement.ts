@@ -1,9 +1,9 @@
 /** Makes the workflows of a scenario: the handler of its place, within the policies that the other axes need. */
-import { Effect, Schedule } from "effect"
+import { Effect, Layer, Schedule } from "effect"
 import { Workflow } from "sluice"
 import type { Scenario } from "./cells.ts"
 import { deadline } from "./circumstances.ts"
-import { type Callee, Mail, type Order } from "./definitions.ts"
+import { type Callee, CardCheck, Mail, type Order } from "./definitions.ts"
 import { type Disturbance, disturbances } from "./disturbances.ts"
 import { makeParts } from "./parts.ts"
 import { type Place, places, type Step } from "./places.ts"
@@ -69,5 +69,11 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
     Send: ({ payload, run, to }) =>
       Effect.as(world.ask("notice", `mail ${payload}`, run.idempotencyKey, 1), payload === 1 ? to.Send(2) : to.Sent())
   })
-  return { order, callee, inMemory: Workflow.layer(mail) }
+  const check = CardCheck.implement({
+    Reserve: CardCheck.task("Reserve", (context) =>
+      Effect.as(charge(context, "reservation"), context.to.Verify())
+    ).compensate({ Verify: parts.refund }, parts.undo),
+    Verify: ({ run, to }) => Effect.as(world.ask("notice", "verification", run.idempotencyKey, 1), to.Checked())
+  })
+  return { order, callee, inMemory: Layer.merge(Workflow.layer(mail), Workflow.layer(check)) }
 }

@@ -4,7 +4,7 @@ import { Join, Workflow } from "sluice"
 import type { BranchWork, Policy, Work } from "../../src/core/graph/Spec.ts"
 import type { Abort } from "./asyncParts.ts"
 import { deadline, type Sending } from "./circumstances.ts"
-import { Mail } from "./definitions.ts"
+import { CardCheck, Mail } from "./definitions.ts"
 import type { Parts } from "./parts.ts"
 
 /** A handler with any errors and services, for the policies that all places share. */
@@ -142,6 +142,17 @@ export const places = {
         .compensate({ goods: refund }, undo)
         .join(Join.all, ({ to }) => to.Ship())
   },
+  "callee in memory that charges": {
+    ...{ endedBy: "work", refundsItself: true },
+    handler: ({ Order, charge, due, refund, undo, work }) =>
+      Order.split("Pay", {
+        check: Workflow.call(CardCheck, () => undefined),
+        goods: (context) => work(context, Effect.andThen(due(), charge(context)))
+      })
+        .journal({ goods: Schema.Void })
+        .compensate({ goods: refund }, undo)
+        .join(Join.all, ({ to }) => to.Ship())
+  },
   "hedged callee": {
     ...{ endedBy: "work", refundsItself: true },
     handler: ({ Callee, Order, work }) =>
@@ -242,7 +253,7 @@ export const kinds: Record<Kind, readonly [keyof typeof places, ...Array<keyof t
   wait: ["first signal of a wait", "later signal of a wait", "deadline of a wait", "async function of a wait"],
   poll: ["poll"],
   call: ["callee", "hedged callee"],
-  "branch call": ["branch that calls", "callee in memory"],
+  "branch call": ["branch that calls", "callee in memory", "callee in memory that charges"],
   "branch signal": ["branch that waits for a signal"],
   on: [".on", "async function of .on"],
   after: [".after"],

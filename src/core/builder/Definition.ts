@@ -361,6 +361,7 @@ export const makeDefinition = (graph: Graph): object => {
     finalExits: graph.places.filter((place) => place.kind === "exit" && place.final).map((place) => place.name),
     run: (input, options) => use((workflow) => workflow[CalleeKey].run(input, options)),
     within: (effect) => use((workflow) => workflow[CalleeKey].within(effect)),
+    machine: use((workflow) => workflow[CalleeKey].machine),
     undo: (...given) => use((workflow) => workflow[CalleeKey].undo(...given)),
     failAgain: (runId) => use((workflow) => workflow[CalleeKey].failAgain(runId)),
     terminate: (runId) => use((workflow) => workflow[CalleeKey].terminate(runId))

@@ -185,7 +185,7 @@ export interface WorkflowParts {
 
 /** Workflow as the definition sees it, without knowledge of its type parameters. */
 export interface AnyWorkflow extends Workflow<AnyDefinition, unknown, never> {
-  readonly [CalleeKey]: Pick<Callee, "run" | "within" | "undo" | "failAgain" | "terminate">
+  readonly [CalleeKey]: Pick<Callee, "run" | "within" | "machine" | "undo" | "failAgain" | "terminate">
   readonly [PartsKey]: WorkflowParts
 }
 
@@ -260,6 +260,7 @@ export const assemble = (parts: WorkflowParts): AnyWorkflow => {
       // The engine has made the options of a call.
       run: (input: unknown, options: CallOptions) => run(start, input, input, options as RunSettings),
       within: (effect: AnyEffect) => effect,
+      machine: Effect.succeed(machine),
       // A run in memory passes its completed steps to its caller, and its id is unknown outside.
       undo: () => Effect.void,
       failAgain: () => Effect.void,

@@ -7,7 +7,7 @@ import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, S
 import type { AnyFunction } from "../types/Result.ts"
 import { covered, isAwaited } from "./call/Awaiting.ts"
 import { performing } from "./call/performing.ts"
-import type { CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "./model.ts"
+import type { BegunStep, CompletedBranch, Perform, Run, Transition, Undo, Undos, Visit } from "./model.ts"
 import { tagOf, tapEffect, toEffect } from "./result.ts"
 import { Parked } from "./run/checkpoint.ts"
 import type { Begun } from "./run/frame.ts"
@@ -161,7 +161,7 @@ export const undoneUnless = (
       hasFinished = true
       drop()
     }
-    const registered: Begun = {
+    const own: Begun = {
       undo,
       frame,
       get generation() {
@@ -172,12 +172,12 @@ export const undoneUnless = (
           Effect.suspend(() => {
             drop()
             step = run.steps.begin(undo, begun, frame, generation)
-            return run.journal?.parts.register(step) ?? Effect.void
+            return registered(run, step) ?? Effect.void
           })
         )
     }
     const all = Effect.onExitPrimitive(
-      Effect.suspend(() => work(finish, registered)),
+      Effect.suspend(() => work(finish, own)),
       (exit) => {
         // Parked work has not ended: it continues later.
         if (Exit.isSuccess(exit) && exit.value instanceof Parked) return undefined
@@ -186,8 +186,13 @@ export const undoneUnless = (
         return undefined
       }
     )
-    return run.journal === undefined ? all : Effect.andThen(run.journal.parts.register(step), all)
+    const written = registered(run, step)
+    return written === undefined ? all : Effect.andThen(written, all)
   })
+
+/** Returns the write of work that is about to start; `undefined` if no journal has to know of it. */
+export const registered = (run: Run, step: BegunStep): Effect.Effect<void> | undefined =>
+  run.journal?.parts.register(step) ?? run.keeper?.write()
 
 /**
  * Executes work that may fail after parts of it are completed. If it fails, these parts are undone. After an interruption, the code that

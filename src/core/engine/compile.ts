@@ -64,6 +64,7 @@ export const compile = (graph: Graph, specs: ReadonlyMap<string, Spec>, shared: 
   for (const link of links) link()
   return {
     graph,
+    specs,
     nodes,
     compensates: [...specs.values()].some(compensates),
     hasCompensations: [...specs.values()].some(hasCompensations),

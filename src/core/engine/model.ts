@@ -7,13 +7,13 @@ import type { Cause, Duration, Effect, Exit, Option } from "effect"
 import type { CompensationFailed } from "../base/Errors.ts"
 import type { Limit } from "../base/numbersAndTimes.ts"
 import type { Graph } from "../graph/Graph.ts"
-import type { Address, AnyEffect, Callee, CompletedSteps } from "../graph/Spec.ts"
+import type { Address, AnyEffect, Callee, CompletedSteps, Spec } from "../graph/Spec.ts"
 import type { Draft, Values } from "../graph/storeChanges.ts"
 import type { RunInfo } from "../types/Context.ts"
 import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts"
 import type { RuleName } from "../types/JoinRule.ts"
 import type { AnyStore } from "../types/Store.ts"
-import type { CalleeKeys } from "./run/CalleeKeys.ts"
+import type { CalleeKeys, KeptWork } from "./run/CalleeKeys.ts"
 import type { Checkpoint, Layers, Leave, Park, Parked, WaitNotes } from "./run/checkpoint.ts"
 import type { FinalCalls } from "./run/FinalCalls.ts"
 import type { Frame, Undo } from "./run/frame.ts"
@@ -123,6 +123,8 @@ export type Starts = "oneKey" | "ownKeys" | "inTurns" | "callsInTurns"
 /** A compiled workflow. */
 export interface Machine {
   readonly graph: Graph
+  /** Handlers by state. */
+  readonly specs: ReadonlyMap<string, Spec>
   readonly nodes: ReadonlyMap<string, Node>
   /** Whether runs of the workflow may have steps to undo. */
   readonly compensates: boolean
@@ -215,12 +217,25 @@ export interface Steps extends CompletedSteps {
   takeCompleted(): ReadonlyArray<CompletedStep>
   /** Steps that have chosen a target, and that the journal does not have yet. They stay in the list. */
   readonly unwritten: ReadonlyArray<CompletedStep>
-  /** Workflow of a callee in memory, whose steps no journal can store; `undefined` if there is none. */
+  /** Workflow of a callee in memory, whose steps do not outlast the visit; `undefined` if there is none. */
   readonly adopted: string | undefined
   /** Adds steps from the journal, the last one at the end. All of them are earlier than the present steps. */
   restore(steps: ReadonlyArray<CompletedStep>): void
   /** Stores the failed compensations of an interrupted callee. Such a callee has no other failure that reaches its caller. */
   keep(failure: CompensationFailed): void
+}
+
+/** Journal of a durable run, as a callee in memory sees it. It stores the steps of the callee, so that another process can undo them. */
+export interface StepKeeper {
+  /** Returns the keeper for a callee of the callee. */
+  within(callee: string): StepKeeper
+  /** Adds a step of the visit `seq`. Returns `false` if the same work has become final before a restart. */
+  add(step: CompletedStep, run: Run, seq: number): boolean
+  drop(step: CompletedStep, why: "undone" | "over" | "final"): void
+  /** Returns the idempotency key of the compensation of a step. It has to be written before its use. */
+  keyOfUndo(step: CompletedStep): string
+  /** Writes the changes so far; `undefined` if the journal has them. */
+  write(): Effect.Effect<void> | undefined
 }
 
 /** Identity of a run and of each piece of its work. */
@@ -260,6 +275,8 @@ export interface Keys {
   keyOfUnfinished(seq: number, generation: Generation | undefined): string
   /** Returns the id of the run that a generation calls. */
   calleeIdOf(generation: Generation | undefined): string
+  /** Returns a generation of a callee in memory as its caller knows it; `undefined` if no later callee repeats it. */
+  keptWork(seq: number, generation: Generation | undefined): KeptWork | undefined
   /** Ends a generation of a visit, because its work or only its callee is about to be undone. Returns what has ended, for a journal. */
   end(seq: number, generation: Generation | undefined, isOfCallee: boolean): ReadonlyArray<Generation>
   /** Ends a generation, because its callee is about to be undone. The journal has that end before the undo starts. */
@@ -317,6 +334,8 @@ export interface Run {
   attempt: number
   readonly hooks: Hooks | undefined
   readonly journal: RunJournal | undefined
+  /** `undefined` unless the run lives in memory within a durable run, and may have steps to undo. */
+  readonly keeper: StepKeeper | undefined
   /** Whether the run has an input. A single step may have none, and `givenInput` throws then. */
   readonly hasInput: boolean
   readonly givenInput: unknown
@@ -360,6 +379,8 @@ export interface RunJournal {
   readonly isLeft: boolean
   /** Time until the deadline of the run, if it has one. */
   readonly timeLeft: Duration.Duration | undefined
+  /** Returns the keeper for a callee in memory of the state, or of one of its branches. */
+  keeperOf(callee: string, branch: Named | undefined): StepKeeper
   /** Writes the numbers that the run carries. */
   readonly writeCarried: Effect.Effect<void>
   /** Writes the end of the visit and the next place of the run. Returns the transition, or a `Parked` if the run has to wait first. */

@@ -129,6 +129,8 @@ export interface Callee {
   readonly run: (input: unknown, options: CallOptions) => AnyEffect
   /** Provides an Effect with the services of the callee's Layer. The completed steps of the callee are undone with them. */
   readonly within: (effect: AnyEffect) => AnyEffect
+  /** Returns the compiled workflow of a callee in memory, and `undefined` for a durable one. Only the engine knows its form. */
+  readonly machine: AnyEffect
   /**
    * Undoes a run that outlives its process. If the run is in progress, it is ended first. Fails if the run does not exist, unless it may be
    * missing. Calls `madeFinal` if final steps of the run remain.
@@ -150,6 +152,8 @@ export interface CallOptions extends RunOptions {
   readonly origin: string
   /** For a run in memory: its keys, if the call can be repeated. Only the engine knows their form. */
   readonly calleeKeys: unknown
+  /** For a run in memory within a durable run: what stores its steps. Only the engine knows its form. */
+  readonly keeper: unknown
   /** For a run in a journal: returns the ids that earlier callees of the same work may have had, the latest first. */
   readonly repeats: (() => Iterable<string>) | undefined
   /** Called before a run in memory starts to undo steps by itself. */

@@ -57,6 +57,7 @@ export const makeService = (client: Client): DurableService => {
     [CalleeKey]: {
       run: (input: unknown, options: CallOptions) => client.call(input, options),
       within: (effect: AnyEffect) => effect,
+      machine: Effect.undefined,
       undo: (...given: Parameters<Callee["undo"]>) => client.undo(...given),
       failAgain: (id: string) => failAgain(client, id),
       terminate: (id: string) => client.terminate(id)

@@ -26,7 +26,7 @@ export const writeItem = ({ label: { index = 0, item } }: CompletedBranch, value
 export const readItem = (text: string): KeptItem => JSON.parse(text)
 
 /** Whether JSON can restore a value exactly. */
-const isPlain = (value: unknown): boolean => {
+export const isPlain = (value: unknown): boolean => {
   if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0)
   if (value === null || typeof value === "string" || typeof value === "boolean") return true
   if (Array.isArray(value)) return value.every(isPlain)

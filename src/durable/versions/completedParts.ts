@@ -13,10 +13,12 @@ import { itemAgain, labelItem } from "../../core/engine/split/items.ts"
 import type { GraphWork } from "../../core/graph/Graph.ts"
 import type { Callee, Compensation, Spec } from "../../core/graph/Spec.ts"
 import type { AnyFunction } from "../../core/types/Result.ts"
+import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { type Codecs, type TextCodec, textCodec, withName } from "../encoding/codecs.ts"
 import { isDone, type KeptItem, readItem, textOf, writeItem } from "../encoding/keptItems.ts"
 import type { Part, PartKey, Step, Visit } from "../journal/Journal.ts"
 import type { MigratedUndo, Migrations } from "./Migrations.ts"
+import { undoOfCalleeStep } from "./undoCalleeStep.ts"
 
 /** Functions that end the runs of a callee for its caller. */
 export type Ending = Pick<Callee, "undo" | "terminate">
@@ -95,6 +97,16 @@ export class Parts {
   read(stored: Step, visit: Visit | undefined, run: Run): CompletedStep {
     const { kind, n, seq } = stored
     const place = { storedAs: { seq, n }, frame: restored, generation: readGeneration(stored) }
+    if (kind === "run" && !isCalledRun(stored)) {
+      const step = readCalleeStep(stored)
+      const { path, state, workKey } = step
+      const label = { name: [...path, state].join("/") }
+      return {
+        ...place,
+        undo: undoOfCalleeStep(stored.state, step, this.specs),
+        produced: { named: { name: stored.name }, payload: undefined, value: { workKey }, label }
+      }
+    }
     if (kind === "run") {
       const { name: id } = stored
       const value: CalledRun = { id, mayBeMissing: seq === run.seq }

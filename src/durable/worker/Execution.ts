@@ -4,7 +4,7 @@
 
 import { Cause, Duration, Effect, Exit, Function } from "effect"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
-import type { CompletedStep, Node, RunJournal, Transition } from "../../core/engine/model.ts"
+import type { CompletedStep, Node, RunJournal, StepKeeper, Transition } from "../../core/engine/model.ts"
 import { Parked } from "../../core/engine/run/checkpoint.ts"
 import type { Named } from "../../core/engine/run/idempotencyKeys.ts"
 import { Run } from "../../core/engine/run/Run.ts"
@@ -245,7 +245,7 @@ export class Execution implements RunJournal {
     run.signalsIfAny?.forget(node, heard)
     // A cancellation between the write and this code would undo the previous visit. The journal would reject that.
     const { parts: completed, taken } = this.inbox.withTurns(parts.takeCompleted(), commands)
-    return this.writeThen({ next, standing, taken, parts: completed, forgotten }, () => {
+    return this.writeThen({ next, standing, taken, parts: completed, settled: parts.keysOfCallees, forgotten }, () => {
       this.visit = new CurrentVisit(this.seq + 1, at, node.layers)
       parts.clear()
       run.commit()
@@ -259,6 +259,10 @@ export class Execution implements RunJournal {
       const isOnItsWay = standing === undefined || this.isOver || standing.status === "undoing"
       return isOnItsWay ? left : new Parked({ for: "transition", until: standing.wakeAt ?? at })
     })
+  }
+
+  keeperOf(callee: string, branch: Named | undefined): StepKeeper {
+    return this.parts.ofCallees.keeperOf([callee], branch)
   }
 
   get writeCarried(): Effect.Effect<void> {

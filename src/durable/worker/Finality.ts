@@ -114,7 +114,7 @@ export class Finality {
   written({ seq }: Forgotten): void {
     this.since = seq
     this.calls = undefined
-    // A callee in memory has steps that no journal stores.
+    // The steps of a callee in memory are in the list of the run, too.
     if (seq > this.owner.visit.seq) this.owner.run.rollback?.forget()
   }
 

@@ -13,6 +13,8 @@ export class RecoveredParts {
   private readonly begun = new Set<BegunStep>()
   /** Generations that have started again. */
   private readonly again = new Set<string>()
+  /** Numbers of the steps that a callee in memory was about to undo. */
+  readonly cutOff = new Set<number>()
 
   addDone(branch: Part, generation: Generation): void {
     this.done.set(nameOfGeneration(generation), branch)
@@ -42,27 +44,39 @@ export class RecoveredParts {
 
   /** Removes and returns the unfinished step that is equal to a step about to start. */
   takeBegun(step: CompletedStep): BegunStep | undefined {
-    const same = [...this.begun].find((begun) => workOf(begun) === workOf(step))
-    if (same !== undefined) this.begun.delete(same)
-    return same
+    return this.takeNamed(workOf(step))
+  }
+
+  takeNamed(name: string): BegunStep | undefined {
+    for (const step of this.begun) if (workOf(step) === name && this.begun.delete(step)) return step
+    return undefined
+  }
+
+  /** Removes and returns the steps of the callee in memory of a branch, or of the state itself. */
+  takeOfCallee(branch: Named | undefined): ReadonlyArray<BegunStep> {
+    const steps = [...this.begun].filter((step) => isOfCallee(step) && step.generation?.branch?.name === branch?.name)
+    for (const step of steps) this.begun.delete(step)
+    return steps
   }
 
   /** Forgets a step that was undone. */
   forget(step: CompletedStep): void {
     for (const begun of this.begun) if (begun === step) this.begun.delete(begun)
+    if (isOfCallee(step)) this.cutOff.delete(step.storedAs!.n)
   }
 
   /** Id of the run that a branch, or the state itself, had called. */
   calleeOf(branch: Named | undefined): string | undefined {
     const called = [...this.begun].find(
-      ({ generation, undo }) => undo.kind === "run" && generation?.branch?.name === branch?.name
+      ({ generation, undo }) => undo.callee !== undefined && generation?.branch?.name === branch?.name
     )
     return called && nameOf(called)
   }
 
   /** Generation of the state in which a branch had begun. */
   stateOf({ name }: Named): number | undefined {
-    for (const { generation } of this.begun) if (generation?.branch?.name === name) return generation.state
+    for (const step of this.begun)
+      if (step.generation?.branch?.name === name && !isOfCallee(step)) return step.generation.state
     return undefined
   }
 
@@ -79,6 +93,9 @@ export class RecoveredParts {
     return [...this.done].flatMap(([generation, part]) => (part.undo && !this.again.has(generation) ? part : []))
   }
 }
+
+/** Whether a step is one of a callee in memory. */
+const isOfCallee = ({ undo }: CompletedStep): boolean => undo.kind === "run" && undo.callee === undefined
 
 const nameOf = ({ produced }: CompletedStep): string | undefined => (produced as CompletedBranch).named?.name
 

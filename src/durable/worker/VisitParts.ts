@@ -8,10 +8,13 @@ import type { BegunStep, CompletedBranch, CompletedStep, PartJournal, StoredVisi
 import { type Generation, Generations, isSameGeneration, type Named } from "../../core/engine/run/idempotencyKeys.ts"
 import type { Received } from "../../core/engine/run/mailbox.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
+import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { undoneBefore } from "../encoding/earlierVisits.ts"
 import { isDone } from "../encoding/keptItems.ts"
+import type { StoreBuffer } from "../encoding/runStore.ts"
 import type { Change, LoadedRun, Over, Part, PartKey, Visit } from "../journal/Journal.ts"
 import { readGeneration } from "../versions/completedParts.ts"
+import { CalleeSteps } from "./CalleeSteps.ts"
 import { FinishedWork } from "./FinishedWork.ts"
 import type { Host } from "./Host.ts"
 import { RecoveredParts } from "./RecoveredParts.ts"
@@ -23,7 +26,8 @@ interface PartsRun {
   readonly run: Run
   readonly seq: number
   readonly visit: StoredVisit
-  write(change: Pick<Change, "parts" | "settled" | "taken">, branch?: Named): Effect.Effect<void>
+  readonly cells: StoreBuffer
+  write(change: Pick<Change, "parts" | "settled" | "taken" | "cells">, branch?: Named): Effect.Effect<void>
 }
 
 /** Shared empty list: most visits have no parts. */
@@ -48,6 +52,7 @@ export class VisitParts implements PartJournal {
   readonly finished: FinishedWork = new FinishedWork()
   /** Steps of any visit that this process has undone, or has tried to undo. */
   private tried: Set<string> | undefined
+  private calleeSteps: CalleeSteps | undefined
 
   /** `count` is the number of parts that ended attempts have left. */
   constructor(host: Host, owner: PartsRun, { parts }: Pick<LoadedRun, "parts">, count: number) {
@@ -73,7 +78,9 @@ export class VisitParts implements PartJournal {
     this.recovered ??= new RecoveredParts()
     this.count = Math.max(this.count, n + 1)
     if (kind === "over" || kind === "reply" || over?.parts.includes(n)) return
-    if (kind === "unfinished" || kind === "run" || kind === "target") {
+    const work = kind === "run" && !isCalledRun(part) ? readCalleeStep(part).work : undefined
+    if (work !== undefined && run.keys.calledVisits.hasEnded(work)) this.recovered.cutOff.add(n)
+    else if (kind === "unfinished" || kind === "run" || kind === "target") {
       // If work around this part is discarded before the part starts again, this part is undone with it.
       const { frame, storedAs, generation, produced, undo } = host.code.parts.read({ ...part, kind }, visit, run)
       const by = notes.over.get(n)
@@ -98,6 +105,24 @@ export class VisitParts implements PartJournal {
     this.over = undefined
     this.failedGenerations = none
     this.calls = 0
+    this.calleeSteps = undefined
+  }
+
+  get ofCallees(): CalleeSteps {
+    this.calleeSteps ??= new CalleeSteps(this.owner, this, this.host.options.payloadLimit)
+    return this.calleeSteps
+  }
+
+  /** Parts of callees in memory that the end of the visit removes. */
+  get keysOfCallees(): ReadonlyArray<PartKey> | undefined {
+    return this.calleeSteps?.keys
+  }
+
+  /** Returns the key of a part that an earlier process has left of a callee in memory. The repeated callee undoes that step from now on. */
+  takeOver(name: string): PartKey | undefined {
+    const before = this.recovered?.takeNamed(name)
+    if (before !== undefined) this.owner.run.steps.finish(before)
+    return before?.storedAs
   }
 
   get generations(): Generations | undefined {
@@ -157,7 +182,13 @@ export class VisitParts implements PartJournal {
       const { host, owner, recovered } = this
       const before = recovered?.takeBegun(step)
       step.storedAs = before?.storedAs ?? this.newKey()
-      if (before === undefined) return owner.write({ parts: [host.code.parts.write(step, step.storedAs, owner.run)] })
+      if (before === undefined) {
+        // A deploy may have made a callee durable. Its run repeats the steps that it had in memory, under their keys.
+        const replaced = step.undo.kind === "run" ? (recovered?.takeOfCallee(step.generation?.branch) ?? none) : none
+        for (const step of replaced) owner.run.steps.finish(step)
+        const part = host.code.parts.write(step, step.storedAs, owner.run)
+        return owner.write({ parts: [part], settled: replaced.map(({ storedAs }) => storedAs!) })
+      }
       owner.run.steps.finish(before)
       return Effect.void
     })
@@ -242,10 +273,10 @@ export class VisitParts implements PartJournal {
   }
 
   get undoRest(): Effect.Effect<void> | undefined {
-    const { host, over, owner } = this
-    if (over === undefined || over.parts.length === 0) return undefined
-    const left = over.parts.map((n) => ({ seq: owner.seq, n }))
-    return this.undo(left, host.code.codecs.cause.decode(over.cause))
+    const { host, over, owner, recovered } = this
+    if (!over?.parts.length && !recovered?.cutOff.size) return undefined
+    const left = [...(over?.parts ?? none), ...(recovered?.cutOff ?? none)].map((n) => ({ seq: owner.seq, n }))
+    return this.undo(left, over === undefined ? Cause.interrupt() : host.code.codecs.cause.decode(over.cause))
   }
 
   /** Undoes steps that earlier processes have left in the present visit. */
@@ -260,12 +291,13 @@ export class VisitParts implements PartJournal {
     )
   }
 
-  /** Steps of all visits that a rollback has to undo, except those that this process has already tried to undo. */
+  /** Steps of all visits that a rollback has to undo, except those that this process has tried to undo, or has in a callee. */
   get toUndo(): Effect.Effect<ReadonlyArray<CompletedStep>> {
     const { key, run } = this.owner
-    return Effect.map(stepsToUndo(this.host, key, run), (steps) =>
-      steps.filter(({ storedAs }) => storedAs === undefined || !this.tried?.has(nameOf(storedAs)))
-    )
+    return Effect.map(stepsToUndo(this.host, key, run), (steps) => {
+      const others = new Set([...(this.tried ?? []), ...(this.keysOfCallees ?? none).map(nameOf)])
+      return steps.filter(({ storedAs }) => storedAs === undefined || !others.has(nameOf(storedAs)))
+    })
   }
 
   undoing(

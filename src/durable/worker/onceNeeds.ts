@@ -2,7 +2,7 @@
 import { Exit } from "effect"
 import { deadlineOfWait, type NotesData } from "../../core/engine/run/checkpoint.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
-import { repeaterOf } from "../../core/engine/run/unkeptSteps.ts"
+import { repeaterOf } from "../../core/engine/run/durableCaller.ts"
 import { isCallee } from "../journal/runStatus.ts"
 import type { Execution } from "./Execution.ts"
 

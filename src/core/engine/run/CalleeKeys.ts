@@ -15,11 +15,24 @@ export interface KeptVisit {
   readonly initial: Generations
 }
 
+/** Generation of the work of such a visit, as data. */
+export interface KeptWork extends Pick<KeptVisit, "origin" | "seq"> {
+  readonly generation: Generation
+}
+
 /** Fact about the callees of one origin: the number of a visit, the holder of the key of a wait, or an ended generation. */
 type Fact =
   | readonly [kind: "visit", origin: string, work: string]
   | readonly [kind: "holder", origin: string, seq: number, generation: number]
   | readonly [kind: "ended", origin: string, seq: number, generation: Generation]
+
+/** Returns a generation that JSON can write. */
+export const asData = ({ branch, call, number, state }: Generation): Generation => ({
+  state,
+  number,
+  call,
+  branch: branch && { name: branch.name }
+})
 
 /** Beginning of the names under which a durable caller carries the facts. */
 const prefix = "callee "
@@ -61,11 +74,21 @@ export class CalledVisits {
   }
 
   /** Notes generations that have ended in a visit. */
-  ended({ origin, seq }: KeptVisit, generations: ReadonlyArray<Generation>): void {
-    for (const { branch, call, number, state } of generations) {
-      this.noteFirst(["ended", origin, seq, { state, number, call, branch: branch && { name: branch.name } }], 1)
+  ended({ origin, seq }: Pick<KeptVisit, "origin" | "seq">, generations: ReadonlyArray<Generation>): void {
+    for (const generation of generations) {
+      this.noteFirst(["ended", origin, seq, asData(generation)], 1)
       this.isUnwritten = true
     }
+  }
+
+  hasEnded({ generation, origin, seq }: KeptWork): boolean {
+    return this.facts.has(JSON.stringify(["ended", origin, seq, asData(generation)] satisfies Fact))
+  }
+
+  /** Ends work of a callee that an earlier process has executed. */
+  end(work: KeptWork, isOfCallee: boolean): void {
+    const generations = this.generationsOf(work.origin, work.seq)
+    this.ended(work, isOfCallee ? generations.endCall(work.generation) : generations.endWork(work.generation))
   }
 
   /** Whether the function for a signal, or for the deadline, may have the key of a wait. No other callee has the same signal. */

@@ -10,7 +10,17 @@ import type { AnyStore } from "../../types/Store.ts"
 import { stopUnclaimed } from "../call/Awaiting.ts"
 import { innerStoreOf } from "../call/callStore.ts"
 import { StateVisit } from "../contexts.ts"
-import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, Steps, Visit } from "../model.ts"
+import type {
+  Run as AnyRun,
+  CompletedStep,
+  Hooks,
+  Machine,
+  Node,
+  RunJournal,
+  StepKeeper,
+  Steps,
+  Visit
+} from "../model.ts"
 import { Observation, type Watch } from "../watch/Observation.ts"
 import type { CalleeKeys } from "./CalleeKeys.ts"
 import { annotateFailure, pathLength } from "./failurePosition.ts"
@@ -30,6 +40,7 @@ export const noInput = Symbol("no input")
 /** Options at the start of a run. They come from a program, from a calling run, or from the owner of a durable run. */
 export interface RunSettings extends Partial<CallOptions> {
   readonly calleeKeys?: CalleeKeys | undefined
+  readonly keeper?: StepKeeper | undefined
   /** Journal of a durable run. */
   readonly journal?: RunJournal
   /** Storage format of the run. Default: the present format. */
@@ -141,6 +152,10 @@ export class Run implements AnyRun {
 
   get journal(): RunJournal | undefined {
     return this.settings?.journal
+  }
+
+  get keeper(): StepKeeper | undefined {
+    return this.machine.compensates ? this.settings?.keeper : undefined
   }
 
   get hasFiber(): boolean {

@@ -1,7 +1,7 @@
 /** Identity of a run and of each piece of its work. A run creates this object when it first needs its id or a key. */
 import type { Cause, Effect } from "effect"
 import type { CompletedStep, Keys, Node, RunJournal, Signals } from "../model.ts"
-import { CalledVisits, CalleeKeys, type KeptVisit } from "./CalleeKeys.ts"
+import { asData, CalledVisits, CalleeKeys, type KeptVisit, type KeptWork } from "./CalleeKeys.ts"
 import { FinalCalls } from "./FinalCalls.ts"
 import { begunAround, type Frame, guardStartOf } from "./frame.ts"
 import {
@@ -46,7 +46,6 @@ export class RunKeys implements Keys {
   private ownId: string | undefined
   private ownOrigin: string | undefined = undefined
   private ownGenerations: Generations | undefined = undefined
-  /** What the callees in memory of the present visit have done. */
   private called: CalledVisits | undefined = undefined
   /** Names of the uses for which the work of the present visit has read a key. */
   private read: Set<string> | undefined = undefined
@@ -202,21 +201,36 @@ export class RunKeys implements Keys {
 
   keysOfCallee(input: unknown, generation: Generation = first): CalleeKeys | undefined {
     const { journal, node, seq, signals } = this.run
-    const outer = this.given?.calleeKeys
-    if (journal === undefined && outer === undefined && !node.repeats) return undefined
-    this.called ??=
-      outer?.called ??
-      new CalledVisits(
-        journal && [...(journal.earlier?.usesAt(seq) ?? []), ...usesIn(signals.carried, seq)],
-        journal && ((name, value) => signals.carried.set(carriedUse(seq, name), value))
-      )
+    if (journal === undefined && this.given?.calleeKeys === undefined && !node.repeats) return undefined
     const oldest = generation.number === 1 ? generation : this.generations.firstOf(generation)
-    return new CalleeKeys(this.called, input, () => {
+    return new CalleeKeys(this.calledVisits, input, () => {
       if (journal === undefined) return this.calleeIdOf(oldest)
       const fingerprint = fingerprintOf(input)
       signals.carried.set(carriedUse(seq, useName("call", generation)), fingerprint)
       return journal.earlier?.originAt(seq, oldest, fingerprint) ?? this.calleeIdOf(oldest)
     })
+  }
+
+  /** What the callees in memory of the present visit have done, also in earlier processes. */
+  get calledVisits(): CalledVisits {
+    const { journal, seq, signals } = this.run
+    this.called ??=
+      this.given?.calleeKeys?.called ??
+      new CalledVisits(
+        journal && [...(journal.earlier?.usesAt(seq) ?? []), ...usesIn(signals.carried, seq)],
+        journal && ((name, value) => signals.carried.set(carriedUse(seq, name), value))
+      )
+    return this.called
+  }
+
+  keptWork(seq: number, generation: Generation | undefined): KeptWork | undefined {
+    const kept = this.keptAt(seq, generation)
+    if (kept === undefined) return undefined
+    return {
+      origin: kept.origin,
+      seq: kept.seq,
+      generation: asData(generation ?? kept.initial.now(undefined, undefined))
+    }
   }
 
   /** Returns the write of what the callees in memory have undone; `undefined` if the journal has it. */

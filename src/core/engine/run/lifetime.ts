@@ -129,6 +129,8 @@ const unwound = (run: Run, rollback: Rollback | undefined, cause: Cause.Cause<un
   // An earlier failed compensation has ended the run. The reason for that compensation is also the reason for the rest of the rollback.
   const why = rollback.failure?.cause ?? cause
   return Effect.flatMap(Effect.exit(undoFailed(run, rollback, why)), (undone) => {
+    // These are the steps that the option `rollback` has let stay.
+    if (run.keeper !== undefined) rollback.forget("over")
     const all = Exit.isSuccess(undone) ? cause : Cause.combine(cause, run.annotate(undone.cause))
     return rollback.failure === undefined ? failed(run, all) : notUndone(run, rollback.failure, all)
   })

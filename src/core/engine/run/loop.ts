@@ -3,7 +3,7 @@
  * Effect that has to be awaited goes through the run loop of the fiber. The state loop is then the continuation of that Effect. Therefore
  * neither the stack nor the memory grows with the number of transitions.
  *
- * A run with hooks or with a journal executes one state at a time.
+ * A run with hooks, a journal or a keeper executes one state at a time.
  */
 import { Cause, Context, Duration, Effect, Exit, Scope } from "effect"
 import { InvalidTransition } from "../../base/Errors.ts"
@@ -25,7 +25,7 @@ const isObject = (value: unknown): value is object => typeof value === "object" 
 
 /** Executes a run from a place to an exit, and returns the last transition. */
 export const advance = (run: Run, start: Node, entered: Transition): AnyEffect => {
-  const isFollowed = run.hooks !== undefined || run.journal !== undefined
+  const isFollowed = run.hooks !== undefined || run.journal !== undefined || run.keeper !== undefined
   let node = start
   let transition = entered
   let untilYield = transitionsBeforeYield
@@ -99,7 +99,7 @@ const advanceOnce = (run: Run, visit: Visit): AnyEffect => {
   // The visit may have started before, and parked in the journal.
   if (journal !== undefined) run.attempt = journal.visit.attempt
   hooks?.entered(visit.payload)
-  const rest = journal && beforeWork(journal)
+  const rest = journal === undefined ? run.keeper?.write() : beforeWork(journal)
   if (hooks === undefined && rest === undefined) {
     // A result that is available at once is written at once.
     const effect = toEffectThen(visit.node.watched(visit), (result) => leave(run, result))
@@ -137,7 +137,11 @@ const end = (run: Run, result: unknown): AnyEffect | undefined => {
 /** Continues with the result of a visit. With a journal, the run continues as soon as the result is written. */
 const write = (run: Run, result: unknown): AnyEffect => {
   const { hooks, journal } = run
-  if (journal === undefined) return next(run, result)
+  if (journal === undefined) {
+    // Only a transition gets here. Unless it is delayed, the next state writes the steps, or forgets them if it is final.
+    const written = (result as Transition).after && run.keeper?.write()
+    return written === undefined ? next(run, result) : Effect.flatMap(written, () => next(run, result))
+  }
   if (result instanceof Parked) return Effect.as(journal.waits.park(result.park), result)
   // Only a transition has an edge.
   const transition = result as Transition

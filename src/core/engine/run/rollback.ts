@@ -1,45 +1,17 @@
 /** Rollback: runs the compensations of completed steps, the last step first, and collects their failures. */
 
-import { Cause, type Context, type Duration, Effect, Exit, Option } from "effect"
+import { Cause, type Duration, Effect, Exit, Option } from "effect"
 import { CompensationFailed, CompensationTimeout } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, CompletedSteps } from "../../graph/Spec.ts"
-import type { Values } from "../../graph/storeChanges.ts"
-import type { RunInfo } from "../../types/Context.ts"
-import type { AnyStore } from "../../types/Store.ts"
-import { callUndo } from "../call/performing.ts"
 import { storeOf, withInput } from "../contexts.ts"
-import type {
-  BegunStep,
-  CompletedBranch,
-  CompletedStep,
-  Hooks,
-  Keys,
-  Machine,
-  RunJournal,
-  StepKey,
-  Steps,
-  Undo,
-  Undone
-} from "../model.ts"
-import { invalidResult, isUsable } from "../result.ts"
-import { annotateLogs } from "../watch/logAnnotations.ts"
+import type { BegunStep, CompletedBranch, CompletedStep, Run, StepKey, Steps, Undo, Undone } from "../model.ts"
+import { compensating } from "./compensating.ts"
 import type { Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
 import { type Generation, keyOfUndo } from "./idempotencyKeys.ts"
 
-/** Run with completed steps, as far as their compensations need it. */
-interface Origin extends Pick<RunInfo, "id"> {
-  readonly machine: Machine
-  readonly keys: Keys
-  readonly workflow: string
-  /** The number of the present visit. */
-  readonly seq: number
-  readonly hasInput: boolean
-  readonly givenInput: unknown
-  readonly store: AnyStore
-  storeOver(values: Values): AnyStore
-  readonly hooks: Hooks | undefined
-  readonly journal: RunJournal | undefined
+/** Run with completed steps. */
+interface Origin extends Run {
   undoing(
     steps: ReadonlyArray<CompletedStep>,
     generations: ReadonlyArray<Generation>,
@@ -142,7 +114,11 @@ export class Rollback implements Steps {
   }
 
   complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: Generation, storedAs?: StepKey): void {
-    this.push(new Completed(storedAs ?? this.origin.seq, undo, produced, frame, generation))
+    this.add(new Completed(storedAs ?? this.origin.seq, undo, produced, frame, generation))
+  }
+
+  private add(step: Completed): void {
+    if (this.origin.keeper?.add(step, this.origin, step.seq) !== false) this.push(step)
   }
 
   private push(step: ListedStep): void {
@@ -175,7 +151,7 @@ export class Rollback implements Steps {
   ): BegunStep {
     this.hasBegun = true
     const step = new Begun(storedAs ?? this.origin.seq, undo, begun, frame, generation)
-    this.push(step)
+    this.add(step)
     return step
   }
 
@@ -183,6 +159,7 @@ export class Rollback implements Steps {
     // The caller that finishes work has its step from `begin`.
     const begun = step as Begun
     begun.isFinished = true
+    this.origin.keeper?.drop(step, "over")
     // A finished step with others after it stays in the list until the others are gone.
     for (; isFinished(this.last); this.size--) this.last = this.last?.before
   }
@@ -224,7 +201,13 @@ export class Rollback implements Steps {
   }
 
   /** Forgets the completed steps, so that they are never undone. */
-  forget(): void {
+  forget(why: "over" | "final" = "final"): void {
+    const { keeper } = this.origin
+    if (keeper !== undefined)
+      for (const step of this.after(0)) {
+        if (step instanceof Adopted) step.rollback.forget(why)
+        else keeper.drop(step, why)
+      }
     this.last = undefined
     this.size = 0
   }
@@ -281,12 +264,15 @@ export class Rollback implements Steps {
         }
         const undone = of.describe(step)
         current = undone
-        const { journal } = of.origin
+        const { journal, keeper } = of.origin
         const undo = of.undo(step, undone, cause)
         return Effect.flatMap(Effect.exit(journal?.stop.whileKept(undo) ?? undo), (exit) => {
           current = undefined
-          if (Exit.isSuccess(exit))
-            return journal === undefined ? undoRest() : Effect.flatMap(journal.parts.undone(step), undoRest)
+          if (Exit.isSuccess(exit)) {
+            keeper?.drop(step, "undone")
+            const written = journal?.parts.undone(step) ?? keeper?.write()
+            return written === undefined ? undoRest() : Effect.flatMap(written, undoRest)
+          }
           // The next owner of the run undoes the step again.
           if (journal?.isLeft) return Effect.void
           this.failures.push({ ...undone, cause: exit.cause })
@@ -387,15 +373,17 @@ export class Rollback implements Steps {
   }
 
   /** Idempotency key of the compensation of a step. */
-  private keyOf({ storedAs, seq }: Completed): string {
-    const { journal, keys } = this.origin
+  private keyOf(completed: Completed): string {
+    const { journal, keeper, keys } = this.origin
+    if (keeper !== undefined) return keeper.keyOfUndo(completed)
+    const { seq, storedAs } = completed
     const step = storedAs ?? journal?.parts.newKey() ?? { seq, n: this.count++ }
     return keyOfUndo(keys.origin, step.seq, step.n)
   }
 
   private undo(completed: Completed, step: Undone, cause: Cause.Cause<unknown>): AnyEffect {
     const { produced, undo } = completed
-    const { compensation, state, target } = undo
+    const { target } = undo
     const { origin } = this
     const branch = target === undefined ? branchOf(produced) : undefined
     const key = this.keyOf(completed)
@@ -411,19 +399,10 @@ export class Rollback implements Steps {
         ...(branch && { value: branch.value, ...branch.label }),
         ...(undo.kind === "unfinished" && { workKey })
       })
-    const once = Effect.suspend(() =>
-      Effect.map(callUndo(compensation.undo, contextOf(), origin, state), (value) => {
-        if (!isUsable(value)) throw invalidResult(origin.workflow, state, giverOf(step), value)
-      })
-    )
-    const { retry, timeout } = compensation
-    const timedOut = () => Effect.fail(new CompensationTimeout({ state, duration: timeout! }))
-    const bounded = timeout === undefined ? once : Effect.timeoutOrElse(once, { duration: timeout, orElse: timedOut })
-    const undone = Effect.scoped(retry === undefined ? bounded : Effect.retry(bounded, retry))
-    const logged = Effect.updateContext(undone, (context: Context.Context<unknown>) =>
-      annotateLogs(context, { id: origin.id, workflow: origin.workflow, state })
-    )
-    return origin.hooks?.compensation(step, logged) ?? logged
+    const undone = compensating(undo, step, contextOf, origin)
+    const watched = origin.hooks?.compensation(step, undone) ?? undone
+    const written = origin.keeper?.write()
+    return written === undefined ? watched : Effect.andThen(written, watched)
   }
 
   /** Makes the failed compensations so far the failure of the run, with the reason of the first one. */
@@ -439,8 +418,3 @@ export class Rollback implements Steps {
 
 /** Value of a branch, which is registered together with the label for its compensation. */
 const branchOf = (produced: unknown): CompletedBranch => produced as CompletedBranch
-
-const giverOf = ({ branch, target, unfinished }: Undone): string => {
-  if (branch !== undefined) return `the compensation of branch '${branch}'`
-  return unfinished ? "`unfinished`" : `the compensation of '${target}'`
-}

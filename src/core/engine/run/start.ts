@@ -7,11 +7,11 @@ import { bounded, undoable } from "./lifetime.ts"
 import { advance, step } from "./loop.ts"
 import type { Run } from "./Run.ts"
 import { isFound, listed } from "./signalDelivery.ts"
-import { warnOfUnkeptSteps } from "./unkeptSteps.ts"
+import { warnOfStepsInMemory } from "./durableCaller.ts"
 
 /** Executes a run from its present place, and surrounds it with everything that its workflow, caller and hooks need. */
 export const start = (run: Run, payload: unknown): AnyEffect => {
-  const warning = run.machine.hasCompensations && run.settings !== undefined ? warnOfUnkeptSteps(run) : undefined
+  const warning = run.machine.hasCompensations && run.settings !== undefined ? warnOfStepsInMemory(run) : undefined
   return warning === undefined ? startWatched(run, payload) : Effect.flatMap(warning, () => startWatched(run, payload))
 }
 

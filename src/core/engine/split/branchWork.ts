@@ -155,7 +155,9 @@ export class BranchWork {
     const { journal } = run
     if (journal === undefined || !kind.isStored) {
       const receive = (value: unknown) => void (isUsable(value) && complete(value, undefined))
-      return tapEffect(coveredBranch(branch, visit, this.beginning(branch, visit), receive), receive)
+      const { keeper } = run
+      const work = tapEffect(coveredBranch(branch, visit, this.beginning(branch, visit), receive), receive)
+      return keeper === undefined ? work : Effect.tap(work, () => keeper.write() ?? Effect.void)
     }
     const known = journal.parts.valueOf(run.keys.generationOf(named, visit.frame))
     if (Option.isSome(known)) {

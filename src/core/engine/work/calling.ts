@@ -5,13 +5,13 @@ import { Cause, Effect, Exit } from "effect"
 import { CompensationFailed } from "../../base/Errors.ts"
 import type { AnyEffect, BranchCall, CallOptions, CallWork, CompletedSteps } from "../../graph/Spec.ts"
 import { IsCovered } from "../call/Awaiting.ts"
-import { allOrNothing, type CalledRun, type Choosing, undoOfRun } from "../compensations.ts"
+import { allOrNothing, type CalledRun, type Choosing, registered, undoOfRun } from "../compensations.ts"
 import { withResults } from "../contexts.ts"
 import type { BegunStep, Perform, Steps, Transition, Undo, Visit } from "../model.ts"
 import { invalidResult, isUsable, tagOf } from "../result.ts"
 import { Parked } from "../run/checkpoint.ts"
 import { begunAround, guardStartOf } from "../run/frame.ts"
-import { warnOfUnkeptSteps } from "../run/unkeptSteps.ts"
+import { warnOfStepsInMemory } from "../run/durableCaller.ts"
 import { refusedCall, repeatedCallees } from "./repeatedCalls.ts"
 
 /** Makes the work of a call. In memory, signals find the callee by its id: the id of this run, and the name of the state. */
@@ -55,6 +55,7 @@ const running = (
   const originOf = () => (origin ??= run.keys.calleeIdOf(generation))
   let called: CalledRun | undefined
   let step: BegunStep | undefined
+  const keeper = run.journal?.keeperOf(callee.name, named) ?? run.keeper?.within(callee.name)
   const calling = callee.run(given, {
     isLeft,
     id: `${run.id}/${name}`,
@@ -63,6 +64,7 @@ const running = (
     },
     madeFinal: () => run.keys.addFinalCall(originOf()),
     calleeKeys: run.keys.keysOfCallee(given, generation),
+    keeper,
     repeats: repeatedCallees(visit, generation),
     caller: { workflow: run.workflow, runId: run.id, state },
     callingRun: run,
@@ -76,7 +78,9 @@ const running = (
       Effect.suspend(() => {
         called = { id, mayBeMissing: true }
         step = run.steps.begin(undo, { named: { name: id }, value: called, payload, label: {} }, frame, generation)
-        return run.journal?.parts.register(step) ?? warnOfUnkeptSteps(run) ?? Effect.void
+        const written = registered(run, step) ?? Effect.void
+        const warning = warnOfStepsInMemory(run)
+        return warning === undefined ? written : Effect.andThen(warning, written)
       }),
     address: run.journal?.address
   })
@@ -88,11 +92,11 @@ const running = (
         run.steps.finish(step)
         run.journal?.parts.ended(step, true)
       }
-      return undefined
+      return keeper?.write()
     }
     keepFailures(run.steps, exit.cause)
     if (!Cause.hasInterrupts(exit.cause)) run.keys.failGeneration(generation)
-    return undefined
+    return keeper?.write()
   })
 }
 

@@ -1,0 +1,95 @@
+/**
+ * Steps of callees in memory, as parts of the visit of their durable caller. Such a part has the kind `run`. Its value is a text, which
+ * releases up to 73771e4 take for a workflow without runs, and so pass over.
+ */
+import { Result, Schema } from "effect"
+import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
+import type { KeptWork } from "../../core/engine/run/CalleeKeys.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import type { Work } from "../../core/graph/Spec.ts"
+import { schemaOf } from "../../core/graph/Store.ts"
+import type { Part } from "../journal/Journal.ts"
+import { sizeOver } from "../journal/payloadLimit.ts"
+import { textCodec } from "./codecs.ts"
+import { isPlain } from "./keptItems.ts"
+
+/** `life` of such a part. */
+export const inMemory = "memory"
+
+/** Whether a part is the call of a durable run. */
+export const isCalledRun = ({ kind, life }: Part): boolean => kind === "run" && life !== inMemory
+
+/** Text of a value. It is empty for `undefined`, and `null` if the value cannot be stored. */
+type Text = string | null
+
+export interface CalleeStep extends Pick<Undo, "kind" | "state" | "target"> {
+  /** Workflows from the callee of the durable run to the one that has the step. */
+  readonly path: ReadonlyArray<string>
+  /** Id of the run in memory. */
+  readonly id: string
+  /** Workflow of the durable run that the step has called. */
+  readonly callee: string | undefined
+  readonly workKey: string
+  readonly work: KeptWork | undefined
+  /** Name of the branch or item, or id of the durable run that the step has called. */
+  readonly name: string | undefined
+  readonly label: Omit<CompletedBranch["label"], "item">
+  readonly texts: Readonly<Record<"input" | "payload" | "value" | "item", Text>>
+  readonly store: Readonly<Record<string, Text>>
+}
+
+/** Returns the schemas of the values of a step. Those that are no schemas stand for plain data. */
+export const schemasOf = (
+  { places, start }: Graph,
+  work: Work | undefined,
+  { name = "", state, target }: Pick<CalleeStep, "name" | "state" | "target">
+): Readonly<Record<keyof CalleeStep["texts"], unknown>> => {
+  const placeOf = (wanted: string) => places.find(({ name }) => name === wanted)
+  const value = work?._tag === "forEach" ? work.journal : work?._tag === "split" ? work.journal[name] : undefined
+  return { input: placeOf(start)?.payload, payload: placeOf(target ?? state)?.payload, value, item: undefined }
+}
+
+/** Writes the value of the part for a step. Its texts together are not much larger than `limit`. */
+export const writeCalleeStep = (
+  { produced, undo: { callee, kind, state, target } }: CompletedStep,
+  run: Run,
+  place: Pick<CalleeStep, "path" | "workKey" | "work">,
+  limit: number
+): string => {
+  // Without a target, a step has the form of a branch.
+  const branch = target === undefined ? (produced as CompletedBranch) : undefined
+  const { item, ...label } = branch?.label ?? {}
+  const name = branch?.named?.name
+  let room = limit
+  const write = (schema: unknown, value: unknown): Text => {
+    const text = Result.getOrNull(Result.try(() => encode(schema, value)))
+    if (text === null || sizeOver(text, room) !== undefined) return null
+    room -= text.length
+    return text
+  }
+  const { graph, specs } = run.machine
+  const schemas = schemasOf(graph, specs.get(state)?.work, { name, state, target })
+  const texts = {
+    payload: write(schemas.payload, branch === undefined ? produced : branch.payload),
+    value: write(schemas.value, kind === "branch" ? branch?.value : undefined),
+    item: write(schemas.item, item),
+    input: write(schemas.input, run.givenInput)
+  }
+  const cells = Object.entries(graph.cells).filter(([key]) => run.values.has(key))
+  const store = Object.fromEntries(cells.map(([key, cell]) => [key, write(schemaOf(cell), run.values.get(key))]))
+  const step: CalleeStep = { ...place, kind, state, target, callee, id: run.id, name, label, texts, store }
+  return JSON.stringify(JSON.stringify(step))
+}
+
+export const readCalleeStep = ({ value }: Part): CalleeStep => JSON.parse(JSON.parse(value))
+
+const encode = (schema: unknown, value: unknown): Text => {
+  if (value === undefined) return ""
+  if (Schema.isSchema(schema)) return textCodec(schema).encode(value)
+  return isPlain(value) ? JSON.stringify(value) : null
+}
+
+export const decodeText = (schema: unknown, text: string): unknown => {
+  if (text === "") return undefined
+  return Schema.isSchema(schema) ? textCodec(schema).decode(text) : JSON.parse(text)
+}

@@ -1,0 +1,129 @@
+/**
+ * Steps of the callees in memory of a durable run. The journal has each as a part of the present visit, before the callee does further
+ * work. A process that restarts the visit undoes the steps that no callee completes again.
+ */
+import { Effect, Semaphore } from "effect"
+import type { CompletedStep, Run, StepKeeper } from "../../core/engine/model.ts"
+import { calleeIdOf, keyOfUndo, type Named } from "../../core/engine/run/idempotencyKeys.ts"
+import { carriedUse } from "../../core/engine/run/keyUses.ts"
+import { type CalleeStep, inMemory, writeCalleeStep } from "../encoding/calleeSteps.ts"
+import type { StoreBuffer } from "../encoding/runStore.ts"
+import type { Change, Part, PartKey } from "../journal/Journal.ts"
+
+/** The durable run that calls. */
+interface Caller {
+  readonly run: Run
+  readonly seq: number
+  readonly cells: StoreBuffer
+  write(change: Pick<Change, "parts" | "settled" | "cells">): Effect.Effect<void>
+}
+
+/** The parts of its visit. */
+interface Parts {
+  newKey(): PartKey
+  takeOver(name: string): PartKey | undefined
+}
+
+interface Kept extends Pick<CalleeStep, "path" | "workKey" | "work"> {
+  readonly run: Run
+  /** Name of the part. It is the same for a step that is repeated. */
+  readonly name: string
+  key: PartKey | undefined
+}
+
+export class CalleeSteps {
+  private readonly caller: Caller
+  private readonly parts: Parts
+  /** Largest text, in bytes. */
+  private readonly limit: number
+  /** Steps that this process undoes from its memory. */
+  private readonly kept = new Map<CompletedStep, Kept>()
+  private readonly unwritten = new Set<CompletedStep>()
+  private dropped: Array<PartKey> = []
+  private readonly oneAtATime = Semaphore.makeUnsafe(1).withPermits(1)
+  private writes = 0
+
+  constructor(caller: Caller, parts: Parts, limit: number) {
+    this.parts = parts
+    this.caller = caller
+    this.limit = limit
+  }
+
+  /** Parts whose steps this process has in its memory, or has dropped. No rollback reads them, and the visit removes them at its end. */
+  get keys(): ReadonlyArray<PartKey> {
+    return [...this.dropped, ...[...this.kept.values()].flatMap(({ key }) => key ?? [])]
+  }
+
+  /** Returns the keeper for the last workflow of a path of calls, which begins in the state or in one of its branches. */
+  keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): StepKeeper {
+    return {
+      within: (callee) => this.keeperOf([...path, callee], branch),
+      add: (step, run, seq) => this.add(step, run, seq, path, branch),
+      drop: (step, why) => this.drop(step, why),
+      keyOfUndo: (step) => {
+        const { n, seq } = this.store(step)
+        return keyOfUndo(this.caller.run.keys.origin, seq, n)
+      },
+      write: () => this.write()
+    }
+  }
+
+  private add(step: CompletedStep, run: Run, seq: number, path: Kept["path"], branch: Named | undefined): boolean {
+    const { caller } = this
+    const { generation, undo } = step
+    const workKey = run.keys.keyAt(seq, generation)
+    if (caller.cells.carried.has(this.markOf("final", workKey))) return false
+    const ofWork = undo.kind === "run" ? run.keys.calleeIdOf(generation) : workKey
+    // The name of a part of this kind ends as the id of a callee does, which shows its branch.
+    const name = calleeIdOf(`${undo.kind} ${ofWork}`, caller.seq, { state: 1, number: 1, branch })
+    const key = this.parts.takeOver(name)
+    this.kept.set(step, { run, path, workKey, work: run.keys.keptWork(seq, generation), name, key })
+    // A write counts as progress. Work that is only repeated must not hide a poison run.
+    if (key === undefined && !caller.cells.carried.has(this.markOf("over", name))) this.store(step)
+    return true
+  }
+
+  /** Returns the key of the part for a step. The next write has that part, unless the journal does. */
+  private store(step: CompletedStep): PartKey {
+    // A callee has only steps that `add` has accepted.
+    const kept = this.kept.get(step)!
+    if (kept.key === undefined) this.unwritten.add(step)
+    kept.key ??= this.parts.newKey()
+    return kept.key
+  }
+
+  private drop(step: CompletedStep, why: "undone" | "over" | "final"): void {
+    const kept = this.kept.get(step)
+    if (kept === undefined) return
+    this.kept.delete(step)
+    if (why !== "undone") this.caller.cells.carried.set(this.markOf(why, why === "final" ? kept.workKey : kept.name), 1)
+    if (!this.unwritten.delete(step) && kept.key !== undefined) this.dropped.push(kept.key)
+  }
+
+  /** Name of the carried number which says that work needs no undo any more. */
+  private markOf(why: "over" | "final", work: string): string {
+    return carriedUse(this.caller.seq, `step ${why} ${work}`)
+  }
+
+  private write(): Effect.Effect<void> | undefined {
+    if (this.unwritten.size + this.dropped.length + this.writes === 0) return undefined
+    const writing = Effect.suspend(() => {
+      const { caller, dropped: settled } = this
+      const parts = [...this.unwritten].map((step) => this.partOf(step))
+      if (parts.length + settled.length === 0) return Effect.void
+      this.unwritten.clear()
+      this.dropped = []
+      this.writes++
+      const written = caller.write({ parts, settled, cells: caller.cells.takeCarried() })
+      return Effect.onExitPrimitive(written, () => void this.writes--)
+    })
+    return Effect.uninterruptible(this.oneAtATime(writing))
+  }
+
+  private partOf(step: CompletedStep): Part {
+    // Unwritten steps are kept, and have a key.
+    const { key, name, run, ...place } = this.kept.get(step)!
+    const value = writeCalleeStep(step, run, place, this.limit)
+    return { ...key!, state: this.caller.run.state, kind: "run", name, value, life: inMemory, undo: true }
+  }
+}

@@ -1,0 +1,215 @@
+/** Steps of a callee in memory, when the process of its durable caller dies. */
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, DateTime, Effect, Exit, Layer, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { beside } from "./beside.ts"
+
+class Order extends Workflow.define("Order")
+  .failure(CompensationFailed)
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid")
+  .start("Pay") {}
+
+class Checkout extends Workflow.define("Checkout")
+  .failure(CompensationFailed)
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid", Schema.Void, { final: true })
+  .start("Pay") {}
+
+class Payment extends Workflow.define("Payment")
+  .failure(CompensationFailed)
+  .store({ receipt: Schema.String })
+  .state("Charge", Schema.Finite, ["Confirm", "Settle"])
+  .state("Confirm", Schema.DateTimeUtc, ["Paid"])
+  .state("Settle", Schema.DateTimeUtc, ["Paid"], { final: true })
+  .exit("Paid", Schema.Void, { final: true })
+  .start("Charge") {}
+
+type Keyed = { readonly run: { readonly idempotencyKey: string } }
+type Undoing = { readonly run: { readonly workKey: string } }
+
+const epoch = DateTime.makeUnsafe(0)
+
+const partner = () => {
+  const charges = new Set<string>()
+  const refunds: Array<string> = []
+  return {
+    charges,
+    refunds,
+    charge: ({ run }: Keyed) => Effect.sync(() => void charges.add(run.idempotencyKey)),
+    refund: ({ run }: Undoing) => Effect.sync(() => void (charges.delete(run.workKey) && refunds.push(run.workKey)))
+  }
+}
+
+type Choosing<State extends "Charge" | "Confirm"> = Pick<Workflow.Context<typeof Payment, State>, "to">
+
+const next = ({ to }: Choosing<"Charge">, isFinal = false) => (isFinal ? to.Settle(epoch) : to.Confirm(epoch))
+const pay = ({ to }: Choosing<"Confirm">) => Effect.as(Effect.sleep("10 seconds"), to.Paid())
+const slowly = { Confirm: pay, Settle: pay }
+
+const order = Order.implement({ Pay: Order.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() }) })
+
+/** Starts an order, and kills its process after five seconds. `then` comes before the next process. */
+const killed = <E>(
+  first: Layer.Layer<Order, E, Durable.Journal>,
+  then: "cancel" | "continue",
+  next: Layer.Layer<Order, E, Durable.Journal> = first
+) => {
+  let layer = first
+  return beside(
+    Durable.client(Order),
+    Layer.suspend(() => layer),
+    (up) =>
+      Effect.gen(function* () {
+        const id = yield* Durable.start(Order, undefined)
+        yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
+        if (then === "cancel") yield* Durable.cancel(Order, id)
+        layer = next
+        yield* up
+        const exit = yield* Effect.exit(Durable.wait(Order, id))
+        const { status } = yield* Durable.get(Order, id)
+        return {
+          status,
+          left: (yield* Durable.toUndo(Order, id)).length,
+          failure: Exit.isFailure(exit) && Cause.pretty(exit.cause)
+        }
+      })
+  )
+}
+
+describe("a callee in memory whose process dies", () => {
+  const charging = ({ charge, refund }: ReturnType<typeof partner>, isFinal = false) =>
+    Payment.implement({
+      Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context, isFinal))).compensate({
+        Confirm: refund,
+        Settle: refund
+      }),
+      ...slowly
+    })
+
+  it.effect("is undone with its payload, its input and its store if the run is cancelled", () =>
+    Effect.gen(function* () {
+      const seen: Array<unknown> = []
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", ({ run, store, to }) =>
+          Effect.as(store.set("receipt", run.idempotencyKey), next({ to }))
+        ).compensate({
+          Confirm: function* ({ input, payload, run, store }) {
+            seen.push(input, DateTime.formatIso(payload), (yield* store.get("receipt")) === run.workKey)
+          }
+        }),
+        ...slowly
+      })
+      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+      expect(ended).toMatchObject({ status: "cancelled", left: 0 })
+      expect(seen).toEqual([25, "1970-01-01T00:00:00.000Z", true])
+    })
+  )
+
+  it.effect("keeps its charge if the run continues, also if a deploy has made the callee durable", () =>
+    Effect.gen(function* () {
+      for (const provide of [Workflow.layer, Durable.layer]) {
+        const bank = partner()
+        const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
+        const next = Layer.provide(Durable.layer(order), (provide as typeof Durable.layer)(charging(bank)))
+        expect(yield* killed(first, "continue", next)).toMatchObject({ status: "done", left: 0 })
+        expect([bank.charges.size, bank.refunds]).toEqual([1, []])
+      }
+    })
+  )
+
+  it.effect("keeps a charge that a final state has followed", () =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const layer = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank, true)))
+      expect(yield* killed(layer, "cancel")).toMatchObject({ status: "cancelled", left: 0 })
+      expect([bank.charges.size, bank.refunds]).toEqual([1, []])
+    })
+  )
+
+  it.effect("undoes the items that it does not charge again, also behind another callee", () =>
+    Effect.gen(function* () {
+      const { charge, charges, refund } = partner()
+      const lists = [
+        ["lamp", "desk"],
+        ["desk", "chair"]
+      ]
+      const undone: Array<unknown> = []
+      const payment = Payment.implement({
+        Charge: Payment.forEach(
+          "Charge",
+          () => lists.shift()!,
+          (context) => Effect.as(charge(context), { price: 5 })
+        )
+          .compensate((context) => Effect.as(refund(context), void undone.push(context.item, context.value)))
+          .join(Join.all, (context) => next(context)),
+        ...slowly
+      })
+      const checkout = Checkout.implement({
+        Pay: Checkout.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+      })
+      const outer = Order.implement({
+        Pay: Order.call("Pay", Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
+      })
+      const layer = Layer.provide(
+        Durable.layer(outer),
+        Layer.provide(Workflow.layer(checkout), Workflow.layer(payment))
+      )
+      expect(yield* killed(layer, "continue")).toMatchObject({ status: "done", left: 0 })
+      expect([...charges].map((key) => key.split(".").at(-1))).toEqual(["desk", "chair"])
+      expect(undone).toEqual(["lamp", { price: 5 }])
+    })
+  )
+
+  it.effect("undoes the durable run that it has called", () =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const checkout = Checkout.implement({
+        Pay: Checkout.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+      })
+      const outer = Order.implement({
+        Pay: Order.call("Pay", Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
+      })
+      const callees = Layer.provide(Workflow.layer(checkout), Durable.layer(charging(bank)))
+      expect(yield* killed(Layer.provide(Durable.layer(outer), callees), "cancel")).toMatchObject({
+        status: "cancelled"
+      })
+      expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
+    })
+  )
+
+  it.effect("fails the run, and names the key, if a compensation reads a value that no journal can store", () =>
+    Effect.gen(function* () {
+      const { charge, charges } = partner()
+      const payment = Payment.implement({
+        Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
+          .compensate({ card: ({ value }) => value.cancel() })
+          .join(Join.all, (context) => next(context)),
+        ...slowly
+      })
+      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+      expect(ended).toMatchObject({ status: "failed", left: 1 })
+      expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
+    })
+  )
+
+  it.effect("does not hide a poison run by repeating its steps", () => {
+    const { charge, refund } = partner()
+    const payment = Payment.implement({
+      Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
+        { Confirm: refund },
+        { unfinished: refund }
+      ),
+      ...slowly
+    })
+    const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
+    return beside(Durable.client(Order), layer, (up) =>
+      Effect.gen(function* () {
+        const id = yield* Durable.start(Order, undefined)
+        for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
+        expect((yield* Durable.get(Order, id)).status).toBe("blocked")
+      })
+    )
+  })
+})
