@@ -379,8 +379,6 @@ export interface RunJournal {
   readonly isLeft: boolean
   /** Time until the deadline of the run, if it has one. */
   readonly timeLeft: Duration.Duration | undefined
-  /** Returns the keeper for a callee in memory of the state, or of one of its branches. */
-  keeperOf(callee: string, branch: Named | undefined): StepKeeper
   /** Writes the numbers that the run carries. */
   readonly writeCarried: Effect.Effect<void>
   /** Writes the end of the visit and the next place of the run. Returns the transition, or a `Parked` if the run has to wait first. */
@@ -524,8 +522,19 @@ export interface PartJournal {
   register(step: BegunStep): Effect.Effect<void>
   /** Notes that registered work has ended, finished or unfinished. Work that starts after that is a different piece of work. */
   ended(step: BegunStep, hasFinished: boolean): void
-  /** Generations of the present visit, with those that had ended before the visit restarted; `undefined` while all generations are first ones. */
-  readonly generations: Generations | undefined
+  readonly over: {
+    /** Generations of the present visit, with those that had ended before the visit restarted; `undefined` while all generations are first ones. */
+    readonly generations: Generations | undefined
+    /**
+     * Notes the generations that have ended because a callee has failed. The journal writes that when the visit waits or ends. A process
+     * that restarts the visit before that receives the same failure.
+     */
+    failed(ended: ReadonlyArray<Generation>): void
+  }
+  readonly ofCallees: {
+    /** Returns the keeper for the last workflow of a path of calls in memory, which begins in the state or in one of its branches. */
+    keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): StepKeeper
+  }
   /**
    * Writes which steps are about to be undone, before the first compensation starts. It also writes which generations end with that, because no
    * later work uses these generations. Returns `undefined` if everything is written already.
@@ -535,11 +544,6 @@ export interface PartJournal {
     generations: ReadonlyArray<Generation>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined
-  /**
-   * Notes the end of a generation whose callee has failed. The journal writes it when the visit waits or ends. A process that restarts the visit
-   * before that receives the same failure.
-   */
-  failed(generation: Generation): void
   /**
    * Returns the generation of the state under which a branch had begun before the visit restarted. Releases up to bd7158e gave each guarded
    * branch another one.

@@ -54,7 +54,6 @@ export class CalleeSteps {
     return [...this.dropped, ...[...this.kept.values()].flatMap(({ key }) => key ?? [])]
   }
 
-  /** Returns the keeper for the last workflow of a path of calls, which begins in the state or in one of its branches. */
   keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): StepKeeper {
     return {
       within: (callee) => this.keeperOf([...path, callee], branch),

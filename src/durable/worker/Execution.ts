@@ -4,7 +4,7 @@
 
 import { Cause, Duration, Effect, Exit, Function } from "effect"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
-import type { CompletedStep, Node, RunJournal, StepKeeper, Transition } from "../../core/engine/model.ts"
+import type { CompletedStep, Node, RunJournal, Transition } from "../../core/engine/model.ts"
 import { Parked } from "../../core/engine/run/checkpoint.ts"
 import type { Named } from "../../core/engine/run/idempotencyKeys.ts"
 import { Run } from "../../core/engine/run/Run.ts"
@@ -261,10 +261,6 @@ export class Execution implements RunJournal {
     })
   }
 
-  keeperOf(callee: string, branch: Named | undefined): StepKeeper {
-    return this.parts.ofCallees.keeperOf([callee], branch)
-  }
-
   get writeCarried(): Effect.Effect<void> {
     return Effect.suspend(() => this.write({ cells: this.cells.takeCarried() }))
   }
@@ -351,7 +347,7 @@ export class Execution implements RunJournal {
     const stored = calls === undefined ? ofWork : { ...calls.cells, ...ofWork }
     const finished = parts.finished.take()
     const isOver = next !== undefined || (standing !== undefined && standing.status !== "running")
-    const failed = isOver ? parts.takeFailedGenerations() : undefined
+    const failed = isOver ? parts.over.takeFailed() : undefined
     const written = {
       run: key,
       seq,

@@ -61,8 +61,16 @@ interface ExecutedRun {
   readonly finality: Finality
 }
 
+let isUsed = false
+
+/** Notes that the program has a function of `once`. Any other program writes no marks, which cost a row for each transition. */
+export const noteUse = (): void => {
+  isUsed = true
+}
+
 /** Whether the present visit is recorded, apart from what this process will record. */
 const isRecorded = ({ finality, loaded, seq }: ExecutedRun): boolean =>
+  isUsed &&
   finality.mayBeRepeated &&
   (seq > loaded.visit.seq || isRecordedSoFar(loaded, JSON.parse(loaded.cells[carriedCell] ?? "{}")))
 

@@ -5,18 +5,21 @@
 
 import { Cause, Effect, Function, Option } from "effect"
 import type { BegunStep, CompletedBranch, CompletedStep, PartJournal, StoredVisit } from "../../core/engine/model.ts"
-import { type Generation, Generations, isSameGeneration, type Named } from "../../core/engine/run/idempotencyKeys.ts"
+import { type Generation, isSameGeneration, type Named } from "../../core/engine/run/idempotencyKeys.ts"
 import type { Received } from "../../core/engine/run/mailbox.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
+import { undoLeft } from "../../core/engine/run/rollbackTriggers.ts"
 import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { undoneBefore } from "../encoding/earlierVisits.ts"
 import { isDone } from "../encoding/keptItems.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
-import type { Change, LoadedRun, Over, Part, PartKey, Visit } from "../journal/Journal.ts"
+import type { Change, LoadedRun, Part, PartKey, Visit } from "../journal/Journal.ts"
 import { readGeneration } from "../versions/completedParts.ts"
 import { CalleeSteps } from "./CalleeSteps.ts"
 import { FinishedWork } from "./FinishedWork.ts"
 import type { Host } from "./Host.ts"
+import { joined } from "./joined.ts"
+import { OverPart } from "./OverPart.ts"
 import { RecoveredParts } from "./RecoveredParts.ts"
 import { stepsToUndo } from "./stepsToUndo.ts"
 
@@ -41,10 +44,7 @@ export class VisitParts implements PartJournal {
   private recovered: RecoveredParts | undefined
   /** Branches that earlier processes have completed in any attempt, by name. */
   private readonly earlier = new Map<string, Part>()
-  /** The part `over` of the visit, as it is written: what was undone, or is about to be. `undefined` while there is none. */
-  private over: (Over & { readonly key: PartKey }) | undefined
-  /** Generations whose callees have failed, until the failures are written. */
-  private failedGenerations: ReadonlyArray<Generation> = none
+  readonly over: OverPart
   /** Number of runs that the visit had called before its restart. */
   private calls = 0
   /** Steps in the last change for the journal, in case the journal does not write it. */
@@ -59,7 +59,7 @@ export class VisitParts implements PartJournal {
     this.host = host
     this.owner = owner
     this.count = count
-    this.over = readOver(parts)
+    this.over = new OverPart(host, owner.run, parts, () => this.newKey())
   }
 
   /**
@@ -77,7 +77,7 @@ export class VisitParts implements PartJournal {
     const { kind, n } = part
     this.recovered ??= new RecoveredParts()
     this.count = Math.max(this.count, n + 1)
-    if (kind === "over" || kind === "reply" || over?.parts.includes(n)) return
+    if (kind === "over" || kind === "reply" || over.value?.parts.includes(n)) return
     const work = kind === "run" && !isCalledRun(part) ? readCalleeStep(part).work : undefined
     if (work !== undefined && run.keys.calledVisits.hasEnded(work)) this.recovered.cutOff.add(n)
     else if (kind === "unfinished" || kind === "run" || kind === "target") {
@@ -102,8 +102,7 @@ export class VisitParts implements PartJournal {
     this.count = 0
     this.recovered = undefined
     if (this.earlier.size > 0) this.earlier.clear()
-    this.over = undefined
-    this.failedGenerations = none
+    this.over.clear()
     this.calls = 0
     this.calleeSteps = undefined
   }
@@ -123,10 +122,6 @@ export class VisitParts implements PartJournal {
     const before = this.recovered?.takeNamed(name)
     if (before !== undefined) this.owner.run.steps.finish(before)
     return before?.storedAs
-  }
-
-  get generations(): Generations | undefined {
-    return this.over && new Generations(this.over.lives)
   }
 
   calleeIdOf(generation: Generation): string {
@@ -273,7 +268,8 @@ export class VisitParts implements PartJournal {
   }
 
   get undoRest(): Effect.Effect<void> | undefined {
-    const { host, over, owner, recovered } = this
+    const { host, owner, recovered } = this
+    const over = this.over.value
     if (!over?.parts.length && !recovered?.cutOff.size) return undefined
     const left = [...(over?.parts ?? none), ...(recovered?.cutOff ?? none)].map((n) => ({ seq: owner.seq, n }))
     return this.undo(left, over === undefined ? Cause.interrupt() : host.code.codecs.cause.decode(over.cause))
@@ -284,7 +280,9 @@ export class VisitParts implements PartJournal {
     const { key, run } = this.owner
     const names = new Set(left.map(nameOf))
     return Effect.flatMap(stepsToUndo(this.host, key, run), (steps) =>
-      run.undoLeft(
+      undoLeft(
+        run,
+        run.steps,
         steps.filter(({ storedAs }) => names.has(nameOf(storedAs!))),
         cause
       )
@@ -305,8 +303,9 @@ export class VisitParts implements PartJournal {
     generations: ReadonlyArray<Generation>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined {
-    const { host, over, owner } = this
+    const { host, owner } = this
     const { seq } = owner
+    const over = this.over.value
     const written = steps.flatMap((step) => this.writeStep(step))
     this.finished.release((step) => generations.some((ended) => isSameGeneration(ended, step.generation)))
     const keys = steps.flatMap(({ storedAs }) => storedAs ?? [])
@@ -321,8 +320,8 @@ export class VisitParts implements PartJournal {
       undone: undoneBefore(seq, steps, over),
       cause: host.code.codecs.cause.encode(cause)
     }
-    const { part, settled } = this.replaceOver(now, generations)
-    return owner.write({ parts: [...written, part], settled })
+    const replaced = this.over.replace(now, generations)
+    return owner.write({ ...replaced, parts: joined(written, replaced.parts) })
   }
 
   /** Gives a key to a step that is about to be undone, if it has none. Returns the part to write for it. */
@@ -339,19 +338,6 @@ export class VisitParts implements PartJournal {
     }
   }
 
-  /** Replaces the part `over` of the present visit. Returns the change to write. */
-  private replaceOver(now: Omit<Over, "lives">, ended: ReadonlyArray<Generation>) {
-    const { over, owner } = this
-    const generations = new Generations(over?.lives)
-    for (const generation of ended) generations.end(generation)
-    const key = this.newKey()
-    const value = { ...now, lives: generations.data } satisfies Over
-    this.over = { ...value, key }
-    const { state } = owner.run
-    const part: Part = { ...key, state, kind: "over", name: "", value: JSON.stringify(value), undo: false }
-    return { part, settled: over && [over.key] }
-  }
-
   undone(step: CompletedStep): Effect.Effect<void> {
     const { over, owner, recovered } = this
     recovered?.forget(step)
@@ -359,37 +345,11 @@ export class VisitParts implements PartJournal {
     if (step.storedAs === undefined) return Effect.void
     const { n, seq } = step.storedAs
     owner.visit.notes.over.delete(n)
-    if (over !== undefined && seq === owner.seq) this.over = { ...over, parts: over.parts.filter((part) => part !== n) }
+    if (seq === owner.seq) over.undone(n)
     // The step of a branch has the form of a branch.
     const branch = step.undo.kind === "branch" ? (step.produced as CompletedBranch).named : undefined
     return owner.write({ settled: [{ seq, n }] }, branch)
   }
-
-  failed(generation: Generation): void {
-    this.failedGenerations = [...this.failedGenerations, generation]
-  }
-
-  /** Returns the changes for generations whose callees have failed. They are written as soon as the visit waits or ends. */
-  takeFailedGenerations(): Pick<Change, "parts" | "settled"> {
-    const { failedGenerations, host, over, owner } = this
-    if (failedGenerations.length === 0) return {}
-    this.failedGenerations = none
-    const now = over ?? { parts: [], from: owner.seq, cause: host.code.codecs.cause.encode(Cause.empty) }
-    const { part, settled } = this.replaceOver(
-      { parts: now.parts, from: now.from, undone: over?.undone, cause: now.cause },
-      failedGenerations
-    )
-    return { parts: [part], settled }
-  }
-}
-
-/** Reads the part `over` of a visit. Its list of parts has only those that still have to be undone. */
-const readOver = (parts: ReadonlyArray<Part>): (Over & { readonly key: PartKey }) | undefined => {
-  const part = parts.find(({ kind }) => kind === "over")
-  if (part === undefined) return undefined
-  const over: Over = JSON.parse(part.value)
-  const left = parts.filter(({ n, undo }) => undo && over.parts.includes(n)).map(({ n }) => n)
-  return { ...over, parts: left, key: { seq: part.seq, n: part.n } }
 }
 
 const nameOf = ({ n, seq }: PartKey): string => `${seq}/${n}`

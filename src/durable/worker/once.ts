@@ -23,7 +23,7 @@ import type { Journal } from "../journal/Journal.ts"
 import { withTransaction } from "../journal/transaction.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import type { Execution } from "./Execution.ts"
-import { OnceResults } from "./OnceResults.ts"
+import { noteUse, OnceResults } from "./OnceResults.ts"
 import { isCountedTime, mayRepeat, needOf, type Progress, signalOfKey } from "./onceNeeds.ts"
 import { blockForDecision, earlierResult, workWithKey } from "./onceRepeated.ts"
 import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../encoding/onceResult.ts"
@@ -156,17 +156,17 @@ const checkStep = (
  * ).catchTag("SqlError", Effect.die)
  * ```
  */
-export const once =
-  <Context extends object, Out = Unchecked>(
-    work: ((context: Context) => Out) & NotAsync<Out>
-  ): ((
-    context: Context
-  ) => Effect.Effect<
-    Result<Out>["value"],
-    Result<Out>["error"] | SqlError.SqlError,
-    Result<Out>["services"] | SqlClient.SqlClient
-  >) =>
-  (context) => {
+export const once = <Context extends object, Out = Unchecked>(
+  work: ((context: Context) => Out) & NotAsync<Out>
+): ((
+  context: Context
+) => Effect.Effect<
+  Result<Out>["value"],
+  Result<Out>["error"] | SqlError.SqlError,
+  Result<Out>["services"] | SqlClient.SqlClient
+>) => {
+  noteUse()
+  return (context) => {
     // The types of the task describe what its function returns and needs. The context has these parts in every task.
     const { run, store, to } = context as unknown as OnceContext
     const { key } = run
@@ -331,6 +331,7 @@ export const once =
       return chosen
     }) as never
   }
+}
 
 /** Takes back the changes of a function to the store, after its transaction was rolled back. */
 const restore = (store: AnyStore, before: ReadonlyMap<string, unknown>): Effect.Effect<void> =>

@@ -10,17 +10,7 @@ import type { AnyStore } from "../../types/Store.ts"
 import { stopUnclaimed } from "../call/Awaiting.ts"
 import { innerStoreOf } from "../call/callStore.ts"
 import { StateVisit } from "../contexts.ts"
-import type {
-  Run as AnyRun,
-  CompletedStep,
-  Hooks,
-  Machine,
-  Node,
-  RunJournal,
-  StepKeeper,
-  Steps,
-  Visit
-} from "../model.ts"
+import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, StepKeeper, Visit } from "../model.ts"
 import { Observation, type Watch } from "../watch/Observation.ts"
 import type { CalleeKeys } from "./CalleeKeys.ts"
 import { annotateFailure, pathLength } from "./failurePosition.ts"
@@ -31,7 +21,7 @@ import type { RunFormat } from "./RunFormat.ts"
 import { RunKeys } from "./RunKeys.ts"
 import { RunSignals } from "./RunSignals.ts"
 import { Rollback } from "./rollback.ts"
-import { discard, endIfFailed } from "./rollbackTriggers.ts"
+import { discard } from "./rollbackTriggers.ts"
 import type { Turn } from "./Taker.ts"
 
 /** Marks a single step without an input. */
@@ -130,13 +120,6 @@ export class Run implements AnyRun {
     return called && own ? Effect.andThen(called, own) : (called ?? own)
   }
 
-  /** Undoes steps of the present visit that an earlier process has left. */
-  undoLeft(steps: ReadonlyArray<CompletedStep>, cause: Cause.Cause<unknown>): Effect.Effect<void> {
-    this.rollback ??= new Rollback(this)
-    const { compensationTimeout, rollback } = this
-    return Effect.flatMap(rollback.undoLeft(steps, cause, compensationTimeout), () => endIfFailed(rollback))
-  }
-
   /** The number of the present visit, from 0. */
   get seq(): number {
     return this.journal?.seq ?? this.passedCount - 1
@@ -185,7 +168,7 @@ export class Run implements AnyRun {
     return Object.defineProperty(makeStore(this.machine.graph.cells, values), RunKey, { value: this })
   }
 
-  get steps(): Steps {
+  get steps(): Rollback {
     this.rollback ??= new Rollback(this)
     return this.rollback
   }

@@ -102,7 +102,7 @@ export class RunKeys implements Keys {
   }
 
   get generations(): Generations {
-    this.ownGenerations ??= this.kept?.generations ?? this.run.journal?.parts.generations ?? new Generations()
+    this.ownGenerations ??= this.kept?.generations ?? this.run.journal?.parts.over.generations ?? new Generations()
     return this.ownGenerations
   }
 
@@ -120,7 +120,7 @@ export class RunKeys implements Keys {
     return (
       this.ownGenerations === undefined &&
       this.given?.calleeKeys === undefined &&
-      this.run.journal?.parts.generations === undefined
+      this.run.journal?.parts.over.generations === undefined
     )
   }
 
@@ -304,6 +304,7 @@ export class RunKeys implements Keys {
   }
 
   failGeneration(generation: Generation | undefined): void {
-    for (const ended of this.end(this.run.seq, generation, true)) this.run.journal?.parts.failed(ended)
+    const ended = this.end(this.run.seq, generation, true)
+    this.run.journal?.parts.over.failed(ended)
   }
 }

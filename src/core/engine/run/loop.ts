@@ -100,7 +100,7 @@ const advanceOnce = (run: Run, visit: Visit): AnyEffect => {
   if (journal !== undefined) run.attempt = journal.visit.attempt
   hooks?.entered(visit.payload)
   const rest = journal === undefined ? run.keeper?.write() : beforeWork(journal)
-  if (hooks === undefined && rest === undefined) {
+  if (hooks === undefined && journal !== undefined && rest === undefined) {
     // A result that is available at once is written at once.
     const effect = toEffectThen(visit.node.watched(visit), (result) => leave(run, result))
     return withRunScope(run, isExit(effect) && Exit.isSuccess(effect) ? leave(run, effect.value) : effect)

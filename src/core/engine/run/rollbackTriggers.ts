@@ -3,7 +3,7 @@
  * back, all steps are undone.
  */
 import { Cause, type Duration, Effect, Exit } from "effect"
-import type { Machine, RunJournal } from "../model.ts"
+import type { CompletedStep, Machine, RunJournal } from "../model.ts"
 import type { Frame } from "./frame.ts"
 import type { Rollback } from "./rollback.ts"
 
@@ -36,6 +36,15 @@ export const discard = (
         : Effect.void
     return Effect.flatMap(undone, () => endIfFailed(rollback))
   })
+
+/** Undoes steps of the present visit that an earlier process has left. */
+export const undoLeft = (
+  run: Unwound,
+  rollback: Rollback,
+  steps: ReadonlyArray<CompletedStep>,
+  cause: Cause.Cause<unknown>
+): Effect.Effect<void> =>
+  Effect.flatMap(rollback.undoLeft(steps, cause, run.compensationTimeout), () => endIfFailed(rollback))
 
 /** Undoes all steps, because the run has failed. */
 export const undoFailed = (run: Unwound, rollback: Rollback, cause: Cause.Cause<unknown>): Effect.Effect<void> =>

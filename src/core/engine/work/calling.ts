@@ -55,7 +55,7 @@ const running = (
   const originOf = () => (origin ??= run.keys.calleeIdOf(generation))
   let called: CalledRun | undefined
   let step: BegunStep | undefined
-  const keeper = run.journal?.keeperOf(callee.name, named) ?? run.keeper?.within(callee.name)
+  const keeper = run.journal?.parts.ofCallees.keeperOf([callee.name], named) ?? run.keeper?.within(callee.name)
   const calling = callee.run(given, {
     isLeft,
     id: `${run.id}/${name}`,
