@@ -17,7 +17,7 @@ type Timeout = NonNullable<Parameters<typeof Durable.work>[1]>
  * `timeout`, and those of `open`. It also executes the durable workflows in `provide`, and takes the ticks of a scheduler in `alongside`.
  *
  * Returns the time at which to call it again; `undefined` if only a start or a signal can give it work. The Promise is rejected if the
- * journal is not available.
+ * journal is not available. From Node 24 on, it is also rejected within a durable run.
  *
  * ```ts
  * import { Workflow } from "sluice"

@@ -160,7 +160,7 @@ export class Worker implements Host {
       const shift = Context.get(context, Shift)
       this.shift = shift
       const fork = Effect.runForkWith(Context.add(Context.omit(Shift)(context), WithinRun, graph.name))
-      const inContext = presentContext()
+      const inContext = presentContext(graph.name)
       this.fork = (effect) => inContext(() => fork(effect))
       const { workers } = this
       workers.all.add(this)

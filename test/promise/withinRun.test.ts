@@ -1,0 +1,80 @@
+/** `work` within a durable run, and beside one. */
+import { Effect, Latch, Schema } from "effect"
+import { CompensationFailed, Rejected, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { open, work } from "sluice/promise"
+import { describe, expect, it } from "vitest"
+
+class Other extends Workflow.define("Other").state("Do", Schema.Void, ["Done"]).exit("Done").start("Do") {}
+
+const other = Other.implement({ Do: ({ to }) => to.Done() })
+
+class Task extends Workflow.define("Task")
+  .state("Do", Schema.Void, ["Undone"])
+  .exit("Undone", Schema.Void, { rollback: true })
+  .failure(Rejected)
+  .failure(CompensationFailed)
+  .start("Do") {}
+
+const taskOf = (step: () => Promise<unknown>, undo: () => Promise<unknown> = async () => {}) =>
+  Task.implement({
+    Do: Task.task("Do", async ({ to }) => {
+      await step()
+      return to.Undone()
+    }).compensate({ Undone: undo })
+  })
+
+const journal = MemoryJournal.layer
+const working = () => work(other, { journal }).then(() => "worked", String)
+const nextTurn = () => new Promise((resolve) => setImmediate(resolve))
+
+describe("work", () => {
+  it("is refused in an async handler and in its compensation, also after an await", async () => {
+    const results: Array<string> = []
+    const calling = async () => {
+      results.push(await working())
+      await nextTurn()
+      results.push(await working())
+      const effect = Effect.provide(Durable.work(Durable.layer(other)), journal)
+      results.push(await Effect.runPromise(effect).then(() => "worked", String))
+    }
+    await using tasks = await open(taskOf(calling, calling), { journal })
+    await tasks.wait(await tasks.start(undefined))
+    expect(results).toEqual(Array(6).fill(expect.stringContaining("within a run of workflow 'Task'")))
+  })
+
+  it("is not refused beside a run, although that run has let the caller continue", async () => {
+    const [begun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+    let resume = () => {}
+    const resumed = Effect.callback<void>((done) => {
+      resume = () => done(Effect.void)
+    })
+    const inFiber = Effect.runPromise(Effect.andThen(resumed, Effect.promise(working)))
+    const task = taskOf(() => {
+      resume()
+      begun.openUnsafe()
+      return Effect.runPromise(mayEnd.await)
+    })
+    await using tasks = await open.client(Task, { journal })
+    await tasks.start(undefined)
+    const first = work(task, { journal })
+    await Effect.runPromise(begun.await)
+    const results = await Promise.all([inFiber, working(), working()])
+    mayEnd.openUnsafe()
+    await first
+    expect([...results, await working()]).toEqual(Array(4).fill("worked"))
+  })
+
+  it("is not refused in a callback that a run has left behind", async () => {
+    const ended = Latch.makeUnsafe()
+    let later: Promise<string> | undefined
+    const task = taskOf(async () => {
+      later = Effect.runPromise(ended.await).then(nextTurn).then(working)
+    })
+    await using tasks = await open(task, { journal })
+    await tasks.wait(await tasks.start(undefined))
+    ended.openUnsafe()
+    expect(await later).toBe("worked")
+  })
+})
