@@ -37,7 +37,11 @@ export class OneCallJob implements ShiftJob {
     this.backoff = new Backoff(job.options.backoff, job.now)
   }
 
-  readonly next = (): number => {
+  /** A job that has tripped or is paused needs no call until an operator changes that. */
+  readonly next = (): number => (this.state.tripped || this.state.paused ? this.expected : this.nextCheck())
+
+  /** Includes the ticks of a job that takes none, because a busy call does not hear of the operator. */
+  private nextCheck(): number {
     const { backoffUntil, last, queued = [], run } = this.state
     const isHeldBack = run === undefined && queued.length > 0
     const tick = this.job.timetable.after(last) ?? Number.POSITIVE_INFINITY
@@ -66,12 +70,12 @@ export class OneCallJob implements ShiftJob {
     // The last run may only be late, because no call came in time. It may end first, so that it does not overlap with a due tick.
     const now = this.job.now()
     const patience = Math.min(now + headStart, (this.job.timetable.after(now) ?? Number.POSITIVE_INFINITY) - 1)
-    for (let at = Math.max(this.next(), this.state.run === undefined ? now : patience); ; ) {
+    for (let at = Math.max(this.nextCheck(), this.state.run === undefined ? now : patience); ; ) {
       // A queued tick waits for the end of a run, of which nothing notifies the job.
       const limit = Math.min(at - this.job.now(), this.state.queued === undefined ? Number.POSITIVE_INFINITY : 1000)
       yield* sleepUntil(Duration.millis(Math.max(0, limit)))
       const advanced = yield* Effect.result(this.advance)
-      at = Result.isSuccess(advanced) ? this.next() : this.job.now() + 1000
+      at = Result.isSuccess(advanced) ? this.nextCheck() : this.job.now() + 1000
     }
   })
 

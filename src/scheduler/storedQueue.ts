@@ -9,6 +9,7 @@ import { late } from "./Ticker.ts"
 export const queueTicks = ({ options, timetable }: JobSetup, state: JobState, now: number): JobState => {
   const { missed = "last", overlap = "skip" } = options
   const { backoffUntil, paused, run, tripped } = state
+  if (paused || tripped) return dropTicks(state, timetable.after(state.last), now)
   const isFree = run === undefined
   // A run that begins at once takes no place in the queue.
   const first = isFree && backoffUntil <= now ? 1 : 0
@@ -24,10 +25,15 @@ export const queueTicks = ({ options, timetable }: JobSetup, state: JobState, no
     last = tick
     tick = following
   }
-  if (paused || tripped) queued = []
   return last === state.last && queued.length === (state.queued?.length ?? 0)
     ? state
     : withQueue({ ...state, last }, queued)
+}
+
+/** Drops the queued ticks, and those from `next` up to `now`. There may be millions, as such a job asks for no call. */
+const dropTicks = (state: JobState, next: number | undefined, now: number): JobState => {
+  if (next !== undefined && next <= now) return withQueue({ ...state, last: now }, [])
+  return state.queued === undefined ? state : withQueue(state, [])
 }
 
 /** Begins the run of the first queued tick, if it may begin. */

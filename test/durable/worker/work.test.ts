@@ -266,8 +266,56 @@ describe.each([
         Do: ({ payload, to }) => Effect.as(Effect.fail(`run ${seen.push(payload)}`), to.Done())
       })
       const layer = scheduled(failing, { backoff: Schedule.spaced("15 minutes"), trip: 2 })
-      expect(yield* Effect.provide(obey(layer, 50), Logger.layer([]))).toEqual([0, 10, 20, 25, 30, 40, 50])
+      expect(yield* Effect.provide(obey(layer, 50), Logger.layer([]))).toEqual([0, 10, 20, 25])
       expect(seen).toEqual([10, 20])
+    }))
+
+  /** A job that trips at once, and an operator that has no worker. */
+  const steered = (step: (payload: number) => Effect.Effect<unknown, string>) => {
+    const input = ({ time }: { readonly time: DateTime.DateTime }) => DateTime.toEpochMillis(time) / minute
+    class Jobs extends Scheduler.define("Jobs", {
+      task: Scheduler.job(Task, { every: "10 minutes", input, trip: 1, missed: "all", overlap: "queue" })
+    }) {}
+    const task = Task.implement({ Do: ({ payload, to }) => Effect.as(step(payload), to.Done()) })
+    const layer = Layer.provide(Jobs.layer(), Durable.layer(task, forEver))
+    const operator = Effect.provide(Layer.provide(Jobs.layer(), Durable.client(Task)))
+    return { Jobs, layer, operator }
+  }
+
+  test("asks for no call while a job has tripped or is paused, and takes none of those ticks later", () =>
+    Effect.gen(function* () {
+      const seen: Array<number> = []
+      const { Jobs, layer, operator } = steered((payload) =>
+        seen.push(payload) === 1 ? Effect.fail("broken") : Effect.void
+      )
+      expect(yield* Effect.provide(obey(layer, 50), Logger.layer([]))).toEqual([0, 10])
+      yield* TestClock.setTime(55 * minute)
+      yield* operator(Jobs.reset("task"))
+      expect([yield* call(layer), yield* callAt(60 * minute, layer)]).toEqual([60 * minute, 70 * minute])
+      yield* operator(Jobs.pause("task"))
+      expect(yield* call(layer)).toBeUndefined()
+      yield* TestClock.setTime(95 * minute)
+      yield* operator(Jobs.trigger("task"))
+      expect(yield* call(layer)).toBeUndefined()
+      yield* TestClock.setTime(125 * minute)
+      yield* operator(Jobs.resume("task"))
+      expect([yield* call(layer), yield* callAt(130 * minute, layer)]).toEqual([130 * minute, 140 * minute])
+      expect(seen).toEqual([10, 60, 95, 130])
+    }))
+
+  test("takes ticks again if a job is resumed while a long step keeps the call busy", () =>
+    Effect.gen(function* () {
+      const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      const { Jobs, layer, operator } = steered((payload) =>
+        payload === 0 ? Effect.andThen(begun.open, ticked.await) : ticked.open
+      )
+      yield* operator(Jobs.pause("task"))
+      yield* tasks(Durable.start(Task, 0))
+      const calling = yield* Effect.forkChild(call(layer))
+      yield* begun.await
+      yield* operator(Jobs.resume("task"))
+      yield* TestClock.adjust("10 minutes")
+      expect(yield* Fiber.join(calling)).toBe(20 * minute)
     }))
 })
 

@@ -142,6 +142,23 @@ if (process.env.SLUICE_LONG === "true")
       await expect.poll(() => call("object/nextAlarm"), eventually).toBeNull()
     })
 
+    it("sleeps while its job has tripped, and ticks again after a reset", async () => {
+      await using shop = await startShop({ variables: { FRAGILE: "true" } })
+      const { call, heard, keys } = shop
+      const notes = async () => (await call("object/query", "select * from sluice_note")).flatMap(Object.values)
+      const asleep = async () => {
+        await expect.poll(notes, eventually).toContainEqual(expect.stringContaining('"tripped":true'))
+        await expect.poll(() => call("object/nextAlarm"), eventually).toBeNull()
+      }
+      await call("Job/list")
+      await heard("broken", 1)
+      await asleep()
+      await call("reset")
+      await heard("broken", 2)
+      await asleep()
+      expect(keys("broken")).toHaveLength(2)
+    })
+
     it("fires the ticks of a scheduler from its first call on, each once, also after SIGKILL", async () => {
       await using shop = await startShop()
       const { call, heard, keys, workerd } = shop

@@ -88,12 +88,17 @@ let working: { abort(reason: string): void } | undefined
 const job = Job.implement({
   Work: async ({ payload, run, to }) => {
     await tell(payload, run.idempotencyKey)
+    if (payload === "broken") throw new Error("broken")
     if (payload === "poison") working?.abort("poison")
     return to.Done()
   }
 })
 
 class Jobs extends Scheduler.define("Jobs", { tick: Scheduler.job(Job, { every: "2 seconds", input: "tick" }) }) {}
+
+class Fragile extends Scheduler.define("Fragile", {
+  job: Scheduler.job(Job, { every: "1 second", input: "broken", trip: 1 })
+}) {}
 
 interface Env {
   readonly ORDERS: { getByName(name: string): Record<string, (...given: Array<unknown>) => Promise<unknown>> }
@@ -102,6 +107,7 @@ interface Env {
   readonly KEEP?: string
   readonly VERSION?: string
   readonly CODEC?: string
+  readonly FRAGILE?: string
 }
 
 const reversed = (text: string) => [...text].reverse().join("")
@@ -118,7 +124,8 @@ const Base = ObjectJournal.make(
         : Durable.layer(orderFor(Order, patience), keep),
       Durable.layer(payment),
       Durable.layer(trip, { tags }),
-      Durable.layer(job, { maxRecoveries: 7 })
+      Durable.layer(job, { maxRecoveries: 7 }),
+      env.FRAGILE === undefined ? Layer.empty : Fragile.layer()
     ]
   },
   { codec: (env) => (env.CODEC === undefined ? undefined : { encode: reversed, decode: reversed }) }
@@ -225,6 +232,11 @@ const serve = async (request: Request, env: Env): Promise<Response> => {
     const started = Effect.flatMap(Durable.start(Job, "effect"), (id) => Durable.wait(Job, id))
     const layer = method === "worker" ? Durable.layer(job) : Durable.client(Job)
     return Response.json(await Effect.runPromise(Effect.provide(started, Layer.provide(layer, journal))))
+  }
+  if (first === "reset") {
+    const operator = Layer.provide(Fragile.layer(), Layer.provide(Durable.client(Job), journal))
+    await Effect.runPromise(Effect.provide(Fragile.reset("job"), operator))
+    return Response.json(null)
   }
   const definition = { Order, Order2, Trip, Job, Ticks: Job }[first!]
   await using runs = await open.client(definition as typeof Trip, {
