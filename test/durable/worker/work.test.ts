@@ -119,6 +119,36 @@ describe.each([
       expect(yield* history).toHaveLength(3)
     }))
 
+  test("deletes old runs and visits in a call that never rests, before a deploy ends it", () =>
+    Effect.gen(function* () {
+      class Count extends Workflow.define("Count")
+        .state("Add", Schema.Number, ["Add", "Done"])
+        .exit("Done", Schema.Void)
+        .start("Add") {}
+      const begun = Latch.makeUnsafe()
+      const counting = Count.implement({
+        *Add({ payload, to }) {
+          if (payload === 20) yield* Effect.andThen(begun.open, Effect.never)
+          return payload < 20 ? to.Add(payload + 1) : to.Done()
+        }
+      })
+      const layer = Durable.layer(counting, { keep: { visits: 3, done: "1 hour" }, shutdownTimeout: 0 })
+      const counts = Effect.provide(yield* Layer.build(Durable.client(Count)))
+      yield* counts(Durable.start(Count, 21))
+      yield* call(layer)
+      yield* TestClock.setTime(2 * hour)
+      const id = yield* counts(Durable.start(Count, 0))
+      const calling = yield* Effect.forkChild(call(layer))
+      yield* begun.await
+      yield* counts(Durable.start(Count, 21))
+      yield* TestClock.adjust("2 minutes")
+      expect(yield* counts(Durable.history(Count, id))).toHaveLength(3)
+      expect(yield* counts(Durable.counts(Count))).toEqual({ running: 1, done: 1 })
+      yield* TestClock.adjust("2 hours")
+      expect(yield* counts(Durable.counts(Count))).toEqual({ running: 1 })
+      yield* Fiber.interrupt(calling)
+    }))
+
   test("interrupts a step at nine tenths of the timeout, warns, and counts no death", () =>
     Effect.gen(function* () {
       const begun = Latch.makeUnsafe()

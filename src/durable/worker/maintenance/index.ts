@@ -56,7 +56,7 @@ export const maintain = Effect.fnUntraced(function* (worker: Maintained): Effect
 
 /**
  * Does the jobs that make runs due, for a worker that stops as soon as none is. Only the first call after a deploy counts runs for the log.
- * The retention starts here only for a call that lasts long.
+ * A short call deletes old runs at its end. A busy one may have no end, and a deploy may kill it at any time, so it soon deletes them, too.
  */
 export const prepare = Effect.fnUntraced(function* (worker: Maintained): Effect.fn.Return<void, never, Scope.Scope> {
   const { code, journal, options } = worker
@@ -66,6 +66,6 @@ export const prepare = Effect.fnUntraced(function* (worker: Maintained): Effect.
   yield* worker.waitFor(unblock(journal, graph.name, migrations.versions, options.maxRecoveries))
   yield* givingBack(worker)
   if (isNew) yield* warning(worker)
-  yield* Effect.forkScoped(Effect.delay(retention(worker), "1 hour"))
+  yield* Effect.forkScoped(Effect.delay(retention(worker), "1 minute"))
   yield* Effect.forkScoped(trimming(worker))
 })
