@@ -149,6 +149,33 @@ describe.each([
       yield* Fiber.interrupt(calling)
     }))
 
+  test("writes nothing for a run that stays blocked, and continues it with code that can read it", () =>
+    Effect.gen(function* () {
+      const journal = yield* Journal
+      const taking = (payload: Schema.Codec<number>) =>
+        Workflow.define("Task").state("Do", payload, ["Done"]).exit("Done", Schema.Void).start("Do")
+      const above = (least: number) => {
+        const definition = taking(Schema.Number.check(Schema.isGreaterThan(least)))
+        const workflow = definition.implement({ Do: ({ to }) => to.Done() })
+        return Effect.provide(call(Durable.layer(workflow, forEver)), Logger.layer([]))
+      }
+      const run = tasks(Durable.get(Task, yield* tasks(Durable.start(Task, 1))))
+      const writes: Array<unknown> = []
+      const revise: Journal["revise"] = (...given) =>
+        Effect.tap(journal.revise(...given), () => Effect.sync(() => writes.push(given)))
+      for (const least of [5, 7]) {
+        yield* above(least)
+        const blocked = yield* run
+        expect(blocked).toMatchObject({ status: "blocked", reason: expect.stringContaining(`than ${least}`) })
+        yield* TestClock.adjust("1 minute")
+        expect(yield* Effect.provideService(above(least), Journal, { ...journal, revise })).toBeUndefined()
+        expect(writes).toEqual([])
+        expect(yield* run).toEqual(blocked)
+      }
+      yield* above(0)
+      expect(yield* run).toMatchObject({ status: "done" })
+    }))
+
   test("interrupts a step at nine tenths of the timeout, warns, and counts no death", () =>
     Effect.gen(function* () {
       const begun = Latch.makeUnsafe()

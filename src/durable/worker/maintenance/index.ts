@@ -63,8 +63,8 @@ export const prepare = Effect.fnUntraced(function* (worker: Maintained): Effect.
   const { graph, migrations } = code
   const isNew = yield* worker.waitFor(compare(journal, graph, options.migrations))
   yield* worker.waitFor(wakeChanged(journal, graph))
-  yield* worker.waitFor(unblock(journal, graph.name, migrations.versions, options.maxRecoveries))
   yield* givingBack(worker)
+  yield* worker.waitFor(unblock(journal, graph.name, migrations.versions, options.maxRecoveries, code.reader))
   if (isNew) yield* warning(worker)
   yield* Effect.forkScoped(Effect.delay(retention(worker), "1 minute"))
   yield* Effect.forkScoped(trimming(worker))
