@@ -13,7 +13,9 @@ const packaged = [
 
 /** Tests whose programs only `npm run test:long` installs. */
 const downloading =
-  process.env.SLUICE_LONG === "true" ? [] : ["test/setups/runtimes.test.ts", "test/install/frameworks.test.ts"]
+  process.env.SLUICE_LONG === "true"
+    ? []
+    : ["test/setups/runtimes.test.ts", "test/install/{cloudflare,frameworks}.test.ts"]
 
 /** Whole suites that `npm run test:long` repeats in workerd. */
 const inWorkerd = process.env.SLUICE_LONG === "true" ? [] : ["test/durable/backends/cloudflare/{contract,laws}.test.ts"]

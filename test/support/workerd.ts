@@ -20,8 +20,10 @@ export interface Bundling {
 export interface Options extends Bundling {
   /** Path of the Worker's module. */
   readonly entry: string
-  /** Classes of objects by the names of their bindings, such as `{ ORDERS: "Orders" }`. All have SQLite storage. */
+  /** Classes of objects by the names of their bindings, such as `{ ORDERS: "Orders" }`. */
   readonly objects: Readonly<Record<string, string>>
+  /** Whether the classes have SQLite storage. Default: `true`. */
+  readonly sqlite?: boolean
   /** Text variables of `env`. */
   readonly variables?: Readonly<Record<string, string>>
   /** Port of a mock on loopback, which gets each `fetch` of the Worker, whatever its host. Without it, each `fetch` fails. */
@@ -82,7 +84,10 @@ export const bundleWorker = async (input: string, options: Bundling = {}): Promi
   return (await build.generate({ format: "esm", codeSplitting: false, minify: options.minify ?? false })).output[0].code
 }
 
-const configOf = ({ nodejsCompat, objects, outboundPort, variables = {} }: Options, port: number): string => {
+const configOf = (
+  { nodejsCompat, objects, outboundPort, sqlite = true, variables = {} }: Options,
+  port: number
+): string => {
   const classes = [...new Set(Object.values(objects))]
   const bindings = [
     ...Object.entries(objects).map(([name, type]) => `(name = "${name}", durableObjectNamespace = "${type}")`),
@@ -98,7 +103,7 @@ const config :Workerd.Config = (
       compatibilityDate = "2026-06-01",
       compatibilityFlags = [${nodejsCompat ? '"nodejs_compat"' : ""}],
       globalOutbound = "outbound",
-      durableObjectNamespaces = [${classes.map((name) => `(className = "${name}", uniqueKey = "${name}", enableSql = true)`)}],
+      durableObjectNamespaces = [${classes.map((name) => `(className = "${name}", uniqueKey = "${name}", enableSql = ${sqlite})`)}],
       durableObjectStorage = (localDisk = "disk"),
       bindings = [${bindings}]
     )),

@@ -35,6 +35,14 @@ describe("a Durable Object", () => {
 
 if (process.env.SLUICE_LONG === "true")
   describe("a Durable Object, at length", () => {
+    it("refuses starts and reads if its class has no SQLite, and says what to do", async () => {
+      await using shop = await startShop({ sqlite: false })
+      const refusal = "the class has no SQLite: name it in `new_sqlite_classes`"
+      await expect(shop.call("Order/start", lamp)).rejects.toThrow(refusal)
+      await expect(shop.call("Order/list")).rejects.toThrow(refusal)
+      expect(await shop.call("used")).toMatchObject({ alarmsSet: 0 })
+    })
+
     it("goes on after SIGKILL in a charge and in its refund, with no request to wake it", async () => {
       await using shop = await startShop({ variables: { PATIENCE: "300" } })
       const { call, hanging, heard, keys, workerd } = shop
