@@ -11,6 +11,8 @@ import type { BegunStep, CompletedBranch, Perform, Run, Transition, Undo, Undos,
 import { tagOf, tapEffect, toEffect } from "./result.ts"
 import { Parked } from "./run/checkpoint.ts"
 import type { Begun } from "./run/frame.ts"
+import { generationOfCallee } from "./run/idempotencyKeys.ts"
+import { resumedFailure } from "./run/resumed.ts"
 import { runOf } from "./run/Run.ts"
 
 /** Turns a function that chooses the transition into the work of a state. */
@@ -61,7 +63,9 @@ export const undoOfRun = (state: string, { name, undo }: Pick<Callee, "name" | "
   compensation: {
     undo: (context: { readonly cause: Cause.Cause<unknown>; readonly value: CalledRun; readonly store: object }) => {
       const { id, mayBeMissing } = context.value
-      return undo(id, context.cause, mayBeMissing, () => runOf(context).keys.addFinalCall(id))
+      const { journal, keys } = runOf(context)
+      const address = journal?.waits.addressOf({ branch: generationOfCallee(id).branch, comesFirst: true })
+      return undo(id, { cause: context.cause, mayBeMissing, madeFinal: () => keys.addFinalCall(id), address })
     },
     retry: undefined,
     timeout: undefined,
@@ -202,6 +206,12 @@ export const allOrNothing = (visit: Visit, work: (visit: Visit) => AnyEffect): A
   Effect.suspend(() => {
     const { runtime: run } = visit
     const frame = run.frame(visit.frame)
+    if (run.journal !== undefined)
+      return resumedFailure(
+        visit,
+        () => work(visit.within(frame)),
+        (cause) => run.discard(frame, cause)
+      )
     return Effect.onExitPrimitive(work(visit.within(frame)), (exit) =>
       Exit.isSuccess(exit) || Cause.hasInterrupts(exit.cause) ? undefined : run.discard(frame, exit.cause)
     )

@@ -251,9 +251,7 @@ const heardBy = (
     if (policy._tag !== "on" && policy._tag !== "after") continue
     const undos = undosOf(state, policies.slice(index + 1))
     const finish = finisherOf(undos)
-    const later = placed.filter(
-      ({ layer = 0, policy: { _tag } }) => layer > index + 1 && /^(catch|unfinished)/.test(_tag)
-    )
+    const later = placed.filter(({ layer, policy: { _tag } }) => layer > index + 1 && /^(catch|unfinished)/.test(_tag))
     const around = (then: AnyFunction): Around =>
       withPolicies(allOrNoChanges(repeatable(finish(registering(undos)(then)))), later)
     if (policy._tag === "after") {
@@ -280,7 +278,7 @@ const nameOfTime = (until: PerRun<LimitInput>, others: ReadonlyArray<HeardTime>)
 const layersOf = (placed: ReadonlyArray<Placed>): Layers => {
   const layers = new Map<string, number>()
   for (const { layer, policy } of placed.toReversed()) {
-    if (layer === undefined || (policy._tag !== "timeout" && policy._tag !== "retry")) continue
+    if (policy._tag !== "timeout" && policy._tag !== "retry") continue
     const isFixed = policy._tag === "timeout" && Duration.isDuration(policy.duration)
     const name = isFixed ? `timeout ${Duration.toMillis(policy.duration)}` : policy._tag
     const equal = [...layers.keys()].filter((other) => other === name || other.startsWith(`${name} #`))

@@ -14,12 +14,14 @@ import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts
 import type { RuleName } from "../types/JoinRule.ts"
 import type { AnyStore } from "../types/Store.ts"
 import type { CalleeKeys, KeptWork } from "./run/CalleeKeys.ts"
-import type { Checkpoint, Layers, Leave, Park, Parked, WaitNotes } from "./run/checkpoint.ts"
+import type { Checkpoint, Layers, Leave, NotesData, Park, Parked, WaitNotes } from "./run/checkpoint.ts"
 import type { FinalCalls } from "./run/FinalCalls.ts"
 import type { Frame, Undo } from "./run/frame.ts"
 import type { Generation, Generations, Named } from "./run/idempotencyKeys.ts"
 import type { KeyUse } from "./run/keyUses.ts"
 import type { Mailbox, Received } from "./run/mailbox.ts"
+import type { RestNotes } from "./run/RestNotes.ts"
+import type { Resting, Rests } from "./run/Rests.ts"
 import type { RunFormat } from "./run/RunFormat.ts"
 import type { Happening, Taker, Turn } from "./run/Taker.ts"
 
@@ -227,6 +229,7 @@ export interface Steps extends CompletedSteps {
 
 /** Journal of a durable run, as a callee in memory sees it. It stores the steps of the callee, so that another process can undo them. */
 export interface StepKeeper {
+  readonly journal: RunJournal
   /** Returns the keeper for a callee of the callee. */
   within(callee: string): StepKeeper
   /** Adds a step of the visit `seq`. Returns `false` if the same work has become final before a restart. */
@@ -426,6 +429,8 @@ export interface StoredVisit {
   /** Number of attempts that had ended before the visit restarted. */
   readonly attempt: number
   readonly notes: Checkpoint
+  /** Notes as the journal has them. */
+  readonly loaded: NotesData
   /** Start of the work, past or future, in milliseconds since the epoch. */
   readonly begins: number
   /** Whether the work had begun when the visit was loaded. */
@@ -490,6 +495,15 @@ export interface JournalWaits {
   longWaits(frame: Frame | undefined): Leave
   /** Waits in this process until the end of a wait. If the process stops meanwhile, the wait continues in the journal. */
   hold(park: Park): Effect.Effect<void>
+  /** Whether a wait is worth leaving to the journal. */
+  isLong(until: number, millis: number): boolean
+  /** Waits of the branches and compensations of the present visit, and their notes. */
+  readonly rests: Rests
+  readonly notes: RestNotes
+  /** Returns the address with which some work of the run waits for a callee. */
+  addressOf(resting: Resting): Address
+  /** Notes that another attempt follows: of the state, or of a layer of a branch. */
+  retried(branch?: Named, layer?: number): void
 }
 
 /** Part of the journal of a durable run for the work within its present visit. */
@@ -529,7 +543,7 @@ export interface PartJournal {
      * Notes the generations that have ended because a callee has failed. The journal writes that when the visit waits or ends. A process
      * that restarts the visit before that receives the same failure.
      */
-    failed(ended: ReadonlyArray<Generation>): void
+    failed(branch: Named | undefined, ended: ReadonlyArray<Generation>): void
   }
   readonly ofCallees: {
     /** Returns the keeper for the last workflow of a path of calls in memory, which begins in the state or in one of its branches. */

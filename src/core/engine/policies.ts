@@ -10,8 +10,10 @@ import { failed, StayResult } from "./contexts.ts"
 import type { Hooks, Perform, Undo, Undos, Visit } from "./model.ts"
 import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { begunAround, type Frame, guardStartOf } from "./run/frame.ts"
-import { first, type Generation, type GuardStart } from "./run/idempotencyKeys.ts"
+import { first, type Generation, type GuardStart, type Named } from "./run/idempotencyKeys.ts"
 import { inOwnFiber, OwnWork } from "./run/ownFiber.ts"
+import { ofBranch } from "./run/RestNotes.ts"
+import { resumedLimit, resumedRetry } from "./run/resumed.ts"
 import { checkLimit, durationOf } from "./time.ts"
 import { inTurns, Started } from "./work/concurrentStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
@@ -32,11 +34,10 @@ export const isSurrounding = (policy: Policy): policy is Exclude<Policy, Other> 
 /** Policy with the functions that differ between the policies of a state, the shared policies, and the policies of a branch. */
 export interface Placed {
   readonly policy: Surrounding
-  /**
-   * Number of the policy in the notes of a visit. A layer surrounds all layers with lower numbers. `undefined` for a branch, because
-   * nothing of a run waits in a journal while branches run.
-   */
-  readonly layer: number | undefined
+  /** Number of the policy in the notes of a visit. A layer surrounds all layers with lower numbers. */
+  readonly layer: number
+  /** Branch that has the policy; absent for the state. */
+  readonly branch?: Named
   /** Returns the visit for the functions of the policy, except a catch. */
   readonly contextOf: (visit: Visit) => Visit
   /** Wraps the attempts of a retry. */
@@ -75,7 +76,7 @@ export const repeatable =
 /** Surrounds work with policies. Each policy sees only the layers inside it. */
 export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Around =>
   policies.reduce((inner, placed) => {
-    const { contextOf, layer, policy, recover, retries } = placed
+    const { branch, contextOf, layer, policy, recover, retries } = placed
     return match(policy)
       .returnType<Around>()
       .with({ _tag: "timeout" }, ({ duration }) => {
@@ -90,11 +91,22 @@ export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Aro
         const options = visit.node.callees.length > 0 ? unlessFinal(visit, given) : given
         const { hooks, journal } = visit.runtime
         return retries(visit, inner(visit), (attempts) => {
-          // While a branch waits for its retry, the other branches work. The wait therefore stays in memory.
-          if (layer === undefined) return Effect.retry(attempts, options)
-          return journal === undefined
-            ? Effect.retry(attempts, hooks === undefined ? options : reportingWaits(hooks, options))
-            : journal.visit.notes.retried(layer, options, attempts, visit.frame, journal.waits.longWaits(visit.frame))
+          if (journal === undefined)
+            return Effect.retry(attempts, hooks === undefined || branch ? options : reportingWaits(hooks, options))
+          const { visit: stored, waits } = journal
+          const again = () => waits.retried(branch, layer)
+          if (branch !== undefined)
+            return resumedRetry(
+              journal,
+              ofBranch(branch.name, layer),
+              { branch, comesFirst: false },
+              again
+            )(attempts, options)
+          const leave = waits.longWaits(visit.frame)
+          return stored.notes.retried(layer, options, attempts, visit.frame, (park, millis) => {
+            again()
+            return leave(park, millis)
+          })
         })
       })
       .with(
@@ -167,7 +179,12 @@ const hasCase =
     Predicate.hasProperty(error, "_tag") && Predicate.isString(error._tag) && cases.has(error._tag)
 
 /** Fails if work takes longer than a duration. Before that, the work is interrupted, and its completed steps are undone. */
-const limited = (inner: Around, visit: Visit, duration: Duration.Duration, { layer, timedOut }: Placed): AnyEffect =>
+const limited = (
+  inner: Around,
+  visit: Visit,
+  duration: Duration.Duration,
+  { branch, layer, timedOut }: Placed
+): AnyEffect =>
   Effect.suspend(() => {
     const { runtime: run } = visit
     const { hooks, journal } = run
@@ -177,13 +194,18 @@ const limited = (inner: Around, visit: Visit, duration: Duration.Duration, { lay
       const undone = run.discard(frame, cause)
       return undone === undefined ? failed : Effect.andThen(undone, failed)
     }
-    const isLeftToSplit = layer === 1 && visit.node.keepsTimeout && journal === undefined && hooks === undefined
+    const isLeftToSplit =
+      layer === 1 && !branch && visit.node.keepsTimeout && journal === undefined && hooks === undefined
     const { call, from, outer } = run.frame(visit.frame)
     const frame: Frame = { outer, from, call, timeout: isLeftToSplit ? { duration, orElse } : undefined }
     if (isLeftToSplit) return inner(visit.within(frame))
     const within = (left: Duration.Duration) =>
       Effect.timeoutOrElse(inner(visit.within(frame)), { duration: left, orElse })
-    if (journal === undefined || layer === undefined) return within(duration)
+    if (journal === undefined) return within(duration)
+    if (branch !== undefined)
+      return resumedLimit(journal, ofBranch(branch.name, layer), duration, (left) =>
+        Duration.isZero(left) && !Duration.isZero(duration) ? orElse() : within(left)
+      )
     return journal.visit.notes.limited(layer, duration, (left) => {
       if (left !== undefined) return within(left)
       // The attempt that reaches its timeout here was parked in the journal.

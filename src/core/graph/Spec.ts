@@ -131,11 +131,8 @@ export interface Callee {
   readonly within: (effect: AnyEffect) => AnyEffect
   /** Returns the compiled workflow of a callee in memory, and `undefined` for a durable one. Only the engine knows its form. */
   readonly machine: AnyEffect
-  /**
-   * Undoes a run that outlives its process. If the run is in progress, it is ended first. Fails if the run does not exist, unless it may be
-   * missing. Calls `madeFinal` if final steps of the run remain.
-   */
-  readonly undo: (runId: string, cause: Cause.Cause<unknown>, mayBeMissing: boolean, madeFinal: () => void) => AnyEffect
+  /** Undoes a run that outlives its process. If the run is in progress, it is ended first. */
+  readonly undo: (runId: string, options: UndoOptions) => AnyEffect
   /** Fails with the cause of a run that outlives its process, if that run has failed. */
   readonly failAgain: (runId: string) => AnyEffect
   /** Ends a run that outlives its process, and undoes nothing. */
@@ -170,12 +167,22 @@ export interface CallOptions extends RunOptions {
   readonly address: Address | undefined
 }
 
+export interface UndoOptions extends Pick<CallOptions, "address"> {
+  readonly cause: Cause.Cause<unknown>
+  /** Whether it is no failure if the run does not exist. */
+  readonly mayBeMissing: boolean
+  /** Called if final steps of the run remain. */
+  readonly madeFinal: () => void
+}
+
 /** Journal of a durable run, and its key there. */
 export interface Address {
   readonly journal: unknown
   readonly run: number
   /** Priority of the run, which its callees get, too. */
   readonly priority: Priority
+  /** Marks a wait for the end of a callee in the same journal. The run may be parked meanwhile. */
+  readonly awaiting?: <A, E>(callee: string, waiting: Effect.Effect<A, E>) => Effect.Effect<A, E>
 }
 
 /** Completed steps of a run. Only their number is known here. */

@@ -27,7 +27,7 @@ import { makeRunId } from "../../core/engine/run/runId.ts"
 import type { Observe } from "../../core/engine/watch/observers.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { isFleeting } from "../../core/graph/heardSignals.ts"
-import type { CallOptions } from "../../core/graph/Spec.ts"
+import type { Address, CallOptions, UndoOptions } from "../../core/graph/Spec.ts"
 import type { RunOptions } from "../../core/types/RunOptions.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import { cellOf, Operator } from "../encoding/actions.ts"
@@ -505,12 +505,14 @@ export class Client {
     entry: string,
     payload: unknown,
     input: unknown,
-    { id = makeRunId(), madeFinal, ...options }: StartOptions & Partial<Pick<CallOptions, "madeFinal">> = {},
+    { address, id = makeRunId(), madeFinal, ...options }: StartOptions & OfCaller = {},
     started?: Latch.Latch
   ): Effect.Effect<unknown, unknown> {
     const starting = this.start(entry, payload, input, { ...options, id })
     const announced = started === undefined ? starting : Effect.ensuring(starting, started.open)
-    return Effect.flatten(Effect.catchIf(this.ended(id, announced, madeFinal), (error) => !isInUse(error), Effect.die))
+    return Effect.flatten(
+      Effect.catchIf(this.ended(id, announced, { address, madeFinal }), (error) => !isInUse(error), Effect.die)
+    )
   }
 
   /** Waits for the end of a run, and returns its result. */
@@ -529,7 +531,7 @@ export class Client {
     const { start } = this.graph
     const awaitEnd = (earlier: LoadedRun) => {
       const warning = `The callee '${id}' of workflow '${this.graph.name}' waits for the end of run '${earlier.id}', whose work it repeats. Cancel that run if it should not continue`
-      const ended = this.journal.awaitEnd(earlier.key)
+      const ended = awaitingOf(this.journal, address, earlier)(this.journal.awaitEnd(earlier.key))
       const waiting =
         this.worker?.whileIdle(address?.journal === this.journal ? address.run : undefined, ended) ?? ended
       return earlier.status === "undoing" ? waiting : Effect.andThen(Effect.logWarning(warning), waiting)
@@ -551,7 +553,7 @@ export class Client {
       const { priority, run: caller } = address
       const called = { ...options, caller, priority }
       if (!isLeft) {
-        const ended = this.run(start, input, input, called)
+        const ended = this.run(start, input, input, { ...called, address })
         return this.worker?.whileIdle(caller, ended) ?? ended
       }
       const started = this.start(start, input, input, called)
@@ -564,12 +566,8 @@ export class Client {
   }
 
   /** Undoes a run for its caller. A run that has not ended is cancelled. A failed run was undone already, and one at a final exit stays done. */
-  undo(
-    id: string,
-    cause: Cause.Cause<unknown>,
-    mayBeMissing: boolean,
-    madeFinal: () => void
-  ): Effect.Effect<void, unknown> {
+  undo(id: string, options: UndoOptions): Effect.Effect<void, unknown> {
+    const { cause, madeFinal, mayBeMissing } = options
     return Effect.gen({ self: this }, function* () {
       const run = yield* this.waitFor(this.find(id))
       const at = yield* Clock.currentTimeMillis
@@ -582,7 +580,7 @@ export class Client {
       } else if (run.status !== "undoing" && !isEnded(run.status)) {
         yield* this.waitFor(this.send(id, { kind: "cancel", name: "", payload: "null", at }))
       }
-      const waiting = Effect.exit(this.waitFor(Effect.flatten(this.ended(id, undefined, madeFinal))))
+      const waiting = Effect.exit(this.waitFor(Effect.flatten(this.ended(id, undefined, options))))
       const ended = yield* this.worker?.whileIdle(run.caller, waiting) ?? waiting
       // The caller knows why the run has ended. It does not know yet that a compensation has failed.
       if (Exit.isFailure(ended) && ended.cause.reasons.some(isCompensationFailed)) yield* ended
@@ -591,7 +589,7 @@ export class Client {
         (error) => error instanceof RunNotFound,
         (error) => {
           // The run may have reached its exit before the cancellation arrived.
-          if (error.hasEnded) return this.undo(id, cause, false, madeFinal)
+          if (error.hasEnded) return this.undo(id, { ...options, mayBeMissing: false })
           return mayBeMissing ? Effect.void : Effect.fail(error)
         }
       )
@@ -620,7 +618,7 @@ export class Client {
   private ended<E = never>(
     id: string,
     starting?: Effect.Effect<Created, E>,
-    madeFinal?: () => void
+    { address, madeFinal }: OfCaller = {}
   ): Effect.Effect<Ended, E | Unreadable> {
     const { worker } = this
     return Effect.suspend(() => {
@@ -636,7 +634,9 @@ export class Client {
         return Effect.flatMap(this.found(id, ask(this.journal.find(this.graph.name, id))), (run) =>
           isEnded(run.status)
             ? Effect.succeed(this.exitOf(run, madeFinal))
-            : Effect.flatMap(ask(this.journal.awaitEnd(run.key)), () => lookWhenLeft(run.key))
+            : Effect.flatMap(awaitingOf(this.journal, address, run)(ask(this.journal.awaitEnd(run.key))), () =>
+                lookWhenLeft(run.key)
+              )
         )
       }
       // If the run has ended in this process, its result is known without the journal.
@@ -645,7 +645,11 @@ export class Client {
       const waiting =
         starting === undefined
           ? look()
-          : Effect.flatMap(starting, ({ isHeld, key }) => (isHeld ? lookWhenLeft(key) : look()))
+          : Effect.flatMap(starting, ({ isHeld, key }) => {
+              if (!isHeld || worker === undefined) return look()
+              const awaiting = awaitingOf(this.journal, address, { id, caller: address?.run })
+              return Effect.flatMap(awaiting(worker.active.whenLeft(key)), look)
+            })
       return stop === undefined ? waiting : Effect.onExitPrimitive(waiting, () => void stop())
     })
   }
@@ -672,5 +676,13 @@ const isHeard = (
   kind === "signal"
     ? !isEnded(status)
     : status === "running" || (status === "queued" && isFirst) || (status === "waiting" && waitsFor.includes(name))
+
+type OfCaller = { readonly [Option in "madeFinal" | "address"]?: CallOptions[Option] | undefined }
+
+/** Returns what marks a wait for the end of a run. Only its caller in the same journal gets a message then, and so may park. */
+const awaitingOf =
+  (journal: Journal, address: Address | undefined, { caller, id }: Pick<LoadedRun, "caller" | "id">) =>
+  <A, E>(waiting: Effect.Effect<A, E>): Effect.Effect<A, E> =>
+    (address?.journal === journal && address.run === caller && address.awaiting?.(id, waiting)) || waiting
 
 const isInUse = (error: unknown): error is RunIdInUse => error instanceof RunIdInUse

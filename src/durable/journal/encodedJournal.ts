@@ -190,16 +190,20 @@ const calledOnce = <A>(call: () => Effect.Effect<A, JournalUnavailable>): Effect
 }
 
 /**
- * Applies a codec to the reason of a status, as the reason may contain parts of a payload. If a run was blocked while it was undone, its
- * notes also have a reason.
+ * Applies a codec to the reason of a status, as the reason may contain parts of a payload. So may its notes: the reason of a run that was
+ * blocked while it was undone, and the failures of a run that has rested.
  */
 const through = <S extends StatusRecord>(standing: S, codec: (text: string) => string): S => {
   const { notes, reason } = standing
-  const { undoing, ...rest } = JSON.parse(notes ?? "{}") as Partial<NotesData>
-  const why = undoing?.reason
+  const data = JSON.parse(notes ?? "{}") as Partial<NotesData>
+  const { failures, undoing } = data
+  const coded = {
+    ...(undoing?.reason !== undefined && { undoing: { reason: codec(undoing.reason) } }),
+    ...(failures !== undefined && { failures: codec(failures) })
+  }
   return {
     ...standing,
-    notes: why === undefined ? notes : JSON.stringify({ ...rest, undoing: { reason: codec(why) } }),
+    notes: Object.keys(coded).length === 0 ? notes : JSON.stringify({ ...data, ...coded }),
     reason: reason && codec(reason)
   }
 }

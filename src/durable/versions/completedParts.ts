@@ -103,7 +103,7 @@ export class Parts {
       const label = { name: [...path, state].join("/") }
       return {
         ...place,
-        undo: undoOfCalleeStep(stored.state, step, this.specs),
+        undo: undoOfCalleeStep(stored.state, step, this.specs, place.generation.branch),
         produced: { named: { name: stored.name }, payload: undefined, value: { workKey }, label }
       }
     }

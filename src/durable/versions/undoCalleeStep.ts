@@ -3,6 +3,8 @@ import { type Cause, Effect } from "effect"
 import { calleesOf, findUndo } from "../../core/engine/compensations.ts"
 import type { Machine, Undo } from "../../core/engine/model.ts"
 import { compensating } from "../../core/engine/run/compensating.ts"
+import type { Named } from "../../core/engine/run/idempotencyKeys.ts"
+import { type Retrying, undoRetry } from "../../core/engine/run/resumed.ts"
 import { runOf } from "../../core/engine/run/Run.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyEffect, Callee, Spec } from "../../core/graph/Spec.ts"
@@ -12,19 +14,25 @@ import { type CalleeStep, decodeText, schemasOf } from "../encoding/calleeSteps.
 
 type Specs = ReadonlyMap<string, Spec>
 
-/** Context of a compensation of the caller. */
+/** Context of a compensation of the caller, and its way to retry. */
 interface Undoing {
   readonly run: { readonly idempotencyKey: string }
   readonly cause: Cause.Cause<unknown>
   readonly store: object
+  readonly retrying: Retrying
 }
 
 /** Returns the compensation with which a state of the caller undoes the step. `specs` has the handlers of the caller. */
-export const undoOfCalleeStep = (state: string, step: CalleeStep, specs: Specs): Undo => {
-  const undo = (context: Undoing): AnyEffect => {
-    const { keys } = runOf(context)
+export const undoOfCalleeStep = (state: string, step: CalleeStep, specs: Specs, branch: Named | undefined): Undo => {
+  const undo = (context: Omit<Undoing, "retrying">): AnyEffect => {
+    const { journal, keys } = runOf(context)
+    // Only a durable run has such steps.
+    const retrying = undoRetry(journal!, context.run.idempotencyKey, branch)
     if (step.work !== undefined) keys.calledVisits.end(step.work, step.kind === "run")
-    return Effect.andThen(keys.writeCalled() ?? Effect.void, undoWithin(specs, step.path, step, context))
+    return Effect.andThen(
+      keys.writeCalled() ?? Effect.void,
+      undoWithin(specs, step.path, step, { ...context, retrying })
+    )
   }
   const compensation = { undo, retry: undefined, timeout: undefined, uninterruptible: false }
   return { kind: "run", state, target: undefined, compensation }
@@ -57,10 +65,11 @@ const calleeIn = (specs: Specs, wanted: string | undefined, step: CalleeStep): C
   return callee
 }
 
-const undo = (machine: Machine, step: CalleeStep, { cause, run }: Undoing): AnyEffect => {
+const undo = (machine: Machine, step: CalleeStep, { cause, retrying, run }: Undoing): AnyEffect => {
   const { graph, specs } = machine
   const { id, kind, label, name, state, target, texts, workKey } = step
-  if (kind === "run") return calleeIn(specs, step.callee, step).undo(name!, cause, true, () => {})
+  const ofRun = { cause, mayBeMissing: true, madeFinal: () => {}, address: undefined }
+  if (kind === "run") return calleeIn(specs, step.callee, step).undo(name!, ofRun)
   const spec = specs.get(state)
   const found = spec && findUndo(state, spec, kind, target ?? name)
   if (found === undefined) throw notUndone(step, "the code has no compensation for it any more")
@@ -83,7 +92,13 @@ const undo = (machine: Machine, step: CalleeStep, { cause, run }: Undoing): AnyE
     return context
   }
   const undone = { ...(target === undefined ? {} : { target }), ...(name === undefined ? {} : { branch: name }) }
-  return compensating(found, { ...undone, unfinished: true }, contextOf, { id, machine, workflow: graph.name })
+  return compensating(
+    found,
+    { ...undone, unfinished: true },
+    contextOf,
+    { id, machine, workflow: graph.name },
+    retrying
+  )
 }
 
 /** Returns the values that the store had after a step. Each is read when it is first needed. */

@@ -56,6 +56,8 @@ export class CalleeSteps {
 
   keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): StepKeeper {
     return {
+      // The caller is a durable run.
+      journal: this.caller.run.journal!,
       within: (callee) => this.keeperOf([...path, callee], branch),
       add: (step, run, seq) => this.add(step, run, seq, path, branch),
       drop: (step, why) => this.drop(step, why),

@@ -31,8 +31,8 @@ export class CurrentVisit implements StoredVisit {
   private readonly layers: Layers
   /** Notes of the visit; `undefined` until there is something to remember. */
   notesIfAny: Checkpoint | undefined
-  /** Notes as the visit was loaded with them. */
-  private readonly loaded: NotesData
+  /** Notes with which the visit was loaded, or has last rested. */
+  loaded: NotesData
   /** Name of the time whose function is being called, as a restart of the visit has to know it. */
   calling: string | undefined
   /** Changes of a migration, until they are written. */
@@ -80,7 +80,12 @@ export class CurrentVisit implements StoredVisit {
 
   /** Notes from which another process restarts the visit. */
   get notesOfRestart(): string {
-    return JSON.stringify({ ...this.notes.forRestart(this.loaded), ...callingNotes(this.calling), began: this.began })
+    return this.textOf(this.notes.forRestart(this.loaded))
+  }
+
+  /** Returns some notes for a restart of the visit, as the journal stores them. */
+  textOf(notes: NotesData): string {
+    return JSON.stringify({ ...notes, ...callingNotes(this.calling), began: this.began })
   }
 
   /** Notes that outlast the end of the run, so that its calls keep their keys if an operator retries it. */

@@ -96,6 +96,7 @@ export class Execution implements RunJournal {
     this.events = new KeptEvents(host, this)
     this.finality = new Finality(host, this, loaded)
     this.finality.recover(loaded)
+    if (this.visit.loaded.isCancelled && this.status === "undoing") this.stop.obey("cancel")
     this.inbox = new Inbox(host, this, loaded.inbox, hasMoreSignals)
     this.parts = new VisitParts(host, this, loaded, this.visit.notesIfAny?.parts ?? 0)
     this.parts.recover(loaded)
@@ -157,17 +158,22 @@ export class Execution implements RunJournal {
     const { reason: stopped } = this.stop
     if (this.releasedUntil !== undefined || stopped === "lost") return Effect.void
     if (stopped === "suspended") {
-      const { reason } = this
-      const { held } = this.waits
+      const { parts, reason } = this
+      const { held, rested } = this.waits
       const { asBlocked } = this.stop
-      if (held !== undefined && asBlocked === undefined) return this.write({ standing: held })
+      if (held !== undefined && rested === undefined && asBlocked === undefined) return this.write({ standing: held })
       const status = this.status === "undoing" ? "undoing" : "running"
       // The next process repeats the work, and with it the changes of the store. Those of stored branches are written already.
       if (status === "running") this.cells.settle()
+      const completed = status === "running" ? parts.writeCompleted() : undefined
+      if (rested !== undefined) {
+        parts.over.forgetLast()
+        return this.write({ ...rested, parts: completed })
+      }
       const notes = this.visit.notesOfRestart
       const due = this.standing(status, { wakeAt: this.host.now(), notes, reason })
       const standing = asBlocked?.(due) ?? due
-      return this.write({ standing, parts: status === "running" ? this.parts.writeCompleted() : undefined })
+      return this.write({ standing, parts: completed })
     }
     if (Exit.isSuccess(exit)) {
       const standing = this.standing(this.run.node.rollsBack ? "undone" : "done")
@@ -270,8 +276,12 @@ export class Execution implements RunJournal {
   }
 
   /** Status of the run while it continues, with the notes from which another process would restart its visit. */
-  private get continuing(): StatusRecord {
-    return { ...this.standing("running", { notes: this.visit.notesOfRestart }), since: this.loaded.since }
+  get continuing(): StatusRecord {
+    const { loaded, reason, status, visit } = this
+    const notes = visit.notesOfRestart
+    const standing =
+      status === "undoing" ? this.standing(status, { notes, reason }) : this.standing("running", { notes })
+    return { ...standing, since: loaded.since }
   }
 
   unwind(cause: Cause.Cause<unknown>): Effect.Effect<boolean> {
@@ -347,7 +357,7 @@ export class Execution implements RunJournal {
     const stored = calls === undefined ? ofWork : { ...calls.cells, ...ofWork }
     const finished = parts.finished.take()
     const isOver = next !== undefined || (standing !== undefined && standing.status !== "running")
-    const failed = isOver ? parts.over.takeFailed() : undefined
+    const failed = isOver ? parts.over.takeFailed("all") : undefined
     const written = {
       run: key,
       seq,

@@ -45,6 +45,10 @@ export interface Host {
     readonly whole: Set<number>
     readonly unreadable: UnreadableSignals
   }
+  readonly active: {
+    /** Called whenever a run may have come to rest. */
+    changed(): void
+  }
   /** Lets another run execute while one only waits. */
   whileIdle<A, E>(run: number, waiting: Effect.Effect<A, E>): Effect.Effect<A, E>
 }

@@ -52,6 +52,8 @@ export class Inbox implements JournalInbox {
   private readonly owner: Recipient
   /** Numbers of the messages that have arrived and are not signals. A list never changes: a write that has it may still be on its way. */
   commands: ReadonlyArray<number> = []
+  /** Ids of the callees whose ends have arrived, by the number of the message. Those that were loaded with the run are empty. */
+  private ends: Map<number, string> | undefined
   /** Numbers of the messages that have arrived. The same message may arrive twice: with the inbox, and by a delivery. */
   private received: Set<number> | undefined
   /** Whether the journal may have signals that the run has not received here. New signals are behind them, and wait in the journal. */
@@ -73,7 +75,19 @@ export class Inbox implements JournalInbox {
     this.lastLoaded = messages.findLast(({ kind }) => kind === "signal")?.n ?? 0
     this.readAt = host.now()
     for (const message of messages) this.receive(message)
+    for (const n of this.ends?.keys() ?? []) this.ends!.set(n, "")
     this.hasMoreSignals = hasMoreSignals
+  }
+
+  /**
+   * Returns the commands to take with a wait for some callees. The end of one of these is left, unless it is older than that wait. `isAll`
+   * says whether the run has obeyed the other kinds.
+   */
+  obeyed(callees: ReadonlySet<string>, isAll: boolean): ReadonlyArray<number> {
+    return this.commands.filter((n) => {
+      const callee = this.ends?.get(n)
+      return callee === undefined ? isAll : !callees.has(callee)
+    })
   }
 
   /** Whether the run may have messages that were not loaded with it. */
@@ -90,6 +104,7 @@ export class Inbox implements JournalInbox {
     if (kind === "signal" || kind === "ask") return this.receiveSignal(message)
     const { cells, isLeft, stop } = this.owner
     this.commands = [...this.commands, n]
+    if (kind === "ended") this.ends = (this.ends ?? new Map<number, string>()).set(n, message.name)
     cells.addAction(cellOfMessage(message))
     // The process that continues the run gets this message, too.
     if (kind !== "ended" && !isLeft) stop.obey(kind)

@@ -25,7 +25,8 @@ const mostReasons = 20
 const pause = 2000
 
 /** The worker that executes the runs. */
-interface Executor extends Host, Pick<SignalReader, "active"> {
+interface Executor extends Host {
+  readonly active: Host["active"] & SignalReader["active"]
   readonly transfers: Transfers
   /** Whether this process may execute runs now. */
   readonly isOwner: boolean

@@ -1,7 +1,7 @@
 /** The part `over` of the present visit of a run: the work that was undone, or is about to be, and the generations that have ended. */
 import { Cause } from "effect"
 import type { Run } from "../../core/engine/model.ts"
-import { type Generation, Generations } from "../../core/engine/run/idempotencyKeys.ts"
+import { type Generation, Generations, type Named } from "../../core/engine/run/idempotencyKeys.ts"
 import type { Change, Over, Part, PartKey } from "../journal/Journal.ts"
 import type { Host } from "./Host.ts"
 
@@ -10,14 +10,22 @@ type Written = Pick<Change, "parts" | "settled">
 /** Shared empty list: in most visits, no callee fails. */
 const none: ReadonlyArray<never> = []
 
+/** Generations that have ended because a callee has failed. */
+interface Failure {
+  readonly branch: Named | undefined
+  readonly ended: ReadonlyArray<Generation>
+  /** Whether another attempt has followed. */
+  isRetried: boolean
+}
+
 export class OverPart {
   private readonly host: Host
   private readonly run: Run
   private readonly newKey: () => PartKey
   /** The part as it is written; `undefined` while there is none. Its list of parts has only those that still have to be undone. */
   value: (Over & { readonly key: PartKey }) | undefined
-  /** Generations whose callees have failed, until the failures are written. */
-  private failures: ReadonlyArray<Generation> = none
+  /** Failures that are not written yet. */
+  private failures: ReadonlyArray<Failure> = none
 
   constructor(host: Host, run: Run, parts: ReadonlyArray<Part>, newKey: () => PartKey) {
     this.host = host
@@ -52,15 +60,28 @@ export class OverPart {
     if (value !== undefined) this.value = { ...value, parts: value.parts.filter((part) => part !== n) }
   }
 
-  failed(ended: ReadonlyArray<Generation>): void {
-    this.failures = [...this.failures, ...ended]
+  failed(branch: Named | undefined, ended: ReadonlyArray<Generation>): void {
+    this.failures = [...this.failures, { branch, ended, isRetried: false }]
   }
 
-  /** Returns the changes for generations whose callees have failed. They are written as soon as the visit waits or ends. */
-  takeFailed(): Written {
-    const { failures, host, run, value } = this
+  /** Notes that a branch, or the whole work, has another attempt. */
+  retried(branch: Named | undefined): void {
+    for (const failure of this.failures)
+      failure.isRetried ||= branch === undefined || failure.branch?.name === branch.name
+  }
+
+  /** Forgets the failures that no attempt has followed. The process that restarts the visit receives them again. */
+  forgetLast(): void {
+    this.failures = this.failures.filter(({ isRetried }) => isRetried)
+  }
+
+  /** Returns the changes for failures: all of them as soon as the visit waits or ends, and otherwise those that were retried. */
+  takeFailed(which: "all" | "retried"): Written {
+    const { host, run, value } = this
+    const isTaken = ({ isRetried }: Failure) => isRetried || which === "all"
+    const failures = this.failures.filter(isTaken).flatMap(({ ended }) => ended)
     if (failures.length === 0) return {}
-    this.failures = none
+    this.failures = this.failures.filter((failure) => !isTaken(failure))
     const now = value ?? { parts: [], from: run.seq, cause: host.code.codecs.cause.encode(Cause.empty) }
     return this.replace({ parts: now.parts, from: now.from, undone: value?.undone, cause: now.cause }, failures)
   }

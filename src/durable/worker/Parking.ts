@@ -3,29 +3,23 @@ import { DateTime, Effect } from "effect"
 import type { JournalWaits } from "../../core/engine/model.ts"
 import { type Leave, type Park, Parked } from "../../core/engine/run/checkpoint.ts"
 import { type Frame, guardStartOf } from "../../core/engine/run/frame.ts"
-import type { Run } from "../../core/engine/run/Run.ts"
+import type { Named } from "../../core/engine/run/idempotencyKeys.ts"
+import type { RestNotes } from "../../core/engine/run/RestNotes.ts"
+import type { Rests, Resting as RestingWork } from "../../core/engine/run/Rests.ts"
 import { sleepUntil } from "../../core/engine/time.ts"
-import type { Change, LoadedRun, StatusRecord } from "../journal/Journal.ts"
-import type { CurrentVisit } from "./CurrentVisit.ts"
+import type { Address } from "../../core/graph/Spec.ts"
+import type { StatusRecord } from "../journal/Journal.ts"
 import type { Host } from "./Host.ts"
-import type { Inbox } from "./Inbox.ts"
 import { statusRecord } from "./nextStatus.ts"
+import { type Parked as Left, type Rester, Resting } from "./Resting.ts"
 import { lastBegin } from "./Shift.ts"
-import type { Stop } from "./Stop.ts"
-import type { VisitParts } from "./VisitParts.ts"
 
 /** Shortest wait of a schedule that is left to a journal, in milliseconds. A run waits in memory for shorter ones, if its worker lasts. */
 const shortest = 5_000
 
 /** The execution that waits. */
-interface Waiter {
-  readonly run: Run
-  readonly loaded: LoadedRun
-  readonly visit: CurrentVisit
-  readonly parts: VisitParts
-  readonly inbox: Inbox
-  readonly stop: Stop
-  write(change: Pick<Change, "standing" | "taken" | "parts">): Effect.Effect<void>
+interface Waiter extends Rester {
+  readonly address: Address
 }
 
 export class Parking implements JournalWaits {
@@ -33,10 +27,55 @@ export class Parking implements JournalWaits {
   private readonly owner: Waiter
   /** Status to write if the process stops during a long wait. Such a wait stays in memory if a guard has to see its end. */
   held: StatusRecord | undefined
+  /** Write with which the run parks, if it was left while it rested. */
+  rested: Left | undefined
+  /** `undefined` until a visit has branches or compensations. */
+  private ownResting: Resting | undefined
 
   constructor(host: Host, owner: Waiter) {
     this.host = host
     this.owner = owner
+  }
+
+  private get resting(): Resting {
+    const { host, owner, ownResting } = this
+    if (ownResting?.visit === owner.visit) return ownResting
+    if (ownResting === undefined) owner.run.signalsIfAny?.taker.watch(() => this.ownResting?.changed())
+    this.ownResting = new Resting(host, owner)
+    return this.ownResting
+  }
+
+  get rests(): Rests {
+    return this.resting.rests
+  }
+
+  get notes(): RestNotes {
+    return this.resting.notes
+  }
+
+  get isResting(): boolean {
+    return this.ownResting?.isResting === true
+  }
+
+  /** Interrupts the run, because the next owner continues it. A run that rests is parked. */
+  suspend(): void {
+    if (this.isResting) this.rested = this.resting.park()
+    this.owner.stop.leave("suspended")
+  }
+
+  addressOf(work: RestingWork): Address {
+    return { ...this.owner.address, awaiting: (run, waiting) => this.rests.during({ ...work, run }, waiting) }
+  }
+
+  retried(branch?: Named, layer = 0): void {
+    this.owner.parts.over.retried(branch)
+    if (branch === undefined) this.notes.retryState()
+    else this.notes.retryBranch(branch.name, layer)
+  }
+
+  isLong(until: number, millis: number): boolean {
+    const { shift } = this.host
+    return millis >= shortest || (shift !== undefined && until >= lastBegin(shift))
   }
 
   park(park: Park): Effect.Effect<void> {
@@ -84,7 +123,7 @@ export class Parking implements JournalWaits {
   longWaits(frame: Frame | undefined): Leave {
     const { shift } = this.host
     return (park, millis) => {
-      if (millis < shortest && (shift === undefined || park.until! < lastBegin(shift))) return undefined
+      if (!this.isLong(park.until!, millis)) return undefined
       if (guardStartOf(frame) === undefined) return Effect.fail(new Parked(park))
       return shift === undefined ? this.hold(park) : this.giveUp(park)
     }
@@ -103,7 +142,10 @@ export class Parking implements JournalWaits {
   hold(park: Park): Effect.Effect<void> {
     return Effect.suspend(() => {
       this.held = this.parkedFor(park)
-      const wait = sleepUntil(DateTime.makeUnsafe(park.until!))
+      const until = park.until!
+      const sleep = sleepUntil(DateTime.makeUnsafe(until))
+      const wait =
+        this.host.shift === undefined ? sleep : this.rests.during({ branch: undefined, comesFirst: true, until }, sleep)
       return Effect.map(this.host.whileIdle(this.owner.loaded.key, wait), () => {
         this.held = undefined
         this.owner.visit.notes.isDue(this.host.now())

@@ -4,7 +4,7 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
 /** A worker that lives for one call. */
 export interface ShiftWorker {
-  /** Whether it executes no run, and knows of none that is due. */
+  /** Whether its runs only wait, and it knows of none that is due. */
   readonly isResting: () => boolean
   /** Waits until it may be resting. */
   readonly whenResting: Effect.Effect<void>

@@ -279,6 +279,7 @@ export class Worker implements Host {
       owned.work(() => {
         // This process may have taken the run again already.
         if (this.active.all.get(key) === owned) this.active.all.delete(key)
+        this.active.changed()
         this.clear(key)
         if (owned.outcome !== undefined) {
           for (const waiter of this.waiters.of(id) ?? []) waiter(owned.outcome, owned.finality.hasFinalSteps)
@@ -294,7 +295,8 @@ export class Worker implements Host {
 
   /** Begins no further step, and interrupts those that have not ended within a time, or before the end of a call of `work`. */
   stop(within: Duration.Duration, beforeInterrupting: Effect.Effect<void> = Effect.void): Effect.Effect<void> {
-    const quiet = this.active.whenQuiet(this.transfers)
+    const { active, shift, transfers } = this
+    const quiet = shift === undefined ? active.whenQuiet(transfers) : active.whenParked(transfers)
     const stopping = Effect.gen({ self: this }, function* () {
       this.isStopping = true
       this.due.lookAgain()

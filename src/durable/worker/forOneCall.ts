@@ -12,7 +12,6 @@ interface Working extends Pick<Host, "journal" | "code" | "options"> {
   readonly intake: Taker
   readonly active: ActiveRuns
   readonly oldVisits: OldVisits | undefined
-  readonly isBusy: boolean
   readonly transfers: Transfers
   stop(within: Duration.Duration, beforeInterrupting: Effect.Effect<void>): Effect.Effect<void>
 }
@@ -26,9 +25,9 @@ export const forOneCall = (
 ): ShiftWorker => {
   const { active, code, due, intake, journal, oldVisits, options } = worker
   const { graph, migrations } = code
-  const resting = Effect.all([prepared.await, active.whenQuiet(worker.transfers), due.whenAsleep], { discard: true })
+  const resting = Effect.all([prepared.await, active.whenResting(worker.transfers), due.whenAsleep], { discard: true })
   return {
-    isResting: () => !worker.isBusy && due.isRestingFor(intake),
+    isResting: () => worker.transfers.underWay === 0 && active.areResting && due.isRestingFor(intake),
     // A fiber that has died would never rest.
     whenResting: Effect.raceFirst(resting, Fiber.join(serving)),
     stop: worker.stop(

@@ -305,6 +305,6 @@ export class RunKeys implements Keys {
 
   failGeneration(generation: Generation | undefined): void {
     const ended = this.end(this.run.seq, generation, true)
-    this.run.journal?.parts.over.failed(ended)
+    this.run.journal?.parts.over.failed(generation?.branch, ended)
   }
 }

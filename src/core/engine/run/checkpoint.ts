@@ -5,13 +5,15 @@
  * A run in memory has no notes: it waits in its fiber.
  */
 
-import { Duration, Effect, Function, Record, Schedule } from "effect"
+import { Duration, Effect, Function, Record } from "effect"
 import type { Limit } from "../../base/numbersAndTimes.ts"
 import type { AnyEffect, RetryOptions } from "../../graph/Spec.ts"
 import type { Waiting } from "../../types/Event.ts"
 import type { Frame } from "./frame.ts"
 import { Left } from "./frame.ts"
 import type { FirstCall, KeyHolder } from "./idempotencyKeys.ts"
+import type { Position } from "./RestNotes.ts"
+import { type AnySchedule, continued, type Steps, withConditions } from "./schedules.ts"
 
 /** Reason why a run waits, and its deadline in milliseconds since the epoch. */
 export interface Park extends Pick<Waiting<string>, "for" | "signals" | "cause" | "until"> {
@@ -36,16 +38,10 @@ export class Parked {
 }
 
 /** Attempts that follow a schedule. */
-export interface Tries {
-  /** Number of steps of the schedule so far. */
-  readonly count: number
-  /** Time of the first step of the schedule, in milliseconds since the epoch. */
-  readonly since: number
+export interface Tries extends Steps {
   /** Number of failures in a row, if failures are tolerated. */
   readonly failed: number
 }
-
-type AnySchedule = Schedule.Schedule<unknown, unknown, unknown, unknown>
 
 /** Describes a wait until an instant, with the number of attempts in a row that had failed before it. */
 type Parking = (until: number) => Park & { readonly failed?: number }
@@ -94,6 +90,12 @@ export interface NotesData {
   readonly durations?: ReadonlyArray<string>
   /** Time at which the run had ended before an operator retried it. Durations do not count from then until its work continues. */
   readonly endedAt?: number | undefined
+  /** Retries and timeouts of branches and compensations, by name. Present if the run has rested in the visit. */
+  readonly positions?: Readonly<Record<string, Position>>
+  /** Failures that a restart does not repeat, as JSON: the text of each cause by name. */
+  readonly failures?: string | undefined
+  /** Present if the run has parked in its rollback, and has taken its cancellation. */
+  readonly isCancelled?: true | undefined
   /** Present if the run was being undone when it was blocked, with the reason of the rollback. */
   readonly undoing?: { readonly reason?: string | undefined }
 }
@@ -316,9 +318,7 @@ export class Checkpoint implements WaitNotes {
       const now = clock.currentTimeMillisUnsafe()
       const end = this.limits.get(layer) ?? now + Duration.toMillis(duration)
       this.limits.set(layer, end)
-      if (end > now) return this.whileParked(layer, work(Duration.millis(end - now)))
-      this.forget(layer)
-      return work(undefined)
+      return this.whileParked(layer, work(end > now ? Duration.millis(end - now) : undefined))
     })
   }
 
@@ -354,34 +354,16 @@ export class Checkpoint implements WaitNotes {
 
   /** Returns a schedule that continues from its position before the restart. It leaves long waits to the journal. */
   private scheduled(layer: number, schedule: AnySchedule, park: Parking, leave: Leave): AnySchedule {
-    return Schedule.fromStep(
-      Effect.map(Schedule.toStep(schedule), (step) => {
-        let { count, since } = this.tries.get(layer) ?? { count: 0, since: Number.NaN }
-        let behind = count
-        // The state of a schedule cannot be stored. Therefore the schedule repeats its earlier steps after a restart.
-        const catchUp = (at: number, input: unknown): AnyEffect =>
-          behind-- > 0
-            ? Effect.flatMap(step(at, input), ([, duration]) => catchUp(at + Duration.toMillis(duration), input))
-            : Effect.void
-        return (now: number, input: unknown) =>
-          Effect.suspend(() => {
-            if (count === 0) since = now
-            count++
-            for (const [part, by] of this.over) this.over.set(part, Math.max(by, layer))
-            return Effect.flatMap(catchUp(since, input), () => step(now, input))
-          }).pipe(
-            Effect.flatMap(([output, duration]) => {
-              const wait = Duration.toMillis(duration)
-              const { failed = 0, ...rest } = park(now + wait)
-              // The next attempt may leave a wait to the journal, too.
-              this.tries.set(layer, { count, since, failed })
-              const left = leave(rest, wait)
-              return left === undefined
-                ? Effect.succeed<[unknown, Duration.Duration]>([output, duration])
-                : Effect.as(left, [output, Duration.zero])
-            })
-          )
-      })
+    return continued(
+      schedule,
+      () => this.tries.get(layer),
+      (steps, until, millis) => {
+        for (const [part, by] of this.over) this.over.set(part, Math.max(by, layer))
+        const { failed = 0, ...rest } = park(until)
+        // The next attempt may leave a wait to the journal, too.
+        this.tries.set(layer, { ...steps, failed })
+        return leave(rest, millis)
+      }
     )
   }
 
@@ -444,17 +426,3 @@ const compareLayers = (before: NonNullable<NotesData["layers"]>, now: Layers, li
     }
   }
 }
-
-/** Combines the schedule of a retry with its conditions. Otherwise, a run could leave a wait to a journal although no attempt follows. */
-const withConditions = ({ schedule = Schedule.forever, times, until, while: isWanted }: RetryOptions): AnySchedule =>
-  Schedule.while(schedule, ({ attempt, input }) =>
-    Effect.gen(function* () {
-      if (times !== undefined && attempt > times) return false
-      if (isWanted !== undefined && !(yield* answerOf(isWanted(input)))) return false
-      return until === undefined || !(yield* answerOf(until(input)))
-    })
-  )
-
-const answerOf = (
-  answer: boolean | Effect.Effect<boolean, unknown, unknown>
-): Effect.Effect<boolean, unknown, unknown> => (Effect.isEffect(answer) ? answer : Effect.succeed(answer))

@@ -6,12 +6,14 @@ import { callUndo } from "../call/performing.ts"
 import type { Run, Undo, Undone } from "../model.ts"
 import { invalidResult, isUsable } from "../result.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
+import type { Retrying } from "./resumed.ts"
 
 export const compensating = (
   { compensation, state }: Undo,
   step: Pick<Undone, "branch" | "target" | "unfinished">,
   contextOf: () => object,
-  run: Pick<Run, "id" | "machine" | "workflow">
+  run: Pick<Run, "id" | "machine" | "workflow">,
+  retrying: Retrying = Effect.retry
 ): AnyEffect => {
   const once = Effect.suspend(() =>
     Effect.map(callUndo(compensation.undo, contextOf(), run, state), (value) => {
@@ -21,7 +23,7 @@ export const compensating = (
   const { retry, timeout } = compensation
   const timedOut = () => Effect.fail(new CompensationTimeout({ state, duration: timeout! }))
   const bounded = timeout === undefined ? once : Effect.timeoutOrElse(once, { duration: timeout, orElse: timedOut })
-  const undone = Effect.scoped(retry === undefined ? bounded : Effect.retry(bounded, retry))
+  const undone = Effect.scoped(retry === undefined ? bounded : retrying(bounded, retry))
   return Effect.updateContext(undone, (context: Context.Context<unknown>) =>
     annotateLogs(context, { id: run.id, workflow: run.workflow, state })
   )

@@ -9,6 +9,8 @@ import { compensating } from "./compensating.ts"
 import type { Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
 import { type Generation, keyOfUndo } from "./idempotencyKeys.ts"
+import { ofRollback, ofUndo } from "./RestNotes.ts"
+import { resumedLimit, retryWhileKept, undoRetry } from "./resumed.ts"
 
 /** Run with completed steps. */
 interface Origin extends Run {
@@ -265,16 +267,21 @@ export class Rollback implements Steps {
         const undone = of.describe(step)
         current = undone
         const { journal, keeper } = of.origin
-        const undo = of.undo(step, undone, cause)
+        const key = of.keyOf(step)
+        const failures = journal?.waits.notes.failures
+        const before = failures?.take(ofUndo(key))
+        const undo = before === undefined ? of.undo(step, key, undone, cause) : Effect.failCause(before)
         return Effect.flatMap(Effect.exit(journal?.stop.whileKept(undo) ?? undo), (exit) => {
           current = undefined
           if (Exit.isSuccess(exit)) {
             keeper?.drop(step, "undone")
+            journal?.waits.notes.forget(ofUndo(key))
             const written = journal?.parts.undone(step) ?? keeper?.write()
             return written === undefined ? undoRest() : Effect.flatMap(written, undoRest)
           }
           // The next owner of the run undoes the step again.
-          if (journal?.isLeft) return Effect.void
+          if (journal?.isLeft || (keeper?.journal.isLeft && Cause.hasInterruptsOnly(exit.cause))) return Effect.void
+          failures?.all.set(ofUndo(key), exit.cause)
           this.failures.push({ ...undone, cause: exit.cause })
           return undoRest()
         })
@@ -287,17 +294,23 @@ export class Rollback implements Steps {
         ? undoAll({ of: this, steps })
         : Effect.andThen(written, undoAll({ of: this, steps }))
     }) as Effect.Effect<void>
+    const { journal } = this.origin
+    const within = (left: Duration.Duration) => Effect.timeoutOption(all, left)
     const undone =
       limit === undefined
         ? all
-        : Effect.map(Effect.timeoutOption(all, limit), (done) => {
-            if (Option.isSome(done)) return
-            if (current !== undefined) {
-              const late = new CompensationTimeout({ state: current.state, duration: limit })
-              this.failures.push({ ...current, cause: Cause.fail(late) })
+        : Effect.map(
+            journal === undefined ? within(limit) : resumedLimit(journal, ofRollback, limit, within),
+            (done) => {
+              journal?.waits.notes.forget(ofRollback)
+              if (Option.isSome(done)) return
+              if (current !== undefined) {
+                const late = new CompensationTimeout({ state: current.state, duration: limit })
+                this.failures.push({ ...current, cause: Cause.fail(late) })
+              }
+              this.leaveUntried(open)
             }
-            this.leaveUntried(open)
-          })
+          )
     return Effect.uninterruptible(Effect.map(undone, () => this.noteFailure(cause, exit)))
   }
 
@@ -381,12 +394,11 @@ export class Rollback implements Steps {
     return keyOfUndo(keys.origin, step.seq, step.n)
   }
 
-  private undo(completed: Completed, step: Undone, cause: Cause.Cause<unknown>): AnyEffect {
+  private undo(completed: Completed, key: string, step: Undone, cause: Cause.Cause<unknown>): AnyEffect {
     const { produced, undo } = completed
     const { target } = undo
     const { origin } = this
     const branch = target === undefined ? branchOf(produced) : undefined
-    const key = this.keyOf(completed)
     const { generation, seq } = completed
     const workKey =
       undo.kind === "unfinished" ? origin.keys.keyOfUnfinished(seq, generation) : origin.keys.keyAt(seq, generation)
@@ -399,9 +411,11 @@ export class Rollback implements Steps {
         ...(branch && { value: branch.value, ...branch.label }),
         ...(undo.kind === "unfinished" && { workKey })
       })
-    const undone = compensating(undo, step, contextOf, origin)
+    const { journal, keeper } = origin
+    const retrying = journal ? undoRetry(journal, key, generation?.branch) : keeper && retryWhileKept(keeper.journal)
+    const undone = compensating(undo, step, contextOf, origin, retrying)
     const watched = origin.hooks?.compensation(step, undone) ?? undone
-    const written = origin.keeper?.write()
+    const written = keeper?.write()
     return written === undefined ? watched : Effect.andThen(written, watched)
   }
 

@@ -21,6 +21,7 @@ import { type Branch, type Branches, nameInEvents, Streamed } from "./items.ts"
 import { JoinDeadline } from "./joinDeadline.ts"
 import type { RuleFor } from "./joinRules.ts"
 import { type Decision, Tally } from "./joinTally.ts"
+import { RestingBranches } from "./RestingBranches.ts"
 import { WaitingBranches } from "./WaitingBranches.ts"
 
 /** Parts of a split or a forEach that are the same for every visit. */
@@ -52,12 +53,14 @@ export class FanOut implements Supervisor<Task> {
   private readonly branches: Branches | Streamed
   readonly tally: Tally
   readonly fibers: Fibers<Task>
-  private readonly limit: number
+  readonly limit: number
   /** `undefined` if nothing of the branches is undone, stored or taken from signals. */
   readonly work: BranchWork | undefined
   private readonly events: BranchEvents | undefined
   /** Deadline of the join rule, if it is stored, or has a place among signals. */
   readonly deadline: JoinDeadline | undefined
+  /** `undefined` unless the run is durable. */
+  private readonly resting: RestingBranches | undefined
   private waiting: WaitingBranches | undefined = undefined
   begun = 0
   /** Number of branches that have started, or are being read, and have not settled. */
@@ -88,6 +91,7 @@ export class FanOut implements Supervisor<Task> {
     const isOrdered = plan.listens || run.journal !== undefined
     const { limit } = this.tally.rule
     this.work = isOrdered || plan.compensated ? new BranchWork(visit) : undefined
+    this.resting = run.journal && new RestingBranches(this, run.journal.waits)
     this.events = run.hooks && new BranchEvents(run.hooks, attempt)
     this.deadline = isOrdered && limit !== undefined ? new JoinDeadline(visit, limit, this.fibers.clock) : undefined
   }
@@ -102,6 +106,7 @@ export class FanOut implements Supervisor<Task> {
   /** Starts the branches. Returns what stops them all and waits for their finalizers, which may die. */
   private startAll(resume: (then: Effect.Effect<void>) => void): Effect.Effect<void> | undefined {
     this.resume = resume
+    this.resting?.open()
     if (this.plan.listens) {
       this.waiting = new WaitingBranches(this)
       this.work!.claims = this.waiting.claims
@@ -130,9 +135,10 @@ export class FanOut implements Supervisor<Task> {
     waiting?.claims.hold()
     while (this.decision === "wait" && !this.held && this.open < this.limit) this.startNext()
     if (this.decision === "wait") waiting?.offer()
-    if (this.decision === "wait") return
-    this.close()
-    if (this.open > 0 || !this.fibers.isEmpty) return
+    if (this.decision !== "wait") this.close()
+    const isOver = this.decision !== "wait" && this.open === 0 && this.fibers.isEmpty
+    this.resting?.changed(isOver)
+    if (!isOver) return
     const { resume } = this
     this.resume = undefined
     this.fibers.stopTimers()
@@ -215,7 +221,9 @@ export class FanOut implements Supervisor<Task> {
   }
 
   private begin(branch: Branch): AnyEffect {
-    return this.work === undefined ? beginPlain(branch, this.visit) : this.work.begin(branch)
+    const { resting, visit, work } = this
+    if (work === undefined) return beginPlain(branch, visit)
+    return resting === undefined ? work.begin(branch) : resting.begin(branch, work)
   }
 
   private fork(effect: AnyEffect, task: Task): void {
@@ -273,7 +281,7 @@ export class FanOut implements Supervisor<Task> {
   private limitTime(): void {
     const { limit } = this.tally.rule
     if (limit === undefined) return
-    this.fibers.after(this.deadline?.wait(this.waiting?.claims) ?? limit, () => {
+    this.fibers.after(this.deadline?.wait(this.waiting?.claims, this.resting?.caughtUp) ?? limit, () => {
       if (this.decision !== "wait") return
       this.tally.timeIsUp = true
       this.decide(this.tally.decide())
@@ -299,15 +307,15 @@ export class FanOut implements Supervisor<Task> {
     const stopped = this.tally.settled < this.begun ? stopUnclaimed(run, frame) : undefined
     if (stopped !== undefined) return Effect.flatMap(stopped, () => this.conclude())
     if (this.timeout === "passed") return this.visit.frame!.timeout!.orElse()
-    this.deadline?.end()
     const proceeds = this.decision === "proceed" && this.fatal.reasons.length === 0
     this.events?.joined(ruleName(this.plan.strategy), proceeds, this.tally, this.begun)
-    const undone = this.work?.undoLosers(this.tally, proceeds)
+    const undone = this.work?.undoLosers(this.tally, proceeds, this.resting?.noteLoser)
     return undone === undefined ? this.join() : Effect.flatMap(undone, () => this.join())
   }
 
   private join(): AnyEffect {
     const { fatal, plan, tally, timeout: end, visit } = this
+    this.deadline?.end()
     if (fatal.reasons.length > 0) return Effect.failCause(fatal)
     if (this.decision === "fail") return Effect.failCause(tally.rule.failure(tally))
     const results = tally.rule.results(tally, this.branches)

@@ -11,19 +11,20 @@ import { GivenVisit, using } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import { type Around, type Placed, withPolicies } from "../policies.ts"
 import { tapEffect } from "../result.ts"
+import { ofBranch, type RestNotes } from "../run/RestNotes.ts"
 import { type Branch, nameInEvents } from "./items.ts"
 
 /** Executes the work of a branch within its policies. */
 export const withinPolicies = (branch: Branch, visit: Visit, work: Around): AnyEffect => {
-  const { kind, label } = branch
+  const { kind, label, named } = branch
   const { attempt, node, runtime: run } = visit
   const inEvents = nameInEvents(branch)
   // Number of retries of the branch so far. The functions of the branch receive an attempt number that rises with each retry.
-  let retried = 0
+  let retried = run.journal?.visit.loaded.positions === undefined ? 0 : retriesBefore(run.journal.waits.notes, branch)
   const contextOf = (visit: Visit, more: object = label) =>
     new GivenVisit(visit, attempt + retried, visit.frame, visit.named, more)
-  const placed: Omit<Placed, "policy"> = {
-    layer: undefined,
+  const placed: Omit<Placed, "policy" | "layer"> = {
+    branch: named,
     contextOf,
     retries: (_, attempts, retry) =>
       Effect.suspend(() => {
@@ -45,6 +46,10 @@ export const withinPolicies = (branch: Branch, visit: Visit, work: Around): AnyE
   const once: Around = (visit) => Effect.suspend(() => work(retried === 0 ? visit : contextOf(visit)))
   return withPolicies(
     once,
-    kind.policies.map((policy) => ({ ...placed, policy }))
+    kind.policies.map((policy, index) => ({ ...placed, policy, layer: index + 1 }))
   )(visit)
 }
+
+/** Number of retries of a branch before its run has rested. */
+const retriesBefore = ({ positions }: RestNotes, { kind, named }: Branch): number =>
+  kind.policies.reduce((sum, _, index) => sum + (positions.peek(ofBranch(named.name, index + 1))?.count ?? 0), 0)

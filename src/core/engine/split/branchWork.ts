@@ -42,7 +42,7 @@ export class BranchWork {
   /** Branches that are undone unless they finish, in the order of their start. */
   private readonly unfinished = new Map<Branch, Unfinished>()
   /** Frames of branches whose completed work may have to be undone, in the order of completion. */
-  private readonly done: Array<{ readonly index: number; readonly frame: Frame }> = []
+  private readonly done: Array<{ readonly branch: Branch; readonly frame: Frame }> = []
   /** Whether a branch has ended after the decision of the join rule. */
   private hasLate = false
 
@@ -74,15 +74,22 @@ export class BranchWork {
    * Undoes unfinished branches, and those that the join rule has not counted; `undefined` if there are none. If the join does not proceed,
    * its failure undoes all completed branches.
    */
-  undoLosers({ successes }: Tally, proceeds: boolean): Effect.Effect<void> | undefined {
-    const losers = [...this.unfinished.values()].reverse()
+  undoLosers(
+    { successes }: Tally,
+    proceeds: boolean,
+    note: ((branch: Branch, cause: Cause.Cause<unknown>) => void) | undefined
+  ): Effect.Effect<void> | undefined {
+    const losers = [...this.unfinished].reverse()
     if (proceeds && this.hasLate && this.done.length > 0) {
       const counted = new Set(successes.map(({ index }) => index))
-      for (const { frame, index } of this.done.toReversed())
-        if (!counted.has(index)) losers.push({ frame, cause: Cause.interrupt() })
+      for (const { branch, frame } of this.done.toReversed())
+        if (!counted.has(branch.index)) losers.push([branch, { frame, cause: Cause.interrupt() }])
     }
     if (losers.length === 0) return undefined
-    const undone = losers.map(({ cause, frame }) => this.visit.runtime.discard(frame, cause) ?? Effect.void)
+    const undone = losers.map(([branch, { cause, frame }]) => {
+      note?.(branch, cause)
+      return this.visit.runtime.discard(frame, cause) ?? Effect.void
+    })
     return Effect.all(undone, { discard: true })
   }
 
@@ -105,17 +112,17 @@ export class BranchWork {
 
   /** Starts a branch whose success is registered. It may have to be undone, even if the success comes too late to count. */
   private beginRemembering(branch: Branch, visit: Visit): AnyEffect {
-    const { index, label, named } = branch
+    const { label, named } = branch
     const { calls, policies, undo, unfinished } = branch.kind
     const { payload, runtime: run } = visit
     const own = run.frame(visit.frame)
     const complete: Complete = (value, key) => {
       // The callee is registered already.
-      if (calls) this.done.push({ index, frame: own })
+      if (calls) this.done.push({ branch, frame: own })
       if (undo === undefined) return
       // Completed work and unfinished work are undone for different reasons, so each has its own frame.
       const frame = run.frame(visit.frame)
-      this.done.push({ index, frame })
+      this.done.push({ branch, frame })
       run.steps.complete(undo, { named, value, payload, label }, frame, run.keys.generationOf(named, visit.frame), key)
     }
     if (unfinished === undefined && !calls) return this.produce(branch, visit, complete)

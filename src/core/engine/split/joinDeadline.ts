@@ -35,12 +35,14 @@ export class JoinDeadline implements Receiver {
     return this.times[0].at <= this.clock.currentTimeMillisUnsafe()
   }
 
-  /** Waits for the deadline, and for its turn among the signals of the branches. */
-  wait(claims: Claims | undefined): AnyEffect {
+  /** Waits for the deadline, and for its turn among the signals of the branches. `caughtUp` waits for branches that only repeat their work. */
+  wait(claims: Claims | undefined, caughtUp: Effect.Effect<void> | undefined): AnyEffect {
     const { at } = this.times[0]
     if (!Number.isFinite(at)) return Effect.never
     // The branches start first, so that those with stored values count.
-    if (claims === undefined) return this.hasPassed ? Effect.yieldNow : sleepUntil(DateTime.makeUnsafe(at))
+    const later = (wait: AnyEffect) =>
+      caughtUp ? Effect.andThen(Effect.timeoutOption(caughtUp, this.limit), wait) : wait
+    if (claims === undefined) return later(this.hasPassed ? Effect.yieldNow : sleepUntil(DateTime.makeUnsafe(at)))
     const { frame, runtime: run } = this.visit
     const { taker } = run.signals
     const next: AnyEffect = taker.take(
@@ -54,7 +56,7 @@ export class JoinDeadline implements Receiver {
     )
     // After a late restart, the items of a stream have to be read again before their signals can count.
     const started = this.hasPassed ? Effect.timeoutOption(claims.started.await, this.limit) : taker.whenDue(this)
-    const offered = Effect.map(started, () => claims.start())
+    const offered = Effect.map(later(started), () => claims.start())
     taker.enter(this)
     return Effect.onExitPrimitive(Effect.andThen(offered, next), () => void taker.leave(this))
   }

@@ -251,7 +251,9 @@ export class Observation implements Hooks {
       return Effect.onExitPrimitive(traced, (exit) => {
         const duration = this.now() - started
         if (Exit.isSuccess(exit)) this.sign({ _tag: "Compensated", ...what, duration }, state)
-        else this.sign({ _tag: "CompensationFailed", ...what, cause: exit.cause, duration }, state)
+        // The next owner of a run continues a compensation that was cut off.
+        else if (!this.watched.journal?.stop.isSuspended || !Cause.hasInterruptsOnly(exit.cause))
+          this.sign({ _tag: "CompensationFailed", ...what, cause: exit.cause, duration }, state)
         return undefined
       })
     })

@@ -82,7 +82,7 @@ const running = (
         const warning = warnOfStepsInMemory(run)
         return warning === undefined ? written : Effect.andThen(warning, written)
       }),
-    address: run.journal?.address
+    address: run.journal?.waits.addressOf({ branch: named, comesFirst: false })
   })
   const isCovered = begunAround(frame) !== undefined || (named !== undefined && visit.node.hasCompensation(named))
   return Effect.onExitPrimitive(isCovered ? Effect.provideService(calling, IsCovered, true) : calling, (exit) => {

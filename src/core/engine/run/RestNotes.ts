@@ -1,0 +1,81 @@
+/**
+ * Notes of the branches and compensations of a visit: how far their retries have come, and when their timeouts end. The journal gets them
+ * when the run rests. Each is continued once after the restart. Any further start of the same work begins anew.
+ */
+import type { Cause } from "effect"
+
+/** Position of a retry or a timeout. Times are in milliseconds since the epoch. */
+export interface Position {
+  /** Start of the next attempt, or end of the timeout. */
+  readonly until: number
+  /** Number of steps of the schedule so far. */
+  readonly count?: number
+  /** Time of the first step. */
+  readonly since?: number
+}
+
+/** Returns the name of a policy of a branch. Its layers are numbered from 1, the innermost first, and 0 is the work. */
+export const ofBranch = (branch: string, layer: number): string => `branch ${layer} ${branch}`
+
+/** Returns the name of a compensation, from its idempotency key. */
+export const ofUndo = (key: string): string => `undo ${key}`
+
+/** Returns the name of the work of a state within some frames. */
+export const ofState = (frames: number): string => `state ${frames}`
+
+/** Name of the time limit of a rollback. */
+export const ofRollback = "undo"
+
+/** Values by name. Those from before a restart can be taken once. */
+class Noted<A> {
+  readonly all: Map<string, A>
+  private readonly untaken: Set<string>
+
+  constructor(loaded: Iterable<readonly [string, A]>) {
+    this.all = new Map(loaded)
+    this.untaken = new Set(this.all.keys())
+  }
+
+  peek(name: string): A | undefined {
+    return this.untaken.has(name) ? this.all.get(name) : undefined
+  }
+
+  take(name: string): A | undefined {
+    return this.untaken.delete(name) ? this.all.get(name) : undefined
+  }
+}
+
+export class RestNotes {
+  readonly positions: Noted<Position>
+  /** Ends of work that was undone, and of compensations that have given up. A restart repeats neither. */
+  readonly failures: Noted<Cause.Cause<unknown>>
+  /** Timeouts that are running. */
+  readonly limits: Set<Position> = new Set()
+  /** Whether the run has rested before its restart. */
+  readonly hasRested: boolean
+
+  constructor(
+    positions: Readonly<Record<string, Position>> | undefined,
+    failures: Iterable<readonly [string, Cause.Cause<unknown>]>
+  ) {
+    this.positions = new Noted(Object.entries(positions ?? {}))
+    this.failures = new Noted(failures)
+    this.hasRested = positions !== undefined
+  }
+
+  /** Forgets the layers within a retry of a branch, because its next attempt begins. */
+  retryBranch(branch: string, layer: number): void {
+    for (let inner = 0; inner < layer; inner++) this.forget(ofBranch(branch, inner))
+  }
+
+  /** Forgets all work, because the next attempt of the state begins. */
+  retryState(): void {
+    for (const name of [...this.positions.all.keys(), ...this.failures.all.keys()])
+      if (!name.startsWith(ofRollback)) this.forget(name)
+  }
+
+  forget(name: string): void {
+    this.positions.all.delete(name)
+    this.failures.all.delete(name)
+  }
+}

@@ -1,0 +1,87 @@
+/** The branches of a durable run as a whole: whether all of them only wait, and how they start again after the run has rested. */
+import { Cause, Effect } from "effect"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import type { JournalWaits } from "../model.ts"
+import { ofBranch } from "../run/RestNotes.ts"
+import type { OpenSplit } from "../run/Rests.ts"
+import type { BranchWork } from "./branchWork.ts"
+import type { Branch } from "./items.ts"
+import type { JoinDeadline } from "./joinDeadline.ts"
+import type { Decision, Tally } from "./joinTally.ts"
+
+/** The branches of a visit. */
+interface Split {
+  readonly work: BranchWork | undefined
+  readonly deadline: JoinDeadline | undefined
+  readonly tally: Tally
+  readonly decision: Decision
+  readonly limit: number
+  readonly begun: number
+  readonly open: number
+}
+
+export class RestingBranches implements OpenSplit {
+  private readonly split: Split
+  private readonly waits: JournalWaits
+  /** Number of branches that had lost before the restart, and have not started again. */
+  private lost = 0
+
+  constructor(split: Split, waits: JournalWaits) {
+    this.split = split
+    this.waits = waits
+  }
+
+  open(): void {
+    this.waits.rests.splits.add(this)
+  }
+
+  /** Called after branches have started or ended. */
+  changed(isOver: boolean): void {
+    const { rests } = this.waits
+    if (isOver) rests.splits.delete(this)
+    rests.changed()
+  }
+
+  get isCalm(): boolean {
+    const { begun, decision, limit, open, tally, work } = this.split
+    const working = open - (work?.claims?.size ?? 0) - this.lost - this.waits.rests.waitingBranches
+    // After the decision, only branches that undo something are left.
+    return open > 0 && working <= 0 && (decision !== "wait" || open >= limit || tally.total === begun)
+  }
+
+  get signals(): ReadonlySet<string> | undefined {
+    const claims = this.split.work?.claims
+    if (claims === undefined || this.split.decision !== "wait") return new Set()
+    return claims.isIdle && !claims.hasLeft ? claims.names : undefined
+  }
+
+  /** Waits until each branch has ended again that had ended before the run rested; `undefined` if the run has not rested. */
+  get caughtUp(): Effect.Effect<void> | undefined {
+    const { notes, rests } = this.waits
+    return notes.hasRested ? rests.when(() => this.isCalm) : undefined
+  }
+
+  /** Starts a branch. If the run has rested while the branch was undone, it fails as before, or starts only if the join rule needs it. */
+  begin(branch: Branch, work: BranchWork): AnyEffect {
+    const { notes, rests } = this.waits
+    const cause = notes.hasRested ? notes.failures.take(nameOfLoser(branch)) : undefined
+    if (cause === undefined) return work.begin(branch)
+    if (!Cause.hasInterruptsOnly(cause)) return Effect.failCause(cause)
+    const needed = Effect.acquireUseRelease(
+      Effect.sync(() => this.lost++),
+      () => rests.when(() => this.isCalm && this.split.decision === "wait" && !this.split.deadline?.hasPassed),
+      () => Effect.sync(() => this.lost--)
+    )
+    return Effect.flatMap(needed, () => {
+      notes.forget(nameOfLoser(branch))
+      return work.begin(branch)
+    })
+  }
+
+  /** Notes that a branch is about to be undone after the decision. */
+  readonly noteLoser = (branch: Branch, cause: Cause.Cause<unknown>): void => {
+    this.waits.notes.failures.all.set(nameOfLoser(branch), cause)
+  }
+}
+
+const nameOfLoser = ({ named }: Branch): string => ofBranch(named.name, -1)
