@@ -39,7 +39,7 @@ import { millisOf, pointProblems } from "../core/base/numbersAndTimes.ts"
 import { runStatuses } from "../core/base/status.ts"
 import { calleesOf, warnOfCopies } from "../core/builder/copies.ts"
 import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
-import { serviceOf } from "../core/builder/service.ts"
+import { inMemory, serviceOf } from "../core/builder/service.ts"
 import { makeRunId } from "../core/engine/run/runId.ts"
 import { watchOf } from "../core/engine/watch/Observation.ts"
 import type { Graph, HasGraph } from "../core/graph/Graph.ts"
@@ -139,7 +139,8 @@ export const layer = <D extends AnyDefinition, E, R, const M extends ReadonlyArr
   ...[options]: DurableArguments<D, M>
 ): Layer.Layer<ServiceOf<D>, never, Journal | Exclude<R | ServicesOfMigrations<M>, ServiceOf<D>>> => {
   // The code that executes workflows does not use their types.
-  const { [PartsKey]: parts } = workflow as unknown as AnyWorkflow
+  const code = workflow as unknown as AnyWorkflow
+  const { [PartsKey]: parts } = code
   const { definition } = parts
   const given: DurableOptions & Partial<TagOptions<D>> = options ?? {}
   const problems = [
@@ -162,9 +163,13 @@ export const layer = <D extends AnyDefinition, E, R, const M extends ReadonlyArr
       clock
     )
     const client = new Client(definition, journal, tagsOf(given), worker)
-    const self = makeService(client)
+    const self = makeService(
+      client,
+      inMemory(code, () => services)
+    )
     // The handlers receive the service of their own workflow, as a workflow can call itself.
-    yield* worker.start(Context.add(outer, serviceOf(definition), self))
+    const services: Context.Context<never> = Context.add(outer, serviceOf(definition), self)
+    yield* worker.start(services)
     yield* warnOfCopies([definition, ...calleesOf(parts)])
     yield* warnOfTwins(journal, parts)
     return self

@@ -3,6 +3,7 @@ import { type Context, Effect, Exit, Fiber, Layer, Scope } from "effect"
 import * as Durable from "sluice/durable"
 import type { ServiceOf } from "sluice/types"
 import { type Catalog, catalogFor } from "./Catalog.ts"
+import { isInCalls, workInCalls } from "./calls.ts"
 import type { Scenario } from "./cells.ts"
 import { beginningOf, type Circumstance, circumstances, isRequest, type Sending } from "./circumstances.ts"
 import type { Order } from "./definitions.ts"
@@ -32,6 +33,7 @@ export class DurableService implements Service {
   private readonly circumstance: Circumstance
   private readonly journal: SharedJournal
   private readonly catalog: Catalog
+  private readonly isInCalls: boolean
   private readonly Order: Order
   private client!: Context.Context<ServiceOf<Order>>
   private process: Process | undefined
@@ -45,6 +47,7 @@ export class DurableService implements Service {
     const replica = needsReplica && new Replica(memories.get(journal)!, world.time)
     this.journal = new SharedJournal(journal, world, replica)
     this.catalog = catalogFor(journal)
+    this.isInCalls = isInCalls(journal)
     this.Order = this.catalog.order(1, this.circumstance.isQueued === true)
   }
 
@@ -83,7 +86,9 @@ export class DurableService implements Service {
   })
 
   readonly read = Effect.gen({ self: this }, function* () {
-    const { Order, services = this.client } = this.process!
+    const { version } = yield* this.operate(Durable.get(this.Order, this.id))
+    // Without a worker, nothing migrates a run that has ended before a deploy.
+    const { Order, services = this.client } = this.isInCalls && version === 1 ? { Order: this.Order } : this.process!
     const { outcome, reason, status, store } = yield* Effect.provide(Durable.get(Order, this.id), services)
     return { result: outcome?._tag ?? status, reason, booked: store.booked ?? [] }
   }).pipe(Effect.orDie)
@@ -162,10 +167,15 @@ export class DurableService implements Service {
       )
       const process: Process = { Order, scope: Scope.makeUnsafe(), death }
       this.process = process
-      const starting = Effect.map(Layer.buildWithScope(layer, process.scope), (services) => {
+      const client = Layer.provide(
+        Durable.client(Order, { tags }),
+        Layer.succeed(Durable.Journal, journal.connect(false))
+      )
+      const starting = Effect.map(Layer.buildWithScope(this.isInCalls ? client : layer, process.scope), (services) => {
         process.services = services
       })
-      world.time.fork(starting, () => isAlive(process))
+      const calls = this.isInCalls ? Effect.forkIn(workInCalls(layer, journal.news), process.scope) : Effect.void
+      world.time.fork(Effect.andThen(starting, calls), () => isAlive(process))
     })
   }
 

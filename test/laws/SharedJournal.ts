@@ -28,6 +28,8 @@ export class SharedJournal {
   private readonly real: Journal
   private readonly world: World
   private readonly ending = Latch.makeUnsafe()
+  /** Opened by each write of a process that is no worker. */
+  readonly news = Latch.makeUnsafe()
   private readonly workflows = new Map<number, string>()
   /** Answers to the polls since the last other query. Nothing else changes the journal. */
   private answers = new Map<string, unknown>()
@@ -69,7 +71,12 @@ export class SharedJournal {
         const query = this.query(call)
         if (isWorker && name === "take") return Effect.tap(query, (runs) => this.taken(runs))
         if (!writes.has(name)) return query
-        const write = Effect.tap(query, () => Effect.sync(() => this.notify(process, mayEndRun(name, args[0]))))
+        const write = Effect.tap(query, () =>
+          Effect.sync(() => {
+            if (!isWorker) this.news.openUnsafe()
+            this.notify(process, mayEndRun(name, args[0]))
+          })
+        )
         return isByWorker ? this.betweenMoments(write) : write
       }
     })

@@ -37,6 +37,7 @@ export const whyImpossible = (cell: Cell): string | undefined => {
   const { needsJournal, needsReplica }: Disturbance = disturbances[cell.disturbance]
   if (cell.journal === "none" && needsJournal)
     return "only a durable run is paused, is retried, or outlives its process"
+  if (cell.journal === "calls" && needsReplica) return "the row of the journal in memory plays the failover"
   if (cell.journal === "SQLite" && needsReplica) return "a file has no replica"
   if (cell.journal === "PostgreSQL" && needsReplica)
     return "a real replica cannot follow in virtual time: postgres-failover.test.ts promotes real ones"

@@ -11,6 +11,8 @@ export interface Disturbance {
   readonly needsJournal?: boolean
   readonly needsReplica?: true
   readonly policy?: "retry" | "timeout" | "catch"
+  /** Whether branches and compensations retry, too, after a pause for which a run may be parked. */
+  readonly isPatient?: true
   /** Whether an operator retries the run when it has failed. */
   readonly isRetried?: boolean
   /** Whether a failure means that the partner has done nothing. The states then have no `unfinished`. */
@@ -30,6 +32,7 @@ const long = 150
 export const disturbances = {
   none: { at: /^$/, strike: () => Effect.void },
   "failure and retry policy": { ...failure, policy: "retry" },
+  "failure and patient retries": { ...failure, policy: "retry", isPatient: true },
   "failure and catch": { ...failure, policy: "catch" },
   timeout: { ...failure, policy: "timeout", strike: () => Effect.delay(Effect.fail(new Down()), "500 seconds") },
   "failure and Durable.retry": { ...failure, needsJournal: true, isRetried: true },

@@ -1,4 +1,4 @@
-/** Last axis: where the runs are kept. */
+/** Last axis: where the runs are kept. `calls` is a journal in memory whose runs only `Durable.work` executes. */
 import { existsSync, mkdtempSync, rmSync, statfsSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -9,6 +9,7 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { startServer } from "../durable/server.ts"
+import { inCalls } from "./calls.ts"
 
 export type Journal = Context.Service.Shape<typeof Durable.Journal>
 
@@ -50,6 +51,7 @@ const inMemory = Effect.sync((): Journal => {
 export const journals = {
   none: Effect.succeed(Effect.undefined),
   memory: Effect.succeed(inMemory),
+  calls: Effect.succeed(Effect.map(inMemory, inCalls)),
   SQLite: Effect.flatMap(folder, (folder) =>
     Effect.map(open(SqliteJournal.layer({ filename: join(folder, "runs.db") })), Effect.succeed)
   ),

@@ -20,7 +20,7 @@ describe.each(seeds.map(String))("the seven laws, with seed %s", (seed) => {
     await expectLawful(cells, 2, seed)
   })
 
-  it.each(["SQLite", "PostgreSQL"] as const)("hold in a sample: journal %s", (journal) =>
+  it.each(["calls", "SQLite", "PostgreSQL"] as const)("hold in a sample: journal %s", (journal) =>
     expectLawful(shuffled(possibleIn(journal), `${seed} ${journal}`).slice(0, 20), 1, seed)
   )
 })

@@ -24,7 +24,13 @@ const { moments, only, seed, show, threads } = parseArgs({
 }).values
 
 /** A play in a database takes many times as long as one in memory. */
-const usualMoments = { none: Number.POSITIVE_INFINITY, memory: Number.POSITIVE_INFINITY, SQLite: 1, PostgreSQL: 1 }
+const usualMoments = {
+  none: Number.POSITIVE_INFINITY,
+  memory: Number.POSITIVE_INFINITY,
+  calls: 3,
+  SQLite: 1,
+  PostgreSQL: 1
+}
 
 /** Time between two lines of progress, in seconds. */
 const reportEvery = 15

@@ -1,5 +1,5 @@
 /** Functions from which the places make their handlers. */
-import { Effect } from "effect"
+import { Effect, Schedule } from "effect"
 import type { Workflow } from "sluice"
 import { type Abort, makeAsyncParts } from "./asyncParts.ts"
 import type { Scenario } from "./cells.ts"
@@ -36,7 +36,9 @@ export const makeParts = (
   const charge = ({ run }: Pick<Context, "run">, piece = "order") => world.ask("charge", piece, run.idempotencyKey, 2)
   const refund = ({ run }: { readonly run: { readonly idempotencyKey: string; readonly workKey: string } }) =>
     world.ask("refund", run.workKey, run.idempotencyKey, 1)
-  const undoing = { retry: { times: 1 }, timeout: "10 seconds" } as const
+  const isPatient = "isPatient" in disturbances[scenario.disturbance]
+  const patiently = { times: 1, schedule: Schedule.spaced("6 seconds") }
+  const undoing = { retry: isPatient ? patiently : { times: 1 }, timeout: "10 seconds" } as const
 
   /** Plain work. It changes the store first, so that the change is unwritten for as long as possible. */
   const work = <A, E>(context: Context, effect: Effect.Effect<A, E>) =>
@@ -72,6 +74,8 @@ export const makeParts = (
   return {
     ...{ Order, Callee, world, charge, work, pay, refund, isSent },
     promised: { ...promised, undo: isCertain || isAwaited ? undoing : { ...undoing, unfinished: promised.refund } },
+    /** Options of the retry of a branch. */
+    again: isPatient ? patiently : { times: 0 },
     /** Options of each `.compensate`. */
     undo: isCertain ? undoing : { ...undoing, unfinished: refund },
     /** Functions for the signals that a wait takes itself, and for those of `.on`. */

@@ -153,6 +153,18 @@ export const places = {
         .compensate({ goods: refund }, undo)
         .join(Join.all, ({ to }) => to.Ship())
   },
+  "branches with retries": {
+    ...{ endedBy: "work", charges: 2, refundsItself: true },
+    handler: ({ Callee, Order, again, charge, due, refund, undo, work }) =>
+      Order.split("Pay", {
+        callee: Workflow.call(Callee, () => undefined),
+        goods: (context) => work(context, Effect.andThen(due(), charge(context, "goods")))
+      })
+        .policy({ callee: (branch) => branch.retry(again), goods: (branch) => branch.retry(again) })
+        .journal({ goods: Schema.Void })
+        .compensate({ goods: refund }, undo)
+        .join(Join.all, ({ to }) => to.Ship())
+  },
   "hedged callee": {
     ...{ endedBy: "work", refundsItself: true },
     handler: ({ Callee, Order, work }) =>
@@ -248,7 +260,7 @@ type Kind =
 export const kinds: Record<Kind, readonly [keyof typeof places, ...Array<keyof typeof places>] | { reason: string }> = {
   task: ["task", "async task", "task that returns a Promise"],
   route: { reason: "a route chooses without an Effect, so it cannot call a partner" },
-  split: ["branch", "join", "async branch"],
+  split: ["branch", "branches with retries", "join", "async branch"],
   forEach: ["item", "within of a join"],
   wait: ["first signal of a wait", "later signal of a wait", "deadline of a wait", "async function of a wait"],
   poll: ["poll"],

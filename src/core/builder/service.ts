@@ -28,22 +28,29 @@ export const serviceOf = (graph: Graph): ServiceTag => {
 /** Key under which a definition stores the key of its service. */
 export const ServiceKey: unique symbol = Symbol.for("sluice/Service")
 
+/** Returns the service that executes runs in memory. `services` returns those of the handlers, with that of the workflow, which can call itself. */
+export const inMemory = (workflow: AnyWorkflow, services: () => Context.Context<never>): Service => {
+  let own: Context.Context<never> | undefined
+  const provide = <A, E, R>(effect: Effect.Effect<A, E, R>) => {
+    own ??= Context.omit(...ofTheFiber)(services())
+    return Effect.provideContext(effect, own)
+  }
+  return {
+    run: (...args) => provide(workflow.run(...args)),
+    fork: (...args) => provide(workflow.fork(...args)),
+    signal: workflow.signal,
+    [CalleeKey]: {
+      ...workflow[CalleeKey],
+      run: (input, options) => provide(workflow[CalleeKey].run(input, options)),
+      within: provide
+    }
+  }
+}
+
 /** Provides a workflow as the service of a definition, with the services that the Layer was built with. */
 export const workflowLayer = (service: ServiceTag, workflow: AnyWorkflow): Layer.Layer<never> => {
-  const provided = Effect.map(Effect.context<never>(), (context): Service => {
-    const provide = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.provideContext(effect, own)
-    const self: Service = {
-      run: (...args) => provide(workflow.run(...args)),
-      fork: (...args) => provide(workflow.fork(...args)),
-      signal: workflow.signal,
-      [CalleeKey]: {
-        ...workflow[CalleeKey],
-        run: (input, options) => provide(workflow[CalleeKey].run(input, options)),
-        within: provide
-      }
-    }
-    // A workflow can call itself.
-    const own = Context.omit(...ofTheFiber)(Context.add(context, service, self))
+  const provided = Effect.map(Effect.context<never>(), (context) => {
+    const self: Service = inMemory(workflow, () => Context.add(context, service, self))
     return self
   })
   return Layer.effect(

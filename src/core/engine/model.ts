@@ -230,6 +230,10 @@ export interface Steps extends CompletedSteps {
 /** Journal of a durable run, as a callee in memory sees it. It stores the steps of the callee, so that another process can undo them. */
 export interface StepKeeper {
   readonly journal: RunJournal
+  /** Whether an earlier process has left steps of the callee. */
+  readonly hasLeftSteps: boolean
+  /** Whether the callee undoes nothing: its caller is terminated, or the next process continues with the steps. */
+  readonly leavesSteps: () => boolean
   /** Returns the keeper for a callee of the callee. */
   within(callee: string): StepKeeper
   /** Adds a step of the visit `seq`. Returns `false` if the same work has become final before a restart. */

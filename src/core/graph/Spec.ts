@@ -129,7 +129,7 @@ export interface Callee {
   readonly run: (input: unknown, options: CallOptions) => AnyEffect
   /** Provides an Effect with the services of the callee's Layer. The completed steps of the callee are undone with them. */
   readonly within: (effect: AnyEffect) => AnyEffect
-  /** Returns the compiled workflow of a callee in memory, and `undefined` for a durable one. Only the engine knows its form. */
+  /** Returns the compiled workflow of the callee; `undefined` if this process lacks its code. Only the engine knows its form. */
   readonly machine: AnyEffect
   /** Undoes a run that outlives its process. If the run is in progress, it is ended first. */
   readonly undo: (runId: string, options: UndoOptions) => AnyEffect
@@ -181,8 +181,8 @@ export interface Address {
   readonly run: number
   /** Priority of the run, which its callees get, too. */
   readonly priority: Priority
-  /** Marks a wait for the end of a callee in the same journal. The run may be parked meanwhile. */
-  readonly awaiting?: <A, E>(callee: string, waiting: Effect.Effect<A, E>) => Effect.Effect<A, E>
+  /** Marks a wait for the end of another run. `callee` is its id if that end wakes the run, which may then be parked. */
+  readonly awaiting?: <A, E>(callee: string | undefined, waiting: Effect.Effect<A, E>) => Effect.Effect<A, E>
 }
 
 /** Completed steps of a run. Only their number is known here. */

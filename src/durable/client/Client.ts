@@ -548,7 +548,11 @@ export class Client {
       const options = { id, origin: id, compensationTimeout, madeFinal, cells }
       if (address?.journal !== this.journal) {
         // A caller in memory ends with its process. Any other caller may have to undo this run, even a year later.
-        return this.run(start, input, input, { ...options, caller: address === undefined ? undefined : elsewhere })
+        return this.run(start, input, input, {
+          ...options,
+          address,
+          caller: address === undefined ? undefined : elsewhere
+        })
       }
       const { priority, run: caller } = address
       const called = { ...options, caller, priority }
@@ -679,10 +683,10 @@ const isHeard = (
 
 type OfCaller = { readonly [Option in "madeFinal" | "address"]?: CallOptions[Option] | undefined }
 
-/** Returns what marks a wait for the end of a run. Only its caller in the same journal gets a message then, and so may park. */
+/** Returns what marks a wait for the end of a run. Only its caller in the same journal gets a message then. */
 const awaitingOf =
   (journal: Journal, address: Address | undefined, { caller, id }: Pick<LoadedRun, "caller" | "id">) =>
   <A, E>(waiting: Effect.Effect<A, E>): Effect.Effect<A, E> =>
-    (address?.journal === journal && address.run === caller && address.awaiting?.(id, waiting)) || waiting
+    address?.awaiting?.(address.journal === journal && address.run === caller ? id : undefined, waiting) ?? waiting
 
 const isInUse = (error: unknown): error is RunIdInUse => error instanceof RunIdInUse

@@ -7,6 +7,7 @@ import { isEnded, type RunStatus, runStatuses } from "../../core/base/status.ts"
 import { afterPause, Checkpoint } from "../../core/engine/run/checkpoint.ts"
 import { Generations, generationOfCallee, originOf, visitOfCallee } from "../../core/engine/run/idempotencyKeys.ts"
 import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
+import { calledRunOf } from "../encoding/calleeSteps.ts"
 import { readEarlier } from "../encoding/earlierVisits.ts"
 import { readFinalCalls } from "../encoding/finalCalls.ts"
 import { asUnwritten, undecidedOf } from "../encoding/onceRecords.ts"
@@ -16,7 +17,9 @@ import type { Change, LoadedRun, Message, Over, Part, StatusRecord, Step } from 
 import { carriedCell } from "../journal/names.ts"
 import { unblocked } from "../journal/runStatus.ts"
 import { readGeneration } from "../versions/completedParts.ts"
+import { isCompensationFailed } from "../worker/nextStatus.ts"
 import { repeatSame } from "../worker/repeatedVisits.ts"
+import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
 import { carriedIn, forAnotherRun, forSameRun, markOfLeft, valuesOfSignals } from "./earlierStore.ts"
 import { visitsOfRetry } from "./keptKeys.ts"
@@ -203,15 +206,41 @@ export const stepsLeft = (client: Client, id: string): Effect.Effect<ReadonlyArr
 /** Statuses of runs whose rollback has not begun. */
 const beforeRollback: ReadonlyArray<RunStatus> = ["running", "waiting", "queued", "paused", "done"]
 
-/** Retries the rollback of a run that has failed because of a compensation. */
+/** Retries the rollback of a run that has failed because of a compensation, and those of its callees that have failed so. */
 export const undoAgain = (client: Client, id: string): Effect.Effect<void, Failure | RunNotReady> =>
-  revise(client, id, "undoAgain", "a run that is failed", ["failed"], ({ notes, reason }, now) => ({
-    standing: going(now, {
-      status: "undoing",
-      notes,
-      reason: reason === undefined ? reason : firstReason(client, reason)
-    })
-  }))
+  Effect.gen(function* () {
+    const run = yield* client.find(id)
+    if (run.status === "failed") yield* undoCalleesAgain(client, run)
+    yield* revise(client, id, "undoAgain", "a run that is failed", ["failed"], (run, now) =>
+      undoingAgain(client, run, now)
+    )
+  })
+
+const undoingAgain = (client: Client, { notes, reason }: LoadedRun, now: number) => ({
+  standing: going(now, {
+    status: "undoing",
+    notes,
+    reason: reason === undefined ? reason : firstReason(client, reason)
+  })
+})
+
+/** The callees come first, so that their caller finds them undoing, and waits for their ends. */
+const undoCalleesAgain = (client: Client, { key }: LoadedRun): Effect.Effect<void, JournalUnavailable> =>
+  Effect.gen(function* () {
+    const { journal } = client
+    for (const { name, value } of (yield* journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER)).flatMap(
+      calledRunOf
+    )) {
+      const callee = yield* journal.find(JSON.parse(value), name)
+      if (callee?.status !== "failed" || callee.reason === undefined) continue
+      if (!client.codecs.cause.decode(callee.reason).reasons.some(isCompensationFailed)) continue
+      yield* undoCalleesAgain(client, callee)
+      const now = yield* Clock.currentTimeMillis
+      const cells = cellOf("undoAgain", yield* Operator, now)
+      const change = { ...undoingAgain(client, callee, now), cells, run: callee.key, seq: callee.visit.seq }
+      if (yield* journal.revise(change, ["failed"])) workerOf(journal, callee.workflow)?.wake(now)
+    }
+  })
 
 /** Returns the original reason of a rollback, also if the run has failed because of a compensation. A rollback at an exit has no reason. */
 const firstReason = ({ codecs }: Client, reason: string): string | undefined => {

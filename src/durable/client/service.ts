@@ -1,7 +1,7 @@
 /**
  * Service of a workflow whose runs are in a journal. Callers use it in the same way as a workflow in memory.
  */
-import { Effect, Fiber, Latch, Option, type Scope, Stream } from "effect"
+import { Effect, Fiber, Function, Latch, Option, type Scope, Stream } from "effect"
 import type { RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
@@ -11,6 +11,7 @@ import type { Service } from "../../core/builder/service.ts"
 import { serviceUser } from "../../core/builder/serviceUser.ts"
 import { isUnchanged } from "../../core/builder/snapshot.ts"
 import { type From, startingPoint } from "../../core/builder/startingPoint.ts"
+import type { StepKeeper } from "../../core/engine/model.ts"
 import { pathLength } from "../../core/engine/run/failurePosition.ts"
 import { makeRunId } from "../../core/engine/run/runId.ts"
 import { EventLog } from "../../core/engine/watch/EventLog.ts"
@@ -34,7 +35,9 @@ export interface DurableService extends Service {
   readonly [ClientKey]: Client
 }
 
-export const makeService = (client: Client): DurableService => {
+/** `inMemory` executes the same workflow in memory. A call that had begun there before a deploy stays there, with its steps. */
+export const makeService = (client: Client, inMemory?: Service): DurableService => {
+  const former = inMemory?.[CalleeKey]
   const service = {
     [ClientKey]: client,
     run: (input: unknown, { from, ...options }: RunOptions & From = {}) =>
@@ -55,9 +58,13 @@ export const makeService = (client: Client): DurableService => {
           : client.signal(id, name, payload, options.id)
       }),
     [CalleeKey]: {
-      run: (input: unknown, options: CallOptions) => client.call(input, options),
-      within: (effect: AnyEffect) => effect,
-      machine: Effect.undefined,
+      run: (input: unknown, options: CallOptions) =>
+        // The engine has made the keeper.
+        (options.keeper as StepKeeper | undefined)?.hasLeftSteps
+          ? (former?.run(input, options) ?? Effect.die(new Error(withoutCode(client.graph.name))))
+          : client.call(input, options),
+      within: former?.within ?? Function.identity,
+      machine: former?.machine ?? Effect.undefined,
       undo: (...given: Parameters<Callee["undo"]>) => client.undo(...given),
       failAgain: (id: string) => failAgain(client, id),
       terminate: (id: string) => client.terminate(id)
@@ -66,6 +73,9 @@ export const makeService = (client: Client): DurableService => {
   // The type parameters of a workflow exist in its interface only.
   return service as unknown as DurableService
 }
+
+const withoutCode = (callee: string): string =>
+  `A call of '${callee}' has begun in memory, and has steps to undo. Provide '${callee}' by \`Durable.layer\` until such calls have ended`
 
 const failAgain = ({ codecs, graph, journal }: Client, id: string): AnyEffect =>
   Effect.flatMap(whenAvailable(journal, graph.name, journal.find(graph.name, id)), (run) =>

@@ -8,7 +8,7 @@ import type { KeptWork } from "../../core/engine/run/CalleeKeys.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Work } from "../../core/graph/Spec.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
-import type { Part } from "../journal/Journal.ts"
+import type { Part, Step } from "../journal/Journal.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
 import { textCodec } from "./codecs.ts"
 import { isPlain } from "./keptItems.ts"
@@ -55,7 +55,7 @@ export const writeCalleeStep = (
   run: Run,
   place: Pick<CalleeStep, "path" | "workKey" | "work">,
   limit: number
-): string => {
+): { readonly value: string; readonly isWhole: boolean } => {
   // Without a target, a step has the form of a branch.
   const branch = target === undefined ? (produced as CompletedBranch) : undefined
   const { item, ...label } = branch?.label ?? {}
@@ -78,10 +78,21 @@ export const writeCalleeStep = (
   const cells = Object.entries(graph.cells).filter(([key]) => run.values.has(key))
   const store = Object.fromEntries(cells.map(([key, cell]) => [key, write(schemaOf(cell), run.values.get(key))]))
   const step: CalleeStep = { ...place, kind, state, target, callee, id: run.id, name, label, texts, store }
-  return JSON.stringify(JSON.stringify(step))
+  return {
+    value: JSON.stringify(JSON.stringify(step)),
+    isWhole: ![...Object.values(texts), ...Object.values(store)].includes(null)
+  }
 }
 
 export const readCalleeStep = ({ value }: Part): CalleeStep => JSON.parse(JSON.parse(value))
+
+/** Returns a step as the call of a durable run, also if a callee in memory has made that call. The list is empty for other steps. */
+export const calledRunOf = (step: Step): ReadonlyArray<Step> => {
+  if (step.kind !== "run") return []
+  if (isCalledRun(step)) return [step]
+  const { callee, name } = readCalleeStep(step)
+  return callee === undefined ? [] : [{ ...step, name: name!, value: JSON.stringify(callee) }]
+}
 
 const encode = (schema: unknown, value: unknown): Text => {
   if (value === undefined) return ""

@@ -48,8 +48,8 @@ const undoWithin = (
   Effect.suspend(() => {
     const callee = calleeIn(specs, name, step)
     return Effect.flatMap(callee.machine, (given) => {
-      if (given === undefined) throw notUndone(step, `'${name}' does not live in memory any more`)
-      // A callee in memory gives its compiled workflow.
+      if (given === undefined) throw notUndone(step, `this process lacks the code of '${name}'`)
+      // A callee gives its compiled workflow.
       const machine = given as Machine
       return callee.within(
         rest.length > 0

@@ -9,12 +9,14 @@ import { carriedUse } from "../../core/engine/run/keyUses.ts"
 import { type CalleeStep, inMemory, writeCalleeStep } from "../encoding/calleeSteps.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
 import type { Change, Part, PartKey } from "../journal/Journal.ts"
+import type { Stop } from "./Stop.ts"
 
 /** The durable run that calls. */
 interface Caller {
   readonly run: Run
   readonly seq: number
   readonly cells: StoreBuffer
+  readonly stop: Stop
   write(change: Pick<Change, "parts" | "settled" | "cells">): Effect.Effect<void>
 }
 
@@ -42,6 +44,10 @@ export class CalleeSteps {
   private dropped: Array<PartKey> = []
   private readonly oneAtATime = Semaphore.makeUnsafe(1).withPermits(1)
   private writes = 0
+  /** Calls of which earlier processes have left steps. */
+  private readonly left = new Set<string>()
+  /** Steps with values that the journal could not store. */
+  private readonly incomplete = new Set<CompletedStep>()
 
   constructor(caller: Caller, parts: Parts, limit: number) {
     this.parts = parts
@@ -49,15 +55,29 @@ export class CalleeSteps {
     this.limit = limit
   }
 
-  /** Parts whose steps this process has in its memory, or has dropped. No rollback reads them, and the visit removes them at its end. */
+  /** Parts whose steps this process has in its memory, or has dropped. No rollback in this visit reads them. */
   get keys(): ReadonlyArray<PartKey> {
     return [...this.dropped, ...[...this.kept.values()].flatMap(({ key }) => key ?? [])]
   }
 
+  /** Notes a step that an earlier process has left. */
+  recover({ path }: CalleeStep, branch: Named | undefined): void {
+    for (let length = 1; length <= path.length; length++) this.left.add(nameOfCall(path.slice(0, length), branch))
+  }
+
+  /** Whether another process can undo all steps. */
+  private areWhole(): boolean {
+    for (const step of this.unwritten) this.partOf(step)
+    return this.incomplete.size === 0
+  }
+
   keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): StepKeeper {
+    const { stop } = this.caller
     return {
       // The caller is a durable run.
       journal: this.caller.run.journal!,
+      hasLeftSteps: this.left.size > 0 && this.left.has(nameOfCall(path, branch)),
+      leavesSteps: () => stop.reason === "terminated" || (stop.isSuspended && this.areWhole()),
       within: (callee) => this.keeperOf([...path, callee], branch),
       add: (step, run, seq) => this.add(step, run, seq, path, branch),
       drop: (step, why) => this.drop(step, why),
@@ -97,6 +117,7 @@ export class CalleeSteps {
     const kept = this.kept.get(step)
     if (kept === undefined) return
     this.kept.delete(step)
+    this.incomplete.delete(step)
     if (why !== "undone") this.caller.cells.carried.set(this.markOf(why, why === "final" ? kept.workKey : kept.name), 1)
     if (!this.unwritten.delete(step) && kept.key !== undefined) this.dropped.push(kept.key)
   }
@@ -124,7 +145,11 @@ export class CalleeSteps {
   private partOf(step: CompletedStep): Part {
     // Unwritten steps are kept, and have a key.
     const { key, name, run, ...place } = this.kept.get(step)!
-    const value = writeCalleeStep(step, run, place, this.limit)
+    const { isWhole, value } = writeCalleeStep(step, run, place, this.limit)
+    if (!isWhole) this.incomplete.add(step)
     return { ...key!, state: this.caller.run.state, kind: "run", name, value, life: inMemory, undo: true }
   }
 }
+
+const nameOfCall = (path: ReadonlyArray<string>, branch: Named | undefined): string =>
+  JSON.stringify([branch?.name, path])

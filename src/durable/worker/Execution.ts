@@ -251,7 +251,7 @@ export class Execution implements RunJournal {
     run.signalsIfAny?.forget(node, heard)
     // A cancellation between the write and this code would undo the previous visit. The journal would reject that.
     const { parts: completed, taken } = this.inbox.withTurns(parts.takeCompleted(), commands)
-    return this.writeThen({ next, standing, taken, parts: completed, settled: parts.keysOfCallees, forgotten }, () => {
+    return this.writeThen({ next, standing, taken, parts: completed, forgotten }, () => {
       this.visit = new CurrentVisit(this.seq + 1, at, node.layers)
       parts.clear()
       run.commit()

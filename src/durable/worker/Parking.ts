@@ -5,7 +5,7 @@ import { type Leave, type Park, Parked } from "../../core/engine/run/checkpoint.
 import { type Frame, guardStartOf } from "../../core/engine/run/frame.ts"
 import type { Named } from "../../core/engine/run/idempotencyKeys.ts"
 import type { RestNotes } from "../../core/engine/run/RestNotes.ts"
-import type { Rests, Resting as RestingWork } from "../../core/engine/run/Rests.ts"
+import type { Rests, Rest, Resting as RestingWork } from "../../core/engine/run/Rests.ts"
 import { sleepUntil } from "../../core/engine/time.ts"
 import type { Address } from "../../core/graph/Spec.ts"
 import type { StatusRecord } from "../journal/Journal.ts"
@@ -53,18 +53,21 @@ export class Parking implements JournalWaits {
     return this.resting.notes
   }
 
+  /** Whether the run rests, and its journal can wake it. */
   get isResting(): boolean {
-    return this.ownResting?.isResting === true
+    return this.ownResting?.isResting === true && !this.rests.needsProcess
   }
 
   /** Interrupts the run, because the next owner continues it. A run that rests is parked. */
   suspend(): void {
-    if (this.isResting) this.rested = this.resting.park()
+    if (this.ownResting?.isResting) this.rested = this.resting.park()
     this.owner.stop.leave("suspended")
   }
 
   addressOf(work: RestingWork): Address {
-    return { ...this.owner.address, awaiting: (run, waiting) => this.rests.during({ ...work, run }, waiting) }
+    const restFor = (run: string | undefined): Rest =>
+      run === undefined ? { ...work, needsProcess: true } : { ...work, run }
+    return { ...this.owner.address, awaiting: (run, waiting) => this.rests.during(restFor(run), waiting) }
   }
 
   retried(branch?: Named, layer = 0): void {

@@ -52,13 +52,6 @@ export class RecoveredParts {
     return undefined
   }
 
-  /** Removes and returns the steps of the callee in memory of a branch, or of the state itself. */
-  takeOfCallee(branch: Named | undefined): ReadonlyArray<BegunStep> {
-    const steps = [...this.begun].filter((step) => isOfCallee(step) && step.generation?.branch?.name === branch?.name)
-    for (const step of steps) this.begun.delete(step)
-    return steps
-  }
-
   /** Forgets a step that was undone. */
   forget(step: CompletedStep): void {
     for (const begun of this.begun) if (begun === step) this.begun.delete(begun)

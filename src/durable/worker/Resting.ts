@@ -67,11 +67,11 @@ export class Resting {
 
   changed(): void {
     const { host, rests } = this
-    if (rests.waits.size + rests.splits.size === 0) return
+    if (rests.isEmpty) return
     host.active.changed()
-    if (this.isToWrite || rests.waits.size === 0) return
+    if (this.isToWrite || !this.isResting) return
     this.isToWrite = true
-    const isOver = rests.when(() => rests.waits.size === 0)
+    const isOver = rests.when(() => rests.isEmpty)
     host.fork(
       Effect.flatMap(Effect.timeoutOption(isOver, untilWritten), () => {
         this.isToWrite = false
@@ -126,7 +126,7 @@ export class Resting {
         ? [notes.positions.all.get(ofRollback)?.until]
         : [...[...notes.limits].map(({ until }) => until), visit.notes.end, visit.notes.hearsAt]
     const times = [
-      ...waits.map(({ until }) => until),
+      ...waits.map(({ needsProcess, until }) => (needsProcess ? host.now() : until)),
       ...limits,
       isUndoing ? host.now() + longestUndo : loaded.deadline
     ]

@@ -21,6 +21,7 @@ import type { Host } from "./Host.ts"
 import { joined } from "./joined.ts"
 import { OverPart } from "./OverPart.ts"
 import { RecoveredParts } from "./RecoveredParts.ts"
+import type { Stop } from "./Stop.ts"
 import { stepsToUndo } from "./stepsToUndo.ts"
 
 /** The run to which the parts belong. */
@@ -30,6 +31,7 @@ interface PartsRun {
   readonly seq: number
   readonly visit: StoredVisit
   readonly cells: StoreBuffer
+  readonly stop: Stop
   write(change: Pick<Change, "parts" | "settled" | "taken" | "cells">, branch?: Named): Effect.Effect<void>
 }
 
@@ -77,9 +79,10 @@ export class VisitParts implements PartJournal {
     const { kind, n } = part
     this.recovered ??= new RecoveredParts()
     this.count = Math.max(this.count, n + 1)
+    const ofCallee = kind === "run" && !isCalledRun(part) ? readCalleeStep(part) : undefined
+    if (ofCallee !== undefined) this.ofCallees.recover(ofCallee, readGeneration(part).branch)
     if (kind === "over" || kind === "reply" || over.value?.parts.includes(n)) return
-    const work = kind === "run" && !isCalledRun(part) ? readCalleeStep(part).work : undefined
-    if (work !== undefined && run.keys.calledVisits.hasEnded(work)) this.recovered.cutOff.add(n)
+    if (ofCallee?.work !== undefined && run.keys.calledVisits.hasEnded(ofCallee.work)) this.recovered.cutOff.add(n)
     else if (kind === "unfinished" || kind === "run" || kind === "target") {
       // If work around this part is discarded before the part starts again, this part is undone with it.
       const { frame, storedAs, generation, produced, undo } = host.code.parts.read({ ...part, kind }, visit, run)
@@ -110,11 +113,6 @@ export class VisitParts implements PartJournal {
   get ofCallees(): CalleeSteps {
     this.calleeSteps ??= new CalleeSteps(this.owner, this, this.host.options.payloadLimit)
     return this.calleeSteps
-  }
-
-  /** Parts of callees in memory that the end of the visit removes. */
-  get keysOfCallees(): ReadonlyArray<PartKey> | undefined {
-    return this.calleeSteps?.keys
   }
 
   /** Returns the key of a part that an earlier process has left of a callee in memory. The repeated callee undoes that step from now on. */
@@ -177,13 +175,7 @@ export class VisitParts implements PartJournal {
       const { host, owner, recovered } = this
       const before = recovered?.takeBegun(step)
       step.storedAs = before?.storedAs ?? this.newKey()
-      if (before === undefined) {
-        // A deploy may have made a callee durable. Its run repeats the steps that it had in memory, under their keys.
-        const replaced = step.undo.kind === "run" ? (recovered?.takeOfCallee(step.generation?.branch) ?? none) : none
-        for (const step of replaced) owner.run.steps.finish(step)
-        const part = host.code.parts.write(step, step.storedAs, owner.run)
-        return owner.write({ parts: [part], settled: replaced.map(({ storedAs }) => storedAs!) })
-      }
+      if (before === undefined) return owner.write({ parts: [host.code.parts.write(step, step.storedAs, owner.run)] })
       owner.run.steps.finish(before)
       return Effect.void
     })
@@ -293,7 +285,7 @@ export class VisitParts implements PartJournal {
   get toUndo(): Effect.Effect<ReadonlyArray<CompletedStep>> {
     const { key, run } = this.owner
     return Effect.map(stepsToUndo(this.host, key, run), (steps) => {
-      const others = new Set([...(this.tried ?? []), ...(this.keysOfCallees ?? none).map(nameOf)])
+      const others = new Set([...(this.tried ?? []), ...(this.calleeSteps?.keys ?? none).map(nameOf)])
       return steps.filter(({ storedAs }) => storedAs === undefined || !others.has(nameOf(storedAs)))
     })
   }

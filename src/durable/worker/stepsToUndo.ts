@@ -3,7 +3,7 @@
 import { Effect } from "effect"
 import type { CompletedStep } from "../../core/engine/model.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
-import { isCalledRun } from "../encoding/calleeSteps.ts"
+import { calledRunOf } from "../encoding/calleeSteps.ts"
 import type { Step } from "../journal/Journal.ts"
 import type { Host } from "./Host.ts"
 
@@ -35,7 +35,9 @@ export const terminateCallees = (host: Host, key: number): Effect.Effect<void> =
   const { journal } = host
   const { parts } = host.code
   const all = Effect.flatMap(host.waitFor(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER)), (steps) =>
-    Effect.forEach(steps.filter(isCalledRun), (step) => parts.endingOfRun(step).terminate(step.name), { discard: true })
+    Effect.forEach(steps.flatMap(calledRunOf), (step) => parts.endingOfRun(step).terminate(step.name), {
+      discard: true
+    })
   )
   // The context of the Layer has the services that callees need.
   return all as Effect.Effect<void>

@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Cause, DateTime, Effect, Exit, Layer, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { beside } from "./beside.ts"
+import { beside, upUntilStop } from "./beside.ts"
 
 class Order extends Workflow.define("Order")
   .failure(CompensationFailed)
@@ -119,6 +119,37 @@ describe("a callee in memory whose process dies", () => {
     })
   )
 
+  it.effect("is undone if a deploy has made it durable, and it does not charge again", () =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
+      const free = charging({ ...bank, charge: () => Effect.die("sold out") })
+      expect(yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))).toMatchObject({
+        status: "failed",
+        left: 0
+      })
+      expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
+    })
+  )
+
+  it.effect.each(["shutdown", "termination"])("undoes nothing at a %s, either", (end) =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const layer = Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), Workflow.layer(charging(bank)))
+      const status = yield* beside(Durable.client(Order), layer, (up, memory) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          yield* Effect.scoped(Effect.andThen(upUntilStop(layer, memory), Effect.sleep("5 seconds")))
+          yield* Effect.andThen(up, Effect.sleep("5 seconds"))
+          if (end === "termination") yield* Durable.cancel(Order, id, { compensate: false })
+          yield* Effect.exit(Durable.wait(Order, id))
+          return (yield* Durable.get(Order, id)).status
+        })
+      )
+      expect([status, bank.charges.size, bank.refunds]).toEqual([end === "shutdown" ? "done" : "cancelled", 1, []])
+    })
+  )
+
   it.effect("keeps a charge that a final state has followed", () =>
     Effect.gen(function* () {
       const bank = partner()
@@ -212,4 +243,42 @@ describe("a callee in memory whose process dies", () => {
       })
     )
   })
+})
+
+describe.each([
+  ["in memory", Workflow.layer as unknown as typeof Durable.layer],
+  ["that is durable", Durable.layer]
+])("a callee %s whose first refund fails", (_, provide) => {
+  const call = Order.call("Pay", Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+
+  it.effect.each([
+    ["a retry", call.retry({ times: 1 }), Effect.die("no van")],
+    ["a hedge and a cancellation", call.guard((work) => Effect.race(work, Effect.delay(work, 10))), Effect.never]
+  ] as const)("fails its caller despite %s, and `undoAgain` of the caller refunds it", ([, Pay, confirm]) =>
+    Effect.gen(function* () {
+      const { charge, charges, refund } = partner()
+      let refunds = 0
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate({
+          Confirm: (context) => (refunds++ === 0 ? Effect.die("down") : refund(context))
+        }),
+        Confirm: (context) => Effect.andThen(confirm, pay(context)),
+        Settle: pay
+      })
+      const layer = Layer.provide(Durable.layer(Order.implement({ Pay })), provide(payment))
+      const seen = yield* beside(Durable.client(Order), layer, (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          yield* Effect.andThen(up, Effect.sleep("5 seconds"))
+          yield* Effect.ignore(Durable.cancel(Order, id))
+          yield* Effect.exit(Durable.wait(Order, id))
+          const before = [(yield* Durable.get(Order, id)).status, charges.size]
+          yield* Durable.undoAgain(Order, id)
+          yield* Effect.exit(Durable.wait(Order, id))
+          return [...before, charges.size, (yield* Durable.toUndo(Order, id)).length]
+        })
+      )
+      expect(seen).toEqual(["failed", 1, 0, 0])
+    })
+  )
 })

@@ -312,9 +312,10 @@ describe.each([
 })
 
 describe.each(["deaths", "deploys"])("a process that stays continues through many %s", (disturbance) => {
-  const through = (layer: Orders) =>
+  const through = (layer: Orders, other: Layer.Layer<never> = Layer.empty) =>
     beside(clients(), layer, (up, memory) =>
       Effect.gen(function* () {
+        yield* Layer.build(other)
         const id = yield* Durable.start(Order, undefined)
         const process = disturbance === "deaths" ? up : upUntilStop(layer, memory)
         for (let n = 0; n < 20; n++) yield* Effect.scoped(Effect.andThen(process, Effect.sleep("7 minutes")))
@@ -335,15 +336,30 @@ describe.each(["deaths", "deploys"])("a process that stays continues through man
     })
   )
 
-  it.effect("the wait of a branch for its callee, and the timeout around it", () =>
+  it.effect.each(["the same", "another"])("the wait for a callee in %s journal, and the timeout around it", (where) =>
     Effect.gen(function* () {
       const { lines, parcels } = diary()
+      const elsewhere = Layer.effect(Journal, yield* memoryJournal)
       const Pay = Order.split("Pay", { parcel: parcelOf(24) })
         .join(Join.all, ({ to }) => to.Ship("lamp"))
         .timeout("1 hour")
-      const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }), parcels)
-      expect(yield* through(layer)).toBe("failed")
+      const layer = Layer.provide(
+        Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }),
+        where === "another" ? Layer.provide(Durable.client(Parcel), elsewhere) : parcels
+      )
+      const other = where === "another" ? Layer.provide(parcels, elsewhere) : undefined
+      expect(yield* through(layer, other)).toBe("failed")
       expect(lines).toEqual(["send 24: 0", "refund 1", "refund 2"])
+    })
+  )
+
+  it.effect("the wait for a signal beside a branch without a stored value", () =>
+    Effect.gen(function* () {
+      const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
+        to.Ship("")
+      )
+      const status = yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))
+      expect(status).toBe(disturbance === "deaths" ? "running" : "waiting")
     })
   )
 })

@@ -18,14 +18,18 @@ export interface Rest extends Resting {
   readonly until?: number
   /** Id of the run whose end ends the wait. */
   readonly run?: string
+  /** Present if the journal would not learn of the end, so that the run has to wait in a process. */
+  readonly needsProcess?: true
 }
 
 /** A split whose join rule has not decided. */
 export interface OpenSplit {
   /** Whether no branch works, and none can start. */
   readonly isCalm: boolean
-  /** Signals that its branches wait for; `undefined` while one is offered, or is kept for a branch that has not started. */
+  /** Signals that its branches wait for; `undefined` while one is offered. */
   readonly signals: ReadonlySet<string> | undefined
+  /** Whether it keeps a signal for a branch that has not started. A journal would wake the run for that, again and again. */
+  readonly needsProcess: boolean
 }
 
 export class Rests {
@@ -42,6 +46,14 @@ export class Rests {
 
   get waitingBranches(): number {
     return this.branches.size
+  }
+
+  get isEmpty(): boolean {
+    return this.waits.size + this.splits.size === 0
+  }
+
+  get needsProcess(): boolean {
+    return [...this.waits, ...this.splits].some(({ needsProcess }) => needsProcess)
   }
 
   /** Signals that branches wait for; `undefined` unless all work waits. */

@@ -126,11 +126,12 @@ const withRefusal = ({ keys, seq }: Run, cause: Cause.Cause<unknown>): Cause.Cau
 /** Undoes the completed steps of a failed run, and fails. */
 const unwound = (run: Run, rollback: Rollback | undefined, cause: Cause.Cause<unknown>): AnyEffect => {
   if (rollback === undefined) return failed(run, cause)
+  rollback.includeMissing(cause)
   // An earlier failed compensation has ended the run. The reason for that compensation is also the reason for the rest of the rollback.
   const why = rollback.failure?.cause ?? cause
   return Effect.flatMap(Effect.exit(undoFailed(run, rollback, why)), (undone) => {
     // These are the steps that the option `rollback` has let stay.
-    if (run.keeper !== undefined) rollback.forget("over")
+    if (run.keeper?.leavesSteps() === false) rollback.forget("over")
     const all = Exit.isSuccess(undone) ? cause : Cause.combine(cause, run.annotate(undone.cause))
     return rollback.failure === undefined ? failed(run, all) : notUndone(run, rollback.failure, all)
   })

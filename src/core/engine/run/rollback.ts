@@ -247,6 +247,7 @@ export class Rollback implements Steps {
     limit: Duration.Duration | undefined,
     exit?: string
   ): Effect.Effect<void> {
+    if (this.origin.keeper?.leavesSteps()) return Effect.void
     // Runs whose steps are being undone, the latest callee at the end.
     const open: Array<Undoing> = []
     let current: Undone | undefined
@@ -361,6 +362,12 @@ export class Rollback implements Steps {
       for (const step of untried) this.untried.push(step)
     }
     this.noteFailure(cause)
+  }
+
+  /** Does the same at the end of the run, unless its cause has those failures. A race in a guard drops them. */
+  includeMissing(cause: Cause.Cause<unknown>): void {
+    const defects = cause.reasons.flatMap((reason) => (Cause.isDieReason(reason) ? [reason.defect] : []))
+    if (this.kept.some((failure) => !defects.includes(failure))) this.include(cause)
   }
 
   /** Adds the remaining steps of each run to `untried`, the last step first. */

@@ -52,7 +52,11 @@ export class RestingBranches implements OpenSplit {
   get signals(): ReadonlySet<string> | undefined {
     const claims = this.split.work?.claims
     if (claims === undefined || this.split.decision !== "wait") return new Set()
-    return claims.isIdle && !claims.hasLeft ? claims.names : undefined
+    return claims.isIdle ? claims.names : undefined
+  }
+
+  get needsProcess(): boolean {
+    return this.split.work?.claims?.hasLeft === true
   }
 
   /** Waits until each branch has ended again that had ended before the run rested; `undefined` if the run has not rested. */

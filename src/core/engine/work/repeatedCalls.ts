@@ -1,5 +1,6 @@
 /** Calls that start a new run in place of an earlier one. They are refused if that run has final steps. */
 import { Effect } from "effect"
+import { AllBranchesFailed, CompensationFailed, QuorumNotReached, ToleranceExceeded } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, CallOptions, RetryOptions } from "../../graph/Spec.ts"
 import type { Run, Visit } from "../model.ts"
 import { calleeIdOf, first, type Generation, generationOfCallee } from "../run/idempotencyKeys.ts"
@@ -40,10 +41,11 @@ export const repeatedCallees = (
   }
 }
 
-/** Makes a retry end with the failure of its attempt, if the next attempt would repeat final steps. */
+/** Makes a retry end with the failure of its attempt, if the next attempt would repeat final steps, or steps that could not be undone. */
 export const unlessFinal = (visit: Visit, options: RetryOptions): RetryOptions => ({
   ...options,
   until: (failure) => {
+    if (isNotUndone(failure)) return true
     const { runtime: run } = visit
     const repeated = repeatedByRetry(visit)
     const isOver = options.until?.(failure) ?? false
@@ -56,6 +58,14 @@ export const unlessFinal = (visit: Visit, options: RetryOptions): RetryOptions =
     })
   }
 })
+
+/** Whether a failure is the failed rollback of a callee, or that of a join which contains one. */
+const isNotUndone = (failure: unknown): boolean =>
+  failure instanceof CompensationFailed ||
+  ((failure instanceof AllBranchesFailed ||
+    failure instanceof QuorumNotReached ||
+    failure instanceof ToleranceExceeded) &&
+    failure.failures.some(({ error }) => isNotUndone(error)))
 
 /** Returns the id of a callee whose final steps the next attempt of a state, or of a branch, would repeat. */
 export const repeatedByRetry = ({ frame, named, runtime: { keys } }: Visit): string | undefined => {

@@ -2,6 +2,7 @@
 import { Effect } from "effect"
 import { type ObjectStorage, openStorage } from "../../../../src/durable/backends/cloudflare/storage.ts"
 import { Memory, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { inCalls } from "../../../laws/calls.ts"
 import type { Journal } from "../../../laws/journals.ts"
 
 /** Has the storage of the object that plays. Objects play one after the other. */
@@ -12,5 +13,5 @@ export const memories = new WeakMap<Journal, Memory>()
 
 export const journals = {
   memory: Effect.succeed(Effect.sync(() => make(new Memory()))),
-  SQLite: Effect.sync(() => Effect.succeed(openStorage(present.storage!).journal))
+  SQLite: Effect.sync(() => Effect.succeed(inCalls(openStorage(present.storage!).journal)))
 }
