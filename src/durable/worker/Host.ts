@@ -49,6 +49,8 @@ export interface Host {
     /** Called whenever a run may have come to rest. */
     changed(): void
   }
+  /** Lets the next suspect start, if this run was a suspect and has made progress, or only waits. */
+  clear(run: number): void
   /** Lets another run execute while one only waits. */
   whileIdle<A, E>(run: number, waiting: Effect.Effect<A, E>): Effect.Effect<A, E>
 }

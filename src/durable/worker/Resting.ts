@@ -71,6 +71,7 @@ export class Resting {
     host.active.changed()
     if (this.isToWrite || !this.isResting) return
     this.isToWrite = true
+    host.clear(this.owner.loaded.key)
     const isOver = rests.when(() => rests.isEmpty)
     host.fork(
       Effect.flatMap(Effect.timeoutOption(isOver, untilWritten), () => {

@@ -139,8 +139,7 @@ export class Worker implements Host {
     })
   }
 
-  /** Lets the next suspect start, if this run was a suspect and has made progress. */
-  private clear(key: number): void {
+  clear(key: number): void {
     if (this.workers.suspects.clear(key)) this.due.lookAgain()
   }
 

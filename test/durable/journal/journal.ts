@@ -463,6 +463,19 @@ export const testJournal = (
         })
       )
 
+      it.effect("wakes a caller that is parked in its rollback", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const caller = (yield* journal.create(newRun("caller"))).key
+          const { key } = yield* journal.create(newRun("called", { caller }))
+          const undoing = standing("undoing", { waitsFor: ["called"], wakeAt: 9000 })
+          expect(yield* journal.commit({ run: caller, seq: 0, standing: undoing })).toBe("Written")
+          expect(yield* journal.take(served, 2500, 1)).toEqual([])
+          yield* journal.commit({ run: key, seq: 0, standing: standing("undone", { since: 2500 }) })
+          expect(yield* journal.take(served, 2500, 1)).toMatchObject([{ id: "caller", status: "undoing" }])
+        })
+      )
+
       it.effect("tells nobody when that run has ended, or is gone", () =>
         Effect.gen(function* () {
           const journal = yield* owned

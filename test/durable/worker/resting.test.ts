@@ -363,3 +363,20 @@ describe.each(["deaths", "deploys"])("a process that stays continues through man
     })
   )
 })
+
+it.effect("a suspect that only waits for its callee lets that callee start at once", () => {
+  const { lines, note } = diary()
+  const parcel = Parcel.implement({
+    Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
+    Arrive: ({ to }) => to.Arrived()
+  })
+  const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
+  const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
+  return beside(clients(), layer, (up) =>
+    Effect.gen(function* () {
+      yield* Durable.start(Order, undefined)
+      for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
+      return lines.length
+    })
+  ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
+})
