@@ -1,11 +1,12 @@
 /**
  * The service of a definition: the workflow that its Layer provides.
  */
-import { Clock, Context, Effect, Layer, References, Scope, Tracer } from "effect"
+import { Context, Effect, Layer } from "effect"
 import { uniqueKey } from "../base/uniqueKey.ts"
 import { type Graph, isLimited } from "../graph/Graph.ts"
 import { calleesOf, warnOfCopies } from "./copies.ts"
-import { type AnyWorkflow, CalleeKey, PartsKey } from "./Implementation.ts"
+import { type AnyWorkflow, type CalleeKey, PartsKey } from "./Implementation.ts"
+import { inMemory } from "./inMemory.ts"
 
 /** The service that the Layer of a definition provides: its workflow, with the services of its handlers. */
 export type Service = Pick<AnyWorkflow, "run" | "fork" | "signal" | typeof CalleeKey>
@@ -28,25 +29,6 @@ export const serviceOf = (graph: Graph): ServiceTag => {
 /** Key under which a definition stores the key of its service. */
 export const ServiceKey: unique symbol = Symbol.for("sluice/Service")
 
-/** Returns the service that executes runs in memory. `services` returns those of the handlers, with that of the workflow, which can call itself. */
-export const inMemory = (workflow: AnyWorkflow, services: () => Context.Context<never>): Service => {
-  let own: Context.Context<never> | undefined
-  const provide = <A, E, R>(effect: Effect.Effect<A, E, R>) => {
-    own ??= Context.omit(...ofTheFiber)(services())
-    return Effect.provideContext(effect, own)
-  }
-  return {
-    run: (...args) => provide(workflow.run(...args)),
-    fork: (...args) => provide(workflow.fork(...args)),
-    signal: workflow.signal,
-    [CalleeKey]: {
-      ...workflow[CalleeKey],
-      run: (input, options) => provide(workflow[CalleeKey].run(input, options)),
-      within: provide
-    }
-  }
-}
-
 /** Provides a workflow as the service of a definition, with the services that the Layer was built with. */
 export const workflowLayer = (service: ServiceTag, workflow: AnyWorkflow): Layer.Layer<never> => {
   const provided = Effect.map(Effect.context<never>(), (context) => {
@@ -68,9 +50,3 @@ const warnOfLimits = ({ name, tags }: Graph): Effect.Effect<void> => {
         `Workflow '${name}' runs in memory, where the limits of tag ${limited.join(" and ")} do not apply: all runs begin at once. Provide it with \`Durable.layer\`, for example on \`MemoryJournal.layer\``
       )
 }
-
-/**
- * Services that belong to the fiber of a run, and not to the Layer of the workflow. They are its span and scope, its clock, and the
- * references of logging and tracing.
- */
-const ofTheFiber = [Tracer.ParentSpan, Scope.Scope, Clock.Clock, ...Object.values(References).filter(Context.isKey)]

@@ -534,6 +534,8 @@ export interface PartJournal {
    * has to replace its earlier record before that. Both have one key.
    */
   keepRepeated(): Effect.Effect<void> | undefined
+  /** Makes steps of the stored branches that have not started again since a restart, so that they are undone with discarded work. */
+  restoreUnasked(branch: Named | undefined): void
   /** Returns an unused key. It is for a step that is not written, because it is undone in its own visit. */
   newKey(): StepKey
   /** Writes that another run is about to be called, or that work is about to start that is undone unless it finishes. */

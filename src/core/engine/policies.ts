@@ -12,8 +12,8 @@ import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { begunAround, type Frame, guardStartOf } from "./run/frame.ts"
 import { first, type Generation, type GuardStart, type Named } from "./run/idempotencyKeys.ts"
 import { inOwnFiber, OwnWork } from "./run/ownFiber.ts"
-import { ofBranch } from "./run/RestNotes.ts"
-import { resumedLimit, resumedRetry } from "./run/resumed.ts"
+import { ofBranch, ofGuard } from "./run/RestNotes.ts"
+import { failedBefore, noting, resumedLimit, resumedRetry } from "./run/resumed.ts"
 import { checkLimit, durationOf } from "./time.ts"
 import { inTurns, Started } from "./work/concurrentStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
@@ -98,7 +98,7 @@ export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Aro
           if (branch !== undefined)
             return resumedRetry(
               journal,
-              ofBranch(branch.name, layer),
+              ofBranch(branch.name, "retry", layer),
               { branch, comesFirst: false },
               again
             )(attempts, options)
@@ -203,7 +203,7 @@ const limited = (
       Effect.timeoutOrElse(inner(visit.within(frame)), { duration: left, orElse })
     if (journal === undefined) return within(duration)
     if (branch !== undefined)
-      return resumedLimit(journal, ofBranch(branch.name, layer), duration, (left) =>
+      return resumedLimit(journal, ofBranch(branch.name, "timeout", layer), duration, (left) =>
         Duration.isZero(left) && !Duration.isZero(duration) ? orElse() : within(left)
       )
     return journal.visit.notes.limited(layer, duration, (left) => {
@@ -272,8 +272,13 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     const succeeded: Array<GuardStart> = []
     const { generations } = run.keys
     const branch = visit.named && { state: run.journal?.parts.stateOf(visit.named) }
+    // A restart would begin the guard anew, with its counts and its timeouts.
+    const pinned = (undo: Effect.Effect<void> | undefined) => (undo && run.journal?.waits.rests.pinned(undo)) ?? undo
+    // If the run has rested while it undid the starts that had lost, no start loses again.
+    const losers = () => ofGuard(visit.named?.name)
+    const hasChosen = run.journal !== undefined && failedBefore(run.journal, losers()) !== undefined
     const throwAwayCutOff = () => {
-      const undone = cutOff.map(([frame, cause]) => run.discard(frame, cause) ?? Effect.void)
+      const undone = cutOff.map(([frame, cause]) => pinned(run.discard(frame, cause)) ?? Effect.void)
       cutOff = []
       return Effect.all(undone, { discard: true })
     }
@@ -296,16 +301,18 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       })
     })
     const start = Effect.suspend(() => (cutOff.length === 0 ? once : Effect.andThen(throwAwayCutOff(), once)))
-    const given: unknown = guard(inTurns(visit, starts, start))
+    const given: unknown = guard(inTurns(visit, starts, start, hasChosen))
     if (!Effect.isEffect(given)) throw invalidResult(run.workflow, node.name, "the guard", given)
     const settled = Effect.onExitPrimitive(given as AnyEffect, (exit) => {
       isOver = true
       for (const start of succeeded) generations.closeStart(start)
-      if (Exit.isFailure(exit)) return Cause.hasInterrupts(exit.cause) ? undefined : run.discard(all, exit.cause)
+      if (Exit.isFailure(exit))
+        return Cause.hasInterrupts(exit.cause) ? undefined : pinned(run.discard(all, exit.cause))
       const kept = exit.value instanceof Started ? exit.value.frame : undefined
       // If the guard keeps another start, the first start was unfinished.
       const lost = kept !== undefined && isOther(kept) ? begun!.frame! : all
-      return run.discard(lost, Cause.interrupt(), kept)
+      const undone = run.discard(lost, Cause.interrupt(), kept)
+      return undone && run.journal ? noting(run.journal, losers(), Cause.interrupt(), undone) : undone
     })
     return Effect.map(settled, (result) => (result instanceof Started ? result.result : result))
   })

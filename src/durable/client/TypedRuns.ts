@@ -1,7 +1,7 @@
 /**
  * Durable runs for programs that read them. They have the types of their definition, if it can read them.
  */
-import { DateTime, Effect, Predicate, Record } from "effect"
+import { Cause, DateTime, Effect, Predicate, Record } from "effect"
 import { causeLine } from "../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { NotesData } from "../../core/engine/run/checkpoint.ts"
@@ -13,6 +13,7 @@ import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Journal, LoadedRun, Visit as StoredVisit } from "../journal/Journal.ts"
 import { eventCell } from "../journal/names.ts"
 import type { Migrations } from "../versions/Migrations.ts"
+import { isCompensationFailed } from "../worker/nextStatus.ts"
 import type { Run, Visit } from "./DurableRun.ts"
 import { unreadPayloads } from "./unreadPayloads.ts"
 import type { WhyStill } from "./whyStalled.ts"
@@ -146,7 +147,11 @@ export class TypedRuns {
 
   /** Reason why a run is being undone, has failed or is blocked, as text. */
   private reason({ status }: LoadedRun, reason: string, describe: typeof causeLine): string {
-    return status === "blocked" || isEncoded(reason) ? reason : describe(this.codecs.cause.decode(reason))
+    if (status === "blocked" || isEncoded(reason)) return reason
+    const cause = this.codecs.cause.decode(reason)
+    // A step that could not be undone matters most, and its error names the other failure.
+    const notUndone = cause.reasons.filter(isCompensationFailed)
+    return describe(notUndone.length > 0 ? Cause.fromReasons(notUndone) : cause)
   }
 }
 

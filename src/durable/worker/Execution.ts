@@ -341,6 +341,8 @@ export class Execution implements RunJournal {
   private writeThen<A>(change: Happened, then: () => A): Effect.Effect<A> {
     const { cells, host, key, parts, run, seq, stop } = this
     if (stop.reason === "lost") return Effect.interrupt
+    const { writing } = this.waits
+    if (writing !== undefined) return Effect.flatMap(writing, () => this.writeThen(change, then))
     const { forgotten, next } = change
     noteRepeats(host.code, run, this.earlier, next)
     if (next !== undefined) markRecorded(this)

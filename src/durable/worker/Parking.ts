@@ -8,7 +8,7 @@ import type { RestNotes } from "../../core/engine/run/RestNotes.ts"
 import type { Rests, Rest, Resting as RestingWork } from "../../core/engine/run/Rests.ts"
 import { sleepUntil } from "../../core/engine/time.ts"
 import type { Address } from "../../core/graph/Spec.ts"
-import type { StatusRecord } from "../journal/Journal.ts"
+import type { Change, StatusRecord } from "../journal/Journal.ts"
 import type { Host } from "./Host.ts"
 import { statusRecord } from "./nextStatus.ts"
 import { type Parked as Left, type Rester, Resting } from "./Resting.ts"
@@ -20,6 +20,7 @@ const shortest = 5_000
 /** The execution that waits. */
 interface Waiter extends Rester {
   readonly address: Address
+  write(change: Pick<Change, "standing" | "taken" | "parts">): Effect.Effect<void>
 }
 
 export class Parking implements JournalWaits {
@@ -51,6 +52,10 @@ export class Parking implements JournalWaits {
 
   get notes(): RestNotes {
     return this.resting.notes
+  }
+
+  get writing(): Effect.Effect<void> | undefined {
+    return this.ownResting?.writing
   }
 
   /** Whether the run rests, and its journal can wake it. */

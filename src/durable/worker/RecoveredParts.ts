@@ -42,6 +42,17 @@ export class RecoveredParts {
     return part
   }
 
+  hasDone(generation: Generation | undefined): boolean {
+    return this.done.size > 0 && this.done.has(nameOfGeneration(generation))
+  }
+
+  /** Removes and returns the completed parts that have a compensation: those of one branch, or of all. */
+  takeToUndo(branch: Named | undefined): ReadonlyArray<Part> {
+    const parts = [...this.done].filter(([, { name, undo }]) => undo && (branch === undefined || name === branch.name))
+    for (const [generation] of parts) this.done.delete(generation)
+    return parts.map(([, part]) => part)
+  }
+
   /** Removes and returns the unfinished step that is equal to a step about to start. */
   takeBegun(step: CompletedStep): BegunStep | undefined {
     return this.takeNamed(workOf(step))

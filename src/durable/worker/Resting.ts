@@ -2,12 +2,11 @@
  * A durable run whose work only waits, in branches or in compensations. A call of `work` parks it. A process that stays keeps it, and writes
  * where it is. The next owner restarts the visit, and continues these waits.
  */
-import { type Cause, Effect } from "effect"
+import { Cause, Effect, Equal, Latch } from "effect"
 import type { NotesData } from "../../core/engine/run/checkpoint.ts"
-import { ofRollback, RestNotes } from "../../core/engine/run/RestNotes.ts"
+import { isOfWork, ofRollback, RestNotes } from "../../core/engine/run/RestNotes.ts"
 import { Rests } from "../../core/engine/run/Rests.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
-import type { StoreBuffer } from "../encoding/runStore.ts"
 import type { Change, LoadedRun, StatusRecord } from "../journal/Journal.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Host } from "./Host.ts"
@@ -27,14 +26,12 @@ export interface Rester {
   readonly run: Run
   readonly loaded: LoadedRun
   readonly visit: CurrentVisit
-  readonly cells: StoreBuffer
   readonly parts: VisitParts
   readonly inbox: Inbox
   readonly stop: Stop
   readonly isLeft: boolean
   /** Status of the run while it continues. */
   readonly continuing: StatusRecord
-  write(change: Pick<Change, "standing" | "taken" | "parts" | "settled" | "cells">): Effect.Effect<void>
 }
 
 /** Write with which a run parks. */
@@ -47,6 +44,8 @@ export class Resting {
   readonly rests: Rests = new Rests(() => this.changed())
   readonly notes: RestNotes
   private isToWrite = false
+  /** Waits for the write of where the run rests, which no later write may overtake; `undefined` unless that is under way. */
+  writing: Effect.Effect<void> | undefined
 
   constructor(host: Host, owner: Rester) {
     const { failures, positions } = owner.visit.loaded
@@ -76,29 +75,32 @@ export class Resting {
     host.fork(
       Effect.flatMap(Effect.timeoutOption(isOver, untilWritten), () => {
         this.isToWrite = false
-        return this.isResting ? this.write() : Effect.void
+        return this.isResting && this.writing === undefined ? this.write() : Effect.void
       })
     )
   }
 
   /** Writes where the run rests. That is progress: deaths of the process during a long wait do not make it a poison run. */
   private write(): Effect.Effect<void> {
-    const { owner, visit } = this
-    const { parts } = owner
+    const { host, owner, visit } = this
+    const { loaded, parts } = owner
     visit.loaded = this.notesNow()
-    parts.finished.countAsProgress(parts.newKey())
-    return owner.write({ ...parts.over.takeFailed("retried"), standing: owner.continuing, cells: {} })
+    const failed = parts.over.takeFailed("retried")
+    const settled = [...(failed.settled ?? []), parts.newKey()]
+    const written = Latch.makeUnsafe()
+    this.writing = written.await
+    const change = { run: loaded.key, seq: visit.seq, standing: owner.continuing, parts: failed.parts, settled }
+    return Effect.onExitPrimitive(Effect.asVoid(host.commit(change)), () => {
+      this.writing = undefined
+      return void written.openUnsafe()
+    })
   }
 
   /** Notes from which the next owner restarts the visit. */
   private notesNow(): NotesData {
-    const { host, notes, owner, visit } = this
+    const { notes, owner, visit } = this
     const { attempt } = owner.run
     const { data } = visit.notes
-    const encode = (cause: Cause.Cause<unknown>) => host.code.codecs.cause.encode(cause)
-    // A failure from the journal may have lost its class. So a process that stays repeats the work instead.
-    const failures =
-      host.shift === undefined ? [] : [...notes.failures.all].map(([name, cause]) => [name, encode(cause)])
     const ofWork = {
       ...data,
       attempt: Math.max(data.attempt, attempt - 1),
@@ -109,8 +111,30 @@ export class Resting {
     return {
       ...(owner.continuing.status === "undoing" ? visit.notes.forRestart(visit.loaded) : ofWork),
       positions: Object.fromEntries(notes.positions.all),
-      failures: failures.length === 0 ? undefined : JSON.stringify(Object.fromEntries(failures))
+      failures: this.failures
     }
+  }
+
+  /** Failures for the notes, as far as they fit. Those of single branches come last, because a restart can do without them. */
+  private get failures(): string | undefined {
+    const { code, options, shift } = this.host
+    const { decode, encode } = code.codecs.cause
+    const undoing = [...this.rests.splits].flatMap(({ undoing }) =>
+      undoing.map((name) => [name, Cause.interrupt()] as const)
+    )
+    const all = [...undoing, ...this.notes.failures.all].sort(
+      ([one], [other]) => Number(isOfWork(one)) - Number(isOfWork(other))
+    )
+    const texts: Array<readonly [string, string]> = []
+    let room = options.payloadLimit / 2
+    for (const [name, cause] of all) {
+      const text = encode(cause)
+      room -= name.length + text.length
+      if (room < 0) break
+      // A process that stays rather repeats work than gives a catch a failure that has lost its class.
+      if (shift !== undefined || isSameCause(cause, decode(text))) texts.push([name, text])
+    }
+    return texts.length === 0 ? undefined : JSON.stringify(Object.fromEntries(texts))
   }
 
   /** Returns the write with which the resting run parks. The caller then interrupts it. */
@@ -145,3 +169,11 @@ export class Resting {
     return { standing, taken }
   }
 }
+
+const isSameCause = (one: Cause.Cause<unknown>, other: Cause.Cause<unknown>): boolean =>
+  one.reasons.every((reason, index) => {
+    const read = other.reasons[index]
+    if (!Cause.isFailReason(reason)) return Cause.isInterruptReason(reason)
+    if (read === undefined || !Cause.isFailReason(read)) return false
+    return Object(reason.error).constructor === Object(read.error).constructor && Equal.equals(reason.error, read.error)
+  })

@@ -13,7 +13,7 @@ import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { undoneBefore } from "../encoding/earlierVisits.ts"
 import { isDone } from "../encoding/keptItems.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
-import type { Change, LoadedRun, Part, PartKey, Visit } from "../journal/Journal.ts"
+import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../journal/Journal.ts"
 import { readGeneration } from "../versions/completedParts.ts"
 import { CalleeSteps } from "./CalleeSteps.ts"
 import { FinishedWork } from "./FinishedWork.ts"
@@ -27,6 +27,7 @@ import { stepsToUndo } from "./stepsToUndo.ts"
 /** The run to which the parts belong. */
 interface PartsRun {
   readonly key: number
+  readonly loaded: LoadedRun
   readonly run: Run
   readonly seq: number
   readonly visit: StoredVisit
@@ -175,6 +176,9 @@ export class VisitParts implements PartJournal {
       const { host, owner, recovered } = this
       const before = recovered?.takeBegun(step)
       step.storedAs = before?.storedAs ?? this.newKey()
+      // A branch whose value is stored does no work.
+      if (before === undefined && step.undo.kind === "unfinished" && recovered?.hasDone(step.generation))
+        return Effect.void
       if (before === undefined) return owner.write({ parts: [host.code.parts.write(step, step.storedAs, owner.run)] })
       owner.run.steps.finish(before)
       return Effect.void
@@ -214,6 +218,16 @@ export class VisitParts implements PartJournal {
   keepCompleted(): Effect.Effect<void> | undefined {
     const parts = this.writeCompleted()
     return parts.length === 0 ? undefined : this.owner.write({ parts })
+  }
+
+  restoreUnasked(branch: Named | undefined): void {
+    const { host, owner, recovered } = this
+    const { loaded, run } = owner
+    // Only steps have a compensation.
+    const steps = (recovered?.takeToUndo(branch) ?? none).map((part) =>
+      host.code.parts.read(part as Step, loaded.visit, run)
+    )
+    if (steps.length > 0) run.steps.restore(steps)
   }
 
   keepRepeated(): Effect.Effect<void> | undefined {

@@ -172,6 +172,63 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2], "code 2"])
       }))
 
+    test("a split that has timed out at a waking, whose stored branch is undone in each attempt", () =>
+      Effect.gen(function* () {
+        const { lines, note, parcels, refund } = diary()
+        const Pay = Order.split("Pay", { card: () => note("charge"), wait: Workflow.signal("Note") })
+          .journal({ card: Schema.Void })
+          .compensate({ card: refund }, { retry: hourly })
+          .join(Join.all, ({ to }) => to.Ship("lamp"))
+          .timeout("2 hours")
+          .retry({ times: 1 })
+          .catch(({ to }) => to.Ship("late"))
+        const { end } = yield* play(Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels))
+        expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3", "charge 3", "refund 5", "refund 6"], "late"])
+      }))
+
+    test("the start of a hedge that has lost", () =>
+      Effect.gen(function* () {
+        const { lines, refund } = diary()
+        const keys = new Set<string>()
+        const Pay = Order.task("Pay", ({ run, to }) =>
+          Effect.as(
+            Effect.andThen(
+              Effect.sync(() => keys.add(run.idempotencyKey)),
+              Effect.yieldNow
+            ),
+            to.Ship("lamp")
+          )
+        )
+          .compensate({ Ship: refund }, { unfinished: refund, retry: hourly })
+          .guard((work) => Effect.race(work, work))
+        const { end } = yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
+        expect([keys.size, lines, end]).toEqual([2, ["refund 0", "refund 1"], "lamp"])
+      }))
+
+    test("work that a deadline has ended, although an earlier signal of a branch is left", () =>
+      Effect.gen(function* () {
+        const { lines, parcels } = diary()
+        const Pay = Order.split("Pay", { parcel: parcelOf(24), note: Workflow.signal("Note") })
+          .join(Join.all, ({ to }) => to.Ship("lamp"))
+          .after("3 hours", ({ to }) => to.Ship("late"))
+        const send = (id: string) => Order.signal(id, "Note", "hello")
+        const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
+        const { end } = yield* play(layer, { 1: send, 2: send })
+        expect([lines, end]).toEqual([["send 24: 0", "refund 3", "refund 4"], "late"])
+      }))
+
+    test("a branch whose undo outlasts the decision of the join", () =>
+      Effect.gen(function* () {
+        const { flaky, refund } = diary()
+        const Pay = Order.split("Pay", { card: () => Effect.as(flaky("card", 9), "card"), bank: () => "bank" })
+          .journal({ card: Schema.String, bank: Schema.String })
+          .compensate({ card: refund }, { unfinished: refund, retry: hourly })
+          .policy({ card: (branch) => branch.catch(() => "voucher") })
+          .join(Join.any, ({ results, to }) => to.Ship(results.value))
+          .catch(Effect.die)
+        expect((yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))).end).toBe("bank")
+      }))
+
     test("the branch that has lost", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
@@ -218,6 +275,17 @@ describe.each([
         const { calls, end } = yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
         expect(lines).toEqual(["card 0", "bank 0", "card 1", "bank 1", "card 2"])
         expect([calls, end]).toEqual([[0, 1, 1.5, 2], "2 failures"])
+      }))
+
+    test("without executing a branch again that has failed", () =>
+      Effect.gen(function* () {
+        const { flaky, lines, parcels } = diary()
+        const Pay = Order.split("Pay", { parcel: parcelOf(1), card: () => flaky("card", 1) }).join(
+          Join.allSettled,
+          ({ results, to }) => to.Ship(results.failures.map(({ error }) => error).join())
+        )
+        const { end } = yield* play(Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels))
+        expect([lines.toSorted(), end]).toEqual([["card 0", "send 1: 0"], "down"])
       }))
 
     test("while its items call workflows, and calls a failed one again only for a retry", () =>

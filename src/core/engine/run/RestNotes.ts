@@ -14,14 +14,34 @@ export interface Position {
   readonly since?: number
 }
 
-/** Returns the name of a policy of a branch. Its layers are numbered from 1, the innermost first, and 0 is the work. */
-export const ofBranch = (branch: string, layer: number): string => `branch ${layer} ${branch}`
+const kinds = ["work", "retry", "timeout"] as const
+
+/**
+ * Returns the name of a layer of a branch. Its policies are numbered from 1, the innermost first, and 0 is the work. If a deploy moves a
+ * policy, it begins anew.
+ */
+export const ofBranch = (branch: string, kind: (typeof kinds)[number], layer: number): string =>
+  `${kind} ${layer} ${branch}`
+
+export const isOfWork = (name: string): boolean => name.startsWith("work ")
+
+/** Returns the name of a branch that is undone after the decision of its join rule. */
+export const ofLoser = (branch: string): string => `loser ${branch}`
+
+/** Returns the name of a branch that undoes a failed attempt before the decision. It has lost if the deadline of its join passes meanwhile. */
+export const ofUndoing = (branch: string): string => `late ${branch}`
 
 /** Returns the name of a compensation, from its idempotency key. */
 export const ofUndo = (key: string): string => `undo ${key}`
 
 /** Returns the name of the work of a state within some frames. */
 export const ofState = (frames: number): string => `state ${frames}`
+
+/** Returns the name of the starts of a guard that have lost. */
+export const ofGuard = (branch: string | undefined): string => (branch === undefined ? "guard" : `guard ${branch}`)
+
+/** Name of the work of a state that the function for a signal or a time has ended. */
+export const ofOvertaken = "overtaken"
 
 /** Name of the time limit of a rollback. */
 export const ofRollback = "undo"
@@ -47,7 +67,7 @@ class Noted<A> {
 
 export class RestNotes {
   readonly positions: Noted<Position>
-  /** Ends of work that was undone, and of compensations that have given up. A restart repeats neither. */
+  /** Ends of work that has failed or was undone, and of compensations that have given up. A restart repeats none of them. */
   readonly failures: Noted<Cause.Cause<unknown>>
   /** Timeouts that are running. */
   readonly limits: Set<Position> = new Set()
@@ -65,7 +85,7 @@ export class RestNotes {
 
   /** Forgets the layers within a retry of a branch, because its next attempt begins. */
   retryBranch(branch: string, layer: number): void {
-    for (let inner = 0; inner < layer; inner++) this.forget(ofBranch(branch, inner))
+    for (let inner = 0; inner < layer; inner++) for (const kind of kinds) this.forget(ofBranch(branch, kind, inner))
   }
 
   /** Forgets all work, because the next attempt of the state begins. */

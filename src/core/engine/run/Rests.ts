@@ -30,6 +30,8 @@ export interface OpenSplit {
   readonly signals: ReadonlySet<string> | undefined
   /** Whether it keeps a signal for a branch that has not started. A journal would wake the run for that, again and again. */
   readonly needsProcess: boolean
+  /** Names under which the notes have the branches that wait within an undo. */
+  readonly undoing: ReadonlyArray<string>
 }
 
 export class Rests {
@@ -37,6 +39,8 @@ export class Rests {
   readonly splits: Set<OpenSplit> = new Set()
   /** Number of waits by the name of their branch. A guard may start a branch several times. */
   private readonly branches = new Map<string, number>()
+  /** Number of undos after which no restart could go on as this process does. */
+  private pins = 0
   private readonly watchers = new Set<() => void>()
 
   /** `changed` is called whenever the run may have come to rest, or a wait has ended. */
@@ -53,7 +57,7 @@ export class Rests {
   }
 
   get needsProcess(): boolean {
-    return [...this.waits, ...this.splits].some(({ needsProcess }) => needsProcess)
+    return this.pins > 0 || [...this.waits, ...this.splits].some(({ needsProcess }) => needsProcess)
   }
 
   /** Signals that branches wait for; `undefined` unless all work waits. */
@@ -82,6 +86,15 @@ export class Rests {
       begin,
       () => waiting,
       () => end
+    )
+  }
+
+  /** Executes an undo during which the run stays in its process as long as it can. */
+  pinned(undo: Effect.Effect<void>): Effect.Effect<void> {
+    return Effect.acquireUseRelease(
+      Effect.sync(() => this.pins++),
+      () => undo,
+      () => Effect.sync(() => this.pins--)
     )
   }
 

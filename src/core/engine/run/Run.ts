@@ -14,7 +14,7 @@ import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, St
 import { Observation, type Watch } from "../watch/Observation.ts"
 import type { CalleeKeys } from "./CalleeKeys.ts"
 import { annotateFailure, pathLength } from "./failurePosition.ts"
-import type { Frame } from "./frame.ts"
+import { branchOf, type Frame } from "./frame.ts"
 import type { Generation } from "./idempotencyKeys.ts"
 import type { OwnFiber, Restore } from "./ownFiber.ts"
 import type { RunFormat } from "./RunFormat.ts"
@@ -214,6 +214,7 @@ export class Run implements AnyRun {
     const stopped = stopUnclaimed(this, frame, kept)
     if (stopped !== undefined) return Effect.flatMap(stopped, () => this.discard(frame, cause, kept) ?? Effect.void)
     this.ownSignals?.taker.putBack(frame, kept)
+    this.journal?.parts.restoreUnasked(branchOf(frame))
     return this.rollback === undefined ? undefined : discard(this, this.rollback, frame, this.annotate(cause), kept)
   }
 

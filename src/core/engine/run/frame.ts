@@ -94,7 +94,9 @@ export const isDiscarded = (inner: Frame | undefined, frame: Frame, kept: Frame 
 export const liesIn = (inner: Frame | undefined, frame: Frame, kept: Frame | undefined): boolean =>
   inner !== undefined && inner !== kept && (inner === frame || liesIn(inner.outer, frame, kept))
 
-const branchOf = (frame: Frame | undefined): Named | undefined => frame && (frame.branch ?? branchOf(frame.outer))
+/** Returns the branch whose work has a frame, if the branch has policies and its run is durable. */
+export const branchOf = (frame: Frame | undefined): Named | undefined =>
+  frame && (frame.branch ?? branchOf(frame.outer))
 
 /** Frame of attempts that ended before their visit restarted, and that left unfinished work which was not undone. */
 export class Left implements Frame {

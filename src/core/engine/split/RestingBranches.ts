@@ -2,7 +2,7 @@
 import { Cause, Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { JournalWaits } from "../model.ts"
-import { ofBranch } from "../run/RestNotes.ts"
+import { ofLoser, ofUndoing } from "../run/RestNotes.ts"
 import type { OpenSplit } from "../run/Rests.ts"
 import type { BranchWork } from "./branchWork.ts"
 import type { Branch } from "./items.ts"
@@ -59,6 +59,13 @@ export class RestingBranches implements OpenSplit {
     return this.split.work?.claims?.hasLeft === true
   }
 
+  get undoing(): ReadonlyArray<string> {
+    const nameOf = this.split.decision === "wait" ? ofUndoing : ofLoser
+    return [...this.waits.rests.waits].flatMap(({ branch, comesFirst }) =>
+      comesFirst && branch ? nameOf(branch.name) : []
+    )
+  }
+
   /** Waits until each branch has ended again that had ended before the run rested; `undefined` if the run has not rested. */
   get caughtUp(): Effect.Effect<void> | undefined {
     const { notes, rests } = this.waits
@@ -68,7 +75,7 @@ export class RestingBranches implements OpenSplit {
   /** Starts a branch. If the run has rested while the branch was undone, it fails as before, or starts only if the join rule needs it. */
   begin(branch: Branch, work: BranchWork): AnyEffect {
     const { notes, rests } = this.waits
-    const cause = notes.hasRested ? notes.failures.take(nameOfLoser(branch)) : undefined
+    const cause = notes.hasRested ? this.lossOf(branch) : undefined
     if (cause === undefined) return work.begin(branch)
     if (!Cause.hasInterruptsOnly(cause)) return Effect.failCause(cause)
     const needed = Effect.acquireUseRelease(
@@ -77,15 +84,21 @@ export class RestingBranches implements OpenSplit {
       () => Effect.sync(() => this.lost--)
     )
     return Effect.flatMap(needed, () => {
-      notes.forget(nameOfLoser(branch))
+      notes.forget(ofLoser(branch.named.name))
       return work.begin(branch)
     })
   }
 
+  private lossOf({ named: { name } }: Branch): Cause.Cause<unknown> | undefined {
+    const { notes } = this.waits
+    const late = notes.failures.take(ofUndoing(name))
+    if (late !== undefined && this.split.deadline?.hasPassed) return late
+    notes.forget(ofUndoing(name))
+    return notes.failures.take(ofLoser(name))
+  }
+
   /** Notes that a branch is about to be undone after the decision. */
   readonly noteLoser = (branch: Branch, cause: Cause.Cause<unknown>): void => {
-    this.waits.notes.failures.all.set(nameOfLoser(branch), cause)
+    this.waits.notes.failures.all.set(ofLoser(branch.named.name), cause)
   }
 }
-
-const nameOfLoser = ({ named }: Branch): string => ofBranch(named.name, -1)

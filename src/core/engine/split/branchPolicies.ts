@@ -52,4 +52,7 @@ export const withinPolicies = (branch: Branch, visit: Visit, work: Around): AnyE
 
 /** Number of retries of a branch before its run has rested. */
 const retriesBefore = ({ positions }: RestNotes, { kind, named }: Branch): number =>
-  kind.policies.reduce((sum, _, index) => sum + (positions.peek(ofBranch(named.name, index + 1))?.count ?? 0), 0)
+  kind.policies.reduce(
+    (sum, _, index) => sum + (positions.peek(ofBranch(named.name, "retry", index + 1))?.count ?? 0),
+    0
+  )

@@ -3,9 +3,12 @@ import { Cause, Effect, Exit, Option } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { covered, isAwaited, type Late, withinUnfinished } from "../call/Awaiting.ts"
 import { allOrNothing, undoneUnless } from "../compensations.ts"
+import { isExit } from "../effectInternals.ts"
 import type { StepKey, Visit } from "../model.ts"
 import { isUsable, tapEffect, toEffect } from "../result.ts"
 import { begunAround, type Frame } from "../run/frame.ts"
+import { ofBranch } from "../run/RestNotes.ts"
+import { failedBefore } from "../run/resumed.ts"
 import { withinPolicies } from "./branchPolicies.ts"
 import type { Claims, Produced } from "./branchSignals.ts"
 import type { Branch } from "./items.ts"
@@ -93,7 +96,20 @@ export class BranchWork {
     return Effect.all(undone, { discard: true })
   }
 
+  /** Starts an attempt of a branch. If a durable run rests after its failure, the restart does not repeat it. A callee stores its own. */
   private beginOnce(branch: Branch, visit: Visit): AnyEffect {
+    const { journal } = visit.runtime
+    const attempt = this.attempt(branch, visit)
+    if (journal === undefined || branch.kind.calls || (isExit(attempt) && Exit.isSuccess(attempt))) return attempt
+    return Effect.onExitPrimitive(attempt, (exit) => {
+      const { notes } = journal.waits
+      if (Exit.isSuccess(exit)) notes.forget(nameOfWork(branch))
+      else if (!Cause.hasInterrupts(exit.cause)) notes.failures.all.set(nameOfWork(branch), exit.cause)
+      return undefined
+    })
+  }
+
+  private attempt(branch: Branch, visit: Visit): AnyEffect {
     const { calls, isStored, undo } = branch.kind
     const { runtime: run } = visit
     run.journal?.parts.beginGeneration(run.keys.generationOf(branch.named, visit.frame))
@@ -144,10 +160,10 @@ export class BranchWork {
 
   /** Executes the work of a branch. Returns its value, with the signal that contained the value, if there is one. */
   private work(branch: Branch, visit: Visit, late: Late): Effect.Effect<Produced, unknown, unknown> {
-    const { begin, claim } = branch.kind
+    const { claim } = branch.kind
     if (claim !== undefined) return claim(this.claims!, visit, branch)
     return Effect.map(
-      Effect.suspend(() => toEffect(coveredBranch(branch, visit, begin(visit, branch), late))),
+      Effect.suspend(() => toEffect(coveredBranch(branch, visit, this.beginning(branch, visit), late))),
       (value) => ({ value, signal: undefined })
     )
   }
@@ -187,11 +203,16 @@ export class BranchWork {
   /** Starts the work of a branch. */
   private beginning(branch: Branch, visit: Visit): unknown {
     const { begin, claim } = branch.kind
+    const { journal } = visit.runtime
+    const failure = journal?.visit.loaded.failures === undefined ? undefined : failedBefore(journal, nameOfWork(branch))
+    if (failure !== undefined) return Effect.failCause(failure)
     return claim === undefined
       ? begin(visit, branch)
       : Effect.map(claim(this.claims!, visit, branch), ({ value }) => value)
   }
 }
+
+const nameOfWork = ({ named }: Branch): string => ofBranch(named.name, "work", 0)
 
 /** Makes an interruption wait for the Promise of a branch, if a compensation covers the branch. */
 const coveredBranch = ({ kind }: Branch, visit: Visit, result: unknown, late: Late): unknown =>

@@ -42,10 +42,11 @@ type StartExit = Exit.Exit<unknown, unknown>
 
 /**
  * Makes a start wait for the one in progress. It then has the result of that start, as a partner would repeat its answer for the same
- * key. It does the work itself after work without a key, and after a failure, unless that would repeat final steps.
+ * key. It does the work itself after work without a key, and after a failure, unless that would repeat final steps. If `hasChosen`,
+ * the starts have raced before a restart, and now take turns in any case.
  */
-export const inTurns = (visit: Visit, starts: Starts, start: AnyEffect): AnyEffect => {
-  if (starts === "oneKey" || starts === "ownKeys") return start
+export const inTurns = (visit: Visit, starts: Starts, start: AnyEffect, hasChosen: boolean): AnyEffect => {
+  if (starts === "oneKey" || (starts === "ownKeys" && !hasChosen)) return start
   const calls = starts === "callsInTurns"
   let present: Deferred.Deferred<StartExit> | undefined
   const isShared = (exit: StartExit) =>
@@ -54,7 +55,7 @@ export const inTurns = (visit: Visit, starts: Starts, start: AnyEffect): AnyEffe
       : calls && !Cause.hasInterrupts(exit.cause) && repeatedByRetry(visit) !== undefined
   const after = (earlier: Deferred.Deferred<StartExit>): AnyEffect =>
     Effect.gen(function* () {
-      yield* warnOfTurns(visit, calls)
+      if (starts !== "ownKeys") yield* warnOfTurns(visit, calls)
       const exit = yield* Deferred.await(earlier)
       // The guard sees the end of the earlier start first, and may interrupt this one.
       yield* Effect.yieldNow

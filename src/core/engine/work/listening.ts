@@ -12,6 +12,8 @@ import { valueFor } from "../result.ts"
 import { deadlineOfWait, Parked, work } from "../run/checkpoint.ts"
 import type { Frame } from "../run/frame.ts"
 import { callOfSignal, callOfTime } from "../run/idempotencyKeys.ts"
+import { ofOvertaken } from "../run/RestNotes.ts"
+import { failedBefore, noting } from "../run/resumed.ts"
 import type { Beside, Happening, Receiver, Time, Turn } from "../run/Taker.ts"
 import { checkLimit, firstDeadlineIn, instantOf, noteFirstDeadline, sleepUntil } from "../time.ts"
 import { type Alarm, callInTurn, hasStayed, setAgain, storedAlarm } from "./turns.ts"
@@ -65,6 +67,8 @@ class Listener implements Beside {
   readonly times: ReadonlyArray<HeardAlarm>
   /** Stored deadline of the work, from before a restart of the visit. */
   private readonly timesOfWork: ReadonlyArray<Time>
+  /** Whether a function had ended the work before the run rested. That function has had its turn. */
+  private readonly hasOvertaken: boolean
 
   constructor(work: Around, heard: Heard, visit: Visit, clock: Clock.Clock) {
     const { journal, signals } = visit.runtime
@@ -78,10 +82,12 @@ class Listener implements Beside {
     const names = storedNames(heard.times, Object.keys(journal?.visit.notes.heard?.times ?? {}))
     this.times = heard.times.map((time, index) => this.alarmOf(time, names[index]!))
     this.timesOfWork = storedTimesOf(visit)
+    this.hasOvertaken = failedBefore(journal, ofOvertaken) !== undefined
     this.note()
   }
 
   get ahead(): Receiver | undefined {
+    if (this.hasOvertaken) return undefined
     const { clock, heard, timesOfWork, visit } = this
     const { journal, signals } = visit.runtime
     const { hasWorkWaited } = signals.taker
@@ -154,8 +160,13 @@ class Listener implements Beside {
   /** Undoes the work that a function has ended, and returns the result of that function. */
   private discard(chosen: Exit.Exit<unknown, unknown>): AnyEffect {
     const cause = Exit.isSuccess(chosen) ? Cause.interrupt() : chosen.cause
-    const undone = this.visit.runtime.discard(this.frame, cause)
-    if (undone === undefined) return chosen
+    const { runtime: run } = this.visit
+    const discarded = run.discard(this.frame, cause)
+    if (discarded === undefined) return chosen
+    const noted = noting(run.journal, ofOvertaken, Cause.interrupt(), discarded)
+    // A parked run would drop the request, although its function has ended the work.
+    const isAsked = run.signals.taker.open.some(({ signal }) => signal && run.machine.droppedSignals.has(signal.name))
+    const undone = (isAsked && run.journal?.waits.rests.pinned(noted)) || noted
     // A failure stays a failure, whatever happens while the work is undone.
     return Exit.isFailure(chosen) ? Effect.onExitPrimitive(chosen, () => undone) : Effect.andThen(undone, chosen)
   }
