@@ -5,9 +5,7 @@ import type { Storable } from "../core/types/Storable.ts"
 import type { AnyDefinition } from "../core/types/Table.ts"
 import * as Durable from "../durable/index.ts"
 import type { AnyMigration } from "../durable/versions/Migration.ts"
-import { presentWorkflow } from "../durable/worker/asyncContext.ts"
 import type { DurableArguments, ServicesOfMigrations } from "../durable/worker/DurableOptions.ts"
-import { WithinRun } from "../durable/worker/Shift.ts"
 import { type AnyOptions, type Checked, checkJournal, journals, type OptionsIn } from "./open.ts"
 import { type AnyLayers, inOrder } from "./provide.ts"
 import { settle } from "./settle.ts"
@@ -55,13 +53,7 @@ export const work: <
   const layer = inOrder([...provide, Durable.layer(workflow as never, options as never), ...alongside])
   // The journal is built within the call, so that it counts for `timeout`.
   const shared = Layer.fromBuild((_, scope) => Layer.buildWithMemoMap(journal, journals, scope))
-  // `Durable.work` cannot ask the async context: a fiber that a run has woken has that of the run.
-  const call = Effect.provideService(
-    Durable.work(Layer.provide(layer, shared), { timeout }),
-    WithinRun,
-    presentWorkflow()
-  )
-  const next = await settle(() => Effect.runFork(call), undefined)
+  const next = await settle(() => Effect.runFork(Durable.work(Layer.provide(layer, shared), { timeout })), undefined)
   return next && new Date(next.epochMilliseconds)
   // The signature has the types of the definition, which the code does not use.
 }) as never

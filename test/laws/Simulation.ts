@@ -1,4 +1,5 @@
 /** Virtual time for fibers that also use a real database. Time passes only when no fiber can continue, and no query is under way. */
+import { AsyncLocalStorage } from "node:async_hooks"
 import { setImmediate } from "node:timers/promises"
 import { Clock, Context, Duration, Effect, type Exit, Fiber, Logger, Scheduler } from "effect"
 
@@ -17,6 +18,8 @@ export class Simulation {
   /** Whether functions return Promises. Time then stands until all that can settle have settled. */
   hasPromises = false
 
+  /** A disturbance starts the next process from within a run, whose async context that process must not have. */
+  private readonly outside = AsyncLocalStorage.snapshot()
   private millis = 0
   private readonly tasks: Array<() => void> = []
   private readonly timers = new Set<{ readonly at: number; readonly ring: () => void }>()
@@ -55,7 +58,7 @@ export class Simulation {
       Context.add(Scheduler.Scheduler, scheduler),
       Context.add(Logger.CurrentLoggers, new Set())
     )
-    return Effect.runForkWith(context)(effect)
+    return this.outside(() => Effect.runForkWith(context)(effect))
   }
 
   /** Executes a query in no virtual time. It ends even if its caller dies, as a query does that a server has received. */

@@ -4,6 +4,7 @@ import { InvalidOptions } from "../../core/base/Errors.ts"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../core/base/numbersAndTimes.ts"
 import { lastInstant } from "../../core/engine/time.ts"
+import { presentWorkflow } from "./asyncContext.ts"
 import { lastBegin, lastEnd, Shift, WithinRun } from "./Shift.ts"
 
 /**
@@ -42,7 +43,7 @@ export const work = <A, E, R>(
 ): Effect.Effect<DateTime.Utc | undefined, E | JournalUnavailable, R> =>
   Effect.gen(function* () {
     if (timeout !== undefined) refuse(...periodProblems("`timeout`", timeout))
-    const outer = yield* WithinRun
+    const outer = (yield* WithinRun) ?? presentWorkflow()
     if (outer !== undefined)
       refuse(`it is called within a run of workflow '${outer}': call it outside of handlers, where the program begins`)
     const began = yield* Clock.currentTimeMillis

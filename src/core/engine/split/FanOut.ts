@@ -91,7 +91,7 @@ export class FanOut implements Supervisor<Task> {
     const isOrdered = plan.listens || run.journal !== undefined
     const { limit } = this.tally.rule
     this.work = isOrdered || plan.compensated ? new BranchWork(visit) : undefined
-    this.resting = run.journal && new RestingBranches(this, run.journal.waits)
+    this.resting = run.journal && new RestingBranches(this, run.journal)
     this.events = run.hooks && new BranchEvents(run.hooks, attempt)
     this.deadline = isOrdered && limit !== undefined ? new JoinDeadline(visit, limit, this.fibers.clock) : undefined
   }

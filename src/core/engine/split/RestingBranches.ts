@@ -1,7 +1,8 @@
 /** The branches of a durable run as a whole: whether all of them only wait, and how they start again after the run has rested. */
 import { Cause, Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
-import type { JournalWaits } from "../model.ts"
+import type { JournalWaits, RunJournal } from "../model.ts"
+import { work as ownWork } from "../run/checkpoint.ts"
 import { ofLoser, ofUndoing } from "../run/RestNotes.ts"
 import type { OpenSplit } from "../run/Rests.ts"
 import type { BranchWork } from "./branchWork.ts"
@@ -26,9 +27,11 @@ export class RestingBranches implements OpenSplit {
   /** Number of branches that had lost before the restart, and have not started again. */
   private lost = 0
 
-  constructor(split: Split, waits: JournalWaits) {
+  constructor(split: Split, { visit, waits }: RunJournal) {
     this.split = split
     this.waits = waits
+    // A deploy may have removed the `within` whose deadline the notes have.
+    if (split.tally.rule.limit === undefined && visit.loaded.positions !== undefined) visit.notes.limits.delete(ownWork)
   }
 
   open(): void {

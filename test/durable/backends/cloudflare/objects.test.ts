@@ -61,6 +61,18 @@ if (process.env.SLUICE_LONG === "true")
       ])
     })
 
+    it("sleeps until the retry of a refund, however often it is restarted meanwhile", async () => {
+      const began = Date.now()
+      await using shop = await startShop({ variables: { PATIENCE: "300", CLOSED_UNTIL: String(began + 59_000) } })
+      const { call, heard, keys, workerd } = shop
+      const id = await call("Order/start", lamp)
+      await heard("refund", 1)
+      await expect.poll(() => call("object/nextAlarm"), eventually).toBeGreaterThanOrEqual(began + 60_000)
+      for (let n = 0; n < 12; n++) await workerd.restart()
+      expect(await call("Order/wait", id)).toMatchObject({ _tag: "Refused" })
+      expect(keys("refund")).toEqual([...keys("charge"), ...keys("charge")])
+    })
+
     it("keeps a long step across alarms, and wakes if it dies in a later one", async () => {
       await using shop = await startShop()
       const { call, hanging, heard, keys, workerd } = shop

@@ -42,14 +42,23 @@ class Order extends orderOf(1) {}
 /** The next version has the same states, so the types of the first one fit it. */
 class Order2 extends orderOf(2 as 1) {}
 
-const orderFor = (definition: typeof Order, patience: number) =>
+/** Refunds fail until the time `closedUntil`. */
+const orderFor = (definition: typeof Order, patience: number, closedUntil = 0) =>
   definition.implement({
     Charge: definition
       .task("Charge", async ({ run, to }) => {
         await tell("charge", run.idempotencyKey)
         return to.Decide(0)
       })
-      .compensate({ Decide: ({ run }) => tell("refund", run.workKey) }),
+      .compensate(
+        {
+          Decide: async ({ run }) => {
+            await tell("refund", run.workKey)
+            if (Date.now() < closedUntil) throw new Error("closed")
+          }
+        },
+        { retry: { times: 1, delay: "1 minute" } }
+      ),
     Decide: definition
       .wait("Decide", {
         Decision: ({ payload, signal, to }) => (signal ? to.Accepted(payload) : to.Refused()),
@@ -104,6 +113,7 @@ interface Env {
   readonly ORDERS: { getByName(name: string): Record<string, (...given: Array<unknown>) => Promise<unknown>> }
   readonly TICKS: Env["ORDERS"]
   readonly PATIENCE?: string
+  readonly CLOSED_UNTIL?: string
   readonly KEEP?: string
   readonly VERSION?: string
   readonly CODEC?: string
@@ -121,7 +131,7 @@ const Base = ObjectJournal.make(
         ? Durable.layer(orderFor(Order2 as never, patience), {
             migrations: [Durable.migrate(Order, Order2 as never, {} as never)] as never as []
           })
-        : Durable.layer(orderFor(Order, patience), keep),
+        : Durable.layer(orderFor(Order, patience, Number(env.CLOSED_UNTIL ?? 0)), keep),
       Durable.layer(payment),
       Durable.layer(trip, { tags }),
       Durable.layer(job, { maxRecoveries: 7 }),
