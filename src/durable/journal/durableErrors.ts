@@ -102,7 +102,7 @@ export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
 }
 
 /**
- * A durable run has called a workflow in memory with completed steps that may have to be undone. After a crash, no process could undo them.
+ * A durable run has called a workflow in memory with completed steps that may have to be undone. Such steps cannot outlast their state.
  * The run dies with this error. Provide the called workflow by `Durable.layer`, too.
  */
 export class StepsNotKept extends Data.TaggedError("StepsNotKept")<{

@@ -33,6 +33,9 @@ interface Kept extends Pick<CalleeStep, "path" | "workKey" | "work"> {
   key: PartKey | undefined
 }
 
+/** Name of the carried number of parts that a visit has used for such steps. Each number is in the key of a compensation, also if its part is gone. */
+export const usedParts = (seq: number): string => carriedUse(seq, "step count")
+
 export class CalleeSteps {
   private readonly caller: Caller
   private readonly parts: Parts
@@ -108,8 +111,10 @@ export class CalleeSteps {
   private store(step: CompletedStep): PartKey {
     // A callee has only steps that `add` has accepted.
     const kept = this.kept.get(step)!
-    if (kept.key === undefined) this.unwritten.add(step)
-    kept.key ??= this.parts.newKey()
+    if (kept.key !== undefined) return kept.key
+    kept.key = this.parts.newKey()
+    this.unwritten.add(step)
+    this.caller.cells.carried.set(usedParts(this.caller.seq), kept.key.n + 1)
     return kept.key
   }
 

@@ -14,8 +14,9 @@ import { undoneBefore } from "../encoding/earlierVisits.ts"
 import { isDone } from "../encoding/keptItems.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
 import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../journal/Journal.ts"
+import { carriedCell } from "../journal/names.ts"
 import { readGeneration } from "../versions/completedParts.ts"
-import { CalleeSteps } from "./CalleeSteps.ts"
+import { CalleeSteps, usedParts } from "./CalleeSteps.ts"
 import { FinishedWork } from "./FinishedWork.ts"
 import type { Host } from "./Host.ts"
 import { joined } from "./joined.ts"
@@ -69,7 +70,9 @@ export class VisitParts implements PartJournal {
    * Recovers the parts that earlier processes have left. It may call functions of the user, and their context needs the parts of the run.
    * So the owner calls it after it has set them.
    */
-  recover({ parts, visit }: Pick<LoadedRun, "parts" | "visit">): void {
+  recover({ cells, parts, visit }: Pick<LoadedRun, "cells" | "parts" | "visit">): void {
+    if (cells[carriedCell] !== undefined)
+      this.count = Math.max(this.count, this.owner.cells.carried.get(usedParts(visit.seq)) ?? 0)
     for (const part of parts) this.recoverPart(part, visit)
   }
 

@@ -1,6 +1,6 @@
 /** Steps of a callee in memory, when the process of its durable caller dies. */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, DateTime, Effect, Exit, Layer, Schema } from "effect"
+import { Cause, DateTime, Effect, Exit, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { beside, upUntilStop } from "./beside.ts"
@@ -222,6 +222,24 @@ describe("a callee in memory whose process dies", () => {
       const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
       expect(ended).toMatchObject({ status: "failed", left: 1 })
       expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
+    })
+  )
+
+  it.effect("gives no compensation the key of one that the dead process has used", () =>
+    Effect.gen(function* () {
+      const undone: Array<readonly [key: string, work: string]> = []
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", (context) =>
+          undone.length < 6 ? Effect.fail("declined") : Effect.succeed(next(context))
+        )
+          .compensate({}, { unfinished: ({ run }) => void undone.push([run.idempotencyKey, run.workKey]) })
+          .retry({ schedule: Schedule.spaced("2 seconds") })
+          .catch(Effect.die),
+        ...slowly
+      })
+      const layer = Layer.provide(Durable.layer(order), Workflow.layer(payment))
+      expect(yield* killed(layer, "continue")).toMatchObject({ status: "done" })
+      expect([0, 1].map((part) => new Set(undone.map((keys) => keys[part])).size)).toEqual([6, 6])
     })
   )
 

@@ -1,4 +1,4 @@
-/** A crash loses the steps of a callee in memory, so a durable caller warns before such a callee works. */
+/** A callee in memory with steps to undo has limits within a durable run, so its caller warns before it works. */
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
