@@ -4,6 +4,7 @@ import { Clock, Data, DateTime, Duration, Effect, Fiber, Layer, Logger, Schedule
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, JoinTimeout, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { memoryJournal, sqliteJournal } from "../kinds.ts"
 import { beside, upUntilStop } from "./beside.ts"
@@ -448,3 +449,22 @@ it.effect("a suspect that only waits for its callee lets that callee start at on
     })
   ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
 })
+
+it.effect("the failures of a parked run pass the codec of its journal", () =>
+  Effect.gen(function* () {
+    const stored = yield* yield* memoryJournal
+    const reversed = (text: string) => [...text].reverse().join("")
+    const notes: Array<string | undefined> = []
+    const Pay = Order.split("Pay", { parcel: parcelOf(2), card: () => Effect.fail("card 4242") }).join(
+      Join.allSettled,
+      ({ results, to }) => to.Ship(results.failures.map(({ error }) => error).join())
+    )
+    const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), diary().parcels)
+    const peek = (id: string) => Effect.map(stored.find("Order", id), (run) => notes.push(run?.notes))
+    const journal = encoded(stored, { encode: reversed, decode: reversed })
+    const { end } = yield* Effect.provideService(play(layer, { 1: peek }), Journal, journal)
+    expect(end).toBe("card 4242")
+    expect(notes).toEqual([expect.stringContaining("2424 drac")])
+    expect(notes[0]).not.toContain("4242")
+  })
+)
