@@ -16,6 +16,7 @@ import { ofBranch, ofGuard } from "./run/RestNotes.ts"
 import { failedBefore, noting, resumedLimit, resumedRetry } from "./run/resumed.ts"
 import { checkLimit, durationOf } from "./time.ts"
 import { inTurns, Started } from "./work/concurrentStarts.ts"
+import { EndedStarts } from "./work/endedStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
 
 /**
@@ -272,13 +273,13 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     const succeeded: Array<GuardStart> = []
     const { generations } = run.keys
     const branch = visit.named && { state: run.journal?.parts.stateOf(visit.named) }
-    // A restart would begin the guard anew, with its counts and its timeouts.
-    const pinned = (undo: Effect.Effect<void> | undefined) => (undo && run.journal?.waits.rests.pinned(undo)) ?? undo
+    const ended = run.journal && new EndedStarts(run.journal, visit)
+    const undoing = (undo: Effect.Effect<void> | undefined) => (undo && ended?.undoing(undo)) ?? undo
     // If the run has rested while it undid the starts that had lost, no start loses again.
     const losers = () => ofGuard(visit.named?.name)
     const hasChosen = run.journal !== undefined && failedBefore(run.journal, losers()) !== undefined
     const throwAwayCutOff = () => {
-      const undone = cutOff.map(([frame, cause]) => pinned(run.discard(frame, cause)) ?? Effect.void)
+      const undone = cutOff.map(([frame, cause]) => undoing(run.discard(frame, cause)) ?? Effect.void)
       cutOff = []
       return Effect.all(undone, { discard: true })
     }
@@ -290,7 +291,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       const frame = { ...run.frame(all), start }
       // The compensation of unfinished work knows only one key, so a start with another key needs its own.
       const work = isOther(frame) ? finished(inner, visit.within(frame), begun!.undo) : inner(visit.within(frame))
-      const started = Effect.map(work, (result) => new Started(result, frame))
+      const started = Effect.map(ended?.next(work) ?? work, (result) => new Started(result, frame))
       return Effect.onExitPrimitive(started, (exit) => {
         if (isOver || Exit.isFailure(exit)) generations.closeStart(start)
         else succeeded.push(start)
@@ -307,14 +308,16 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       isOver = true
       for (const start of succeeded) generations.closeStart(start)
       if (Exit.isFailure(exit))
-        return Cause.hasInterrupts(exit.cause) ? undefined : pinned(run.discard(all, exit.cause))
+        return Cause.hasInterrupts(exit.cause) ? undefined : undoing(run.discard(all, exit.cause))
       const kept = exit.value instanceof Started ? exit.value.frame : undefined
       // If the guard keeps another start, the first start was unfinished.
       const lost = kept !== undefined && isOther(kept) ? begun!.frame! : all
       const undone = run.discard(lost, Cause.interrupt(), kept)
       return undone && run.journal ? noting(run.journal, losers(), Cause.interrupt(), undone) : undone
     })
-    return Effect.map(settled, (result) => (result instanceof Started ? result.result : result))
+    return Effect.map(ended?.around(settled) ?? settled, (result) =>
+      result instanceof Started ? result.result : result
+    )
   })
 
 const isSame = (one: Generation = first, other: Generation = first): boolean => one.number === other.number

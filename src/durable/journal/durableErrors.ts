@@ -110,6 +110,6 @@ export class StepsNotKept extends Data.TaggedError("StepsNotKept")<{
   readonly callee: string
 }> {
   override get message(): string {
-    return `Durable workflow '${this.workflow}' calls '${this.callee}', whose compensations would be lost in a crash: provide '${this.callee}' by \`Durable.layer\`, too`
+    return `Durable workflow '${this.workflow}' calls '${this.callee}', whose steps to undo cannot outlast the state that calls it: provide '${this.callee}' by \`Durable.layer\`, too`
   }
 }

@@ -4,6 +4,7 @@ import { Clock, Data, DateTime, Duration, Effect, Fiber, Layer, Logger, Schedule
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, JoinTimeout, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { memoryJournal, sqliteJournal } from "../kinds.ts"
@@ -379,6 +380,32 @@ describe.each([
       expect(DateTime.toEpochMillis((yield* Fiber.join(call))!)).toBeGreaterThanOrEqual(hour)
     }))
 })
+
+it.effect.each([
+  ["times out", 1, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.timeout(work, 1000), Effect.never],
+  ["retries", 2, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.retry(work, { times: 1 }), Effect.fail("declined")]
+] as const)(
+  "a guard that %s ends under calls of work that are shorter than the back-off of each refund",
+  ([, charges, guard, answer]) =>
+    Effect.gen(function* () {
+      const { lines, note, refund } = diary()
+      const Pay = Order.task("Pay", ({ to }) =>
+        Effect.as(Effect.andThen<void, never, never, void, string, never>(note("charge"), answer), to.Ship("lamp"))
+      )
+        .compensate({}, { unfinished: refund, retry: hourly })
+        .guard((work) => Effect.mapError<Effect.Success<typeof work>, unknown, never, string>(guard(work), String))
+      const layer = Durable.layer(Order.implement({ Pay, Ship }), { keep })
+      const status = yield* beside(clients(), layer, (_, memory) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          const call = Effect.provideService(Durable.work(layer, { timeout: "50 seconds" }), Journal, make(memory))
+          for (let n = 0; n < 6; n++) yield* Effect.andThen(call, Effect.sleep("1 hour"))
+          return (yield* Durable.get(Order, id)).status
+        })
+      )
+      expect([status, lines.filter((line) => line.startsWith("charge")).length]).toEqual(["failed", charges])
+    })
+)
 
 describe.each(["deaths", "deploys"])("a process that stays continues through many %s", (disturbance) => {
   const through = (layer: Orders, other: Layer.Layer<never> = Layer.empty) =>

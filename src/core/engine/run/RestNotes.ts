@@ -40,6 +40,10 @@ export const ofState = (frames: number): string => `state ${frames}`
 /** Returns the name of the starts of a guard that have lost. */
 export const ofGuard = (branch: string | undefined): string => (branch === undefined ? "guard" : `guard ${branch}`)
 
+/** Returns the name of the start `n` of a guard within some frames. */
+export const ofStart = (branch: string | undefined, frames: number, n: number): string =>
+  `start ${n} ${frames} ${ofGuard(branch)}`
+
 /** Name of the work of a state that the function for a signal or a time has ended. */
 export const ofOvertaken = "overtaken"
 

@@ -96,7 +96,7 @@ export const noting = (
 export const failedBefore = (journal: RunJournal | undefined, name: string): Cause.Cause<unknown> | undefined =>
   journal?.visit.loaded.failures === undefined ? undefined : journal.waits.notes.failures.take(name)
 
-const depthOf = (frame: Frame | undefined): number => (frame === undefined ? 0 : 1 + depthOf(frame.outer))
+export const depthOf = (frame: Frame | undefined): number => (frame === undefined ? 0 : 1 + depthOf(frame.outer))
 
 /** Executes work within the rest of the time limit with a name in the notes. `left` is zero if the limit has passed. */
 export const resumedLimit = <A, E, R>(
