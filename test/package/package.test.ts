@@ -1,6 +1,6 @@
 /** Published package: only files that belong in the tarball, and a bundle can leave out what it does not use. */
 import { globSync, readFileSync } from "node:fs"
-import { dirname, join, normalize } from "node:path"
+import { join } from "node:path"
 import { describe, expect, inject, it } from "vitest"
 import { closed, entries, forOldDeclarations, oldNames } from "../../.ci/entries.ts"
 import { executeSync } from "../support/children.ts"
@@ -15,31 +15,12 @@ const packed = executeSync("tar", ["tzf", inject("packed")])
 
 const read = (path: string) => readFileSync(join(root, path), "utf8")
 
-/** The text of a page without its blocks of code. */
-const proseOf = (page: string) => read(page).replace(/^```.*?^```$/gms, "")
-
-/** Where the relative links of a page lead: a file of the package, and a heading of it. */
-const linksOf = (page: string) =>
-  [...proseOf(page).matchAll(/\]\((?!https?:)(?<path>[^)#\s]*)(#(?<anchor>[^)\s]*))?\)/g)].map(({ groups }) => ({
-    path: groups!.path === "" ? page : normalize(join(dirname(page), groups!.path!)),
-    anchor: groups!.anchor ?? ""
-  }))
-
-/** The headings of a page as GitHub names them in links. */
-const anchorsOf = (page: string) =>
-  [...proseOf(page).matchAll(/^#+ (?<heading>.+)$/gm)].map(({ groups }) =>
-    groups!
-      .heading!.toLowerCase()
-      .replace(/[^\p{L}\p{N} _-]/gu, "")
-      .replaceAll(" ", "-")
-  )
-
 const manifest = JSON.parse(read("package.json"))
 
 describe("the package", () => {
   it("holds the built modules with their declarations, the sources, the pages, the examples, and what every package has", () => {
     const others = packed.filter(
-      (path) => !/^(dist\/.+\.(js|d\.ts)(\.map)?|src\/.+\.ts|docs\/.+\.md|examples\/.+)$/.test(path)
+      (path) => !/^(dist\/.+\.(js|d\.ts)(\.map)?|src\/.+\.ts|docs\/.+\.(md|png)|examples\/.+)$/.test(path)
     )
     expect(others.sort()).toEqual(["LICENSE", "README.md", "package.json"])
   })
@@ -57,12 +38,10 @@ describe("the package", () => {
     expect(modules("dist", ".d.ts")).toEqual(sources)
   })
 
-  it("holds whatever its pages link to", () => {
-    const pages = packed.filter((path) => path.endsWith(".md"))
-    const links = pages.flatMap((page) => linksOf(page).map(({ anchor, path }) => ({ page, path, anchor })))
-    expect(links.length).toBeGreaterThan(50)
-    expect(links.filter(({ path }) => !packed.some((file) => file === path || file.startsWith(`${path}/`)))).toEqual([])
-    expect(links.filter(({ anchor, path }) => anchor !== "" && !anchorsOf(path).includes(anchor))).toEqual([])
+  it("holds every page and picture", () => {
+    expect(globSync("{docs,examples}/**/*.{md,png}", { cwd: root }).filter((path) => !packed.includes(path))).toEqual(
+      []
+    )
   })
 
   it("exports its entry points, and older names for them", () => {

@@ -19,11 +19,16 @@ export const blocksOf = (source: string, text: string): ReadonlyArray<Block> =>
     code: groups!.code!.trimEnd().split("\n")
   }))
 
-/** The blocks of the README, the pages and the doc comments. Those of the reference are copies. */
+/** The folder of the pages that `npm run reference` writes. */
+const generated = "docs/reference/"
+
+/** The blocks of the README, the pages and the doc comments. Those of generated pages are copies. */
 export const blocksIn = (root: string): ReadonlyArray<Block> => {
   const read = (path: string) => readFileSync(join(root, path), "utf8")
   return [
-    ...globSync(["README.md", "docs/*.md"], { cwd: root }).flatMap((path) => blocksOf(path, read(path))),
+    ...globSync(["README.md", "docs/**/*.md"], { cwd: root })
+      .filter((path) => !path.startsWith(generated))
+      .flatMap((path) => blocksOf(path, read(path))),
     ...globSync("src/**/*.ts", { cwd: root }).flatMap((path) => blocksOf(path, docComments(read(path))))
   ]
 }
