@@ -1,0 +1,172 @@
+/** Programs for what the table of the laws lacks. Each is played without a crash, and with one at each of its moments. */
+import { Effect, Layer, Schedule, Schema } from "effect"
+import { SqlClient } from "effect/sql"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Down, type World } from "../World.ts"
+
+export interface Story {
+  /** What a worker builds. */
+  readonly worker: Layer.Layer<never, unknown, Durable.Journal | SqlClient.SqlClient>
+  /** What customers and operators do, in another process. */
+  readonly script: Effect.Effect<unknown, unknown, Durable.Journal>
+}
+
+interface Keyed {
+  readonly run: { readonly idempotencyKey: string }
+}
+
+const bankOf = (world: World) => ({
+  charge: ({ run }: Keyed, piece: string, seconds = 1) => world.ask("charge", piece, run.idempotencyKey, seconds),
+  refund: ({ run }: Keyed & { readonly run: { readonly workKey: string } }) =>
+    world.ask("refund", run.workKey, run.idempotencyKey, 1),
+  /** Fails until an operator has come. */
+  check: Effect.suspend(() => (world.time.now < 100 ? Effect.fail(new Down()) : Effect.void))
+})
+
+class Order extends Workflow.define("Order")
+  .failure(Schema.Union([Down, CompensationFailed]))
+  .signal("Tip", Schema.Int)
+  .store({ total: Schema.Int }, { total: 0 })
+  .state("Reserve", Schema.Void, ["Pay"])
+  .state("Pay", Schema.Void, ["Ship"])
+  .state("Ship", Schema.Void, ["Shipped"])
+  .exit("Shipped", Schema.Void)
+  .start("Reserve") {}
+
+class Parcel extends Workflow.define("Parcel")
+  .failure(Schema.Union([Down, CompensationFailed]))
+  .state("Pack", Schema.Void, ["Send"])
+  .state("Send", Schema.Void, ["Sent"], { final: true })
+  .exit("Sent", Schema.Void)
+  .start("Pack") {}
+
+/** Starts an order, and retries it as soon as its last state works. If that is refused, the operator names a visit. */
+const retriedOrder = (meanwhile: Effect.Effect<unknown, unknown, Durable.Journal> = Effect.void) =>
+  Effect.gen(function* () {
+    yield* Durable.start(Order, undefined, { id: "order" })
+    yield* Effect.all([meanwhile, Effect.sleep("100 seconds")], { concurrency: 2 })
+    const choices = [{}, { visit: 0 }, { visit: 2 }]
+    yield* Effect.ignore(Effect.firstSuccessOf(choices.map((choice) => Durable.retry(Order, "order", choice))))
+    yield* Effect.sleep("100 seconds")
+  }).pipe(Effect.provide(Durable.client(Order)))
+
+const orderAround = (world: World) => {
+  const { charge, check, refund } = bankOf(world)
+  return {
+    Reserve: Order.task("Reserve", (context) => Effect.as(charge(context, "reservation"), context.to.Pay())).compensate(
+      { Pay: refund }
+    ),
+    Ship: Order.task("Ship", (context) =>
+      Effect.as(Effect.andThen(check, charge(context, "postage")), context.to.Shipped())
+    )
+  }
+}
+
+const parcelOf = (world: World) => {
+  const { charge, refund } = bankOf(world)
+  return Parcel.implement({
+    Pack: Parcel.task("Pack", (context) => Effect.as(charge(context, "box"), context.to.Send())).compensate({
+      Send: refund
+    }),
+    Send: (context) => Effect.as(charge(context, "stamp"), context.to.Sent())
+  })
+}
+
+const callingParcel = (world: World) =>
+  Durable.layer(
+    Order.implement({
+      ...orderAround(world),
+      Pay: Order.call("Pay", Parcel, () => undefined, { Sent: ({ to }) => to.Ship() })
+    })
+  )
+
+const book = ({ run }: Keyed) =>
+  SqlClient.SqlClient.use((sql) => sql`insert into bookings values (${run.idempotencyKey})`)
+
+const tip = (payload: unknown) => {
+  class Sender extends Workflow.define("Order")
+    .signal("Tip", Schema.Unknown)
+    .state("Reserve", Schema.Void, ["Shipped"])
+    .exit("Shipped", Schema.Void)
+    .start("Reserve") {}
+  return Effect.provide(Effect.ignore(Sender.signal("order", "Tip", payload)), Durable.client(Sender))
+}
+
+export const stories: Record<string, (world: World) => Story> = {
+  "once, with a signal handler beside it": (world) => ({
+    worker: Durable.layer(
+      Order.implement({
+        ...orderAround(world),
+        Pay: Order.task(
+          "Pay",
+          Durable.once(function* (context) {
+            yield* book(context)
+            yield* context.store.update("total", (total) => total + 10)
+            return context.to.Ship.after("10 seconds")
+          })
+        ).catchTag("SqlError", Effect.die),
+        Reserve: Order.task("Reserve", (context) =>
+          Effect.as(bankOf(world).charge(context, "reservation", 10), context.to.Pay())
+        )
+          .compensate({ Pay: bankOf(world).refund })
+          .on({
+            Tip: Durable.once(function* (context) {
+              yield* book(context)
+              yield* context.store.update("total", (total) => total + context.signal)
+              return context.stay()
+            })
+          })
+          .catchTag("SqlError", Effect.die)
+      })
+    ),
+    script: retriedOrder(Effect.delay(tip(2), "5 seconds"))
+  }),
+
+  "a durable child with final steps": (world) => ({
+    worker: Layer.provide(callingParcel(world), Durable.layer(parcelOf(world))),
+    script: retriedOrder()
+  }),
+
+  "a child in memory with final steps": (world) => ({
+    worker: Layer.provide(callingParcel(world), Workflow.layer(parcelOf(world))),
+    script: retriedOrder()
+  }),
+
+  "a signal that is set aside": (world) => ({
+    worker: Durable.layer(
+      Order.implement({
+        ...orderAround(world),
+        Pay: Order.wait("Pay", {
+          Tip: (context) => Effect.as(bankOf(world).charge(context, "tip"), context.to.Ship())
+        })
+      })
+    ),
+    script: retriedOrder(
+      Effect.forEach(["no number", 2], (payload) => Effect.delay(tip(payload), "10 seconds"), { discard: true })
+    )
+  }),
+
+  "losers of a join, whose refunds wait": (world) => {
+    const { charge, refund } = bankOf(world)
+    const reluctant = (context: Parameters<typeof refund>[0]) =>
+      Effect.suspend(() => (world.time.now < 20 ? Effect.fail(new Down()) : refund(context)))
+    return {
+      worker: Durable.layer(
+        Order.implement({
+          ...orderAround(world),
+          Pay: Order.forEach(
+            "Pay",
+            () => [{ bank: "slow" }, { bank: "fast" }, { bank: "never answers, and has a name that is too long" }],
+            (context) => charge(context, context.item.bank, [3, 1, 500][context.index])
+          )
+            .journal(Schema.Void)
+            .compensate(refund, { unfinished: reluctant, retry: { schedule: Schedule.spaced("12 seconds") } })
+            .join(Join.any, ({ to }) => to.Ship())
+            .catchTag("AllBranchesFailed", Effect.die)
+        })
+      ),
+      script: retriedOrder()
+    }
+  }
+}
