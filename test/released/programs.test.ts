@@ -2,23 +2,25 @@
  * Programs keep working: what was written against a release compiles with the present package, and runs as it did. So do the
  * declaration files that a compiler wrote with it. Each archive here is the snapshot of a release, which `take.ts` makes.
  */
-import { globSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, assert, beforeAll, describe, it } from "@effect/vitest"
 import { execute, executeSync } from "../support/children.ts"
-import { compile, installed, makeProject, newest } from "../types/project.ts"
+import { isLong } from "../support/long.ts"
+import { compile, makeProject, newest } from "../types/project.ts"
 import { differences } from "./differences.ts"
-import { run } from "./run.ts"
+import { linkPackages, run } from "./run.ts"
 
-const releases = globSync("*.tar.gz", { cwd: import.meta.dirname }).map((name) => name.replace(".tar.gz", ""))
+const all = globSync("*.tar.gz", { cwd: import.meta.dirname }).map((name) => name.replace(".tar.gz", ""))
+
+/** `npm test` has the first release, whose snapshot is the smallest and has most of the replaced names. */
+const releases = isLong ? all : ["447b08d"]
 
 describe.each(releases)("what was written against %s", (release) => {
   let project: string
   beforeAll(() => {
     project = makeProject()
-    for (const name of ["@effect", "@types", "tsd", "type-fest", "vitest"]) {
-      symlinkSync(installed(name), join(project, "node_modules", name), "dir")
-    }
+    linkPackages(project)
     executeSync("tar", ["xzf", join(import.meta.dirname, `${release}.tar.gz`), "-C", project])
     for (const { file, from, to } of differences[release] ?? []) {
       const text = readFileSync(join(project, file), "utf8")

@@ -1,10 +1,19 @@
 /** Runs the examples of a snapshot. */
-import { globSync, writeFileSync } from "node:fs"
+import { existsSync, globSync, readdirSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { execute } from "../support/children.ts"
 
 /** Examples that need the internet, that do not end by themselves, or whose output depends on the speed of the machine. */
 const others = ["link-checker", "observability", "onboarding", "ad-exchange"]
+
+/** Gives a project the packages of this repository that it lacks: examples and pages use many of them. */
+export const linkPackages = (project: string): void => {
+  const installed = join(import.meta.dirname, "../../node_modules")
+  for (const name of readdirSync(installed).filter((name) => !name.startsWith("."))) {
+    const link = join(project, "node_modules", name)
+    if (!existsSync(link)) symlinkSync(join(installed, name), link, "dir")
+  }
+}
 
 // One process runs all files, each when the one before has nothing left to do.
 const runner = (files: ReadonlyArray<string>) => `
@@ -21,8 +30,8 @@ process.on("beforeExit", () => {
 
 /** What the examples in a folder print, without the lines of logs, which have a time. */
 export const run = async (directory: string): Promise<string> => {
-  // These define workflows and print nothing. What `running.ts` uses is only declared.
-  const definitions = globSync("right/*.ts", { cwd: directory, exclude: ["right/running.ts"] })
+  // These define workflows and print nothing. What `running.ts` uses is only declared, and only workerd loads `object.ts`.
+  const definitions = globSync("right/*.ts", { cwd: directory, exclude: ["right/{running,object}.ts"] })
   const examples = globSync("examples/*/main.ts", {
     cwd: directory,
     exclude: others.map((name) => `examples/${name}/*`)

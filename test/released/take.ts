@@ -18,7 +18,7 @@ import { join } from "node:path"
 import ts from "typescript59"
 import { blocksIn, fileOf } from "../support/blocks.ts"
 import { executeSync } from "../support/children.ts"
-import { run } from "./run.ts"
+import { linkPackages, run } from "./run.ts"
 
 const root = join(import.meta.dirname, "../..")
 
@@ -59,9 +59,7 @@ const contents = ["declarations", "docs", "examples", "program", "right", "test-
 // The examples run against the build.
 mkdirSync(join(directory, "node_modules"))
 symlinkSync(root, join(directory, "node_modules/sluice"))
-for (const name of ["@effect", "effect", "ts-pattern"]) {
-  symlinkSync(join(root, "node_modules", name), join(directory, "node_modules", name))
-}
+linkPackages(directory)
 put("output.txt", await run(directory))
 
 // As sources, since a compiler leaves out what is wrong in declaration files.
@@ -80,7 +78,7 @@ for (const file of globSync("declarations/*.d.ts", { cwd: directory })) {
   renameSync(join(directory, file), join(directory, file.replace(".d.ts", ".ts")))
 }
 
-const commit = executeSync("git", ["rev-parse", "--short=7", "HEAD"], { cwd: root }).trim()
+const commit = executeSync("git", ["rev-parse", "--short=8", "HEAD"], { cwd: root }).trim()
 const archive = join(import.meta.dirname, `${commit}.tar.gz`)
 executeSync("tar", [
   "czf",
