@@ -70,11 +70,16 @@ describe("the package", () => {
   })
 
   it("is developed with the oldest version of each peer", () => {
+    // The tests use a newer Effect. `.ci/oldest.json` compiles the library with these.
+    const folders: Record<string, string> = { "@effect/sql-pg": "sql-pg-oldest", effect: "effect-oldest" }
     const oldest = Object.entries(manifest.peerDependencies as Record<string, string>).map(([name, range]) => [
       name,
       /^\^([\d.]+)/.exec(range)?.[1]
     ])
-    const installed = oldest.map(([name]) => [name, JSON.parse(read(`node_modules/${name}/package.json`)).version])
+    const installed = oldest.map(([name]) => [
+      name,
+      JSON.parse(read(`node_modules/${folders[name!] ?? name}/package.json`)).version
+    ])
     expect(installed).toEqual(oldest)
   })
 

@@ -91,15 +91,12 @@ export const sleepTowards = (instant: number, stage = minute): Effect.Effect<voi
  */
 const minute = 60_000
 
-/** Longest sleep before the clock is read again. The time of a `TestClock` always agrees with its timers, so it need not be read. */
-const longestStage = (clock: Clock.Clock, stage = minute): number =>
-  isTestClock(clock) && !hasOwnTime(clock) ? Number.POSITIVE_INFINITY : stage
-
 /**
- * Whether a copy of a `TestClock` has its own time, to play a suspended computer. Effect declares the original with `function`, whereas an
- * arrow or a method has no `prototype`. If Effect changes this, its clock is only read more often than necessary.
+ * Longest sleep before the clock is read again. The time of a `TestClock` always agrees with its timers, so it need not be read. A copy that
+ * plays a suspended computer by its own time has to leave out `adjust`: nothing else distinguishes it before its time jumps.
  */
-const hasOwnTime = (clock: TestClock.TestClock): boolean => !Object.hasOwn(clock.currentTimeMillisUnsafe, "prototype")
+const longestStage = (clock: Clock.Clock, stage = minute): number =>
+  isTestClock(clock) ? Number.POSITIVE_INFINITY : stage
 
 /** Whether a clock is a `TestClock`. A program can adjust such a clock, which ends every sleep whose time has come. */
 export const isTestClock = (clock: Clock.Clock): clock is TestClock.TestClock => {

@@ -913,13 +913,40 @@ describe("on a machine that sleeps", () => {
     })
   )
 
-  it.effect.each(["with", "without"])("a test clock with its own time is read once a minute, %s `adjust`", (how) =>
+  it.effect.each(["an arrow", "a function", "a method"] as const)(
+    "a test clock has one timer for a day, if %s tells its time",
+    (form) =>
+      Effect.gen(function* () {
+        const test = yield* Clock.Clock
+        const now = () => test.currentTimeMillisUnsafe()
+        function declared() {
+          return now()
+        }
+        const forms = {
+          "an arrow": { currentTimeMillisUnsafe: now },
+          "a function": { currentTimeMillisUnsafe: declared },
+          "a method": {
+            currentTimeMillisUnsafe() {
+              return now()
+            }
+          }
+        }
+        const sleep = vi.fn(test.sleep)
+        const handle = yield* waiting(instant(86_400_000))
+          .pause.fork("a")
+          .pipe(Effect.provideService(Clock.Clock, { ...test, ...forms[form], sleep }))
+        yield* TestClock.adjust("1 day")
+        expect([isRunning(handle), sleep.mock.calls.length]).toEqual([false, 1])
+      })
+  )
+
+  it.effect("a test clock with its own time is read once a minute, without `adjust`", () =>
     Effect.gen(function* () {
       const test = yield* TestClock.testClockWith(Effect.succeed)
       const { adjust: _, ...withoutAdjust } = test
       let slept = 0
       const clock: Clock.Clock = {
-        ...(how === "with" ? test : withoutAdjust),
+        ...withoutAdjust,
         currentTimeMillisUnsafe: () => test.currentTimeMillisUnsafe() + slept
       }
       const handle = yield* waiting(instant(3_600_000)).pause.fork("a").pipe(Effect.provideService(Clock.Clock, clock))

@@ -41,7 +41,8 @@ describe.concurrent("the command", () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" })
     expect(stdout.split("\n")).toEqual([
       "diagram check publish runs",
-      "--timeout --export --format --out",
+      // Effect 4.2 also offers its own flags, such as `--help`.
+      expect.stringMatching(/^--timeout --export --format --out( --help .*)?$/),
       "mermaid dot svg json",
       "two.mjs",
       ""
