@@ -1,6 +1,7 @@
 /**
  * Writes the stored runs of a release into this folder: `node test/durable/formats/write.ts format-2` makes `format-2.db` and
  * `format-2.sql`, with the package as it was built last. It needs `pg_dump`, which comes with PostgreSQL.
+ * A second argument names another program than `leave.ts` to leave the runs, such as `names/leave.ts`.
  */
 import { execFileSync, spawnSync } from "node:child_process"
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
@@ -9,7 +10,7 @@ import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
 import { startServer } from "../server.ts"
 
-const [name] = process.argv.slice(2)
+const [name, program = "leave.ts"] = process.argv.slice(2)
 if (name === undefined) throw new Error("Name the files, such as `format-2`")
 const path = join(import.meta.dirname, name)
 if (existsSync(`${path}.db`)) throw new Error(`${name} has been written: what a release has stored is never edited`)
@@ -24,7 +25,7 @@ const statementsOf = (dump: string): string => {
 
 /** Leaves runs in a file or a server. */
 const leave = (place: string) => {
-  const { signal } = spawnSync(process.execPath, [join(import.meta.dirname, "leave.ts"), place], { stdio: "inherit" })
+  const { signal } = spawnSync(process.execPath, [join(import.meta.dirname, program), place], { stdio: "inherit" })
   if (signal !== "SIGKILL") throw new Error("The process has ended by itself")
 }
 

@@ -1,0 +1,1864 @@
+SET check_function_bodies = false
+--
+CREATE SCHEMA sluice
+--
+CREATE TYPE sluice.sluice_change AS (
+	i integer,
+	run bigint,
+	seq integer,
+	expected text[],
+	mark text,
+	place text,
+	payload text,
+	at double precision,
+	version integer,
+	input text,
+	deadline double precision,
+	cells jsonb,
+	parts jsonb,
+	settled jsonb,
+	taken bigint[],
+	status text,
+	since double precision,
+	wake_at double precision,
+	waits_for text[],
+	notes text,
+	reason text,
+	parks boolean,
+	obeys boolean
+)
+--
+CREATE FUNCTION sluice.sluice_admit(of_workflow text, of_queue text, at double precision) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      limits jsonb;
+      free numeric := 1;
+      most numeric;
+      reach bigint;
+      span float8;
+      holding text[] := array['queued', 'running'];
+      due bigint[];
+      first bigint;
+      present text;
+      room bigint;
+      begins float8;
+      wakes boolean := false;
+    begin
+      perform pg_advisory_xact_lock(hashtextextended(concat_ws(' ', current_schema(), of_workflow, of_queue), 0));
+      select note.text::jsonb into limits from sluice_note as note where name = concat('limits of ', of_workflow);
+      if found then
+        free := (limits->'concurrency')::numeric;
+        most := (limits->'rate'->'limit')::numeric;
+        span := (limits->'rate'->'window')::float8;
+        if limits->'keepsOrder' is not null then
+          holding := array['queued', 'running', 'paused'];
+        end if;
+      end if;
+      select 2 * max(n) into reach from sluice_run;
+      if free <= reach then
+        free := free - (select count(*) from sluice_run where workflow = of_workflow and queue = of_queue and is_first);
+      end if;
+      loop
+        exit when free <= 0;
+        select min(run.n) into first from unnest(holding) as stands (status) cross join lateral (
+          select n from sluice_run as run
+          where workflow = of_workflow and queue = of_queue and not is_first and run.status = stands.status
+          order by n limit 1
+        ) as run;
+        exit when first is null;
+        select status into present from sluice_run where n = first for no key update skip locked;
+        if not found then
+          insert into sluice_todo (run) values (first);
+          perform pg_notify(current_schema(), 'todo');
+          exit;
+        end if;
+        exit when present <> 'queued';
+        if most <= reach then
+          -- In this order: a run that is taken meanwhile counts twice, and not never.
+          select most - count(*) into room from sluice_run
+            where workflow = of_workflow and queue = of_queue and is_first and status = 'queued';
+          begins := case when room <= 0 then at else (
+            select began from sluice_run where workflow = of_workflow and queue = of_queue and began > at - span
+            order by began desc limit 1 offset room - 1
+          ) end + span;
+          if begins > at then
+            begins := least(begins, 8640000000000000);
+            update sluice_run set wake_at = least(begins, deadline) where n = first and wake_at is distinct from least(begins, deadline);
+            wakes := wakes or found;
+            free := 0;
+            exit;
+          end if;
+        end if;
+        update sluice_run set status = case when span is null then 'running' else 'queued' end, since = at, wake_at = at, is_first = true
+          where n = first;
+        wakes := true;
+        free := free - 1;
+      end loop;
+      if free <= 0 then
+        -- The runs are locked first, so that the second statement finds all messages that have woken them.
+        due := array(
+          select n from sluice_run
+          where workflow = of_workflow and queue = of_queue and not is_first and wake_at <= at
+            -- In this form, the planner does not use the index of statuses, which has all runs that wait for their start.
+            and array_position(array['running', 'waiting'], status) is not null and (deadline > at) is not false
+            and (substring(notes from '"limits":[{]"-1":([0-9.]+)')::float8 <= at) is not false
+          order by wake_at for no key update skip locked
+        );
+        update sluice_run as run set status = 'queued', since = at, wake_at = deadline, waits_for = '{}', reason = null, recoveries = 0
+          where n = any (due) and not exists (
+            select from sluice_message as message
+            where message.run = run.n and not taken and kind in ('cancel', 'terminate', 'pause')
+          );
+      end if;
+      if wakes then
+        perform pg_notify(current_schema(), '');
+      end if;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_cells(of_run bigint, before integer) RETURNS jsonb
+    LANGUAGE sql STABLE
+    SET search_path TO 'sluice', 'pg_temp'
+    AS $$
+      with recursive known (name) as (
+        select min(name) from sluice_cell where run = of_run
+        union all
+        select (select min(cell.name) from sluice_cell as cell where cell.run = of_run and cell.name > known.name)
+        from known where name is not null
+      )
+      select coalesce(jsonb_object_agg(known.name, cell.value) filter (where cell.value is not null), '{}')
+      from known cross join lateral (
+        select value from sluice_cell where run = of_run and name = known.name and seq < before order by seq desc limit 1
+      ) as cell
+    $$
+--
+CREATE FUNCTION sluice.sluice_confirm(writer integer, receipt text) RETURNS boolean
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      given text[] := string_to_array(receipt, ' ');
+      last bigint := given[2];
+    begin
+      perform from sluice_process where n = writer and receipt is not null for key share;
+      if not found then
+        return true;
+      end if;
+      if last >= 0 and not exists (select from sluice_receipt where process = writer and count >= last and token = given[1]) then
+        raise exception 'The server has lost writes of this process' using errcode = 'P0S01';
+      end if;
+      if given[3] is not null then
+        insert into sluice_receipt values (writer, given[3]::bigint, given[1]) on conflict do nothing;
+        delete from sluice_receipt where process = writer and count >= given[4]::bigint and count < last;
+      end if;
+      return true;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_create(creator integer, runs jsonb) RETURNS TABLE(i integer, key double precision, is_new boolean, is_held boolean)
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      created bigint[];
+      works boolean := creator is not null;
+      format integer;
+      patience text := current_setting('lock_timeout');
+    begin
+      perform sluice_renumber(false);
+      select n into creator from sluice_process where n = creator for key share;
+      select coalesce(max(knows), 2) into format from sluice_process;
+      begin
+      if works then
+        perform set_config('lock_timeout', '100ms', true);
+      end if;
+      with made as (
+        insert into sluice_run (workflow, id, version, input, started_at, deadline, compensation_timeout, caller, tags, queue,
+          priority, trace, status, since, wake_at, waits_for, notes, owner, seq, place, recoveries, origin, needs)
+        select workflow, id, version, input, started_at, deadline, compensation_timeout, caller, tags, queue, priority, trace,
+          status, since, case when creator is null then coalesce(wake_at, since) else wake_at end, '{}', notes,
+          case when wake_at is null then creator end, 0, case when creator is null or wake_at is not null then place end, 0,
+          case when format > 1 then origin end, case when format > 1 and origin is not null then 2 else 1 end
+        from jsonb_populate_recordset(null::sluice_run, runs)
+        on conflict do nothing
+        returning n
+      )
+      select coalesce(array_agg(n), '{}') into created from made;
+      exception when lock_not_available then
+        if works then
+          return;
+        end if;
+        raise;
+      end;
+      perform set_config('lock_timeout', patience, true);
+
+      insert into sluice_step (run, seq, place, payload, at, version)
+        select n, 0, given.place, given.payload, started_at, run.version
+        from jsonb_to_recordset(runs) as given (workflow text, id text, place text, payload text)
+        cross join lateral (
+          select n, started_at, version, owner from sluice_run where workflow = given.workflow and id = given.id limit 1
+        ) as run where n = any (created);
+      insert into sluice_tag (name, value, run)
+        select tag.key, tag.value, n from sluice_run, jsonb_each_text(tags) as tag where n = any (created);
+      insert into sluice_cell (run, name, seq, value)
+        select n, cell.key, -1, cell.value
+        from jsonb_to_recordset(runs) as given (workflow text, id text, cells jsonb)
+        cross join lateral (
+          select n, started_at, version, owner from sluice_run where workflow = given.workflow and id = given.id limit 1
+        ) as run, jsonb_each_text(cells) as cell where n = any (created);
+      if exists (select from sluice_run where n = any (created) and owner is null) then
+        perform pg_notify(current_schema(), concat(creator));
+      end if;
+      return query select given.i, n::float8, n = any (created), n = any (created) and owner is not null
+        from jsonb_to_recordset(runs) as given (i integer, workflow text, id text)
+        cross join lateral (
+          select n, started_at, version, owner from sluice_run where workflow = given.workflow and id = given.id limit 1
+        ) as run;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_deliver(sender integer, to_run bigint, message_id text, kind text, name text, payload text, sent_at double precision) RETURNS bigint
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      message bigint;
+    begin
+      insert into sluice_message (run, id, kind, name, payload, at)
+        values (to_run, message_id, kind, name, payload, sent_at) returning n into message;
+      update sluice_run as run set wake_at = least(wake_at, sent_at)
+        where n = to_run and owner is null and sluice_wakes(run.status, run.waits_for, sluice_deliver.kind, sluice_deliver.name);
+      perform pg_notify(current_schema(), concat(sender, ' ', message));
+      return message;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_leave(process integer) RETURNS void
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    begin
+      perform from sluice_process where n = process for update;
+      update sluice_run as run set owner = null, wake_at = since, recoveries = recoveries + 1,
+          place = (select place from sluice_step as visit where visit.run = run.n and visit.seq = run.seq)
+        where owner = process;
+      delete from sluice_process where n = process;
+      perform pg_notify(current_schema(), '');
+    end $$
+--
+CREATE FUNCTION sluice.sluice_look() RETURNS boolean
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      todo record;
+      present record;
+    begin
+      for todo in select * from sluice_todo order by n limit 256 for update skip locked loop
+        select workflow, queue, since into present from sluice_run where n = todo.run for no key update skip locked;
+        if found then
+          if todo.message is null then
+            perform sluice_admit(present.workflow, present.queue, present.since);
+          else
+            update sluice_run as run set wake_at = least(wake_at, message.at) from sluice_message as message
+              where message.n = todo.message and not taken and run.n = todo.run and owner is null
+                and sluice_wakes(run.status, run.waits_for, message.kind, message.name);
+            perform pg_notify(current_schema(), concat(' ', todo.message));
+          end if;
+          delete from sluice_todo where n = todo.n;
+        elsif not exists (select from sluice_run where n = todo.run) then
+          delete from sluice_todo where n = todo.n;
+        end if;
+      end loop;
+      return exists (select from sluice_todo);
+    end $$
+--
+CREATE FUNCTION sluice.sluice_renumber(is_behind boolean) RETURNS boolean
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      present bigint := hashtextextended((
+    select concat_ws(' ', extract(epoch from pg_postmaster_start_time()), base.oid, relfilenode)
+    from pg_class join pg_namespace as home on home.oid = relnamespace, pg_database as base
+    where relname = 'sluice_run' and nspname = current_schema() and datname = current_database()
+  ), 0);
+      numbered record;
+    begin
+      if is_behind or present is distinct from pg_sequence_last_value('sluice_server') then
+        begin
+          perform pg_advisory_xact_lock(hashtextextended(concat_ws(' ', current_schema(), 'renumber'), 0));
+          if is_behind or present <> pg_sequence_last_value('sluice_server') then
+            for numbered in
+              select pg_get_serial_sequence(name, 'n') as numbers, jump
+              from (values ('sluice_run', 100000), ('sluice_message', 100000), ('sluice_process', 100)) as each (name, jump)
+            loop
+              perform setval(numbered.numbers, nextval(numbered.numbers) + (numbered.jump * (1 + random()))::bigint);
+            end loop;
+          end if;
+          perform setval('sluice_server', present);
+          -- This frees the lock, and keeps the sequences.
+          raise exception using errcode = 'P0S00';
+        exception when sqlstate 'P0S00' then
+        end;
+      end if;
+      return true;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_send(sender integer, of_workflow text, run_id text, message_id text, kind text, name text, payload text, sent_at double precision, OUT tag text, OUT message bigint, OUT run bigint) RETURNS record
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      present text;
+    begin
+      perform sluice_renumber(false);
+      if sender is null then
+        -- This keeps the run from being deleted, and from nothing else.
+        select n, status into run, present from sluice_run where workflow = of_workflow and id = run_id for key share;
+      else
+        select n, status into run, present from sluice_run where workflow = of_workflow and id = run_id for no key update;
+      end if;
+      if not found then
+        tag := 'NotFound';
+      elsif exists (select from sluice_message as known where known.run = sluice_send.run and known.id = message_id) then
+        tag := 'Known';
+      elsif present in ('done', 'undone', 'failed', 'cancelled') then
+        tag := 'Ended';
+      elsif sender is null then
+        insert into sluice_message (run, id, kind, name, payload, at)
+          values (run, message_id, kind, name, payload, sent_at) on conflict do nothing returning n into message;
+        tag := case when message is null then 'Known' else 'Sent' end;
+        if message is not null then
+          insert into sluice_todo (run, message) values (run, message);
+          perform pg_notify(current_schema(), 'todo');
+        end if;
+      else
+        tag := 'Sent';
+        message := sluice_deliver(sender, run, message_id, kind, name, payload, sent_at);
+      end if;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_start_latest(creator integer, given jsonb, OUT key double precision, OUT is_new boolean, OUT replaced text) RETURNS record
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      started sluice_run := jsonb_populate_record(null::sluice_run, given);
+      waiting bigint;
+    begin
+      perform pg_advisory_xact_lock(hashtextextended(concat_ws(' ', current_schema(), 'latest', started.workflow, started.queue), 0));
+      select n, false into key, is_new from sluice_run where workflow = started.workflow and id = started.id;
+      if found then
+        return;
+      end if;
+      select n, id into waiting, replaced from sluice_run as run
+        where workflow = started.workflow and queue = started.queue and not is_first and status in ('running', 'queued', 'waiting') and latest
+          and seq = 0 and case when owner is null then (deadline > started.started_at) is not false else deadline is null end
+          and not exists (select from sluice_cell where run = run.n)
+          and not exists (select from sluice_message as message where message.run = run.n and not taken and kind not in ('signal', 'ask'))
+        order by n desc limit 1 for no key update;
+      if not found or (
+        select max(newest.n)
+        from unnest(array[false, true]) as slots (has_slot)
+        cross join unnest(array['running','waiting','queued','undoing','paused','blocked','done','undone','failed','cancelled']) as stands (status) cross join lateral (
+          select n from sluice_run as run
+          where workflow = started.workflow and queue = started.queue and is_first = has_slot and run.status = stands.status
+          order by n desc limit 1
+        ) as newest
+      ) > waiting then
+        replaced := null;
+        select created.key, created.is_new into key, is_new from sluice_create(creator, jsonb_build_array(given)) as created;
+        update sluice_run set latest = true where n = key;
+        return;
+      end if;
+      key := waiting;
+      is_new := false;
+      delete from sluice_tag where (name, value, run) in (
+        select tag.key, tag.value, n from sluice_run, jsonb_each_text(tags) as tag where n = waiting
+      );
+      update sluice_run as run
+        set version = started.version, input = started.input, deadline = started.deadline, compensation_timeout = started.compensation_timeout,
+          tags = started.tags, priority = started.priority, trace = started.trace, place = case when run.place is not null then started.place end,
+          wake_at = case when status = 'queued' then least(wake_at, started.deadline) else wake_at end
+        where n = waiting;
+      insert into sluice_tag (name, value, run) select tag.key, tag.value, waiting from jsonb_each_text(started.tags) as tag;
+      update sluice_step set version = started.version, place = started.place, payload = given->>'payload' where run = waiting and seq = 0;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_take(taker integer, workflows text[], versions integer[], until double precision, most integer) RETURNS TABLE(run double precision, level integer, due double precision)
+    LANGUAGE sql
+    SET search_path TO 'sluice', 'pg_temp'
+    AS $$
+      select * from sluice_take(taker, workflows, versions, until, most, 1)
+    $$
+--
+CREATE FUNCTION sluice.sluice_take(taker integer, workflows text[], versions integer[], until double precision, most integer, knows integer) RETURNS TABLE(run double precision, level integer, due double precision)
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      rest integer := most;
+      taken integer;
+    begin
+      perform from sluice_process where n = taker for key share;
+      if not found then
+        return;
+      end if;
+      perform sluice_look();
+      foreach level in array array[1,2,3,4,5] loop
+        return query with due as (
+          select next.n, next.wake_at
+          from unnest(workflows, versions) as served (workflow, version) cross join lateral (
+            select n, wake_at from sluice_run as run
+            where run.workflow = served.workflow and run.version = served.version and priority = level and wake_at <= until and needs <= knows
+            order by wake_at, n limit rest for no key update skip locked
+          ) as next
+          order by next.wake_at, next.n limit rest
+        )
+        update sluice_run as run
+          set status = case when status in ('waiting', 'queued') then 'running' else status end,
+            since = case when status in ('waiting', 'queued') then until else since end,
+            began = case when is_first and status = 'queued' then until else began end,
+            wake_at = null, waits_for = '{}', owner = taker, place = null
+          from due where run.n = due.n
+          returning run.n::float8, level, due.wake_at;
+        get diagnostics taken = row_count;
+        rest := rest - taken;
+        exit when rest = 0;
+      end loop;
+    end $$
+--
+CREATE FUNCTION sluice.sluice_wakes(status text, waits_for text[], kind text, name text) RETURNS boolean
+    LANGUAGE sql IMMUTABLE
+    AS $$
+      select case
+        when status in ('done', 'undone', 'failed', 'cancelled') then false
+        when status in ('paused', 'blocked') then kind in ('cancel', 'terminate')
+        when status = 'queued' and kind = 'ask' then false
+        else kind not in ('signal', 'ended') or name = any (waits_for)
+      end
+    $$
+--
+CREATE FUNCTION sluice.sluice_write(writer integer, given jsonb, OUT written integer[], OUT woken integer[]) RETURNS record
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    declare
+      changes sluice_change[];
+      has_parked boolean;
+      has_others boolean;
+      ended record;
+      freed record;
+    begin
+      perform from sluice_run
+        where n = any (array(select run from jsonb_to_recordset(given) as change (run bigint))) order by n for no key update;
+      select array_agg(change) filter (where (change.mark = run.mark) is not true and not is_told),
+          array_agg(i) filter (where change.mark = run.mark),
+          array_agg(i) filter (where change.mark = run.mark and parks or is_told),
+          bool_or(parks and change.status not in ('done', 'undone', 'failed', 'cancelled')),
+          bool_or(queue is not null or is_awaited)
+        into changes, written, woken, has_parked, has_others
+        from jsonb_populate_recordset(null::sluice_change, given) as change join sluice_run as run on run.n = change.run
+        cross join lateral (
+          select coalesce(obeys, false) and (change.mark = run.mark) is not true and exists (
+            select from sluice_message as message
+            where message.run = run.n and not taken and message.kind in ('cancel', 'terminate')
+          ) as is_told
+        ) as told
+        where change.mark = run.mark or run.seq = change.seq and case
+          when expected is null then run.owner = writer
+          else run.owner is null and run.status = any (expected)
+        end;
+
+      insert into sluice_step (run, seq, place, payload, at, version)
+        select run, seq + 1, place, payload, at, version from unnest(changes) where place is not null;
+      insert into sluice_cell (run, name, seq, value)
+        select run, cell.key, seq, cell.value from unnest(changes), jsonb_each_text(cells) as cell
+        on conflict (run, name, seq) do update set value = excluded.value;
+      insert into sluice_part (run, seq, n, state, kind, name, value, undo, life)
+        select run, part.* from unnest(changes),
+          jsonb_to_recordset(parts) as part (seq integer, n integer, state text, kind text, name text, value text, undo boolean, life text)
+        on conflict do nothing;
+      -- Parts and messages are found one by one. For a join, a server may read all that a run has.
+      delete from sluice_part where ctid = any (array(
+        select part.ctid from unnest(changes) as change, jsonb_to_recordset(settled) as gone (seq integer, n integer)
+        cross join lateral (select ctid from sluice_part where run = change.run and seq = gone.seq and n = gone.n limit 1) as part
+      ));
+      -- A visit that gets on with its parts is not what its processes have died of.
+      update sluice_run set recoveries = 0 where recoveries > 0 and n = any (array(
+        select run from unnest(changes) where jsonb_array_length(parts) > 0 or jsonb_array_length(settled) > 0
+      ));
+      update sluice_run set needs = 2 where needs < 2 and n = any (array(
+        select run from unnest(changes) where parts @> '[{"kind": "over"}]'
+      ));
+      update sluice_message set taken = true where n = any (array(
+        select given.n from unnest(changes) as change, unnest(change.taken) as given (n)
+        cross join lateral (select run from sluice_message where n = given.n limit 1) as message where message.run = change.run
+      ));
+
+      update sluice_run as run set
+          seq = run.seq + (change.place is not null)::integer,
+          version = coalesce(change.version, run.version),
+          input = coalesce(change.input, run.input),
+          deadline = coalesce(change.deadline, run.deadline),
+          status = coalesce(change.status, run.status),
+          since = coalesce(change.since, run.since),
+          waits_for = coalesce(change.waits_for, run.waits_for),
+          notes = case when change.status is not null then change.notes when change.place is null then run.notes end,
+          reason = case when change.status is null then run.reason else change.reason end,
+          recoveries = case
+            when change.place is null and (parks is not true or change.status = 'blocked') then run.recoveries else 0
+          end,
+          mark = change.mark,
+          is_first = run.is_first and (change.status in ('done', 'undone', 'failed', 'cancelled')) is not true,
+          latest = run.latest and (change.status in ('done', 'undone', 'failed', 'cancelled')) is not true
+            and (expected is null or run.status in ('running', 'queued', 'waiting')),
+          owner = case when parks is not true then run.owner end,
+          place = case
+            when run.owner is null or parks then coalesce(
+              change.place, run.place, (select place from sluice_step as visit where visit.run = run.n and visit.seq = change.seq)
+            )
+          end,
+          wake_at = case
+            when change.status is null or run.owner is not null and not parks then run.wake_at
+            when not parks then change.since
+            else least(change.wake_at, (
+              select message.at from sluice_message as message
+              where message.run = run.n and not taken and change.status <> 'blocked'
+                and sluice_wakes(change.status, change.waits_for, message.kind, message.name)
+              order by message.n limit 1
+            ))
+          end
+        from unnest(changes) as change where run.n = change.run and change.mark is not null;
+      if has_parked then
+        select woken || array_agg(i) into woken from unnest(changes) as change join sluice_run as run on run.n = change.run
+          where parks and run.wake_at is distinct from change.wake_at;
+      end if;
+
+      for ended in
+        select caller.n, run.id, run.since
+        from unnest(changes) as change
+        join sluice_run as run on run.n = change.run
+        join sluice_run as caller on caller.n = run.caller
+        where change.status in ('done', 'undone', 'failed', 'cancelled')
+        order by caller.n
+      loop
+        perform sluice_renumber(false);
+        perform from sluice_run
+          where n = ended.n and status not in ('done', 'undone', 'failed', 'cancelled') for no key update skip locked;
+        if found then
+          perform sluice_deliver(writer, ended.n, null, 'ended', ended.id, 'null', ended.since);
+        elsif exists (select from sluice_run where n = ended.n and status not in ('done', 'undone', 'failed', 'cancelled')) then
+          with message as (
+            insert into sluice_message (run, kind, name, payload, at)
+              values (ended.n, 'ended', ended.id, 'null', ended.since) returning n
+          )
+          insert into sluice_todo (run, message) select ended.n, n from message;
+          perform pg_notify(current_schema(), 'todo');
+        end if;
+      end loop;
+      if has_others then
+        perform pg_notify(current_schema(), concat('ended ', run.n))
+          from unnest(changes) as change join sluice_run as run on run.n = change.run
+          where is_awaited and change.status in ('done', 'undone', 'failed', 'cancelled');
+        for freed in
+          select run.workflow, run.queue, max(run.since) as at, max(run.n) as run
+          from unnest(changes) as change join sluice_run as run on run.n = change.run
+          where queue is not null and change.status not in ('running', 'undoing') and not (change.status = 'waiting' and is_first)
+          group by run.workflow, run.queue order by run.workflow, run.queue
+        loop
+          if writer is null then
+            insert into sluice_todo (run) values (freed.run);
+            perform pg_notify(current_schema(), 'todo');
+          else
+            perform sluice_admit(freed.workflow, freed.queue, freed.at);
+          end if;
+        end loop;
+      end if;
+      -- Another process may have the code for it.
+      perform pg_notify(current_schema(), concat_ws(' ', 'blocked', run, writer)) from unnest(changes) where status = 'blocked';
+      written := array(select i from unnest(changes)) || written;
+    end $$
+--
+CREATE TABLE public.sluice_once (
+    run character varying(500) NOT NULL,
+    visit text NOT NULL,
+    target text NOT NULL,
+    payload text NOT NULL,
+    later double precision,
+    cells text NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_cell (
+    run bigint NOT NULL,
+    name text NOT NULL,
+    seq integer NOT NULL,
+    value text
+)
+--
+CREATE TABLE sluice.sluice_message (
+    n bigint NOT NULL,
+    run bigint NOT NULL,
+    id text,
+    kind text NOT NULL,
+    name text NOT NULL,
+    payload text NOT NULL,
+    at double precision NOT NULL,
+    taken boolean DEFAULT false NOT NULL
+)
+--
+ALTER TABLE sluice.sluice_message ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME sluice.sluice_message_n_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+)
+--
+CREATE TABLE sluice.sluice_migration (
+    migration_id integer NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    name text NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_note (
+    name text NOT NULL,
+    text text NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_part (
+    run bigint NOT NULL,
+    seq integer NOT NULL,
+    n integer NOT NULL,
+    state text NOT NULL,
+    kind text NOT NULL,
+    name text NOT NULL,
+    value text NOT NULL,
+    undo boolean NOT NULL,
+    life text
+)
+--
+CREATE TABLE sluice.sluice_process (
+    n integer NOT NULL,
+    beats integer NOT NULL,
+    beats_every integer NOT NULL,
+    server timestamp with time zone NOT NULL,
+    knows integer DEFAULT 1 NOT NULL,
+    is_leased boolean DEFAULT false NOT NULL
+)
+--
+ALTER TABLE sluice.sluice_process ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME sluice.sluice_process_n_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+)
+--
+CREATE TABLE sluice.sluice_receipt (
+    process integer NOT NULL,
+    count bigint NOT NULL,
+    token text NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_run (
+    n bigint NOT NULL,
+    workflow text NOT NULL,
+    id text NOT NULL COLLATE pg_catalog."C",
+    version integer NOT NULL,
+    input text NOT NULL,
+    started_at double precision NOT NULL,
+    deadline double precision,
+    compensation_timeout double precision,
+    caller bigint,
+    tags jsonb NOT NULL,
+    queue text,
+    is_first boolean DEFAULT false NOT NULL,
+    is_awaited boolean DEFAULT false NOT NULL,
+    priority integer NOT NULL,
+    trace text,
+    status text NOT NULL,
+    since double precision NOT NULL,
+    wake_at double precision,
+    waits_for text[] NOT NULL,
+    notes text,
+    reason text,
+    owner integer,
+    seq integer NOT NULL,
+    place text,
+    recoveries integer NOT NULL,
+    mark text,
+    origin text,
+    needs integer DEFAULT 1 NOT NULL,
+    latest boolean DEFAULT false NOT NULL,
+    began double precision
+)
+WITH (fillfactor='80')
+--
+ALTER TABLE sluice.sluice_run ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME sluice.sluice_run_n_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+)
+--
+CREATE SEQUENCE sluice.sluice_server
+    START WITH -9223372036854775808
+    INCREMENT BY 1
+    MINVALUE -9223372036854775808
+    NO MAXVALUE
+    CACHE 1
+--
+CREATE TABLE sluice.sluice_step (
+    run bigint NOT NULL,
+    seq integer NOT NULL,
+    place text NOT NULL,
+    payload text NOT NULL,
+    at double precision NOT NULL,
+    version integer NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_tag (
+    name text NOT NULL,
+    value text NOT NULL,
+    run bigint NOT NULL
+)
+--
+CREATE TABLE sluice.sluice_todo (
+    n bigint NOT NULL,
+    run bigint NOT NULL,
+    message bigint
+)
+--
+ALTER TABLE sluice.sluice_todo ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME sluice.sluice_todo_n_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+)
+--
+INSERT INTO public.sluice_once VALUES ('b-Timer/euw3rayd beside', 'b-Timer/euw3rayd/1/after/0', '', 'null', NULL, '{}')
+--
+INSERT INTO public.sluice_once VALUES ('b-Timer/euw3rayd', 'b-Timer/euw3rayd/1/after/0', '', 'null', NULL, '{}')
+--
+INSERT INTO public.sluice_once VALUES ('b-Beside/nvz6uvza', 'b-Beside/nvz6uvza/1', 'Done', '0', NULL, '{}')
+--
+INSERT INTO public.sluice_once VALUES ('b-Again/7s6jcsry 4', 'b-Again/7s6jcsry/2', 'Done', '0', NULL, '{}')
+--
+INSERT INTO public.sluice_once VALUES ('b-Work/j5d063b9', 'b-Work/j5d063b9/1', 'Done', '0', NULL, '{}')
+--
+INSERT INTO public.sluice_once VALUES ('b-Again/7s6jcsry/2 kept', 'b-Again/7s6jcsry/2', 'Done', '0', NULL, '{}')
+--
+INSERT INTO public.sluice_once VALUES ('sha256:4230be9d88a862d5b81a4d998c1f910c1fd6a86cac329d41168fedc2a2130e4c', 'b-longggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggg/q877y5he/1', 'Done', '0', NULL, '{}')
+--
+INSERT INTO public.sluice_once VALUES ('b-Beside/nvz6uvza beside', 'b-Beside/nvz6uvza/signal/15', '', 'null', NULL, '{"tips":"1"}')
+--
+INSERT INTO public.sluice_once VALUES ('b-PutBack/d52ctlcf', 'b-PutBack/d52ctlcf/2', 'Done', '0', NULL, '{}')
+--
+INSERT INTO sluice.sluice_cell VALUES (5, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (6, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (5, '', 1, '{"keys/recorded":1,"store/first/sum":1,"store/last/sum":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (5, 'sum', 1, '3')
+--
+INSERT INTO sluice.sluice_cell VALUES (6, '', 1, '{"keys/recorded":1,"store/first/sum":1,"store/last/sum":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (6, 'sum', 1, '3')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (5, '', 2, '{"keys/recorded":2,"store/first/sum":1,"store/last/sum":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (6, '', 2, '{"keys/recorded":2,"store/first/sum":1,"store/last/sum":1,"store/work/sum":2}')
+--
+INSERT INTO sluice.sluice_cell VALUES (6, 'sum', 2, '10')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, '', 2, '{"keys/recorded":2,"keys/use/2/input":3423654755906336}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 2, '{"keys/recorded":2,"keys/use/2/input":3423654755906336}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 2, '{"keys/recorded":2,"keys/use/2/input":3423654755906336}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 2, '{"keys/recorded":2,"keys/use/2/input":3423654755906336}')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, '', 3, '{"keys/recorded":3,"keys/use/3/input":3287927768383329}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 3, '{"keys/recorded":3,"keys/use/3/input":3287927768383329}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 3, '{"keys/recorded":3,"keys/use/3/input":3287927768383329}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 3, '{"keys/recorded":3,"keys/use/3/input":3287927768383329}')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, '', 4, '{"keys/recorded":4,"keys/use/4/catch":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 4, '{"keys/recorded":4,"keys/use/4/catch":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 4, '{"keys/recorded":4,"keys/use/4/catch":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 4, '{"keys/recorded":4,"keys/use/4/catch":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, '', 5, '{"keys/recorded":5,"keys/use/5/catch":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 5, '{"keys/recorded":5,"keys/use/5/catch":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 5, '{"keys/recorded":5,"keys/use/5/catch":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 5, '{"keys/recorded":5,"keys/use/5/catch":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-failed/se4zk67m/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-failed/se4zk67m/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-early/dspka8eq/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-early/dspka8eq/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-late/8w9ciwjk/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-late/8w9ciwjk/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-rewound/cb04e1ny/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-rewound/cb04e1ny/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, '', 7, '{"keys/recorded":7,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 7, '{"keys/recorded":7,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 7, '{"keys/recorded":7,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 7, '{"keys/recorded":7,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, '', 8, '{"keys/recorded":8,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, 'once results', 8, '{"seq":8,"results":{"r-failed/se4zk67m/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-failed/se4zk67m/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 8, '{"keys/recorded":8,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, 'once results', 8, '{"seq":8,"results":{"r-rewound/cb04e1ny/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-rewound/cb04e1ny/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 8, '{"keys/recorded":8,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, 'once results', 8, '{"seq":8,"results":{"r-late/8w9ciwjk/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-late/8w9ciwjk/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, '', 9, '{"keys/recorded":9,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 9, '{"keys/recorded":9,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 9, '{"keys/recorded":9,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 8, '{"keys/recorded":8,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, 'once results', 8, '{"seq":8,"results":{"r-early/dspka8eq/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-early/dspka8eq/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 9, '{"keys/recorded":9,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 10, '{"keys/recorded":10,"keys/11/0":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, 'once results', 10, '{"seq":8,"results":{"r-early/dspka8eq/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-early/dspka8eq/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, 'once results', 19, '{"seq":19,"results":{"r-late/8w9ciwjk/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-late/8w9ciwjk/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 12, '{"keys/recorded":12,"keys/11/0":2,"keys/closed":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, 'once results', 12, '{"seq":8,"results":{"r-rewound/cb04e1ny/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-rewound/cb04e1ny/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (7, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (8, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (9, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (10, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (11, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (9, '', 1, '{"keys/recorded":1,"First/after/1814400000":1800116231012,"First":1800202631078}')
+--
+INSERT INTO sluice.sluice_cell VALUES (10, '', 1, '{"keys/recorded":0,"keys/times":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (9, '', 2, '{"keys/recorded":2,"First/after/1814400000":1800116231012,"First":1800202631078}')
+--
+INSERT INTO sluice.sluice_cell VALUES (8, '', 1, '{"keys/recorded":0,"signal/7":2}')
+--
+INSERT INTO sluice.sluice_cell VALUES (12, '', 0, '{"store/first/balance":0,"store/last/balance":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (12, 'event Added', 0, '2')
+--
+INSERT INTO sluice.sluice_cell VALUES (12, 'migrated store', 0, '{"version":2,"seq":0,"keys":["balance"],"cells":{"balance":"2"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, 'earlier visits', 10, '{"origin":"r-early/dspka8eq","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-early/dspka8eq/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-early/dspka8eq/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":8,"once":{"results":{"r-early/dspka8eq/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 10, '{"keys/recorded":10,"keys/11/0":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, 'once results', 10, '{"seq":8,"results":{"r-late/8w9ciwjk/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-late/8w9ciwjk/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, 'earlier visits', 10, '{"origin":"r-late/8w9ciwjk","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-late/8w9ciwjk/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-late/8w9ciwjk/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":8,"once":{"results":{"r-late/8w9ciwjk/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 10, '{"keys/recorded":10,"keys/11/0":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, 'once results', 10, '{"seq":8,"results":{"r-rewound/cb04e1ny/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-rewound/cb04e1ny/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, 'earlier visits', 10, '{"origin":"r-rewound/cb04e1ny","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-rewound/cb04e1ny/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-rewound/cb04e1ny/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":8,"once":{"results":{"r-rewound/cb04e1ny/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 11, '{"keys/recorded":11,"keys/11/0":2}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 11, '{"keys/recorded":11,"keys/11/0":2}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 11, '{"keys/recorded":11,"keys/11/0":2}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 12, '{"keys/recorded":12,"keys/11/0":3}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 13, '{"keys/recorded":13,"keys/11/0":4,"keys/use/13/input":3423654755906336}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 14, '{"keys/recorded":14,"keys/11/0":5,"keys/use/13/input":3423654755906336,"keys/use/14/input":3287927768383329}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 15, '{"keys/recorded":15,"keys/11/0":6,"keys/use/13/input":3423654755906336,"keys/use/14/input":3287927768383329,"keys/use/15/catch":1,"keys/use/15/caught":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 16, '{"keys/recorded":16,"keys/11/0":7,"keys/use/13/input":3423654755906336,"keys/use/14/input":3287927768383329,"keys/use/15/caught":1,"keys/use/16/catch":1,"keys/use/16/caught":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 17, '{"keys/recorded":17,"keys/11/0":8,"keys/use/13/input":3423654755906336,"keys/use/14/input":3287927768383329,"keys/use/15/caught":1,"keys/use/16/caught":1,"keys/use/17/call.same":1637343003630089,"keys/use/17/call.other":2494725078984787}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 18, '{"keys/recorded":18,"keys/11/0":9,"keys/use/13/input":3423654755906336,"keys/use/14/input":3287927768383329,"keys/use/15/caught":1,"keys/use/16/caught":1,"keys/unclaimed":18}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 19, '{"keys/recorded":19,"keys/11/0":10,"keys/use/13/input":3423654755906336,"keys/use/14/input":3287927768383329,"keys/use/15/caught":1,"keys/use/16/caught":1,"keys/unclaimed":18}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, 'earlier visits', 12, '{"origin":"r-rewound/cb04e1ny","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-rewound/cb04e1ny/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-rewound/cb04e1ny/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":8,"once":{"results":{"r-rewound/cb04e1ny/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 13, '{"keys/recorded":13,"keys/11/0":2,"keys/closed":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (11, 'action 1798301831481 cancel', 1, '"Ada"')
+--
+INSERT INTO sluice.sluice_cell VALUES (25, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (26, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (27, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (28, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (29, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (30, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (31, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (31, 'final visit', 0, '[31,1]')
+--
+INSERT INTO sluice.sluice_cell VALUES (34, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (35, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (35, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (13, 'signals set aside', 0, '"b8037b2e-eee7-4baf-9570-70358dd343f1"')
+--
+INSERT INTO sluice.sluice_cell VALUES (15, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (16, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (17, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (18, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (19, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (20, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (21, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (22, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (23, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (24, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (22, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (24, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (42, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (42, 'once results', 1, '{"seq":1,"results":{},"replaceable":{"work":"b-PutBack/d52ctlcf/1"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (25, '', 1, '{"keys/recorded":0,"keys/use/1/call":2845246434559992,"keys/use/1/callee [\"visit\",\"p-Repeated/qxe6wg11/1/1\",\"Deposit/6zk0zfk2i7/0\"]":1,"keys/use/1/step count":3,"keys/use/1/callee [\"visit\",\"p-Repeated/qxe6wg11/1/1\",\"Mail/6zk0zfk2i7/0\"]":2,"keys/use/1/callee [\"visit\",\"p-Repeated/qxe6wg11/1/1\",\"Object/6zk0zfk2i7/0\"]":3,"keys/use/1/callee [\"holder\",\"p-Repeated/qxe6wg11/1/1\",3,1]":0,"keys/use/1/callee [\"visit\",\"p-Repeated/qxe6wg11/1/1\",\"Pay/6zk0zfk2i7/0\"]":4,"keys/use/1/step over unfinished p-Repeated/qxe6wg11/1/1/4/1/1":1,"keys/use/1/callee [\"ended\",\"p-Repeated/qxe6wg11/1/1\",1,{\"state\":1,\"number\":1}]":1,"keys/use/1/callee [\"ended\",\"p-Repeated/qxe6wg11/1/1\",4,{\"state\":1,\"number\":1}]":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (31, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (36, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (37, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (38, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (39, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (40, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (41, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (42, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (35, '', 3, '{"keys/recorded":3,"keys/3/0":2}')
+--
+INSERT INTO sluice.sluice_cell VALUES (38, 'final call p-Settled/fr7j76p5/1/1', 1, '38')
+--
+INSERT INTO sluice.sluice_cell VALUES (38, '', 1, '{"keys/recorded":0,"keys/use/1/call":1833804031933591,"keys/use/1/callee [\"visit\",\"p-Settled/fr7j76p5/1/1\",\"Settle/atv1te5c34/0\"]":1,"keys/use/1/step count":3,"keys/use/1/step final p-Settled/fr7j76p5/1/1/1":1,"keys/use/1/callee [\"visit\",\"p-Settled/fr7j76p5/1/1\",\"Mail/9fo1jy1rko/0\"]":3,"keys/use/1/callee [\"visit\",\"p-Settled/fr7j76p5/1/1\",\"Object/9fo1jy1rko/0\"]":4,"keys/use/1/callee [\"holder\",\"p-Settled/fr7j76p5/1/1\",4,1]":0,"keys/use/1/callee [\"visit\",\"p-Settled/fr7j76p5/1/1\",\"Pay/9fo1jy1rko/0\"]":5,"keys/use/1/step over unfinished p-Settled/fr7j76p5/1/1/5/1/1":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (36, '', 1, '{"keys/recorded":0,"keys/use/1/call":2086056461044561,"keys/use/1/callee [\"visit\",\"p-Steps/mppzigk9/1/1\",\"Deposit/yn91n1sspj/0\"]":1,"keys/use/1/step count":3,"keys/use/1/callee [\"visit\",\"p-Steps/mppzigk9/1/1\",\"Mail/yn91n1sspj/0\"]":2,"keys/use/1/callee [\"visit\",\"p-Steps/mppzigk9/1/1\",\"Object/yn91n1sspj/0\"]":3,"keys/use/1/callee [\"holder\",\"p-Steps/mppzigk9/1/1\",3,1]":0,"keys/use/1/callee [\"visit\",\"p-Steps/mppzigk9/1/1\",\"Pay/yn91n1sspj/0\"]":4,"keys/use/1/step over unfinished p-Steps/mppzigk9/1/1/4/1/1":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (37, '', 1, '{"keys/recorded":0,"keys/use/1/call":2086056461044561,"keys/use/1/callee [\"visit\",\"p-cancelled/r6zj6a2p/1/1\",\"Deposit/yn91n1sspj/0\"]":1,"keys/use/1/step count":3,"keys/use/1/callee [\"visit\",\"p-cancelled/r6zj6a2p/1/1\",\"Mail/yn91n1sspj/0\"]":2,"keys/use/1/callee [\"visit\",\"p-cancelled/r6zj6a2p/1/1\",\"Object/yn91n1sspj/0\"]":3,"keys/use/1/callee [\"holder\",\"p-cancelled/r6zj6a2p/1/1\",3,1]":0,"keys/use/1/callee [\"visit\",\"p-cancelled/r6zj6a2p/1/1\",\"Pay/yn91n1sspj/0\"]":4,"keys/use/1/step over unfinished p-cancelled/r6zj6a2p/1/1/4/1/1":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (22, '', 2, '{"keys/recorded":2}')
+--
+INSERT INTO sluice.sluice_cell VALUES (24, '', 2, '{"keys/recorded":2}')
+--
+INSERT INTO sluice.sluice_cell VALUES (28, 'final call p-Final/g3r5tuxo/1/1', 1, '28')
+--
+INSERT INTO sluice.sluice_cell VALUES (34, '', 1, '{"keys/recorded":0,"keys/times":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (34, 'once results', 1, '{"seq":1,"results":{"b-Timer/euw3rayd/1/after/0":{"stored":{"target":"","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":false}},"replaceable":{"beside":"b-Timer/euw3rayd/1/after/0"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (35, '', 2, '{"keys/recorded":2,"keys/3/0":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (35, 'earlier visits', 2, '{"origin":"b-Again/7s6jcsry","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"b-Again","origin":"b-Again/7s6jcsry","seq":1,"undone":[""],"once":{}}},{"place":"Again","payload":"null","version":1,"work":{"id":"b-Again","origin":"b-Again/7s6jcsry","seq":2,"once":{},"lives":{},"compensated":[]}}]}')
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 5, 'eba1cf06-71bc-46fd-9bee-b13142e8e450', 'signal', 'Add', '3', 1798301825492, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 6, '62d4f7f6-b48f-4624-8b3e-76889bc31d04', 'signal', 'Add', '3', 1798301825533, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (7, 8, 'b442ee10-8baf-432b-afc9-bad43f50f3f7', 'signal', 'Note', '"second"', 1798301830614, false)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 7, '1cce438b-ba4d-4c42-8302-f667bc5b7d8c', 'signal', 'Note', '"first"', 1798301830580, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 11, 'a5094a39-4b64-4f3e-9076-855fc6a4d5ba', 'signal', 'Note', '"first"', 1798301830599, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 8, '57af71d2-10c3-4d32-84bc-b846e11c0e73', 'signal', 'Note', '"first"', 1798301830601, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (6, 9, 'c2547d7d-e0b7-40fb-98d0-d30062427c80', 'signal', 'Note', '"first"', 1798301830610, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (8, 11, '2ad905b4-2ec4-4b6d-89b8-adb5e1afa5f4', 'cancel', '', '"Ada"', 1798301831481, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (9, 12, '9525dd10-90d3-4d0c-980b-973f00d8750c', 'signal', 'Add', '2', 1798301832277, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (10, 13, '58047fa6-c3dc-4bcf-ab4e-ec7124180085', 'signal', 'Close', '"now"', 1798301832340, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (11, 21, 'stop', 'signal', 'Stop', 'null', 1798301833623, false)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (12, 26, NULL, 'ended', 'p-Continued/ohrpir4p/1/1', 'null', 1798301834529, false)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (13, 27, NULL, 'ended', 'p-Branch/o5m932ae/1/1.transfer', 'null', 1798301834530, false)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (14, 28, NULL, 'ended', 'p-Final/g3r5tuxo/1/1', 'null', 1798301834562, true)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (15, 41, '130763ee-716d-4e4a-aee8-bb87e6a1b31b', 'signal', 'Tip', 'null', 1798301836206, false)
+--
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (16, 42, 'ebfaf318-b1fd-4126-af77-5429dd791676', 'signal', 'Tip', 'null', 1798301836217, false)
+--
+INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-26 16:17:05.245103+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-26 16:17:05.245103+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-26 16:17:05.245103+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-26 16:17:05.245103+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-26 16:17:05.245103+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (6, '2026-12-26 16:17:05.245103+00', 'sluice')
+--
+INSERT INTO sluice.sluice_note VALUES ('oldest format that may write', '1')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Repair', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Tally', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Tally', '{"name":"Tally","version":1,"start":"Hold","places":{"Hold":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Count"],"redacted":false},"Count":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Round"],"redacted":false},"Round":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Ship"],"redacted":false},"Ship":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":[],"redacted":false}},"signals":{"Add":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}}},"cells":{"sum":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Tally', '{"Hold":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Count\"],\"unfinished\":false}]}","Count":"{\"kind\":\"wait\",\"signals\":[\"Add\"],\"policies\":[]}","Round":"{\"kind\":\"task\",\"policies\":[]}","Ship":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Repair', '{"name":"Repair","version":1,"start":"Hold","places":{"Hold":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Open"],"redacted":false},"Open":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Quote"],"redacted":false},"Quote":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Price"],"redacted":false},"Price":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Excuse"],"redacted":false},"Excuse":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Check":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Parts"],"redacted":false},"Parts":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Object"],"redacted":false},"Object":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Book"],"redacted":false},"Book":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Close"],"redacted":false},"Close":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Ship"],"redacted":false},"Ship":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":[],"redacted":false}},"signals":{"Objection":{"schema":{"definitions":{},"schema":{"type":"null"}}}},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Repair', '{"Hold":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Open\"],\"unfinished\":false}]}","Open":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Quote":"{\"kind\":\"split\",\"branches\":[\"quote\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[],\"policies\":[]}","Price":"{\"kind\":\"split\",\"branches\":[\"price\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[],\"policies\":[]}","Excuse":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\"}]}","Check":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\"}]}","Parts":"{\"kind\":\"split\",\"branches\":[\"same\",\"other\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[],\"branchCallees\":{\"same\":\"Part\",\"other\":\"Part\"},\"policies\":[]}","Object":"{\"kind\":\"wait\",\"signals\":[\"Objection\"],\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":0},\"policies\":[]}","Book":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Close":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Ship":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Wait', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Wait', '{"name":"Wait","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string","enum":["Stayed","PutBack","First","Timers"]}},"targets":["First","PutBack","Stayed","Timers"],"redacted":false},"Stayed":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"PutBack":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"First":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Away","Done"],"redacted":false},"Away":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["First"],"redacted":false},"Timers":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Note":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Wait', '{"Plan":"{\"kind\":\"task\",\"policies\":[]}","Stayed":"{\"kind\":\"wait\",\"signals\":[\"Note\"],\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Done\"],\"unfinished\":true}]}","PutBack":"{\"kind\":\"wait\",\"signals\":[\"Note\"],\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Done\"],\"unfinished\":true},{\"kind\":\"retry\"}]}","First":"{\"kind\":\"wait\",\"signals\":[\"Note\"],\"policies\":[{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1900800000},\"since\":\"first\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1814400000},\"since\":\"first\"}]}","Away":"{\"kind\":\"task\",\"policies\":[]}","Timers":"{\"kind\":\"wait\",\"signals\":[\"Note\"],\"policies\":[{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":0}},{\"kind\":\"after\",\"limit\":\"computed\"},{\"kind\":\"after\",\"limit\":\"computed\"}]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Account', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Account', '{"name":"Account","version":1,"start":"Open","places":{"Open":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":[],"redacted":false}},"signals":{"Add":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}},"Close":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}},"Gone":{"schema":{"definitions":{},"schema":{"type":"null"}}}},"cells":{"balance":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}},"tags":{},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('removed signals of Account', '{"signals":"Gone","first":1798301832452,"last":1798301832452}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 2 of Account', '{"name":"Account","version":2,"start":"Open","places":{"Open":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":[],"redacted":false}},"signals":{"Add":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}},"Close":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}}},"cells":{"balance":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Added":{"redacted":false}},"tags":{},"failure":{"definitions":{},"schema":{"type":"string"}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Account', '{"Open":"{\"kind\":\"wait\",\"signals\":[\"Add\",\"Close\"],\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('signals set aside of Account', 'true')
+--
+INSERT INTO sluice.sluice_note VALUES ('last signals set aside', '13 0.6694818424021796')
+--
+INSERT INTO sluice.sluice_note VALUES ('entry rounds of scheduler Jobs', '{"origin":1798301832743,"paused":true,"tripped":false,"failures":0,"delay":0,"backoffUntil":0,"last":1798301832743,"ended":[],"of":"{\"_tag\":\"manual\"}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Round', '4096')
+--
+INSERT INTO sluice.sluice_note VALUES ('limits of Round', '{"tags":["team"],"concurrency":1}')
+--
+INSERT INTO sluice.sluice_note VALUES ('queues of Round', 'present')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Parent', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Round', '{"name":"Round","version":1,"start":"Turn","places":{"Turn":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":["Done","Turn"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{"team":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Round', '{"Turn":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('old visits of Round', '[[14,6,1798301843149]]')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Rest', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Rest', '{"name":"Rest","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string","enum":["Branches","Loser","Late","State","Guard","BranchGuard","Overtaken","Rollback","Layers"]}},"targets":["BranchGuard","Branches","Guard","Late","Layers","Loser","Overtaken","Rollback","State"],"redacted":false},"Branches":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Loser":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false,"kept":{"slow":{"schema":{"definitions":{},"schema":{"type":"null"}},"signal":null},"fast":{"schema":{"definitions":{},"schema":{"type":"null"}},"signal":null}}},"Late":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false,"kept":{"late":{"schema":{"definitions":{},"schema":{"type":"null"}},"signal":null}}},"State":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Guard":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"BranchGuard":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false,"kept":{"hedged":{"schema":{"definitions":{},"schema":{"type":"null"}},"signal":null}}},"Overtaken":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Rollback":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Second"],"redacted":false},"Second":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Fail"],"redacted":false},"Fail":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Layers":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Stop":{"schema":{"definitions":{},"schema":{"type":"null"}}}},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Rest', '{"Plan":"{\"kind\":\"task\",\"policies\":[]}","Branches":"{\"kind\":\"split\",\"branches\":[\"again\",\"expired\",\"failed\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"allSettled\"},\"compensated\":[],\"journaled\":[],\"branchPolicies\":{\"again\":[{\"kind\":\"retry\"},{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}}],\"expired\":[{\"kind\":\"retry\"},{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000}}]},\"policies\":[]}","Loser":"{\"kind\":\"split\",\"branches\":[\"slow\",\"fast\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"any\"},\"compensated\":[\"slow\"],\"journaled\":[\"slow\",\"fast\"],\"policies\":[{\"kind\":\"catch\",\"tags\":[\"AllBranchesFailed\"]}]}","Late":"{\"kind\":\"split\",\"branches\":[\"late\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"allSettled\",\"within\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000}},\"compensated\":[\"late\"],\"journaled\":[\"late\"],\"branchPolicies\":{\"late\":[{\"kind\":\"retry\"}]},\"policies\":[]}","State":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Done\"],\"unfinished\":true},{\"kind\":\"catch\"}]}","Guard":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Done\"],\"unfinished\":true},{\"kind\":\"guard\"}]}","BranchGuard":"{\"kind\":\"split\",\"branches\":[\"hedged\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[\"hedged\"],\"journaled\":[\"hedged\"],\"branchPolicies\":{\"hedged\":[{\"kind\":\"guard\"}]},\"policies\":[]}","Overtaken":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Done\"],\"unfinished\":true},{\"kind\":\"on\",\"signals\":[\"Stop\"]}],\"hears\":[\"Stop\"]}","Rollback":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Second\"],\"unfinished\":false}]}","Second":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Fail\"],\"unfinished\":false}]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Layers":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}},{\"kind\":\"timeout\",\"duration\":\"computed\"},{\"kind\":\"retry\"},{\"kind\":\"catch\"}]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Transfer', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Transfer', '{"name":"Transfer","version":1,"start":"Send","places":{"Send":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Confirm","Sent"],"redacted":false},"Sent":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Confirm"],"redacted":false,"final":true},"Confirm":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Transfer', '{"Send":"{\"kind\":\"task\",\"policies\":[]}","Sent":"{\"kind\":\"task\",\"policies\":[]}","Confirm":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Booking', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Booking', '{"name":"Booking","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string","enum":["Work","Beside","Timer","Hold","PutBack"]}},"targets":["Beside","Hold","PutBack","Timer","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Beside":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Timer":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Hold":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Again"],"redacted":false},"Again":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"PutBack":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Work"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":[],"redacted":false}},"signals":{"Tip":{"schema":{"definitions":{},"schema":{"type":"null"}}}},"cells":{"tips":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Booking', '{"Plan":"{\"kind\":\"task\",\"policies\":[]}","Work":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"guard\"},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Beside":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"guard\"},{\"kind\":\"on\",\"signals\":[\"Tip\"]},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}],\"hears\":[\"Tip\"]}","Timer":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":0}},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Hold":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Again\"],\"unfinished\":false}]}","Again":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"guard\"},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","PutBack":"{\"kind\":\"wait\",\"signals\":[\"Tip\"],\"policies\":[{\"kind\":\"catch\"}]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of List', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of List', '{"name":"List","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Effect","Zod","ShortEffect","ShortZod"]},"form":{"type":"string","enum":["declared","reordered","extra"]}},"required":["form","way"],"additionalProperties":true}},"targets":["Effect","ShortEffect","ShortZod","Zod"],"redacted":false},"Effect":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"due":{"type":"string"}},"required":["due","sku"],"additionalProperties":true}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Zod":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"due":{"type":"string","format":"date-time"}},"required":["due","sku"]}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"ShortEffect":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"n":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["n","sku"],"additionalProperties":true}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"ShortZod":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"n":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["n","sku"]}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":{"definitions":{},"schema":{"type":"string"}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of List', '{"Plan":"{\"kind\":\"task\",\"policies\":[]}","Effect":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Zod":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","ShortEffect":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","ShortZod":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Parent', '{"name":"Parent","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string","enum":["Steps","Settled","Repeated","Continued","Branch","Final"]}},"targets":["Branch","Continued","Final","Repeated","Settled","Steps"],"redacted":false},"Steps":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Settled":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Repeated":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Continued":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Branch":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Final":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Parent', '{"Plan":"{\"kind\":\"task\",\"policies\":[]}","Steps":"{\"kind\":\"call\",\"callee\":\"Errand\",\"policies\":[]}","Settled":"{\"kind\":\"call\",\"callee\":\"Errand\",\"policies\":[]}","Repeated":"{\"kind\":\"call\",\"callee\":\"Errand\",\"policies\":[{\"kind\":\"retry\"}]}","Continued":"{\"kind\":\"call\",\"callee\":\"Transfer\",\"policies\":[{\"kind\":\"retry\"}]}","Branch":"{\"kind\":\"split\",\"branches\":[\"transfer\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[],\"branchCallees\":{\"transfer\":\"Transfer\"},\"branchPolicies\":{\"transfer\":[{\"kind\":\"retry\"}]},\"policies\":[]}","Final":"{\"kind\":\"call\",\"callee\":\"Transfer\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_part VALUES (5, 3, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (6, 3, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (1, 10, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (4, 10, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (3, 10, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (2, 10, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (2, 11, 0, 'Hold', 'target', 'Open', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (3, 11, 0, 'Hold', 'target', 'Open', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (4, 11, 0, 'Hold', 'target', 'Open', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (4, 13, 0, 'Hold', 'target', 'Open', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (7, 1, 0, 'Stayed', 'unfinished', '', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (8, 1, 3, 'PutBack', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"/signal/7":[1],"":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (11, 1, 1, 'Stayed', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{"":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (13, 2130706432, 10, '', 'aside', 'Close', '"now"', false, '{"kind":"signal","at":1798301832340,"seq":0,"isSecret":false}')
+--
+INSERT INTO sluice.sluice_part VALUES (13, 2130706433, 10, '', 'aside', 'Close', 'Expected number', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (16, 1, 0, 'Loser', 'unfinished', 'slow', '"slow"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (18, 1, 0, 'State', 'unfinished', '', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (19, 1, 0, 'Guard', 'unfinished', '', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (20, 1, 0, 'BranchGuard', 'unfinished', 'hedged', '"hedged"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (21, 1, 0, 'Overtaken', 'unfinished', '', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (22, 1, 0, 'Rollback', 'target', 'Second', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (24, 1, 0, 'Rollback', 'target', 'Second', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (16, 1, 1, 'Loser', 'branch', 'fast', 'null', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (17, 1, 0, 'Late', 'unfinished', 'late', '"late"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (18, 1, 1, 'State', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (22, 2, 0, 'Second', 'target', 'Fail', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (24, 2, 0, 'Second', 'target', 'Fail', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (16, 1, 2, 'Loser', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":2588}]","lives":{".slow":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (19, 1, 2, 'Guard', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{"":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (17, 1, 1, 'Late', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{".late":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (21, 1, 1, 'Overtaken', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{"":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (20, 1, 2, 'BranchGuard', 'branch', 'hedged', 'null', true, '1.2')
+--
+INSERT INTO sluice.sluice_part VALUES (22, 3, 0, 'Fail', 'over', '', '{"parts":[],"from":1,"undone":{"1":[""],"2":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"failed\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (24, 3, 0, 'Fail', 'over', '', '{"parts":[],"from":1,"undone":{"1":[""],"2":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"failed\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (20, 1, 3, 'BranchGuard', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{".hedged":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (19, 1, 3, 'Guard', 'target', 'Done', '"hedge"', true, '2')
+--
+INSERT INTO sluice.sluice_part VALUES (25, 1, 3, 'Repeated', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1],"/continued":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (26, 1, 2, 'Continued', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1],"/continued":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (28, 1, 2, 'Final', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1],"/continued":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (27, 1, 2, 'Branch', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{".transfer":[1],"/continued.transfer":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (35, 2, 0, 'Again', 'over', '', '{"parts":[],"from":1,"undone":{"1":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"open is down\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (35, 3, 0, 'Hold', 'target', 'Again', 'null', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (36, 1, 0, 'Steps', 'run', 'target p-Steps/mppzigk9/1/1/1/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-Steps/mppzigk9/1/1/1\",\"work\":{\"origin\":\"p-Steps/mppzigk9/1/1\",\"seq\":1,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Deposit\",\"target\":\"Mail\",\"id\":\"p-Steps/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
+--
+INSERT INTO sluice.sluice_part VALUES (37, 1, 0, 'Steps', 'run', 'target p-cancelled/r6zj6a2p/1/1/1/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-cancelled/r6zj6a2p/1/1/1\",\"work\":{\"origin\":\"p-cancelled/r6zj6a2p/1/1\",\"seq\":1,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Deposit\",\"target\":\"Mail\",\"id\":\"p-cancelled/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
+--
+INSERT INTO sluice.sluice_part VALUES (43, 1, 0, 'Effect', 'item', '1xdw43w0218tjl', '{"index":0,"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (44, 1, 0, 'Effect', 'item', '0cs5e6o1s425kn', '{"index":0,"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (45, 1, 0, 'Effect', 'item', '11sv8801hklajh', '{"index":0,"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (46, 1, 0, 'Zod', 'item', '1xdw43w0218tjl', '{"index":0,"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (47, 1, 0, 'Zod', 'item', '0cs5e6o1s425kn', '{"index":0,"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (48, 1, 0, 'Zod', 'item', '11sv8801hklajh', '{"index":0,"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (49, 1, 0, 'ShortEffect', 'item', '{"sku":"a","n":1}', '{"index":0,"item":{"sku":"a","n":1},"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (50, 1, 0, 'ShortEffect', 'item', '{"n":1,"sku":"a"}', '{"index":0,"item":{"n":1,"sku":"a"},"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (51, 1, 0, 'ShortEffect', 'item', '{"sku":"a","n":1,"note":"x"}', '{"index":0,"item":{"sku":"a","n":1,"note":"x"},"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (52, 1, 0, 'ShortZod', 'item', '{"sku":"a","n":1}', '{"index":0,"item":{"sku":"a","n":1},"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (53, 1, 0, 'ShortZod', 'item', '{"n":1,"sku":"a"}', '{"index":0,"item":{"n":1,"sku":"a"},"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (54, 1, 0, 'ShortZod', 'item', '{"sku":"a","n":1,"note":"x"}', '{"index":0,"item":{"sku":"a","n":1,"note":"x"},"value":"\"a\""}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (38, 1, 2, 'Settled', 'run', 'target p-Settled/fr7j76p5/1/1/5/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-Settled/fr7j76p5/1/1/5\",\"work\":{\"origin\":\"p-Settled/fr7j76p5/1/1\",\"seq\":5,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Pay\",\"target\":\"End\",\"id\":\"p-Settled/Settled\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"settle\\\"\"},\"store\":{}}"', true, 'memory')
+--
+INSERT INTO sluice.sluice_part VALUES (36, 1, 2, 'Steps', 'run', 'target p-Steps/mppzigk9/1/1/4/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-Steps/mppzigk9/1/1/4\",\"work\":{\"origin\":\"p-Steps/mppzigk9/1/1\",\"seq\":4,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Pay\",\"target\":\"End\",\"id\":\"p-Steps/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
+--
+INSERT INTO sluice.sluice_part VALUES (37, 1, 2, 'Steps', 'run', 'target p-cancelled/r6zj6a2p/1/1/4/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-cancelled/r6zj6a2p/1/1/4\",\"work\":{\"origin\":\"p-cancelled/r6zj6a2p/1/1\",\"seq\":4,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Pay\",\"target\":\"End\",\"id\":\"p-cancelled/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
+--
+INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (12, 14, 100, '2026-12-26 16:16:44.478762+00', 2, false)
+--
+INSERT INTO sluice.sluice_receipt VALUES (12, 7, '2fdea210-07cd-4300-8ab1-4e8bafc9cb26')
+--
+INSERT INTO sluice.sluice_receipt VALUES (12, 8, '2fdea210-07cd-4300-8ab1-4e8bafc9cb26')
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Repair', 'r-early', 1, 'null', 1798301825451, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301829703, 1800029829701, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800029829701},"tries":{"1":{"count":1,"since":1798301829701,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 12, 'Open', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 69', 'r-early/dspka8eq', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Tally', 't-signal', 1, 'false', 1798301825478, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798301827358, NULL, '{}', NULL, '[{"_tag":"Fail","error":"ship is down"}]', NULL, 3, 'Ship', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 29', 't-signal/160avlr7', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Tally', 't-work', 1, 'true', 1798301825513, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798301827359, NULL, '{}', NULL, '[{"_tag":"Fail","error":"ship is down"}]', NULL, 3, 'Ship', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 30', 't-work/tno43q8g', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Repair', 'r-failed', 1, 'null', 1798301825410, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798301828502, NULL, '{}', NULL, '[{"_tag":"Fail","error":"ship is down"}]', NULL, 10, 'Ship', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 59', 'r-failed/se4zk67m', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Repair', 'r-late', 1, 'null', 1798301825459, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301829892, 1800029829892, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800029829892},"tries":{"1":{"count":1,"since":1798301829892,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 20, 'Close', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 80', 'r-late/8w9ciwjk', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Repair', 'r-rewound', 1, 'null', 1798301825469, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301830393, 1800029830393, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800029830393},"tries":{"1":{"count":1,"since":1798301830393,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 14, 'Open', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 83', 'r-rewound/cb04e1ny', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Wait', 'w-Timers', 1, '"Timers"', 1798301830568, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301831345, 1800029831313, '{Note}', '{"attempt":0,"begun":1,"parts":2,"over":{},"limits":{"0":1800029831313},"tries":{},"heard":{"since":1798301831012,"times":{"computed":{"at":1800116231158,"calls":1},"computed-2":{"at":1800202631213,"calls":1}}},"alarm":{"at":1800029831313,"calls":1},"durations":["computed","computed-2","wait"],"hasRefused":true,"keyHolder":"time","firstCall":{"life":1,"hasStayed":true}}', NULL, NULL, 1, 'Timers', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 101', 'w-Timers/5kloi33d', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Wait', 'w-PutBack', 1, '"PutBack"', 1798301830548, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301831356, 1800029831356, '{}', '{"attempt":1,"begun":1,"parts":4,"over":{},"limits":{"-1":1800029831356},"tries":{"2":{"count":1,"since":1798301831356,"failed":0}},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":5,"hasStayed":true},"layers":{"retry":2}}', NULL, NULL, 1, 'PutBack', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 102', 'w-PutBack/mnzcwfxx', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Wait', 'w-Stayed', 1, '"Stayed"', 1798301830505, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301831138, NULL, '{Note}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":3,"hasStayed":true}}', NULL, NULL, 1, 'Stayed', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 91', 'w-Stayed/h79ntmu1', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Wait', 'w-cancelled', 1, '"Stayed"', 1798301830576, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'cancelled', 1798301831845, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":4,"hasStayed":true}}', '[{"_tag":"Interrupt","fiberId":null}]', NULL, 1, 'Stayed', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 104', 'w-cancelled/zymbpgp4', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Wait', 'w-First', 1, '"First"', 1798301830561, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301831175, 1800029831175, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800029831175},"tries":{}}', NULL, NULL, 3, 'First', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 96', 'w-First/qpr6q28m', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Account', 'a-migrated', 1, 'null', 1798301831917, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301832615, NULL, '{Add,Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":9,"hasStayed":true},"began":1798301832205}', NULL, NULL, 0, 'Open', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 106', 'a-migrated/u9e86zwl', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (47, 'List', 'l-Zod-reordered', 1, '{"way":"Zod","form":"reordered"}', 1798301835386, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835386, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 189', 'l-Zod-reordered/m7o9sa3s', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (48, 'List', 'l-Zod-extra', 1, '{"way":"Zod","form":"extra"}', 1798301835393, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835393, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 190', 'l-Zod-extra/ei5ut9y2', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (49, 'List', 'l-ShortEffect-declared', 1, '{"way":"ShortEffect","form":"declared"}', 1798301835405, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835405, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 191', 'l-ShortEffect-declared/bm7wzpn1', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (50, 'List', 'l-ShortEffect-reordered', 1, '{"way":"ShortEffect","form":"reordered"}', 1798301835419, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835419, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 192', 'l-ShortEffect-reordered/l0jd4muz', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (51, 'List', 'l-ShortEffect-extra', 1, '{"way":"ShortEffect","form":"extra"}', 1798301835436, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835436, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 193', 'l-ShortEffect-extra/zl9fr9ma', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (52, 'List', 'l-ShortZod-declared', 1, '{"way":"ShortZod","form":"declared"}', 1798301835443, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835443, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 194', 'l-ShortZod-declared/p8g7nfp2', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (53, 'List', 'l-ShortZod-reordered', 1, '{"way":"ShortZod","form":"reordered"}', 1798301835452, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835452, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 195', 'l-ShortZod-reordered/dpr4eq2v', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (54, 'List', 'l-ShortZod-extra', 1, '{"way":"ShortZod","form":"extra"}', 1798301835455, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835455, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 196', 'l-ShortZod-extra/hixsyjy5', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Account', 'a-aside', 2, 'null', 1798301832326, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301832638, NULL, '{Add,Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"began":1798301832627}', NULL, NULL, 0, 'Open', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 108', 'a-aside/38xsmtyp', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Rest', 's-Branches', 1, '"Branches"', 1798301833167, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833714, 1799165833559, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"timeout 2 again":{"until":1800893833546},"retry 1 again":{"count":1,"since":1798301833547,"until":1800029833547},"timeout 2 expired":{"until":1799165833559},"retry 1 expired":{"count":1,"since":1798301833569,"until":1800029833569}},"failures":"{\"work 0 failed\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', NULL, NULL, 1, 'Branches', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 134', 's-Branches/1eaalvop', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Round', 'a-rounds', 1, '0', 1798301832800, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798301833122, 1800029833122, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800029833122},"tries":{}}', NULL, NULL, 6, 'Turn', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 115', 'a-rounds/o66u06h2', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Rest', 's-Loser', 1, '"Loser"', 1798301833171, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833725, 1800029833681, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"undo s-Loser/26echuwf/1/undo/0":{"count":1,"since":1798301833681,"until":1800029833681}},"failures":"{\"loser slow\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":2588}]\"}"}', NULL, NULL, 1, 'Loser', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 135', 's-Loser/26echuwf', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Rest', 's-Late', 1, '"Late"', 1798301833178, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833726, 1800029833682, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1799165833576},"tries":{},"positions":{"undo s-Late/vk496ude/1/undo/0":{"count":1,"since":1798301833682,"until":1800029833682}},"failures":"{\"late late\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\",\"work 0 late\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', NULL, NULL, 1, 'Late', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 136', 's-Late/vk496ude', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Rest', 's-State', 1, '"State"', 1798301833188, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833727, 1800029833665, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"undo s-State/1asrsv6d/1/undo/0":{"count":1,"since":1798301833665,"until":1800029833665}},"failures":"{\"state 0\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', NULL, NULL, 1, 'State', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 137', 's-State/1asrsv6d', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (34, 'Booking', 'b-Timer', 1, '"Timer"', 1798301834884, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301835192, 1800029835192, '{}', '{"attempt":1,"begun":1,"parts":1,"over":{},"limits":{"-1":1800029835192},"tries":{"1":{"count":1,"since":1798301835192,"failed":0}},"heard":{"since":1798301835111,"times":{"0":{"at":null,"calls":1}}},"layers":{"retry":1}}', NULL, NULL, 1, 'Timer', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 175', 'b-Timer/euw3rayd', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Rest', 's-Guard', 1, '"Guard"', 1798301833192, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833732, 1800029833682, '{}', '{"attempt":1,"begun":2,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"start 0 0 guard":{"since":1798301833578,"until":1798301833658},"undo s-Guard/hynmczmu/1/undo/0":{"count":1,"since":1798301833682,"until":1800029833682}},"failures":"{\"start 0 0 guard\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":2594}]\",\"guard\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\"}"}', NULL, NULL, 1, 'Guard', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 138', 's-Guard/hynmczmu', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Rest', 's-Layers', 1, '"Layers"', 1798301833211, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833594, 1800029833593, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"2":1800893833593,"3":1801757833593,"-1":1800029833593},"tries":{"1":{"count":1,"since":1798301833593,"failed":0}},"layers":{"retry":4,"timeout":3,"timeout 2592000000":2,"retry #2":1}}', NULL, NULL, 1, 'Layers', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 128', 's-Layers/s8pv5w2c', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Rest', 's-BranchGuard', 1, '"BranchGuard"', 1798301833196, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833734, 1800029833713, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"start 0 2 guard hedged":{"since":1798301833579,"until":1798301833699},"undo s-BranchGuard/14e53gtf/1/undo/0":{"count":1,"since":1798301833713,"until":1800029833713}},"failures":"{\"late hedged\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\",\"start 0 2 guard hedged\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":2631}]\",\"guard hedged\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\"}"}', NULL, NULL, 1, 'BranchGuard', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 139', 's-BranchGuard/14e53gtf', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Rest', 's-Overtaken', 1, '"Overtaken"', 1798301833202, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833734, 1800029833698, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"undo s-Overtaken/i6wqdclw/1/undo/0":{"count":1,"since":1798301833698,"until":1800029833698}},"failures":"{\"overtaken\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\"}"}', NULL, NULL, 1, 'Overtaken', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 140', 's-Overtaken/i6wqdclw', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Rest', 's-Rollback', 1, '"Rollback"', 1798301833209, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798301833735, 1798388233735, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"positions":{"undo s-Rollback/5vgpqgzu/1/undo/0":{"count":1,"since":1798301833708,"until":1800029833708}},"failures":"{\"undo s-Rollback/5vgpqgzu/2/undo/0\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', '[{"_tag":"Fail","error":"failed"}]', NULL, 3, 'Fail', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 141', 's-Rollback/5vgpqgzu', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (35, 'Booking', 'b-Again', 1, '"Hold"', 1798301834898, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835332, NULL, '{}', NULL, NULL, 12, 4, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 184', 'b-Again/7s6jcsry', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Rest', 's-limited', 1, '"Rollback"', 1798301833214, NULL, 864000000, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798301833765, 1798388233757, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"positions":{"undo":{"until":1799165833697},"undo s-limited/mk0tk3f3/1/undo/0":{"count":1,"since":1798301833709,"until":1800029833709}},"failures":"{\"undo s-limited/mk0tk3f3/2/undo/0\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', '[{"_tag":"Fail","error":"failed"}]', NULL, 3, 'Fail', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 142', 's-limited/mk0tk3f3', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (26, 'Parent', 'p-Continued', 1, '"Continued"', 1798301833848, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301834793, 1800029834793, '{}', '{"attempt":1,"begun":1,"parts":2,"over":{},"limits":{"-1":1800029834793},"tries":{"1":{"count":1,"since":1798301834793,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Continued', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 164', 'p-Continued/ohrpir4p', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (28, 'Parent', 'p-Final', 1, '"Final"', 1798301833868, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798301834827, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 1, 'Final', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 166', 'p-Final/g3r5tuxo', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (27, 'Parent', 'p-Branch', 1, '"Branch"', 1798301833863, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301834842, 1800029834753, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"retry 1 transfer":{"count":1,"since":1798301834753,"until":1800029834753}}}', NULL, NULL, 1, 'Branch', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 167', 'p-Branch/o5m932ae', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Parent', 'p-Repeated', 1, '"Repeated"', 1798301833822, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301834681, 1800029834680, '{}', '{"attempt":1,"begun":1,"parts":4,"over":{},"limits":{"-1":1800029834680},"tries":{"1":{"count":1,"since":1798301834680,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Repeated', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 162', 'p-Repeated/qxe6wg11', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (29, 'Transfer', 'p-Continued/ohrpir4p/1/1', 1, 'false', 1798301834390, NULL, NULL, 26, '{}', NULL, false, false, 3, NULL, 'failed', 1798301834529, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 1, 'Confirm', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 157', 'p-Continued/ohrpir4p/1/1', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (30, 'Transfer', 'p-Branch/o5m932ae/1/1.transfer', 1, 'false', 1798301834391, NULL, NULL, 27, '{}', NULL, false, false, 3, NULL, 'failed', 1798301834530, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 1, 'Confirm', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 158', 'p-Branch/o5m932ae/1/1.transfer', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (31, 'Transfer', 'p-Final/g3r5tuxo/1/1', 1, 'true', 1798301834391, NULL, NULL, 28, '{}', NULL, false, false, 3, NULL, 'failed', 1798301834562, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 2, 'Confirm', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 160', 'p-Final/g3r5tuxo/1/1', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (39, 'Booking', 'b-Work', 1, '"Work"', 1798301835240, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835240, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 180', 'b-Work/j5d063b9', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (40, 'Booking', 'b-longggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggg', 1, '"Work"', 1798301835251, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835251, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 181', 'b-longggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggg/q877y5he', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (41, 'Booking', 'b-Beside', 1, '"Beside"', 1798301835253, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835253, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 182', 'b-Beside/nvz6uvza', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (43, 'List', 'l-Effect-declared', 1, '{"way":"Effect","form":"declared"}', 1798301835345, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835345, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 185', 'l-Effect-declared/i70kpriu', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (44, 'List', 'l-Effect-reordered', 1, '{"way":"Effect","form":"reordered"}', 1798301835359, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835359, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 186', 'l-Effect-reordered/u9xba4gp', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (45, 'List', 'l-Effect-extra', 1, '{"way":"Effect","form":"extra"}', 1798301835366, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835366, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 187', 'l-Effect-extra/e7xiauqa', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (46, 'List', 'l-Zod-declared', 1, '{"way":"Zod","form":"declared"}', 1798301835378, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835378, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 188', 'l-Zod-declared/cvry7i75', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (38, 'Parent', 'p-Settled', 1, '"Settled"', 1798301835233, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835233, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 203', 'p-Settled/fr7j76p5', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (36, 'Parent', 'p-Steps', 1, '"Steps"', 1798301835220, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835220, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 204', 'p-Steps/mppzigk9', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (37, 'Parent', 'p-cancelled', 1, '"Steps"', 1798301835228, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835228, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 205', 'p-cancelled/r6zj6a2p', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (42, 'Booking', 'b-PutBack', 1, '"PutBack"', 1798301835257, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301836228, NULL, '{}', NULL, NULL, 12, 2, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 206', 'b-PutBack/d52ctlcf', 2, false, NULL)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 0, 'Hold', 'null', 1798301825410, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 0, 'Hold', 'null', 1798301825451, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 0, 'Hold', 'null', 1798301825459, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 0, 'Hold', 'null', 1798301825469, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (5, 0, 'Hold', 'false', 1798301825478, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (6, 0, 'Hold', 'true', 1798301825513, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (5, 1, 'Count', 'false', 1798301826576, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (6, 1, 'Count', 'true', 1798301826594, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (5, 2, 'Round', 'false', 1798301826791, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (6, 2, 'Round', 'true', 1798301826816, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 1, 'Open', 'null', 1798301826855, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 1, 'Open', 'null', 1798301826870, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 1, 'Open', 'null', 1798301826888, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 1, 'Open', 'null', 1798301826889, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (5, 3, 'Ship', 'null', 1798301826984, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (6, 3, 'Ship', 'null', 1798301826986, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 2, 'Quote', 'null', 1798301827013, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 2, 'Quote', 'null', 1798301827015, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 2, 'Quote', 'null', 1798301827028, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 2, 'Quote', 'null', 1798301827029, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 3, 'Price', 'null', 1798301827122, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 3, 'Price', 'null', 1798301827128, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 3, 'Price', 'null', 1798301827132, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 3, 'Price', 'null', 1798301827139, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 4, 'Excuse', 'null', 1798301827259, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 4, 'Excuse', 'null', 1798301827266, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 4, 'Excuse', 'null', 1798301827267, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 4, 'Excuse', 'null', 1798301827275, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 5, 'Check', 'null', 1798301827332, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 5, 'Check', 'null', 1798301827333, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 5, 'Check', 'null', 1798301827333, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 5, 'Check', 'null', 1798301827333, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 6, 'Parts', 'null', 1798301827380, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 6, 'Parts', 'null', 1798301827381, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 6, 'Parts', 'null', 1798301827393, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 6, 'Parts', 'null', 1798301827393, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 7, 'Object', 'null', 1798301827473, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 7, 'Object', 'null', 1798301827481, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 7, 'Object', 'null', 1798301827483, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 7, 'Object', 'null', 1798301827489, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 8, 'Book', 'null', 1798301827590, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 8, 'Book', 'null', 1798301827590, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 8, 'Book', 'null', 1798301827605, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 8, 'Book', 'null', 1798301827647, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 9, 'Close', 'null', 1798301828228, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 9, 'Close', 'null', 1798301828229, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 9, 'Close', 'null', 1798301828258, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (1, 10, 'Ship', 'null', 1798301828283, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 10, 'Ship', 'null', 1798301828283, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 10, 'Ship', 'null', 1798301828318, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 9, 'Close', 'null', 1798301828396, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 10, 'Ship', 'null', 1798301828443, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 11, 'Hold', 'null', 1798301828893, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 11, 'Hold', 'null', 1798301829096, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 11, 'Hold', 'null', 1798301829236, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (2, 12, 'Open', 'null', 1798301829670, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 12, 'Open', 'null', 1798301829671, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 12, 'Open', 'null', 1798301829682, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 13, 'Quote', 'null', 1798301829712, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 14, 'Price', 'null', 1798301829729, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 15, 'Excuse', 'null', 1798301829738, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 16, 'Check', 'null', 1798301829757, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 17, 'Parts', 'null', 1798301829763, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 18, 'Object', 'null', 1798301829793, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 19, 'Book', 'null', 1798301829824, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (3, 20, 'Close', 'null', 1798301829873, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 13, 'Hold', 'null', 1798301830048, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (4, 14, 'Open', 'null', 1798301830369, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (7, 0, 'Plan', '"Stayed"', 1798301830505, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"PutBack"', 1798301830548, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"First"', 1798301830561, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Timers"', 1798301830568, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Stayed"', 1798301830576, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (7, 1, 'Stayed', 'null', 1798301831011, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (8, 1, 'PutBack', 'null', 1798301831012, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (9, 1, 'First', 'null', 1798301831012, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (10, 1, 'Timers', 'null', 1798301831012, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (11, 1, 'Stayed', 'null', 1798301831013, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (9, 2, 'Away', 'null', 1798301831158, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (9, 3, 'First', 'null', 1798301831175, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (12, 0, 'Open', 'null', 1798301831917, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (13, 0, 'Open', 'null', 1798301832326, 2)
+--
+INSERT INTO sluice.sluice_step VALUES (14, 0, 'Turn', '0', 1798301832800, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (14, 1, 'Turn', '1', 1798301833079, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (14, 2, 'Turn', '2', 1798301833093, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (14, 3, 'Turn', '3', 1798301833098, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (14, 4, 'Turn', '4', 1798301833101, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (14, 5, 'Turn', '5', 1798301833116, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (14, 6, 'Turn', '6', 1798301833122, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Branches"', 1798301833167, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (16, 0, 'Plan', '"Loser"', 1798301833171, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (17, 0, 'Plan', '"Late"', 1798301833178, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (18, 0, 'Plan', '"State"', 1798301833188, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (19, 0, 'Plan', '"Guard"', 1798301833192, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (20, 0, 'Plan', '"BranchGuard"', 1798301833196, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '"Overtaken"', 1798301833202, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '"Rollback"', 1798301833209, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '"Layers"', 1798301833211, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '"Rollback"', 1798301833214, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (15, 1, 'Branches', 'null', 1798301833510, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (16, 1, 'Loser', 'null', 1798301833524, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (17, 1, 'Late', 'null', 1798301833524, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (18, 1, 'State', 'null', 1798301833524, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (19, 1, 'Guard', 'null', 1798301833525, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (20, 1, 'BranchGuard', 'null', 1798301833525, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (21, 1, 'Overtaken', 'null', 1798301833525, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (22, 1, 'Rollback', 'null', 1798301833525, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (23, 1, 'Layers', 'null', 1798301833525, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (24, 1, 'Rollback', 'null', 1798301833525, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (22, 2, 'Second', 'null', 1798301833592, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (24, 2, 'Second', 'null', 1798301833594, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (22, 3, 'Fail', 'null', 1798301833640, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (24, 3, 'Fail', 'null', 1798301833641, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '"Repeated"', 1798301833822, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (26, 0, 'Plan', '"Continued"', 1798301833848, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (27, 0, 'Plan', '"Branch"', 1798301833863, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (28, 0, 'Plan', '"Final"', 1798301833868, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (25, 1, 'Repeated', 'null', 1798301834271, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (26, 1, 'Continued', 'null', 1798301834272, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (27, 1, 'Branch', 'null', 1798301834272, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (28, 1, 'Final', 'null', 1798301834272, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (29, 0, 'Send', 'false', 1798301834390, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (30, 0, 'Send', 'false', 1798301834391, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (31, 0, 'Send', 'true', 1798301834391, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (31, 2, 'Confirm', 'null', 1798301834516, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (36, 1, 'Steps', 'null', 1798301835887, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (37, 1, 'Steps', 'null', 1798301835887, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (38, 1, 'Settled', 'null', 1798301835887, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (39, 1, 'Work', 'null', 1798301835887, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (40, 1, 'Work', 'null', 1798301835890, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (41, 1, 'Beside', 'null', 1798301835890, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (42, 1, 'PutBack', 'null', 1798301835890, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (35, 4, 'Again', 'null', 1798301835891, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (43, 1, 'Effect', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835895, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (44, 1, 'Effect', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835895, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (45, 1, 'Effect', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835895, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (46, 1, 'Zod', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835900, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (47, 1, 'Zod', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835936, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (48, 1, 'Zod', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835940, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (49, 1, 'ShortEffect', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835942, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (50, 1, 'ShortEffect', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835943, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (51, 1, 'ShortEffect', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835952, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (52, 1, 'ShortZod', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835952, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (53, 1, 'ShortZod', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835960, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (54, 1, 'ShortZod', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835961, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (42, 2, 'Work', 'null', 1798301836285, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (29, 1, 'Confirm', 'null', 1798301834429, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (30, 1, 'Confirm', 'null', 1798301834429, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (31, 1, 'Sent', 'null', 1798301834440, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (34, 1, 'Timer', 'null', 1798301835111, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (35, 1, 'Hold', 'null', 1798301835111, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (35, 2, 'Again', 'null', 1798301835125, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (34, 0, 'Plan', '"Timer"', 1798301834884, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (35, 0, 'Plan', '"Hold"', 1798301834898, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (36, 0, 'Plan', '"Steps"', 1798301835220, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (37, 0, 'Plan', '"Steps"', 1798301835228, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (38, 0, 'Plan', '"Settled"', 1798301835233, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (39, 0, 'Plan', '"Work"', 1798301835240, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (40, 0, 'Plan', '"Work"', 1798301835251, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (41, 0, 'Plan', '"Beside"', 1798301835253, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (42, 0, 'Plan', '"PutBack"', 1798301835257, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (35, 3, 'Hold', 'null', 1798301835332, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (43, 0, 'Plan', '{"way":"Effect","form":"declared"}', 1798301835345, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (44, 0, 'Plan', '{"way":"Effect","form":"reordered"}', 1798301835359, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (45, 0, 'Plan', '{"way":"Effect","form":"extra"}', 1798301835366, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (46, 0, 'Plan', '{"way":"Zod","form":"declared"}', 1798301835378, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (47, 0, 'Plan', '{"way":"Zod","form":"reordered"}', 1798301835386, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (48, 0, 'Plan', '{"way":"Zod","form":"extra"}', 1798301835393, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (49, 0, 'Plan', '{"way":"ShortEffect","form":"declared"}', 1798301835405, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (50, 0, 'Plan', '{"way":"ShortEffect","form":"reordered"}', 1798301835419, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (51, 0, 'Plan', '{"way":"ShortEffect","form":"extra"}', 1798301835436, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (52, 0, 'Plan', '{"way":"ShortZod","form":"declared"}', 1798301835443, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (53, 0, 'Plan', '{"way":"ShortZod","form":"reordered"}', 1798301835452, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (54, 0, 'Plan', '{"way":"ShortZod","form":"extra"}', 1798301835455, 1)
+--
+INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 14)
+--
+SELECT pg_catalog.setval('sluice.sluice_message_n_seq', 16, true)
+--
+SELECT pg_catalog.setval('sluice.sluice_process_n_seq', 12, true)
+--
+SELECT pg_catalog.setval('sluice.sluice_run_n_seq', 54, true)
+--
+SELECT pg_catalog.setval('sluice.sluice_server', -6920674192063974766, true)
+--
+SELECT pg_catalog.setval('sluice.sluice_todo_n_seq', 10, true)
+--
+ALTER TABLE ONLY public.sluice_once
+    ADD CONSTRAINT sluice_once_pkey PRIMARY KEY (run)
+--
+ALTER TABLE ONLY sluice.sluice_cell
+    ADD CONSTRAINT sluice_cell_pkey PRIMARY KEY (run, name, seq)
+--
+ALTER TABLE ONLY sluice.sluice_message
+    ADD CONSTRAINT sluice_message_pkey PRIMARY KEY (n)
+--
+ALTER TABLE ONLY sluice.sluice_migration
+    ADD CONSTRAINT sluice_migration_pkey PRIMARY KEY (migration_id)
+--
+ALTER TABLE ONLY sluice.sluice_note
+    ADD CONSTRAINT sluice_note_pkey PRIMARY KEY (name)
+--
+ALTER TABLE ONLY sluice.sluice_part
+    ADD CONSTRAINT sluice_part_pkey PRIMARY KEY (run, seq, n)
+--
+ALTER TABLE ONLY sluice.sluice_process
+    ADD CONSTRAINT sluice_process_pkey PRIMARY KEY (n)
+--
+ALTER TABLE ONLY sluice.sluice_receipt
+    ADD CONSTRAINT sluice_receipt_pkey PRIMARY KEY (process, count)
+--
+ALTER TABLE ONLY sluice.sluice_run
+    ADD CONSTRAINT sluice_run_pkey PRIMARY KEY (n)
+--
+ALTER TABLE ONLY sluice.sluice_run
+    ADD CONSTRAINT sluice_run_workflow_id_key UNIQUE (workflow, id)
+--
+ALTER TABLE ONLY sluice.sluice_step
+    ADD CONSTRAINT sluice_step_pkey PRIMARY KEY (run, seq)
+--
+ALTER TABLE ONLY sluice.sluice_tag
+    ADD CONSTRAINT sluice_tag_pkey PRIMARY KEY (name, value, run)
+--
+ALTER TABLE ONLY sluice.sluice_todo
+    ADD CONSTRAINT sluice_todo_pkey PRIMARY KEY (n)
+--
+CREATE UNIQUE INDEX sluice_message_id ON sluice.sluice_message USING btree (run, id)
+--
+CREATE INDEX sluice_message_inbox ON sluice.sluice_message USING btree (run, n) WHERE (NOT taken)
+--
+CREATE INDEX sluice_run_arriving ON sluice.sluice_run USING btree (workflow, queue, wake_at) WHERE ((queue IS NOT NULL) AND (NOT is_first) AND (wake_at IS NOT NULL))
+--
+CREATE INDEX sluice_run_began ON sluice.sluice_run USING btree (workflow, queue, began) WHERE (began IS NOT NULL)
+--
+CREATE INDEX sluice_run_due ON sluice.sluice_run USING btree (workflow, version, priority, wake_at, n) WHERE (wake_at IS NOT NULL)
+--
+CREATE INDEX sluice_run_ended ON sluice.sluice_run USING btree (workflow, status, since, n) WHERE (status = ANY (ARRAY['done'::text, 'undone'::text, 'failed'::text, 'cancelled'::text]))
+--
+CREATE INDEX sluice_run_owner ON sluice.sluice_run USING btree (owner) WHERE (owner IS NOT NULL)
+--
+CREATE INDEX sluice_run_place ON sluice.sluice_run USING btree (workflow, status, place, n) WHERE (place IS NOT NULL)
+--
+CREATE INDEX sluice_run_queue ON sluice.sluice_run USING btree (workflow, queue, is_first, status, n) WHERE (queue IS NOT NULL)
+--
+CREATE INDEX sluice_run_status ON sluice.sluice_run USING btree (status, workflow, n)
+--
+ALTER TABLE ONLY sluice.sluice_receipt
+    ADD CONSTRAINT sluice_receipt_process_fkey FOREIGN KEY (process) REFERENCES sluice.sluice_process(n) ON DELETE CASCADE

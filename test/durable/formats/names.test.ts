@@ -1,0 +1,115 @@
+/** Runs of e4a4cf55 that hold each name that Sluice stores, and each form of a key. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { DatabaseSync } from "node:sqlite"
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schedule } from "effect"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { newFile } from "../files.ts"
+import { serverOfTests } from "../postgres.ts"
+import { copyOf, inFile, inServer, type Stored } from "./copies.ts"
+import { leave, resume } from "./names/runs.ts"
+import { service } from "./names/service.ts"
+import { journalAt } from "./place.ts"
+
+const stored: Stored = { name: "format-6-names", written: "2026-12-26T16:17:00Z" }
+
+/** After this time, each wait of 20 days is over, and no timeout of 30 days is. */
+const age = "25 days"
+
+/** Number of the last stored message. Later ones have other numbers in a server than in a file. */
+const lastMessage = 16
+
+const withoutNewNumber = (request: string): string =>
+  request.replace(/signal\/(\d+)/, (stored, n) => (Number(n) > lastMessage ? "signal/new" : stored))
+
+const quietly = Effect.provide(Logger.layer([]))
+
+/**
+ * Continues the stored runs, and describes the end of each, followed by its requests. `~` stands for exactly the text with which the
+ * keys of that run have begun before.
+ */
+const continued = Effect.gen(function* () {
+  const journal = yield* Journal
+  const all = journal.list({}, undefined, 1000)
+  const parents = (yield* all).filter(({ id }) => !id.includes("/")).toSorted((a, b) => (a.id < b.id ? -1 : 1))
+  yield* resume
+  const lines: Array<string> = []
+  for (const { id, origin, workflow } of parents) {
+    const { status, visit } = (yield* journal.find(workflow, id))!
+    const own = service.requests.filter((request) => request.startsWith(`${id}/`))
+    lines.push(`${id.slice(0, 30)}: ${status} at ${visit.place} ${visit.payload}`)
+    lines.push(...own.map((request) => `  ${withoutNewNumber(request.replaceAll(origin!, "~"))}`).sort())
+  }
+  return lines
+}).pipe(quietly)
+
+/**
+ * What e4a4cf55 does when it continues these runs. It has a fault: the items of the lists `extra` and `reordered` get other keys than
+ * before the crash, because the payload that is read differs from the one that was passed.
+ */
+const expected = readFileSync(join(import.meta.dirname, "names/continued.txt"), "utf8")
+  .trimEnd()
+  .split("\n")
+
+describe("the runs continue under the keys that the external service knows", () => {
+  const server = serverOfTests()
+  it.live.each([
+    ["a file", inFile(stored, age)],
+    ["a server", Effect.suspend(() => inServer(stored, age, server().url))]
+  ] as const)("in %s", ([, copy]) =>
+    Effect.gen(function* () {
+      expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
+    }).pipe(Effect.scoped)
+  )
+})
+
+/** Queries for the names in a file, each with the id of its run. */
+const queries = {
+  entry: "select owner.id, name from sluice_cell join sluice_run as owner on run = owner.n",
+  carried:
+    "select owner.id, key from sluice_cell as cell join sluice_run as owner on run = owner.n, json_each(cell.value) where name = ''",
+  part: "select owner.id, kind || ' ' || iif(kind = 'aside', name, name || ' ' || ifnull(life, '')) from sluice_part join sluice_run as owner on run = owner.n",
+  generation:
+    "select owner.id, key from sluice_part as part join sluice_run as owner on run = owner.n, json_each(part.value, '$.lives') where kind = 'over'",
+  notes:
+    "select owner.id, fullkey || iif(type = 'text' and key <> 'failures', ' ' || atom, '') from sluice_run as owner, json_tree(notes)",
+  failure: "select owner.id, key from sluice_run as owner, json_each(notes ->> 'failures')",
+  note: "select '', name from sluice_note",
+  once: "select '', run from sluice_once"
+}
+
+/** Returns the names in a file, without their random characters and their times. */
+const namesIn = (filename: string): ReadonlySet<string> => {
+  using db = new DatabaseSync(filename, { readOnly: true })
+  const rows = Object.entries(queries).flatMap(([kind, query]) =>
+    db
+      .prepare(query)
+      .all()
+      .map((row) => [kind, ...Object.values(row)].join(" | "))
+  )
+  return new Set(
+    rows.map((row) => row.replace(/(\b[a-z]-[\w-]+)\/[0-9a-z]{8}\b/g, "$1/~").replace(/\b\d{13}\b/g, "TIME"))
+  )
+}
+
+// Some names decide no key of these runs, but an earlier release reads them during a deploy.
+it.live("the same runs store each of these names today", () =>
+  Effect.gen(function* () {
+    const filename = yield* newFile
+    const journal = yield* Layer.build(journalAt(filename))
+    yield* leave.pipe(Effect.provide(journal), quietly)
+    const names = namesIn(yield* copyOf(stored, age))
+    const missing = Effect.sync(() => {
+      const today = namesIn(filename)
+      return [...names].filter((name) => !today.has(name))
+    })
+    // Some writes follow the last request.
+    yield* Effect.repeat(missing, {
+      schedule: Schedule.spaced("100 millis"),
+      times: 50,
+      while: ({ length }) => length > 0
+    })
+    expect(yield* missing).toEqual([])
+  }).pipe(Effect.scoped)
+)

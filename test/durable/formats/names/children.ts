@@ -1,0 +1,112 @@
+/** Parents of child workflows, in memory and durable, that have failed, or are at work. */
+import { Effect, Layer, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { hang, later, refuse, request } from "./service.ts"
+
+const Failure = Schema.Union([Schema.String, CompensationFailed])
+
+class Errand extends Workflow.define("Errand")
+  .failure(Failure)
+  .signal("Objection")
+  .state("Deposit", Schema.Literals(["hang", "fail"]), ["Mail"])
+  .state("Mail", Schema.Literals(["hang", "fail"]), ["Object"])
+  .state("Object", Schema.Literals(["hang", "fail"]), ["Pay"])
+  .state("Pay", Schema.Literals(["hang", "fail"]), ["End"])
+  .state("End", Schema.Literals(["hang", "fail"]), ["Done"])
+  .state("Settle", Schema.Void, ["Settled"])
+  .state("Settled", Schema.Void, ["Mail"], { final: true })
+  .state("Plan", Schema.Literals(["hang", "fail", "settle"]), ["Deposit", "Settle"])
+  .exit("Done")
+  .start("Plan") {}
+
+const errand = Errand.implement({
+  Plan: ({ payload, to }) => (payload === "settle" ? to.Settle() : to.Deposit(payload)),
+  Settle: Errand.task("Settle", (c) => Effect.as(request(c, "settle"), c.to.Settled())).compensate({
+    Settled: (c) => request(c, "unsettle")
+  }),
+  Settled: ({ to }) => to.Mail("hang"),
+  Deposit: Errand.task("Deposit", (c) => Effect.as(request(c, "deposit"), c.to.Mail(c.payload))).compensate({
+    Mail: (c) => request(c, "return")
+  }),
+  Mail: (c) => Effect.as(request(c, "mail"), c.to.Object(c.payload)),
+  Object: Errand.wait("Object", { Objection: ({ payload, to }) => to.Pay(payload) }).after(0, (c) =>
+    Effect.as(request(c, "deadline"), c.to.Pay(c.payload))
+  ),
+  Pay: Errand.task("Pay", (c) => Effect.as(request(c, "pay"), c.to.End(c.payload))).compensate(
+    { End: (c) => request(c, "refund") },
+    { unfinished: (c) => request(c, "cancel") }
+  ),
+  End: ({ payload, to }) => Effect.as(payload === "hang" ? hang : refuse, to.Done())
+})
+
+class Transfer extends Workflow.define("Transfer")
+  .failure(Failure)
+  .state("Send", Schema.Boolean, ["Sent", "Confirm"])
+  .state("Sent", Schema.Void, ["Confirm"], { final: true })
+  .state("Confirm", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Send") {}
+
+const transfer = Transfer.implement({
+  Send: (c) => Effect.as(request(c, "send"), c.payload ? c.to.Sent() : c.to.Confirm()),
+  Sent: ({ to }) => to.Confirm(),
+  Confirm: ({ to }) => Effect.as(refuse, to.Done())
+})
+
+const ways = ["Steps", "Settled", "Repeated", "Continued", "Branch", "Final"] as const
+
+export class Parent extends Workflow.define("Parent")
+  .failure(Failure)
+  .state("Plan", Schema.Literals(ways), ways)
+  .state("Steps", Schema.Void, ["Done"])
+  .state("Settled", Schema.Void, ["Done"])
+  .state("Repeated", Schema.Void, ["Done"])
+  .state("Continued", Schema.Void, ["Done"])
+  .state("Branch", Schema.Void, ["Done"])
+  .state("Final", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Plan") {}
+
+/** Fails the parent after its child has ended, so that the steps of the child are undone. */
+const failing = <T>(transition: T) => Effect.as(Effect.fail("failed"), transition)
+
+const parent = Parent.implement({
+  Plan: ({ payload, to }) => to[payload](),
+  Steps: Parent.call("Steps", Errand, () => "hang" as const, { Done: ({ to }) => failing(to.Done()) }),
+  Settled: Parent.call("Settled", Errand, () => "settle" as const, { Done: ({ to }) => failing(to.Done()) }),
+  Repeated: Parent.call("Repeated", Errand, () => "fail" as const, { Done: ({ to }) => failing(to.Done()) }).retry(
+    later
+  ),
+  Continued: Parent.call("Continued", Transfer, () => false, {
+    Done: (c) => Effect.as(request(c, "receipt"), c.to.Done())
+  }).retry(later),
+  Branch: Parent.split("Branch", { transfer: Workflow.call(Transfer, () => false) })
+    .policy({ transfer: (branch) => branch.retry(later) })
+    .join(Join.all, (c) => Effect.as(request(c, "receipt"), c.to.Done())),
+  Final: Parent.call("Final", Transfer, () => true, { Done: ({ to }) => to.Done() })
+})
+
+export const live = Durable.layer(parent, { shutdownTimeout: 0 }).pipe(
+  Layer.provideMerge(Layer.merge(Workflow.layer(errand), Durable.layer(transfer)))
+)
+export const client = Durable.client(Parent)
+
+export const leave = Effect.gen(function* () {
+  for (const way of ways.slice(2)) yield* Durable.start(Parent, way, { id: `p-${way}` })
+  yield* Durable.work(live)
+})
+
+/** Starts the runs that hang, and returns the number of their pieces of work that do. */
+export const start = Effect.gen(function* () {
+  yield* Durable.start(Parent, "Steps", { id: "p-Steps" })
+  yield* Durable.start(Parent, "Steps", { id: "p-cancelled" })
+  yield* Durable.start(Parent, "Settled", { id: "p-Settled" })
+  return 3
+})
+
+export const resume = Effect.gen(function* () {
+  yield* Durable.cancel(Parent, "p-cancelled")
+  // It would repeat the final steps of the child.
+  yield* Effect.flip(Durable.retry(Parent, "p-Final"))
+})

@@ -1,0 +1,120 @@
+/** Repairs that have failed at their end, so that a retry goes back to their start. Each state uses its key in another way. */
+import { Effect, Layer, Redacted, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { later, request, service, setDown } from "./service.ts"
+
+class Part extends Workflow.define("Part").state("Order", Schema.String, ["Ordered"]).exit("Ordered").start("Order") {}
+
+const part = Part.implement({ Order: (c) => Effect.as(Effect.orDie(request(c, `order ${c.payload}`)), c.to.Ordered()) })
+
+export class Repair extends Workflow.define("Repair")
+  .failure(Schema.Union([Schema.String, CompensationFailed]))
+  .signal("Objection")
+  .state("Hold", Schema.Void, ["Open"])
+  .state("Open", Schema.Void, ["Quote"])
+  .state("Quote", Schema.Void, ["Price"])
+  .state("Price", Schema.Void, ["Excuse"])
+  .state("Excuse", Schema.Void, ["Check"])
+  .state("Check", Schema.Void, ["Parts"])
+  .state("Parts", Schema.Void, ["Object"])
+  .state("Object", Schema.Void, ["Book"])
+  .state("Book", Schema.Void, ["Close"])
+  .state("Close", Schema.Void, ["Ship"])
+  .state("Ship", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Hold") {}
+
+/** A value of each kind that the fingerprint of a join's results tells apart. */
+const quote = () => [
+  { text: "a", number: 1.5, big: 2n, yes: true, nothing: null, absent: undefined },
+  [new Date(0), new Map([["b", 1]]), new Set([2, 1]), Redacted.make("secret"), new RangeError("far"), () => 1]
+]
+
+/** Differs between the process that leaves the runs and the one that continues them. */
+const price = () => (service.isLeaving ? "old" : "new")
+
+const repair = Repair.implement({
+  Hold: Repair.task("Hold", (c) => Effect.as(request(c, "hold"), c.to.Open())).compensate({
+    Open: (c) => request(c, "release")
+  }),
+  Open: Repair.task("Open", (c) => Effect.as(request(c, "open"), c.to.Quote())).retry(later),
+  Quote: Repair.split("Quote", { quote: () => Effect.sync(quote) }).join(Join.all, (c) =>
+    Effect.as(request(c, "same results"), c.to.Price())
+  ),
+  Price: Repair.split("Price", { price: () => Effect.sync(price) }).join(Join.all, (c) =>
+    Effect.as(request(c, "other results"), c.to.Excuse())
+  ),
+  Excuse: Repair.task("Excuse", () => Effect.fail("closed")).catch((c) =>
+    Effect.as(request(c, "catch again"), c.to.Check())
+  ),
+  Check: Repair.task("Check", (c) =>
+    service.isLeaving ? Effect.fail("closed") : Effect.as(request(c, "work after catch"), c.to.Parts())
+  ).catch((c) => Effect.as(request(c, "catch"), c.to.Parts())),
+  Parts: Repair.split("Parts", { same: Workflow.call(Part, () => "same"), other: Workflow.call(Part, price) }).join(
+    Join.all,
+    ({ to }) => to.Object()
+  ),
+  Object: Repair.wait("Object", { Objection: ({ to }) => to.Book() }).after(0, (c) =>
+    Effect.as(request(c, "deadline"), c.to.Book())
+  ),
+  Book: Repair.task(
+    "Book",
+    Durable.once((c) => Effect.as(request(c, "once"), c.to.Close()))
+  ).catchTag("SqlError", Effect.die),
+  Close: Repair.task("Close", (c) => Effect.as(request(c, "close"), c.to.Ship())).retry(later),
+  Ship: (c) => Effect.as(request(c, "ship"), c.to.Done())
+})
+
+/** A retry keeps what signal handlers have added to the store. It refuses if work has changed the same key. */
+export class Tally extends Workflow.define("Tally")
+  .failure(Schema.Union([Schema.String, CompensationFailed]))
+  .store({ sum: Schema.Int }, { sum: 0 })
+  .signal("Add", Schema.Int)
+  .state("Hold", Schema.Boolean, ["Count"])
+  .state("Count", Schema.Boolean, ["Round"])
+  .state("Round", Schema.Boolean, ["Ship"])
+  .state("Ship", Schema.Void, ["Done"])
+  .exit("Done", Schema.Int)
+  .start("Hold") {}
+
+const tally = Tally.implement({
+  Hold: Tally.task("Hold", ({ payload, to }) => Effect.succeed(to.Count(payload))).compensate({
+    Count: () => Effect.void
+  }),
+  Count: Tally.wait("Count", {
+    Add: (c) =>
+      request(c, "add").pipe(
+        Effect.andThen(c.store.update("sum", (n) => n + c.signal)),
+        Effect.as(c.to.Round(c.payload))
+      )
+  }),
+  Round: ({ payload, store, to }) => Effect.as(payload ? store.set("sum", 10) : Effect.void, to.Ship()),
+  Ship: (c) => Effect.andThen(request(c, "ship"), Effect.map(c.store.get("sum"), c.to.Done))
+})
+
+export const live = Layer.merge(Layer.provide(Durable.layer(repair), Workflow.layer(part)), Durable.layer(tally))
+export const client = Layer.merge(Durable.client(Repair), Durable.client(Tally))
+
+export const leave = Effect.gen(function* () {
+  const ids = ["r-failed", "r-early", "r-late", "r-rewound"]
+  for (const id of ids) yield* Durable.start(Repair, undefined, { id })
+  for (const id of ["t-signal", "t-work"]) {
+    yield* Durable.start(Tally, id === "t-work", { id })
+    yield* Durable.signal(Tally, id, { signal: "Add", payload: 3 })
+  }
+  yield* setDown(...[...ids, "t-signal", "t-work"].map((id) => `${id} ship`))
+  yield* Durable.work(live)
+  for (const id of ids.slice(1)) yield* Durable.retry(Repair, id)
+  yield* setDown("r-early open", "r-late close", "r-rewound open")
+  yield* Durable.work(live)
+  yield* Durable.rewind(Repair, "r-rewound", { to: 11 })
+  yield* Durable.work(live)
+})
+
+export const resume = Effect.gen(function* () {
+  yield* Durable.retry(Repair, "r-failed")
+  yield* Durable.retry(Tally, "t-signal")
+  yield* Durable.signal(Tally, "t-signal", { signal: "Add", payload: 4 })
+  yield* Effect.flip(Durable.retry(Tally, "t-work"))
+})

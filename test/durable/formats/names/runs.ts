@@ -1,0 +1,48 @@
+/** Runs that hold each name that Sluice stores: how they are left, and how they are continued. */
+import { Effect, Layer } from "effect"
+import * as Durable from "sluice/durable"
+import * as accounts from "./accounts.ts"
+import * as bookings from "./bookings.ts"
+import * as children from "./children.ts"
+import * as lists from "./lists.ts"
+import * as repairs from "./repairs.ts"
+import * as rests from "./rests.ts"
+import { service, setDown } from "./service.ts"
+import * as waits from "./waits.ts"
+
+const clients = Layer.mergeAll(
+  accounts.client,
+  bookings.client,
+  children.client,
+  lists.client,
+  repairs.client,
+  rests.client,
+  waits.client
+)
+
+const begin = (isLeaving: boolean) =>
+  Effect.suspend(() => {
+    service.isLeaving = isLeaving
+    service.requests = []
+    return setDown()
+  })
+
+/** Leaves the runs. Some are still at work afterwards, until the scope closes. */
+export const leave = Effect.gen(function* () {
+  yield* begin(true)
+  yield* Effect.all([repairs.leave, waits.leave, accounts.leave, rests.leave, children.leave, bookings.leave])
+  const untilHanging = (count: number) => service.hanging.take(count)
+  const counts = yield* Effect.all([children.start, bookings.start, lists.start])
+  yield* Layer.build(Layer.mergeAll(children.live, bookings.live, lists.live))
+  for (const count of counts) yield* untilHanging(count)
+  yield* Effect.flatMap(bookings.signal, untilHanging)
+}).pipe(Effect.provide(clients))
+
+/** Continues the runs until none is due. */
+export const resume = Effect.gen(function* () {
+  yield* begin(false)
+  yield* Effect.all([repairs.resume, waits.resume, accounts.resume, children.resume])
+  yield* Durable.work(
+    Layer.mergeAll(accounts.live, bookings.live, children.live, lists.live, repairs.live, rests.live, waits.live)
+  )
+}).pipe(Effect.provide(clients))
