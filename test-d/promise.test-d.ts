@@ -76,3 +76,34 @@ expectError(work(Order, { journal }))
 expectType<Effect.Effect<DateTime.Utc | undefined, Durable.JournalUnavailable, Durable.Journal | Bank>>(
   Durable.work(Durable.layer(banking))
 )
+
+// Both take migrations, check that they lead to the present version, and need their services.
+class Order2 extends Workflow.define("Order", { version: 2 })
+  .tag("customer", Schema.String)
+  .state("Pay", Schema.Int, ["Paid"])
+  .exit("Paid")
+  .start("Pay") {}
+class Order3 extends Workflow.define("Order", { version: 3 })
+  .state("Pay", Schema.Int, ["Paid"])
+  .exit("Paid")
+  .start("Pay") {}
+
+const order2 = Order2.implement({ Pay: ({ to }) => to.Paid() })
+const order3 = Order3.implement({ Pay: ({ to }) => to.Paid() })
+const tags = () => ({ customer: "Ada" })
+const fromV1 = Durable.migrate(Order, Order2, { states: { Approve: ({ payload, to }) => to.Pay(payload) } })
+const fromV2 = Durable.migrate(Order2, Order3)
+const refunding = Durable.migrate(Order, Order2, {
+  states: { Approve: ({ payload, to }) => to.Pay(payload) },
+  undo: { Approve: () => Effect.asVoid(Bank) }
+})
+
+expectType<Runs<typeof Order2>>(await open(order2, { journal, tags, migrations: [fromV1] }))
+expectType<Runs<typeof Order3>>(await open(order3, { journal, migrations: [fromV1, fromV2] }))
+expectType<Date | undefined>(await work(order3, { journal, migrations: [fromV1, fromV2], timeout: "50 seconds" }))
+expectType<Runs<typeof Order2>>(await open(order2, { journal, tags, migrations: [refunding], provide: [url, bank] }))
+expectError(open(order2, { journal, migrations: [fromV1] }))
+expectError(open(order3, { journal, migrations: [fromV1] }))
+expectError(work(order3, { journal, migrations: [fromV1] }))
+expectError(open(order2, { journal, tags, migrations: [refunding] }))
+expectError(work(order2, { journal, tags, migrations: [refunding] }))

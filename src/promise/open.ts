@@ -31,6 +31,11 @@ export type OptionsIn<Arguments extends ReadonlyArray<unknown>> = Arguments exte
   ? unknown
   : Arguments[0] & {}
 
+/** Options of `Durable.layer`. The compiler infers nothing through `OptionsIn`, so `migrations` is named again. */
+export type LayerOptions<D extends AnyDefinition, M extends ReadonlyArray<AnyMigration>> = OptionsIn<
+  DurableArguments<D, M>
+> & { readonly migrations?: M | undefined }
+
 export type Checked<D extends AnyDefinition, R, L extends AnyLayers, A extends AnyLayers> = OpenOptions<L, A> &
   Providing<Exclude<R | NeededBy<A>, ServiceOf<D>>, L, Journal>
 
@@ -70,7 +75,7 @@ export const open: {
     const M extends ReadonlyArray<AnyMigration> = readonly []
   >(
     workflow: Workflow<D, E, R> & Storable<D, E>,
-    options: Checked<D, R | ServicesOfMigrations<M>, L, A> & OptionsIn<DurableArguments<D, M>>
+    options: Checked<D, R | ServicesOfMigrations<M>, L, A> & LayerOptions<D, M>
   ): Promise<Runs<D, ProvidedBy<A>>>
   /** Opens the runs of a definition, in a process that does not execute them. */
   client<D extends AnyDefinition, const L extends AnyLayers = Unchecked, const A extends AnyLayers = Unchecked>(

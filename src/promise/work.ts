@@ -5,8 +5,8 @@ import type { Storable } from "../core/types/Storable.ts"
 import type { AnyDefinition } from "../core/types/Table.ts"
 import * as Durable from "../durable/index.ts"
 import type { AnyMigration } from "../durable/versions/Migration.ts"
-import type { DurableArguments, ServicesOfMigrations } from "../durable/worker/DurableOptions.ts"
-import { type AnyOptions, type Checked, checkJournal, journals, type OptionsIn } from "./open.ts"
+import type { ServicesOfMigrations } from "../durable/worker/DurableOptions.ts"
+import { type AnyOptions, type Checked, checkJournal, journals, type LayerOptions } from "./open.ts"
 import { type AnyLayers, inOrder } from "./provide.ts"
 import { settle } from "./settle.ts"
 
@@ -44,7 +44,7 @@ export const work: <
   const M extends ReadonlyArray<AnyMigration> = readonly []
 >(
   workflow: Workflow<D, E, R> & Storable<D, E>,
-  options: Checked<D, R | ServicesOfMigrations<M>, L, A> & OptionsIn<DurableArguments<D, M>> & Timeout
+  options: Checked<D, R | ServicesOfMigrations<M>, L, A> & LayerOptions<D, M> & Timeout
 ) => Promise<Date | undefined> = (async (workflow: Partial<AnyWorkflow>, options: AnyOptions & Timeout) => {
   if (workflow[PartsKey] === undefined) throw new TypeError("`work` takes a workflow, which `implement` returns")
   checkJournal("work", options)
