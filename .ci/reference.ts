@@ -1,5 +1,5 @@
 /**
- * Generator of docs/reference, from the doc comments of the package's exports. Each public module has a page, with the signature, the
+ * Generator of docs/reference/api, from the doc comments of the package's exports. Each public module has a page, with the signature, the
  * comment and the example of every name. `npm run reference` writes the pages, and a test fails if they are out of date.
  *
  * It reads the sources with the compiler's own API. TypeDoc gives a heading to every type parameter, parameter and result, and copies
@@ -12,8 +12,25 @@ import { entries, oldNames } from "./entries.ts"
 
 const root = join(import.meta.dirname, "..")
 
-/** Pages of the reference that are not generated. Tests compare them with the engine. */
-export const writtenPages: ReadonlyArray<string> = ["event-order.md"]
+/** Pages of `sluice/types`. A type is on the first page whose pattern matches the file that declares it. */
+const typePages: ReadonlyArray<readonly [topic: string, files: RegExp, intro: string]> = [
+  ["durable", /\/src\/durable\//, "Types of durable runs, their options and their journals."],
+  ["guard", /\/src\/guard\//, "Types of guards and their options."],
+  ["observe", /\/src\/observe\//, "Options of diagrams, timelines and observers."],
+  ["http", /\/src\/operate\//, "Types of HTTP requests and responses."],
+  ["scheduler", /\/src\/scheduler\//, "Types of schedulers and their jobs."],
+  ["testing", /\/src\/testing\/|\/Stubs\.ts$/, "Types of stubs, reports, coverage and crash tests."],
+  ["events", /\/Event\.ts$/, "Types of the events that runs emit."],
+  ["joins", /\/JoinRule\.ts$/, "Types of join rules."],
+  [
+    "contexts",
+    /\/(Context|Store|Transition)\.ts$/,
+    "Types of what a handler is given: its context, the store and `to`."
+  ],
+  ["handlers", /\/(Handler|Implementation|RetryPolicyOptions)\.ts$/, "Types of handlers and their policies."],
+  ["definitions", /\/(Builder|Definition|Place|Table)\.ts$/, "Types of definitions and their builder."],
+  ["runs", /./, "Types of runs: their options, statuses and snapshots."]
+]
 
 /** The names of the modules that are imported as a whole. */
 const namespaces: Readonly<Record<string, string>> = {
@@ -39,14 +56,17 @@ export interface Page {
   readonly text: string
 }
 
-/** A name that users import, as they write it, with its doc comment. */
+/** A name that users import, as they write it, with its doc comment and its page. */
 export interface PublicName {
   readonly name: string
+  readonly file: string
   readonly comment: string
 }
 
 interface Module {
   readonly title: string
+  /** Part of the module that the page has; absent if it has all. */
+  readonly topic?: string
   readonly file: string
   readonly usage: string
   readonly intro: string
@@ -121,8 +141,14 @@ export const readReference = (): { readonly names: ReadonlyArray<PublicName>; re
     if (specifier === "sluice/types") {
       const end = source.text.indexOf("// Types that only declaration files need.")
       const exports = exported.filter(({ position }) => position < end)
-      const usage = `import type { ${exports[0]!.name} } from "${specifier}"`
-      return [{ title: specifier, file: "types.md", usage, intro: introOf(source), exports }]
+      const pageOf = ({ symbol }: Export) =>
+        typePages.find(([, files]) => files.test(symbol.declarations![0]!.getSourceFile().fileName))
+      return typePages.toReversed().map((page) => {
+        const [topic, , intro] = page
+        const own = exports.filter((one) => pageOf(one) === page)
+        const usage = `import type { ${own[0]!.name} } from "${specifier}"`
+        return { title: specifier, topic, file: `types-${topic}.md`, usage, intro, exports: own }
+      })
     }
     const names = exported.filter((one) => !isModule(one))
     // Beside its modules, the package exports its errors.
@@ -161,8 +187,8 @@ export const readReference = (): { readonly names: ReadonlyArray<PublicName>; re
   const isPublic = new Set(modules.flatMap(({ exports }) => exports.map(({ symbol }) => symbol)))
   const write = new Writer(checker, isPublic)
   return {
-    names: modules.flatMap(({ exports, title }) =>
-      exports.map(({ name, symbol }) => ({ name: `${title}.${name}`, comment: commentOf(checker, symbol) }))
+    names: modules.flatMap(({ exports, file, title }) =>
+      exports.map(({ name, symbol }) => ({ name: `${title}.${name}`, file, comment: commentOf(checker, symbol) }))
     ),
     pages: [
       { file: "README.md", text: contents(modules) },
@@ -193,7 +219,7 @@ const isMoved = ({ name, replacement }: OldName): boolean =>
 const tableOf = (names: ReadonlyArray<OldName>): string =>
   [
     "# Old names",
-    "These work as they did, in every later release too. Editors mark them as deprecated. [Upgrading](../upgrading.md#deprecated-names) says\nwhere a replacement behaves differently.",
+    "These work as they did, in every later release too. Editors mark them as deprecated. [Upgrading](../../upgrading.md#deprecated-names) says\nwhere a replacement behaves differently.",
     [
       "| old name | new name |",
       "| --- | --- |",
@@ -226,15 +252,16 @@ const textOf = (comment: string): string =>
 
 const firstSentence = (text: string): string => text.split("\n\n")[0]!.replaceAll("\n", " ")
 
+const headingOf = ({ title, topic }: Module): string => (topic === undefined ? title : `${title}: ${topic}`)
+
 const contents = (modules: ReadonlyArray<Module>): string =>
   [
-    "# Reference",
-    "What the package exports, as its doc comments say it; `npm run reference` writes the pages of modules. The [guides](../../README.md#documentation) say\nhow the parts go together. Every name stays in all later releases: see the [two promises](../../README.md#two-promises).",
+    "# API",
+    "What the package exports, as its doc comments say it. `npm run reference` writes these pages. The [reference](../README.md) has\nthe rules by which the parts go together.",
     [
       "| module | |",
       "| --- | --- |",
-      ...modules.map(({ file, intro, title }) => `| [${title}](${file}) | ${firstSentence(intro)} |`),
-      "| [Order of events](event-order.md) | The events of a step, for each kind of handler and policy. |",
+      ...modules.map((module) => `| [${headingOf(module)}](${module.file}) | ${firstSentence(module.intro)} |`),
       "| [Old names](deprecated.md) | Names that have been replaced. |"
     ].join("\n"),
     ""
@@ -250,11 +277,12 @@ class Writer {
     this.isPublic = isPublic
   }
 
-  page({ exports, intro, title, usage }: Module): string {
+  page(module: Module): string {
+    const { exports, intro, usage } = module
     const values = exports.filter(isValue)
     const types = exports.filter((one) => !isValue(one))
     return [
-      `# ${title}`,
+      `# ${headingOf(module)}`,
       block("ts signature", usage),
       intro,
       ...values.flatMap((one) => this.entry("##", one)),
@@ -426,7 +454,7 @@ const indented = (text: string): string =>
 const block = (info: string, code: string): string => `\`\`\`${info}\n${code}\n\`\`\``
 
 if (basename(process.argv[1] ?? "") === "reference.ts") {
-  const folder = join(root, "docs/reference")
-  for (const file of readdirSync(folder)) if (!writtenPages.includes(file)) rmSync(join(folder, file))
+  const folder = join(root, "docs/reference/api")
+  for (const file of readdirSync(folder)) rmSync(join(folder, file))
   for (const { file, text } of readReference().pages) writeFileSync(join(folder, file), text)
 }

@@ -20,7 +20,7 @@ import {
 } from "typescript/unstable/sync"
 import { beforeAll, describe, expect, it } from "vitest"
 import { entries } from "../../.ci/entries.ts"
-import { readReference, writtenPages } from "../../.ci/reference.ts"
+import { readReference } from "../../.ci/reference.ts"
 import { type Block, blocksIn, blocksOf, fileOf } from "../support/blocks.ts"
 
 const root = join(import.meta.dirname, "../..")
@@ -222,16 +222,16 @@ describe("a public name", () => {
 })
 
 describe("the reference", () => {
-  it("has the pages that the doc comments make, the written ones, and no other", () => {
-    expect(globSync("*.md", { cwd: join(root, "docs/reference") }).sort()).toEqual(
-      [...reference.pages.map(({ file }) => file), ...writtenPages].sort()
+  it("has the pages that the doc comments make, and no other", () => {
+    expect(globSync("*.md", { cwd: join(root, "docs/reference/api") }).sort()).toEqual(
+      reference.pages.map(({ file }) => file).sort()
     )
   })
 
   it.each(reference.pages)(
     "is not older than the doc comments, or `npm run reference` makes it anew: $file",
     ({ file, text }) => {
-      expect(read(`docs/reference/${file}`)).toBe(text)
+      expect(read(`docs/reference/api/${file}`)).toBe(text)
     }
   )
 
@@ -243,9 +243,10 @@ describe("the reference", () => {
   })
 
   it("has every public name under a heading of its own", () => {
-    for (const { name } of reference.names) {
+    for (const { file, name } of reference.names) {
       const title = name.slice(0, name.lastIndexOf("."))
-      const { text } = reference.pages.find(({ text }) => text.startsWith(`# ${title}\n`))!
+      const { text } = reference.pages.find((page) => page.file === file)!
+      expect(text).toMatch(new RegExp(`^# ${title}(: \\w+)?\n`))
       expect(text).toMatch(new RegExp(`^###? ${name.slice(title.length + 1)}$`, "m"))
     }
   })

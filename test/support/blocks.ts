@@ -20,7 +20,7 @@ export const blocksOf = (source: string, text: string): ReadonlyArray<Block> =>
   }))
 
 /** The folder of the pages that `npm run reference` writes. */
-const generated = "docs/reference/"
+const generated = "docs/reference/api/"
 
 /** The blocks of the README, the pages and the doc comments. Those of generated pages are copies. */
 export const blocksIn = (root: string): ReadonlyArray<Block> => {
