@@ -20,7 +20,7 @@ class Api extends HttpApi.make("Shop").add(Http.group(Order, { path: "/orders" }
 
 /** The program that the page of the documentation has for browsers. */
 const [, follow = ""] = /```js\n(let from.*?)```/s.exec(
-  readFileSync(join(import.meta.dirname, "../../../docs/http.md"), "utf8")
+  readFileSync(join(import.meta.dirname, "../../../docs/reference/http.md"), "utf8")
 )!
 
 /** What the program has been told. */
