@@ -1,5 +1,5 @@
 /**
- * Check that events of runs are in an order that `docs/observability.md` allows, whatever the workflows do: nothing begins twice or out of
+ * Check that events of runs are in an order that `docs/reference/events.md` allows, whatever the workflows do: nothing begins twice or out of
  * its place, all that began ends, and every duration is the time from the one to the other.
  *
  * Of guards it knows only those that let the work through once or refuse it.

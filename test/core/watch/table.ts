@@ -30,7 +30,7 @@ const codeIn = (cell = ""): ReadonlyArray<string> => [...cell.matchAll(/`([^`]+)
 
 /** What each event carries, as the documentation says. */
 export const fields: ReadonlyMap<string, ReadonlyArray<string>> = new Map(
-  rowsBelow("observability.md", "fields").map(([event, , carries]) => [codeIn(event)[0]!, codeIn(carries)])
+  rowsBelow("reference/events.md", "Fields").map(([event, , carries]) => [codeIn(event)[0]!, codeIn(carries)])
 )
 
 /** A row of the table of orders: of what it is, what happens, and what is told in which order. */
