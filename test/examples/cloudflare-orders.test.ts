@@ -8,7 +8,7 @@ const root = join(import.meta.dirname, "../..")
 const read = (path: string) => readFileSync(join(root, path), "utf8")
 
 it("has the configuration that the page shows", () => {
-  expect(read("docs/where-it-runs.md")).toContain(
+  expect(read("docs/production/serverless.md")).toContain(
     `\`\`\`jsonc\n${read("examples/cloudflare-orders/wrangler.jsonc")}\`\`\``
   )
 })

@@ -1,4 +1,4 @@
-/** The Workers of the example and of "Where it runs", with the packed package and the types of Cloudflare. */
+/** The Workers of the example and of "Serverless", with the packed package and the types of Cloudflare. */
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
@@ -8,7 +8,7 @@ import { execute } from "../support/children.ts"
 
 const root = join(import.meta.dirname, "../..")
 const read = (path: string) => readFileSync(join(root, path), "utf8")
-const blocks = blocksOf("page", read("docs/where-it-runs.md")).map(({ code }) => code.join("\n"))
+const blocks = blocksOf("page", read("docs/production/serverless.md")).map(({ code }) => code.join("\n"))
 const blockWith = (text: string) => blocks.find((code) => code.includes(text))!
 
 /** The form in which `wrangler types` declares the bindings. */
