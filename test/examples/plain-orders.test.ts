@@ -17,5 +17,4 @@ it("imports nothing of Effect", () => {
   const files = globSync("examples/plain-orders/*.ts", { cwd: root })
   expect(files).not.toEqual([])
   expect(files.filter((file) => /["']@?effect["'/]/.test(read(file)))).toEqual([])
-  expect(read("docs/without-effect.md")).not.toMatch(/from "effect["/]/)
 })

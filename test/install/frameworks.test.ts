@@ -1,4 +1,4 @@
-/** The code of "Without Effect", with the packed package outside of the repository: in vitest, in Next.js and in Express. */
+/** The code of the page on HTTP, with the packed package outside of the repository: in Next.js and in Express. */
 import { spawn } from "node:child_process"
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -8,8 +8,7 @@ import { blocksOf } from "../support/blocks.ts"
 import { execute, kill, whileAlive } from "../support/children.ts"
 import { freePort } from "../support/ports.ts"
 
-const page = readFileSync(join(import.meta.dirname, "../../docs/without-effect.md"), "utf8")
-const partners = `const partners: Partners = { quote: async () => 500, charge: async (cents) => "r-" + cents, refund: async () => {} }`
+const page = readFileSync(join(import.meta.dirname, "../../docs/production/http.md"), "utf8")
 const env = { ...process.env, NEXT_TELEMETRY_DISABLED: "1", NODE_ENV: "production" }
 const next = "node_modules/next/dist/bin/next"
 
@@ -21,7 +20,7 @@ beforeAll(async () => {
     const name = /^\/\/ (\S+\.[jt]s)$/.exec(code[0]!)?.[1]
     if (name === undefined) continue
     mkdirSync(dirname(join(cwd, name)), { recursive: true })
-    writeFileSync(join(cwd, name), code.join("\n").replace("declare const partners: Partners", partners))
+    writeFileSync(join(cwd, name), code.join("\n"))
   }
   const compilerOptions = { strict: true, noEmit: true, skipLibCheck: true, allowImportingTsExtensions: true }
   writeFileSync(
@@ -29,7 +28,7 @@ beforeAll(async () => {
     JSON.stringify({ compilerOptions: { ...compilerOptions, target: "esnext", types: ["node"] } })
   )
   const packages =
-    "effect zod typescript @types/node vitest next react react-dom @types/react express @hono/node-server"
+    "effect zod typescript @types/node next react react-dom @types/react express @hono/node-server"
   await execute("npm", ["install", "--no-audit", "--no-fund", inject("packed"), ...packages.split(" ")], { cwd })
 })
 afterAll(() => rmSync(cwd, { recursive: true }))
@@ -63,26 +62,15 @@ const post = async (url: string, body: object) => {
 /** Starts an order, kills the server, and approves the order in the next one. */
 const expectAccepted = async (args: ReadonlyArray<string>, id: string) => {
   await serving(args, async (url) => {
-    await post(`${url}/orders`, { id, input: { item: "lamp", cents: 4000 } })
+    await post(`${url}/orders`, { id, input: { item: "lamp" } })
     expect((await fetch(`${url}/orders/${id}?until=Approve&wait=45s`)).status).toBe(200)
   })
   await serving(args, async (url) => {
     await post(`${url}/approvals`, { id, by: "Ada" })
     const { outcome } = await (await fetch(`${url}/orders/${id}?wait=45s`)).json()
-    expect(outcome).toEqual({ _tag: "Accepted", payload: { receipt: "r-4500", by: "Ada" } })
+    expect(outcome).toEqual({ _tag: "Accepted", payload: { item: "lamp", by: "Ada" } })
   })
 }
-
-it("passes the tests of the page", async () => {
-  const output = await execute(
-    process.execPath,
-    ["node_modules/vitest/vitest.mjs", "run", "--reporter=tap-flat", "--testTimeout=480000"],
-    {
-      cwd
-    }
-  )
-  expect(output.match(/^ok /gm)).toHaveLength(2)
-})
 
 it("starts and signals a run in Express", () => expectAccepted(["express.js"], "e-1"))
 
