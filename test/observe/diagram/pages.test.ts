@@ -27,5 +27,5 @@ it("that of the page about pictures shows the workflow that it begins with", () 
       .catch(({ to }) => to.Declined("")),
     Charge: ({ payload, to }) => to.Paid(payload)
   })
-  expect(read("docs/pictures.md")).toContain(`\`\`\`mermaid\n${Diagram.mermaid(checkout)}\`\`\``)
+  expect(read("docs/reference/diagrams.md")).toContain(`\`\`\`mermaid\n${Diagram.mermaid(checkout)}\`\`\``)
 })

@@ -234,7 +234,7 @@ describe("a handle", () => {
     Effect.gen(function* () {
       const { events } = yield* purchase().fork(["north", "south", "east", "west"], { id: "p-1" })
       yield* TestClock.adjust("1 second")
-      const documentation = readFileSync(new URL("../../../docs/pictures.md", import.meta.url), "utf8")
+      const documentation = readFileSync(new URL("../../../docs/reference/diagrams.md", import.meta.url), "utf8")
       const [, shown] = /^```text\n(.*?)\n```$/ms.exec(documentation)!
       expect(Timeline.text(yield* Stream.runCollect(events))).toBe(shown)
     })
