@@ -11,7 +11,7 @@ const cases = filesIn("cases").map((name) => `cases/${name}`)
 const right = filesIn("right").map((name) => `right/${name}`)
 
 it("has a case for every row of the table of mistakes", () => {
-  const page = readFileSync(join(here, "../../docs/errors.md"), "utf8")
+  const page = readFileSync(join(here, "../../docs/reference/compiler-errors.md"), "utf8")
   const [table = ""] = page.slice(page.indexOf("| mistake |")).split("\n\n")
   // A row ends with a comment that names its cases. A row without one is reported with its text.
   const rows = table
