@@ -27,8 +27,7 @@ beforeAll(async () => {
     join(cwd, "tsconfig.json"),
     JSON.stringify({ compilerOptions: { ...compilerOptions, target: "esnext", types: ["node"] } })
   )
-  const packages =
-    "effect zod typescript @types/node next react react-dom @types/react express @hono/node-server"
+  const packages = "effect zod typescript @types/node next react react-dom @types/react express @hono/node-server"
   await execute("npm", ["install", "--no-audit", "--no-fund", inject("packed"), ...packages.split(" ")], { cwd })
 })
 afterAll(() => rmSync(cwd, { recursive: true }))

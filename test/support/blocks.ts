@@ -84,10 +84,11 @@ export const fileOf = (block: Block, all: ReadonlyArray<Block>): string => {
   const lines: Array<string> = []
   for (const part of parts) {
     const known = lines.flatMap(namesIn)
+    const isRepeated = (text: string) => text.startsWith("import * ") && lines.includes(text)
     lines.push(
       ...Array.from({ length: part.line - 1 - lines.length }, () => ""),
       ...part.code.map((text) =>
-        parts.some((other) => importsFile(text, nameOf(other))) ? "" : withoutNames(text, known)
+        isRepeated(text) || parts.some((other) => importsFile(text, nameOf(other))) ? "" : withoutNames(text, known)
       )
     )
   }
