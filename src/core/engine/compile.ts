@@ -33,6 +33,7 @@ import {
 import type { Layers } from "./run/checkpoint.ts"
 import { Checks } from "./schemaChecks.ts"
 import { isPlain, joinItems, joinNamed } from "./split/plan.ts"
+import { computedTimer, equalLayers, equalTimers, retryLayer, timeoutLayer } from "./storedNames.ts"
 import { checkLimit, instantOf } from "./time.ts"
 import { callWorkflow } from "./work/calling.ts"
 import { startsOf } from "./work/concurrentStarts.ts"
@@ -269,9 +270,9 @@ const heardBy = (
 /** Name of a time in the notes of a visit. It stays the same if a deploy adds other times. */
 const nameOfTime = (until: PerRun<LimitInput>, others: ReadonlyArray<HeardTime>): string => {
   const limit = typeof until === "function" ? undefined : toLimit(until)
-  const name = limit === undefined ? "computed" : String(instantOf(limit, 0))
-  const equal = others.filter((other) => other.name === name || other.name.startsWith(`${name}-`))
-  return equal.length === 0 ? name : `${name}-${equal.length + 1}`
+  const name = limit === undefined ? computedTimer : String(instantOf(limit, 0))
+  const equal = others.filter((other) => other.name === name || other.name.startsWith(equalTimers(name)))
+  return equal.length === 0 ? name : `${equalTimers(name)}${equal.length + 1}`
 }
 
 /** Names the timeouts and retries for the notes of visits. If a deploy adds an equal one, the outermost keeps its name. */
@@ -280,9 +281,10 @@ const layersOf = (placed: ReadonlyArray<Placed>): Layers => {
   for (const { layer, policy } of placed.toReversed()) {
     if (policy._tag !== "timeout" && policy._tag !== "retry") continue
     const isFixed = policy._tag === "timeout" && Duration.isDuration(policy.duration)
-    const name = isFixed ? `timeout ${Duration.toMillis(policy.duration)}` : policy._tag
-    const equal = [...layers.keys()].filter((other) => other === name || other.startsWith(`${name} #`))
-    layers.set(equal.length === 0 ? name : `${name} #${equal.length + 1}`, layer)
+    const millis = isFixed ? Duration.toMillis(policy.duration) : undefined
+    const name = policy._tag === "retry" ? retryLayer : timeoutLayer(millis)
+    const equal = [...layers.keys()].filter((other) => other === name || other.startsWith(equalLayers(name)))
+    layers.set(equal.length === 0 ? name : `${equalLayers(name)}${equal.length + 1}`, layer)
   }
   return layers
 }

@@ -4,7 +4,7 @@
 import { Cause, DateTime, Effect, Predicate, Record } from "effect"
 import { causeLine } from "../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { NotesData } from "../../core/engine/run/checkpoint.ts"
+import { readNotes } from "../../core/engine/run/checkpoint.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { isCell } from "../../core/graph/Store.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
@@ -46,7 +46,7 @@ export class TypedRuns {
       wakeAt: wakeAt === undefined ? undefined : DateTime.makeUnsafe(wakeAt),
       waitsFor: waitsFor.filter((name) => !isCallee(name)),
       callee: waitsFor.find(isCallee),
-      attempt: notes === undefined ? 1 : (JSON.parse(notes) as NotesData).attempt + 1,
+      attempt: readNotes(notes).attempt + 1,
       reason: reason === undefined ? undefined : this.reason(loaded, reason, describe),
       stalled,
       ...(queuedFor === undefined ? {} : { queuedFor })

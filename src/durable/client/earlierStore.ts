@@ -1,19 +1,21 @@
 /** The store with which a run goes back to an earlier visit, or with which another run starts from there. */
 import { Effect, Record } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import { isCallOfSignal } from "../../core/engine/run/idempotencyKeys.ts"
-import { changedIn, isAboutStore } from "../encoding/changedBySignals.ts"
-import {
-  type EarlierVisit,
-  isAboutKeys,
-  noMoreRepeats,
-  repeatingFirst,
-  writeEarlier
-} from "../encoding/earlierVisits.ts"
-import { isRecordedSoFar, recordedVisit } from "../encoding/onceRecords.ts"
+import { isCallOfSignal } from "../../core/engine/storedNames.ts"
+import { changedIn } from "../encoding/changedBySignals.ts"
+import { type EarlierVisit, repeatingFirst, writeEarlier } from "../encoding/earlierVisits.ts"
+import { isRecordedSoFar } from "../encoding/onceRecords.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { carriedCell, earlierCell, onceCell } from "../journal/names.ts"
+import {
+  carriedCell,
+  earlierCell,
+  isAboutKeys,
+  isAboutStore,
+  noMoreRepeats,
+  onceCell,
+  recordedVisit
+} from "../journal/names.ts"
 
 export type Entries = Readonly<Record<string, string>>
 

@@ -2,23 +2,21 @@
 import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
-import type { NotesData } from "../../core/engine/run/checkpoint.ts"
+import { readNotes } from "../../core/engine/run/checkpoint.ts"
 import { Generations } from "../../core/engine/run/idempotencyKeys.ts"
 import { pieceOf, usesIn } from "../../core/engine/run/keyUses.ts"
 import { type GraphWork, targetsOf } from "../../core/graph/Graph.ts"
 import {
   type EarlierVisit,
   type EarlierWork,
-  pieces,
   readEarlier,
   repeatingFirst,
-  unclaimedWait,
   writeEarlier
 } from "../encoding/earlierVisits.ts"
 import { joinRecords, recordOf } from "../encoding/onceRecords.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
-import { carriedCell, handlersName } from "../journal/names.ts"
+import { carriedCell, handlersName, pieces, unclaimedWait } from "../journal/names.ts"
 import { carriedIn, type Entries } from "./earlierStore.ts"
 import { type Starter, wasStartedWith } from "./repeatedStart.ts"
 
@@ -188,7 +186,7 @@ const signalOf = (
   last: Over | undefined
 ): EarlierWork["signal"] => {
   if (seq < visit.seq) return carried[unclaimedWait] === seq ? undefined : "taken"
-  const { firstCall, keyHolder = "time" }: Partial<NotesData> = JSON.parse(notes ?? "{}")
+  const { firstCall, keyHolder = "time" } = readNotes(notes)
   if (keyHolder !== "time") return "taken"
   const { state } = new Generations(last?.lives).now(undefined, undefined)
   return firstCall?.life === state ? firstCall.signal : undefined

@@ -4,7 +4,7 @@ import { Cause, Clock, Effect, Record } from "effect"
 import { CompensationFailed, RunIdInUse, type RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus, runStatuses } from "../../core/base/status.ts"
-import { afterPause, Checkpoint } from "../../core/engine/run/checkpoint.ts"
+import { afterPause, Checkpoint, readNotes } from "../../core/engine/run/checkpoint.ts"
 import { Generations, generationOfCallee, originOf, visitOfCallee } from "../../core/engine/run/idempotencyKeys.ts"
 import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
@@ -40,7 +40,7 @@ export const resume = (client: Client, id: string): Effect.Effect<void, Failure 
   Effect.gen(function* () {
     const advice = (yield* isPausing(client, id)) ? ". A pause is on its way: resume the run once it is paused" : ""
     yield* revise(client, id, "resume", `a run that is paused${advice}`, ["paused"], (run, now) => ({
-      standing: going(now, { notes: run.notes && JSON.stringify(afterPause(JSON.parse(run.notes), run.since, now)) })
+      standing: going(now, { notes: run.notes && JSON.stringify(afterPause(readNotes(run.notes), run.since, now)) })
     }))
   })
 
@@ -133,7 +133,7 @@ const retryHere = (
     const undecided = undecidedOf(run)
     if (entry === undefined) {
       if (run.status === "blocked" && undecided === undefined) return { standing: unblocked(run, now) }
-      const notes = run.notes && JSON.stringify({ ...JSON.parse(run.notes), undecided: undefined, endedAt: run.since })
+      const notes = run.notes && JSON.stringify({ ...readNotes(run.notes), undecided: undefined, endedAt: run.since })
       return { cells: undecided && asUnwritten(run, undecided.key), standing: going(now, { notes }) }
     }
     const { payload, state: place } = entry
@@ -199,7 +199,7 @@ export const stepsLeft = (client: Client, id: string): Effect.Effect<ReadonlyArr
     const { place, seq } = client.views.present(run).visit
     const isFinal = client.graph.places.some(({ final, name }) => final && name === place)
     if (!isFinal || !beforeRollback.includes(run.status)) return steps
-    const isOnItsWay = run.notes !== undefined && new Checkpoint(JSON.parse(run.notes), new Map()).isPostponed
+    const isOnItsWay = run.notes !== undefined && new Checkpoint(readNotes(run.notes), new Map()).isPostponed
     return isOnItsWay ? steps : steps.filter((step) => step.seq === seq)
   })
 

@@ -9,12 +9,10 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import type { Work } from "../../core/graph/Spec.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { Part, Step } from "../journal/Journal.ts"
+import { inMemory } from "../journal/names.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
 import { textCodec } from "./codecs.ts"
 import { isPlain } from "./keptItems.ts"
-
-/** `life` of such a part. */
-export const inMemory = "memory"
 
 /** Whether a part is the call of a durable run. */
 export const isCalledRun = ({ kind, life }: Part): boolean => kind === "run" && life !== inMemory

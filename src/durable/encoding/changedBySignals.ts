@@ -3,6 +3,7 @@
  * work, but not these functions: their signals are taken. So their changes have to stay. The visits are among the numbers that a run
  * carries.
  */
+import { changeName } from "../journal/names.ts"
 
 /** Numbers of the first and the last visit in which a function has changed a key, and of the last one since in which work has. */
 export interface ChangedIn {
@@ -11,21 +12,21 @@ export interface ChangedIn {
   readonly work: number | undefined
 }
 
-const nameOf = (key: string, what: keyof ChangedIn): string => `store/${what}/${key}`
-
-export const isAboutStore = (name: string): boolean => /^store\/(first|last|work)\//.test(name)
-
 export const noteFunction = (carried: Map<string, number>, key: string, seq: number): void => {
-  if (!carried.has(nameOf(key, "first"))) carried.set(nameOf(key, "first"), seq)
-  carried.set(nameOf(key, "last"), seq)
+  if (!carried.has(changeName(key, "first"))) carried.set(changeName(key, "first"), seq)
+  carried.set(changeName(key, "last"), seq)
 }
 
 export const noteWork = (carried: Map<string, number>, key: string, seq: number): void => {
-  if (carried.size > 0 && carried.has(nameOf(key, "first"))) carried.set(nameOf(key, "work"), seq)
+  if (carried.size > 0 && carried.has(changeName(key, "first"))) carried.set(changeName(key, "work"), seq)
 }
 
 /** Returns the visits that have changed a key; `undefined` if no function has. */
 export const changedIn = (carried: Readonly<Record<string, number>>, key: string): ChangedIn | undefined => {
-  const { [nameOf(key, "first")]: first, [nameOf(key, "last")]: last, [nameOf(key, "work")]: work } = carried
+  const {
+    [changeName(key, "first")]: first,
+    [changeName(key, "last")]: last,
+    [changeName(key, "work")]: work
+  } = carried
   return first === undefined || last === undefined ? undefined : { first, last, work }
 }

@@ -12,13 +12,13 @@ import {
   first,
   type Generation,
   Generations,
-  isCallOfSignal,
   type Named
 } from "../../core/engine/run/idempotencyKeys.ts"
-import { carriedUse, pieceOf, readUse, useName } from "../../core/engine/run/keyUses.ts"
+import { pieceOf, useName } from "../../core/engine/run/keyUses.ts"
 import { formatOf } from "../../core/engine/run/RunFormat.ts"
+import { carriedUse, isCallOfSignal } from "../../core/engine/storedNames.ts"
 import type { Over, RunRecord, Visit } from "../journal/Journal.ts"
-import { earlierCell } from "../journal/names.ts"
+import { earlierCell, noMoreRepeats, pieces, repeatsName, repeatsPattern } from "../journal/names.ts"
 import type { OnceRecord } from "./onceRecords.ts"
 
 /** What decides the keys that the work of a visit had. `id` and `origin` are those of its run. */
@@ -46,9 +46,6 @@ export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version
   readonly work: EarlierWork
 }
 
-/** Names for several pieces of a visit at once. The work of the state includes that of its branches. */
-export const pieces = { state: "", branches: "branches", times: "times" } as const
-
 /** Returns the pieces that a rollback in the visit `seq` undoes in earlier visits. A callee stores itself what is undone in it. */
 export const undoneBefore = (
   seq: number,
@@ -66,21 +63,8 @@ export const undoneBefore = (
   return Record.isEmptyRecord(undone) ? undefined : undone
 }
 
-/** Name of the carried number of the last visit that has waited for signals, and in which no signal had the key of the visit. */
-export const unclaimedWait = "keys/unclaimed"
-
-/** Name of the carried number that says that no further visit repeats an earlier one. */
-export const noMoreRepeats = "keys/closed"
-
-/** Name of the carried number of visits in a row, from `seq` on, that repeat the earlier visits from `index` on. */
-const rowName = (seq: number, index: number): string => `keys/${seq}/${index}`
-
-/** Whether a carried number is about the keys of visits. */
-export const isAboutKeys = (name: string): boolean =>
-  /^keys\/(unclaimed|closed|recorded|times|\d+\/\d+)$/.test(name) || readUse(name) !== undefined
-
 /** Returns the carried number that lets the visit `seq` repeat the first of the earlier visits. */
-export const repeatingFirst = (seq: number): Readonly<Record<string, number>> => ({ [rowName(seq, 0)]: 1 })
+export const repeatingFirst = (seq: number): Readonly<Record<string, number>> => ({ [repeatsName(seq, 0)]: 1 })
 
 /** Returns the entry with the earlier visits of the run whose keys begin with `origin`. */
 export const writeEarlier = (
@@ -126,7 +110,7 @@ export class EarlierVisits implements EarlierKeys {
     this.visits = visits
     this.carried = carried
     this.rows = [...carried].flatMap(([name, count]) => {
-      const [, seq, index] = /^keys\/(\d+)\/(\d+)$/.exec(name) ?? []
+      const [, seq, index] = repeatsPattern.exec(name) ?? []
       return seq === undefined ? [] : { seq: Number(seq), index: Number(index), count }
     })
     for (const { count, index } of this.rows) for (let n = 0; n < count; n++) this.repeated.add(index + n)
@@ -154,7 +138,7 @@ export class EarlierVisits implements EarlierKeys {
       this.rows.push(row)
     }
     this.repeated.add(index)
-    this.carried.set(rowName(row.seq, row.index), ++row.count)
+    this.carried.set(repeatsName(row.seq, row.index), ++row.count)
   }
 
   /** Takes back `repeat`, if it was called for the next visit, `seq`. The transition to that visit was not written. */
@@ -162,7 +146,7 @@ export class EarlierVisits implements EarlierKeys {
     const row = this.rows.at(-1)
     if (row === undefined || row.seq + row.count <= seq) return
     this.repeated.delete(row.index + --row.count)
-    const name = rowName(row.seq, row.index)
+    const name = repeatsName(row.seq, row.index)
     if (row.count > 0) this.carried.set(name, row.count)
     else {
       this.carried.delete(name)

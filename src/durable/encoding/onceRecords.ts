@@ -2,9 +2,9 @@
  * What the journal knows about `Durable.once` in a visit. A visit is recorded if each transaction that was committed in it has its
  * result in the entry `onceCell`, or keeps its row. Earlier releases have not ensured that, so their visits lack the mark.
  */
-import type { NotesData } from "../../core/engine/run/checkpoint.ts"
+import { type NotesData, readNotes, type Undecided } from "../../core/engine/run/checkpoint.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
-import { onceCell } from "../journal/names.ts"
+import { onceCell, recordedTimes, recordedVisit } from "../journal/names.ts"
 import type { Changes, StoredResult } from "./onceResult.ts"
 
 export interface NotedResult {
@@ -31,15 +31,9 @@ export interface OnceRecord extends Pick<ResultsOfVisit, "results"> {
 type Entries = Readonly<Record<string, string>>
 type Carried = Readonly<Record<string, number>>
 
-/** Name of the carried number of the last recorded visit that the run has left. */
-export const recordedVisit = "keys/recorded"
-
-/** Name of the carried number of the last visit whose calls for times are recorded so far. */
-export const recordedTimes = "keys/times"
-
 /** Whether the present visit of a run is recorded so far. The row of its work is never deleted before its transition. */
 export const isRecordedSoFar = ({ notes, visit }: Pick<LoadedRun, "notes" | "visit">, carried: Carried): boolean => {
-  const { alarm, heard }: Partial<NotesData> = JSON.parse(notes ?? "{}")
+  const { alarm, heard } = readNotes(notes)
   const times = [...Object.values(heard?.times ?? {}), ...(alarm ? [alarm] : [])]
   return carried[recordedTimes] === visit.seq || times.every(({ calls }) => calls === 0)
 }
@@ -61,20 +55,13 @@ export const joinRecords = (earlier: OnceRecord, later: OnceRecord): OnceRecord 
   hasGaps: earlier.hasGaps ?? later.hasGaps
 })
 
-/** Function of which only an operator can say whether it has written its SQL. */
-export interface Undecided {
-  readonly key: string
-  /** Whether the function executes beside the work of its state. */
-  readonly isBeside: boolean
-}
-
 /** Returns the notes of a run that is blocked until an operator decides. */
 export const withUndecided = (notes: string | undefined, undecided: Undecided): string =>
-  JSON.stringify({ ...JSON.parse(notes ?? "{}"), undecided })
+  JSON.stringify({ ...readNotes(notes ?? "{}"), undecided } satisfies NotesData)
 
 /** Returns the function for which a run is blocked; `undefined` if it is not blocked for one. */
 export const undecidedOf = ({ notes, status }: Pick<LoadedRun, "notes" | "status">): Undecided | undefined =>
-  status === "blocked" ? JSON.parse(notes ?? "{}").undecided : undefined
+  status === "blocked" ? readNotes(notes).undecided : undefined
 
 /** Returns the entry which says that the function with a key has written nothing so far. */
 export const asUnwritten = ({ cells, visit: { seq } }: LoadedRun, key: string): Entries => ({

@@ -3,7 +3,7 @@
  */
 import { Array, Effect, Record } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { NotesData } from "../../core/engine/run/checkpoint.ts"
+import { readNotes } from "../../core/engine/run/checkpoint.ts"
 import type {
   Change,
   Journal,
@@ -195,7 +195,7 @@ const calledOnce = <A>(call: () => Effect.Effect<A, JournalUnavailable>): Effect
  */
 const through = <S extends StatusRecord>(standing: S, codec: (text: string) => string): S => {
   const { notes, reason } = standing
-  const data = JSON.parse(notes ?? "{}") as Partial<NotesData>
+  const data = readNotes(notes)
   const { failures, undoing } = data
   const coded = {
     ...(undoing?.reason !== undefined && { undoing: { reason: codec(undoing.reason) } }),

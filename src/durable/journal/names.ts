@@ -1,7 +1,10 @@
 /**
- * Reserved names in a journal: entries beside the values of a run's store, and notes. They are stored, so none of them may change. No key
- * of a store has one of these names, and releases that do not know an entry leave it as it is.
+ * Reserved names in a journal. They are stored, so none of them may change. Releases that do not know a name leave its data as it is, so
+ * these need no format. `core/engine/storedNames.ts` has the names of the engine.
  */
+import { carriedUse, readUse } from "../../core/engine/storedNames.ts"
+
+// Entries beside the values of a run's store. No key of a store has one of these names.
 
 /** Entry with the numbers that a run carries from visit to visit, such as the deadlines that count from the first visit of a state. */
 export const carriedCell = ""
@@ -14,17 +17,17 @@ export const separateCell = "migrated store"
 
 /**
  * Entry with the key of a run, and the number of its last visit to a final place. No earlier visit has a step to undo, so the next search
- * for such steps ends there.
+ * for such steps ends there. It also shows a parent that the run has final steps.
  */
 export const finalCell = "final visit"
 
-/** Entry with the visits that a retry has gone behind, and the keys of their work. */
+/** Entry with the visits that a retry has gone behind, and the keys of their work. The retry copies their results of `once` into it. */
 export const earlierCell = "earlier visits"
 
 /** Entry with the results of `Durable.once` in the last visit that has had any. */
 export const onceCell = "once results"
 
-/** Entry for a callee that has final steps, with the key of its caller. */
+/** Entry for a callee that has final steps, with the key of its caller. No retry repeats such a callee. */
 export const finalCallCell = (id: string): string => `final call ${id}`
 
 /** Entry that a run has if a signal to it was set aside. Its value changes with each such signal. */
@@ -39,6 +42,72 @@ export const actionCell = (at: number, action: string): string => `action ${at} 
 /** Pattern of `actionCell`, with groups for the time and the action. */
 export const actionCellPattern = /^action (\d+) (\w+)$/
 
+// Carried numbers, in the entry `carriedCell`
+
+/** Name of the number of visits in a row, from `seq` on, that repeat the visits of `earlierCell` from `index` on. */
+export const repeatsName = (seq: number, index: number): string => `keys/${seq}/${index}`
+
+/** Pattern of `repeatsName`, with groups for `seq` and `index`. */
+export const repeatsPattern = /^keys\/(\d+)\/(\d+)$/
+
+/** Name of the mark that no further visit repeats an earlier one. */
+export const noMoreRepeats = "keys/closed"
+
+/** Name of the number of the last visit that has waited for signals, and in which no signal had the key of the visit. */
+export const unclaimedWait = "keys/unclaimed"
+
+/** Name of the number of the last visit that the run has left without losing a result of `Durable.once`. */
+export const recordedVisit = "keys/recorded"
+
+/** Name of the number of the last visit whose timers have lost no result of `Durable.once` so far. */
+export const recordedTimes = "keys/times"
+
+/** Whether a carried number is about the keys of visits. */
+export const isAboutKeys = (name: string): boolean =>
+  [noMoreRepeats, unclaimedWait, recordedVisit, recordedTimes].includes(name) ||
+  repeatsPattern.test(name) ||
+  readUse(name) !== undefined
+
+/** Name of the number of the `first` or the `last` visit in which a signal handler has changed a store key, or in which `work` has since. */
+export const changeName = (key: string, what: "first" | "last" | "work"): string => `store/${what}/${key}`
+
+/** Whether a carried number is one of `changeName`. */
+export const isAboutStore = (name: string): boolean => /^store\/(first|last|work)\//.test(name)
+
+/** Name of the number of parts that a visit has used for steps of children in memory. Each is in the key of a compensation, also if its part is gone. */
+export const usedParts = (seq: number): string => carriedUse(seq, "step count")
+
+/** Name of the mark that the step of a child in memory with this key is final. */
+export const finalStep = (seq: number, workKey: string): string => carriedUse(seq, `step final ${workKey}`)
+
+/** Name of the mark that the step of a child in memory whose part had this name needs no undo any more. */
+export const finishedStep = (seq: number, part: string): string => carriedUse(seq, `step over ${part}`)
+
+// Parts, and lists of their pieces
+
+/** `life` of a part of the kind `run` that is the step of a child in memory. Earlier releases undo nothing for it. */
+export const inMemory = "memory"
+
+/** Names for several pieces of a visit at once, in `earlierCell`. The work of the state includes that of its branches. */
+export const pieces = { state: "", branches: "branches", times: "times" } as const
+
+// Rows of `Durable.once` in the table `sluice_once`
+
+/** Name of the row of a run's work, or of the handlers beside that work. While a retry repeats visits, each visit `seq` has its own rows. */
+export const onceRow = (origin: string, isBeside: boolean, seq: number | undefined): string =>
+  `${origin}${isBeside ? " beside" : ""}${seq === undefined ? "" : ` ${seq}`}`
+
+/** Name to which the row for a key moves if another step takes its place while it is needed. */
+export const keptNameOf = (key: string): string => `${key} kept`
+
+/** Name of a row whose own name is too long for its column, from the hash of that name. */
+export const hashedOnceRow = (hash: string): string => `sha256:${hash}`
+
+// Notes of the journal
+
+/** Name of the note that stores `oldestWriter`. */
+export const oldestWriterName = "oldest format that may write"
+
 /** Name of the note with the limit. Processes that execute the runs of a workflow write it, and processes that start runs read it. */
 export const limitName = (workflow: string): string => `payload limit of ${workflow}`
 
@@ -47,6 +116,9 @@ export const limitsName = (workflow: string): string => `limits of ${workflow}`
 
 /** Name of the note that says whether open runs may be in other queues than the limits of their workflow give them. */
 export const queuesName = (workflow: string): string => `queues of ${workflow}`
+
+/** Texts of the note `queuesName`: runs may have to move to other queues, or all have moved. */
+export const queuesNote = { stale: "stale", present: "present" } as const
 
 /** Name of the note with the fingerprint of a version. */
 export const fingerprintName = (workflow: string, version: number): string => `version ${version} of ${workflow}`

@@ -6,9 +6,6 @@ import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 /** Oldest format whose release may write tables of the present one. A release with an older format has to wait. */
 export const oldestWriter = "1"
 
-/** Name of the note in the tables that stores `oldestWriter`. */
-export const oldestWriterName = "oldest format that may write"
-
 /**
  * Returns the error for tables of a newer release that this release may not write; `undefined` if it may. `oldest` is the text of their
  * note.

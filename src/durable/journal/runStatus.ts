@@ -1,7 +1,7 @@
 /** Rules for the status of a run and for the time when it is due, shared by all journals. */
 
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
-import { beginningAt, type NotesData, noNotes } from "../../core/engine/run/checkpoint.ts"
+import { beginningAt, noNotes, type NotesData, readNotes } from "../../core/engine/run/checkpoint.ts"
 import type { Change, LoadedRun, Message, NewRun, StatusRecord } from "./Journal.ts"
 
 export const initialStatus = ({ startedAt, wakeAt }: NewRun): StatusRecord => {
@@ -28,7 +28,7 @@ export const terminated = (since: number): StatusRecord => ({
 
 /** Status with which a blocked run continues: the one that it had before. */
 export const unblocked = ({ notes }: LoadedRun, now: number): StatusRecord => {
-  const { undoing } = JSON.parse(notes ?? "{}") as Partial<NotesData>
+  const { undoing } = readNotes(notes)
   const due = { since: now, wakeAt: now, waitsFor: [] }
   return undoing === undefined
     ? { ...due, status: "running", notes, reason: undefined }
@@ -47,9 +47,7 @@ export const delayed = ({ deadline, notes }: LoadedRun, since: number, until: nu
 
 /** Time for which the present visit of a run was planned; `undefined` without such a time, or if the visit has other notes. */
 export const plannedStart = ({ notes }: Pick<StatusRecord, "notes">): number | undefined => {
-  if (notes === undefined) return undefined
-  // A journal has no other notes.
-  const [at] = Object.values((JSON.parse(notes) as Partial<NotesData>).limits ?? {})
+  const [at] = Object.values(readNotes(notes).limits ?? {})
   return at !== undefined && notes === beginningAt(at) ? at : undefined
 }
 

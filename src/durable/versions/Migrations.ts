@@ -3,6 +3,7 @@
  */
 import { Array, Option, Record, Result } from "effect"
 import type { CompletedBranch } from "../../core/engine/model.ts"
+import { timerOf } from "../../core/engine/storedNames.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyFunction } from "../../core/types/Result.ts"
 import { type Codecs, codecsOf, type TextCodec } from "../encoding/codecs.ts"
@@ -308,7 +309,7 @@ class VersionStep {
 const renamed = (cells: Past["cells"], before: string, now: string): Past["cells"] => {
   const text = cells[carriedCell]
   if (before === now || text === undefined) return cells
-  const isOwn = ([name]: readonly [string, unknown]) => name === before || name.startsWith(`${before}/after/`)
+  const isOwn = ([name]: readonly [string, unknown]) => name === before || name.startsWith(timerOf(before, ""))
   const ends = Object.entries(JSON.parse(text))
   const own = ends.filter(isOwn).map(([name, end]) => [now + name.slice(before.length), end] as const)
   const others = ends.filter((end) => !isOwn(end))

@@ -4,11 +4,12 @@
  */
 import { Effect, Semaphore } from "effect"
 import type { CompletedStep, Run, StepKeeper } from "../../core/engine/model.ts"
-import { calleeIdOf, keyOfUndo, type Named } from "../../core/engine/run/idempotencyKeys.ts"
-import { carriedUse } from "../../core/engine/run/keyUses.ts"
-import { type CalleeStep, inMemory, writeCalleeStep } from "../encoding/calleeSteps.ts"
+import { calleeIdOf, type Named } from "../../core/engine/run/idempotencyKeys.ts"
+import { keyOfUndo } from "../../core/engine/storedNames.ts"
+import { type CalleeStep, writeCalleeStep } from "../encoding/calleeSteps.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
 import type { Change, Part, PartKey } from "../journal/Journal.ts"
+import { finalStep, finishedStep, inMemory, usedParts } from "../journal/names.ts"
 import type { Stop } from "./Stop.ts"
 
 /** The durable run that calls. */
@@ -32,9 +33,6 @@ interface Kept extends Pick<CalleeStep, "path" | "workKey" | "work"> {
   readonly name: string
   key: PartKey | undefined
 }
-
-/** Name of the carried number of parts that a visit has used for such steps. Each number is in the key of a compensation, also if its part is gone. */
-export const usedParts = (seq: number): string => carriedUse(seq, "step count")
 
 export class CalleeSteps {
   private readonly caller: Caller
@@ -96,14 +94,14 @@ export class CalleeSteps {
     const { caller } = this
     const { generation, undo } = step
     const workKey = run.keys.keyAt(seq, generation)
-    if (caller.cells.carried.has(this.markOf("final", workKey))) return false
+    if (caller.cells.carried.has(finalStep(caller.seq, workKey))) return false
     const ofWork = undo.kind === "run" ? run.keys.calleeIdOf(generation) : workKey
     // The name of a part of this kind ends as the id of a callee does, which shows its branch.
     const name = calleeIdOf(`${undo.kind} ${ofWork}`, caller.seq, { state: 1, number: 1, branch })
     const key = this.parts.takeOver(name)
     this.kept.set(step, { run, path, workKey, work: run.keys.keptWork(seq, generation), name, key })
     // A write counts as progress. Work that is only repeated must not hide a poison run.
-    if (key === undefined && !caller.cells.carried.has(this.markOf("over", name))) this.store(step)
+    if (key === undefined && !caller.cells.carried.has(finishedStep(caller.seq, name))) this.store(step)
     return true
   }
 
@@ -123,13 +121,10 @@ export class CalleeSteps {
     if (kept === undefined) return
     this.kept.delete(step)
     this.incomplete.delete(step)
-    if (why !== "undone") this.caller.cells.carried.set(this.markOf(why, why === "final" ? kept.workKey : kept.name), 1)
+    const { cells, seq } = this.caller
+    if (why === "final") cells.carried.set(finalStep(seq, kept.workKey), 1)
+    if (why === "over") cells.carried.set(finishedStep(seq, kept.name), 1)
     if (!this.unwritten.delete(step) && kept.key !== undefined) this.dropped.push(kept.key)
-  }
-
-  /** Name of the carried number which says that work needs no undo any more. */
-  private markOf(why: "over" | "final", work: string): string {
-    return carriedUse(this.caller.seq, `step ${why} ${work}`)
   }
 
   private write(): Effect.Effect<void> | undefined {

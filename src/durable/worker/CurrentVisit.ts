@@ -1,11 +1,12 @@
 import type { StoredVisit, VisitPast } from "../../core/engine/model.ts"
 import {
   afterPause,
-  Checkpoint,
   callingNotes,
+  Checkpoint,
   type Layers,
+  noNotes,
   type NotesData,
-  noNotes
+  readNotes
 } from "../../core/engine/run/checkpoint.ts"
 import type { Migrated } from "../encoding/migratedRun.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
@@ -41,7 +42,7 @@ export class CurrentVisit implements StoredVisit {
   /** `at` is the time of the transition to the visit. `loaded` is absent if this process has made that transition. */
   constructor(seq: number, at: number, layers: Layers, loaded?: Loaded) {
     const text = loaded?.run.notes
-    const stored: NotesData = text === undefined ? noNotes : JSON.parse(text)
+    const stored = readNotes(text)
     const { endedAt } = stored
     this.loaded = endedAt === undefined ? stored : afterPause({ ...stored, endedAt: undefined }, endedAt, loaded!.now)
     const notes = text === undefined ? undefined : new Checkpoint(this.loaded, layers)

@@ -5,17 +5,11 @@
 import { Option, Record } from "effect"
 import { type Draft, putValue, type Update, valueIn } from "../../core/graph/storeChanges.ts"
 import type { Codecs } from "../encoding/codecs.ts"
-import {
-  isRecordedSoFar,
-  type NotedResult,
-  recordedTimes,
-  recordedVisit,
-  type ResultsOfVisit
-} from "../encoding/onceRecords.ts"
+import { isRecordedSoFar, type NotedResult, type ResultsOfVisit } from "../encoding/onceRecords.ts"
 import type { StoreBuffer } from "../encoding/runStore.ts"
 import { DraftBesideWork } from "../encoding/unwrittenChanges.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
-import { carriedCell, onceCell } from "../journal/names.ts"
+import { carriedCell, onceCell, recordedTimes, recordedVisit } from "../journal/names.ts"
 import type { Changes, StoredResult } from "../encoding/onceResult.ts"
 import type { Finality } from "./Finality.ts"
 

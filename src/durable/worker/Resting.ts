@@ -4,9 +4,10 @@
  */
 import { Cause, Effect, Equal, Latch } from "effect"
 import type { NotesData } from "../../core/engine/run/checkpoint.ts"
-import { isOfWork, ofRollback, RestNotes } from "../../core/engine/run/RestNotes.ts"
+import { RestNotes } from "../../core/engine/run/RestNotes.ts"
 import { Rests } from "../../core/engine/run/Rests.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
+import { isOfWork, ofRollback } from "../../core/engine/storedNames.ts"
 import type { Change, LoadedRun, StatusRecord } from "../journal/Journal.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Host } from "./Host.ts"

@@ -20,6 +20,7 @@ import type { AnyStore } from "../../core/types/Store.ts"
 import { codecsOf } from "../encoding/codecs.ts"
 import type { NotedResult } from "../encoding/onceRecords.ts"
 import type { Journal } from "../journal/Journal.ts"
+import { keptNameOf } from "../journal/names.ts"
 import { withTransaction } from "../journal/transaction.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import type { Execution } from "./Execution.ts"
@@ -30,7 +31,6 @@ import { type Changes, type OnceResult, readResult, type StoredResult, writeResu
 import {
   deleteEnded,
   deleteLater,
-  keptNameOf,
   onceTable,
   readRows,
   type Row,

@@ -1,21 +1,23 @@
 /** Decides whether a step may still be repeated, so that its row of `Durable.once` is needed. */
 import { Exit } from "effect"
-import { deadlineOfWait, type NotesData } from "../../core/engine/run/checkpoint.ts"
+import { readNotes } from "../../core/engine/run/checkpoint.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
 import { repeaterOf } from "../../core/engine/run/durableCaller.ts"
+import { deadlineOfWait, signalCalls, timerOf } from "../../core/engine/storedNames.ts"
 import { isCallee } from "../journal/runStatus.ts"
 import type { Execution } from "./Execution.ts"
 
 /** Returns the number of the signal whose function has a key; `undefined` for other work. */
-export const signalOfKey = (key: string, origin: string): number | undefined =>
-  key.startsWith(`${origin}/signal/`) ? Number.parseInt(key.slice(`${origin}/signal/`.length), 10) : undefined
+export const signalOfKey = (key: string, origin: string): number | undefined => {
+  const prefix = `${origin}/${signalCalls}`
+  return key.startsWith(prefix) ? Number.parseInt(key.slice(prefix.length), 10) : undefined
+}
 
 /** Whether a key is that of a call for a time, and the stored notes of its visit count that call as done. */
 export const isCountedTime = (key: string, notes: string | undefined): boolean => {
-  if (notes === undefined) return false
-  const { alarm, heard }: NotesData = JSON.parse(notes)
+  const { alarm, heard } = readNotes(notes)
   return Object.entries({ ...heard?.times, ...(alarm && { [deadlineOfWait]: alarm }) }).some(([name, { calls }]) => {
-    const [, ...rests] = key.split(`/after/${name}`)
+    const [, ...rests] = key.split(timerOf("", name))
     const match = rests.length === 0 ? null : /^(?:\.(\d+))?(?:\/\d+)?$/.exec(rests.at(-1)!)
     return match !== null && Number(match[1] ?? 1) <= calls
   })

@@ -1,8 +1,9 @@
 /** Finds what `Durable.once` has done in the visits that a retry repeats. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import type { Undecided } from "../../core/engine/run/checkpoint.ts"
 import type { EarlierWork } from "../encoding/earlierVisits.ts"
-import { type NotedResult, type OnceRecord, recordOf, type Undecided, withUndecided } from "../encoding/onceRecords.ts"
+import { type NotedResult, type OnceRecord, recordOf, withUndecided } from "../encoding/onceRecords.ts"
 import type { Journal } from "../journal/Journal.ts"
 import { carriedCell, earlierCell } from "../journal/names.ts"
 import type { Execution } from "./Execution.ts"

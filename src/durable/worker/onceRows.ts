@@ -3,6 +3,7 @@
  */
 import { Array, Clock, Effect } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
+import { hashedOnceRow, onceRow } from "../journal/names.ts"
 import { withTransaction } from "../journal/transaction.ts"
 import type { Need } from "./onceNeeds.ts"
 import type { StoredResult } from "../encoding/onceResult.ts"
@@ -30,7 +31,7 @@ export const rowNameOf = (sql: Pick<SqlClient.SqlClient, "onDialectOrElse">, ori
   if (fits) return Effect.succeed(origin)
   return Effect.map(
     Effect.promise(() => globalThis.crypto.subtle.digest("SHA-256", new TextEncoder().encode(origin))),
-    (hash) => `sha256:${[...new Uint8Array(hash)].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`
+    (hash) => hashedOnceRow([...new Uint8Array(hash)].map((byte) => byte.toString(16).padStart(2, "0")).join(""))
   )
 }
 
@@ -46,14 +47,11 @@ interface VisitOfRun {
  * run had ended is still needed.
  */
 export const slotOf = ({ origin, seq }: VisitOfRun, isBeside: boolean, isRepeating: boolean): string =>
-  `${origin}${isBeside ? " beside" : ""}${isRepeating ? ` ${seq}` : ""}`
+  onceRow(origin, isBeside, isRepeating ? seq : undefined)
 
 /** Returns all names that a row of a visit may have. */
 export const slotsOf = (visit: VisitOfRun): ReadonlyArray<string> =>
   [false, true].flatMap((isBeside) => [slotOf(visit, isBeside, false), slotOf(visit, isBeside, true)])
-
-/** Returns the name to which the row for a key moves if another step takes its slot while it is needed. */
-export const keptNameOf = (key: string): string => `${key} kept`
 
 /** Row of the table. `run` is its name, and `visit` the idempotency key of its function. */
 export interface Row extends StoredResult {

@@ -1,10 +1,12 @@
 /** Notes with each transition which earlier visit the next one repeats, and what a later retry has to know of the visit that ends. */
 import { Result } from "effect"
-import { readUse, useName } from "../../core/engine/run/keyUses.ts"
+import { useName } from "../../core/engine/run/keyUses.ts"
 import type { Run } from "../../core/engine/run/Run.ts"
-import { type EarlierVisit, type EarlierVisits, unclaimedWait } from "../encoding/earlierVisits.ts"
+import { readUse } from "../../core/engine/storedNames.ts"
+import type { EarlierVisit, EarlierVisits } from "../encoding/earlierVisits.ts"
 import { sortedJson } from "../encoding/sortedJson.ts"
 import type { Change } from "../journal/Journal.ts"
+import { unclaimedWait } from "../journal/names.ts"
 import type { WorkflowCode } from "./WorkflowCode.ts"
 
 type Next = NonNullable<Change["next"]>

@@ -8,9 +8,9 @@ import {
   Generations,
   generationOfCallee,
   keyOf,
-  keyOfUndo,
   originOf
 } from "../../../src/core/engine/run/idempotencyKeys.ts"
+import { keyOfUndo } from "../../../src/core/engine/storedNames.ts"
 
 const origin = "o-17/k3f9a2c1"
 const flight: Generation = { state: 1, branch: { name: "flight" }, number: 1 }

@@ -2,6 +2,7 @@
  * Keys of callees in memory. Such a callee starts again with each call. If a call is repeated, the new callee continues the visits of the
  * earlier one that had the same state and the same payload: their work keeps its keys, unless it was undone.
  */
+import { factKinds, factPrefix } from "../storedNames.ts"
 import { type Generation, Generations, originOf } from "./idempotencyKeys.ts"
 import { fingerprintOf } from "./keyUses.ts"
 
@@ -22,9 +23,9 @@ export interface KeptWork extends Pick<KeptVisit, "origin" | "seq"> {
 
 /** Fact about the callees of one origin: the number of a visit, the holder of the key of a wait, or an ended generation. */
 type Fact =
-  | readonly [kind: "visit", origin: string, work: string]
-  | readonly [kind: "holder", origin: string, seq: number, generation: number]
-  | readonly [kind: "ended", origin: string, seq: number, generation: Generation]
+  | readonly [kind: typeof factKinds.visit, origin: string, work: string]
+  | readonly [kind: typeof factKinds.holder, origin: string, seq: number, generation: number]
+  | readonly [kind: typeof factKinds.ended, origin: string, seq: number, generation: Generation]
 
 /** Returns a generation that JSON can write. */
 export const asData = ({ branch, call, number, state }: Generation): Generation => ({
@@ -33,9 +34,6 @@ export const asData = ({ branch, call, number, state }: Generation): Generation 
   call,
   branch: branch && { name: branch.name }
 })
-
-/** Beginning of the names under which a durable caller carries the facts. */
-const prefix = "callee "
 
 /** What the callees in memory of one visit have done, also the callees of these. */
 export class CalledVisits {
@@ -52,7 +50,7 @@ export class CalledVisits {
   /** `carried` has the uses of keys that a durable caller has noted so far, and `carry` notes another one. */
   constructor(carried: Iterable<readonly [name: string, value: number]> = [], carry?: CalledVisits["carry"]) {
     for (const [name, value] of carried)
-      if (name.startsWith(prefix)) this.learn(JSON.parse(name.slice(prefix.length)), value)
+      if (name.startsWith(factPrefix)) this.learn(JSON.parse(name.slice(factPrefix.length)), value)
     this.carry = carry
   }
 
@@ -68,7 +66,7 @@ export class CalledVisits {
 
   /** Returns the visit that does a piece of work. New work gets the number `seq`, unless that is used. */
   visitOf(origin: string, work: string, seq: number): KeptVisit {
-    const kept = this.noteFirst(["visit", origin, work], Math.max(seq, this.unused.get(origin) ?? 0))
+    const kept = this.noteFirst([factKinds.visit, origin, work], Math.max(seq, this.unused.get(origin) ?? 0))
     const generations = this.generationsOf(origin, kept)
     return { origin, seq: kept, generations, initial: new Generations(generations.data) }
   }
@@ -76,13 +74,13 @@ export class CalledVisits {
   /** Notes generations that have ended in a visit. */
   ended({ origin, seq }: Pick<KeptVisit, "origin" | "seq">, generations: ReadonlyArray<Generation>): void {
     for (const generation of generations) {
-      this.noteFirst(["ended", origin, seq, asData(generation)], 1)
+      this.noteFirst([factKinds.ended, origin, seq, asData(generation)], 1)
       this.isUnwritten = true
     }
   }
 
   hasEnded({ generation, origin, seq }: KeptWork): boolean {
-    return this.facts.has(JSON.stringify(["ended", origin, seq, asData(generation)] satisfies Fact))
+    return this.facts.has(JSON.stringify([factKinds.ended, origin, seq, asData(generation)] satisfies Fact))
   }
 
   /** Ends work of a callee that an earlier process has executed. */
@@ -93,7 +91,7 @@ export class CalledVisits {
 
   /** Whether the function for a signal, or for the deadline, may have the key of a wait. No other callee has the same signal. */
   claimKey({ origin, seq }: KeptVisit, isSignal: boolean, generation: number): boolean {
-    const fact = ["holder", origin, seq, generation] as const
+    const fact = [factKinds.holder, origin, seq, generation] as const
     if (isSignal && this.facts.has(JSON.stringify(fact))) return false
     return this.noteFirst(fact, Number(isSignal)) === Number(isSignal)
   }
@@ -110,15 +108,15 @@ export class CalledVisits {
     const known = this.facts.get(JSON.stringify(fact))
     if (known !== undefined) return known
     this.learn(fact, value)
-    this.carry?.(prefix + JSON.stringify(fact), value)
+    this.carry?.(factPrefix + JSON.stringify(fact), value)
     return value
   }
 
   private learn(fact: Fact, value: number): void {
     const [, origin] = fact
     this.facts.set(JSON.stringify(fact), value)
-    if (fact[0] === "visit") this.unused.set(origin, Math.max(value + 1, this.unused.get(origin) ?? 0))
-    if (fact[0] === "ended") this.generationsOf(origin, fact[2]).end(fact[3])
+    if (fact[0] === factKinds.visit) this.unused.set(origin, Math.max(value + 1, this.unused.get(origin) ?? 0))
+    if (fact[0] === factKinds.ended) this.generationsOf(origin, fact[2]).end(fact[3])
   }
 
   private generationsOf(origin: string, seq: number): Generations {

@@ -2,7 +2,8 @@
  * Notes of the branches and compensations of a visit: how far their retries have come, and when their timeouts end. The journal gets them
  * when the run rests. Each is continued once after the restart. Any further start of the same work begins anew.
  */
-import type { Cause } from "effect"
+import { type Cause, Struct } from "effect"
+import { branchLayers, ofBranch, ofRollback } from "../storedNames.ts"
 
 /** Position of a retry or a timeout. Times are in milliseconds since the epoch. */
 export interface Position {
@@ -14,41 +15,7 @@ export interface Position {
   readonly since?: number
 }
 
-const kinds = ["work", "retry", "timeout"] as const
-
-/**
- * Returns the name of a layer of a branch. Its policies are numbered from 1, the innermost first, and 0 is the work. If a deploy moves a
- * policy, it begins anew.
- */
-export const ofBranch = (branch: string, kind: (typeof kinds)[number], layer: number): string =>
-  `${kind} ${layer} ${branch}`
-
-export const isOfWork = (name: string): boolean => name.startsWith("work ")
-
-/** Returns the name of a branch that is undone after the decision of its join rule. */
-export const ofLoser = (branch: string): string => `loser ${branch}`
-
-/** Returns the name of a branch that undoes a failed attempt before the decision. It has lost if the deadline of its join passes meanwhile. */
-export const ofUndoing = (branch: string): string => `late ${branch}`
-
-/** Returns the name of a compensation, from its idempotency key. */
-export const ofUndo = (key: string): string => `undo ${key}`
-
-/** Returns the name of the work of a state within some frames. */
-export const ofState = (frames: number): string => `state ${frames}`
-
-/** Returns the name of the starts of a guard that have lost. */
-export const ofGuard = (branch: string | undefined): string => (branch === undefined ? "guard" : `guard ${branch}`)
-
-/** Returns the name of the start `n` of a guard within some frames. */
-export const ofStart = (branch: string | undefined, frames: number, n: number): string =>
-  `start ${n} ${frames} ${ofGuard(branch)}`
-
-/** Name of the work of a state that the function for a signal or a time has ended. */
-export const ofOvertaken = "overtaken"
-
-/** Name of the time limit of a rollback. */
-export const ofRollback = "undo"
+const kinds = Struct.keys(branchLayers)
 
 /** Values by name. Those from before a restart can be taken once. */
 class Noted<A> {

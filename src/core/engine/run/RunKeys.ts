@@ -1,20 +1,12 @@
 /** Identity of a run and of each piece of its work. A run creates this object when it first needs its id or a key. */
 import type { Cause, Effect } from "effect"
 import type { CompletedStep, Keys, Node, RunJournal, Signals } from "../model.ts"
+import { carriedUse, isCallOfSignal, keyOfWaiting } from "../storedNames.ts"
 import { asData, CalledVisits, CalleeKeys, type KeptVisit, type KeptWork } from "./CalleeKeys.ts"
 import { FinalCalls } from "./FinalCalls.ts"
 import { begunAround, type Frame, guardStartOf } from "./frame.ts"
-import {
-  calleeIdOf,
-  first,
-  type Generation,
-  Generations,
-  isCallOfSignal,
-  keyOf,
-  type Named,
-  originOf
-} from "./idempotencyKeys.ts"
-import { carriedUse, fingerprintOf, type KeyUse, type UseKind, useName, usesIn } from "./keyUses.ts"
+import { calleeIdOf, first, type Generation, Generations, keyOf, type Named, originOf } from "./idempotencyKeys.ts"
+import { fingerprintOf, type KeyUse, type UseKind, useName, usesIn } from "./keyUses.ts"
 import { presentFormat, type RunFormat } from "./RunFormat.ts"
 import { makeRunId } from "./runId.ts"
 
@@ -263,7 +255,7 @@ export class RunKeys implements Keys {
     const key = this.keyAt(seq, generation)
     if (seq !== this.run.seq || generation.call !== undefined || generation.branch !== undefined) return key
     const { firstCall } = this.run.signals.waitNotes
-    return firstCall?.hasStayed && firstCall.life === generation.state ? `${key}/waiting` : key
+    return firstCall?.hasStayed && firstCall.life === generation.state ? keyOfWaiting(key) : key
   }
 
   calleeIdOf(generation: Generation = first): string {

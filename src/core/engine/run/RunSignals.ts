@@ -2,9 +2,9 @@
 
 import { Option } from "effect"
 import type { Keys, Machine, Node, RunJournal, Signals } from "../model.ts"
+import { callOfSignal } from "../storedNames.ts"
 import type { WaitNotes } from "./checkpoint.ts"
 import type { Frame } from "./frame.ts"
-import { callOfSignal } from "./idempotencyKeys.ts"
 import type { Mailbox, Received } from "./mailbox.ts"
 import { Taker, type Turn } from "./Taker.ts"
 

@@ -9,6 +9,7 @@ import { Duration, Effect, Function, Record } from "effect"
 import type { Limit } from "../../base/numbersAndTimes.ts"
 import type { AnyEffect, RetryOptions } from "../../graph/Spec.ts"
 import type { Waiting } from "../../types/Event.ts"
+import { deadlineOfWait, timeoutLayer } from "../storedNames.ts"
 import type { Frame } from "./frame.ts"
 import { Left } from "./frame.ts"
 import type { FirstCall, KeyHolder } from "./idempotencyKeys.ts"
@@ -98,6 +99,15 @@ export interface NotesData {
   readonly isCancelled?: true | undefined
   /** Present if the run was being undone when it was blocked, with the reason of the rollback. */
   readonly undoing?: { readonly reason?: string | undefined }
+  /** Present if the run is blocked for a function of `Durable.once`. */
+  readonly undecided?: Undecided | undefined
+}
+
+/** Function of which only an operator can say whether it has written its SQL. */
+export interface Undecided {
+  readonly key: string
+  /** Whether the function executes beside the work of its state. */
+  readonly isBeside: boolean
 }
 
 /** Notes of the times that a visit hears during its work. */
@@ -124,9 +134,6 @@ export interface WaitNotes {
   firstCall?: FirstCall | undefined
 }
 
-/** Name of the deadline of a wait, among the times of its visit. */
-export const deadlineOfWait = "wait"
-
 /** The layer of the work itself. */
 export const work = 0
 
@@ -135,6 +142,9 @@ const beginning = -1
 
 /** Notes of a visit that has not started. */
 export const noNotes: NotesData = { attempt: 0, begun: 0, parts: 0, limits: {}, tries: {} }
+
+/** Reads the notes of a visit as a journal stores them. A run without notes has `noNotes`. */
+export const readNotes = (text: string | undefined): NotesData => (text === undefined ? noNotes : JSON.parse(text))
 
 /** Notes of a visit that starts at an instant, as a journal stores them. */
 export const beginningAt = (instant: number): string =>
@@ -416,7 +426,7 @@ const byPosition = { restartsTimeouts: false, layerNow: Function.identity<number
 const compareLayers = (before: NonNullable<NotesData["layers"]>, now: Layers, limits: NotesData["limits"]) => {
   const names = new Map(Object.entries(before).map(([name, layer]) => [layer, name]))
   const gone = Object.entries(before).filter(([name, layer]) => !now.has(name) && limits[layer] !== undefined)
-  const added = [...now].filter(([name]) => !Object.hasOwn(before, name) && name.startsWith("timeout"))
+  const added = [...now].filter(([name]) => !Object.hasOwn(before, name) && name.startsWith(timeoutLayer()))
   const isSame = gone.length === 1 && added.length === 1
   return {
     restartsTimeouts: !isSame && gone.length > 0 && added.length > 0,

@@ -5,6 +5,7 @@
  * work is undone, its generation ends. The next execution then has another key, because another system may answer the old key with the undone
  * result. A generation also ends if only its callee has failed or was undone. The next callee then has another id, but the work keeps its key.
  */
+import { continuedCall } from "../storedNames.ts"
 import { randomUuid } from "./runId.ts"
 
 /** Branch of a split or item of a forEach, with a name that identifies it within its state. */
@@ -90,19 +91,6 @@ export interface FirstCall {
   /** Present if the function has let the wait continue. What it has done under the key is final then. */
   readonly hasStayed?: true
 }
-
-/** Idempotency key of a compensation. `n` is the number of the step within its visit. */
-export const keyOfUndo = (origin: string, seq: number, n: number): string => `${origin}/${seq}/undo/${n}`
-
-/** Name of the call for a signal, from the number of the signal. */
-export const callOfSignal = (n: number): string => `signal/${n}`
-
-/** Whether a name is that of the call for a signal. The signal may be put back, and have the same call in a later visit. */
-export const isCallOfSignal = (call: string): boolean => /^signal\/\d+$/.test(call)
-
-/** Name of the call for a time in a visit. It contains the name of the time and the number of earlier calls. */
-export const callOfTime = (seq: number, name: string, calls: number): string =>
-  `${seq}/after/${name}${calls === 0 ? "" : `.${calls + 1}`}`
 
 /** Encodes a name for a key, in which a slash and a point are separators. Half a surrogate pair cannot be encoded, and is replaced. */
 const encodeName = (name: string): string =>
@@ -259,7 +247,7 @@ const numbered = ({ branch, state }: Generation, number: number): Generation =>
 /** Mark that the next generation continues the work of this one. It is stored as the ended generation of a call that does not exist. */
 const markOf = ({ branch, number }: Generation): Generation => ({
   state: 1,
-  call: `continued${nameOf(branch)}`,
+  call: continuedCall(nameOf(branch)),
   number
 })
 

@@ -5,13 +5,10 @@
 import { Predicate, Redacted } from "effect"
 import { isError } from "../../base/errorLine.ts"
 import { hash } from "../../base/hash.ts"
+import { readUse, useKinds } from "../storedNames.ts"
 import { first, type Generation } from "./idempotencyKeys.ts"
 
-/**
- * `input` is the fingerprint of the results of a join, or of the outcome of a call. `call` is that of the input of a callee in memory.
- * `catch` is the number of the generation whose key only a catch has read. `caught` says that a catch was the last to read it.
- */
-export type UseKind = "input" | "call" | "catch" | "caught"
+export type UseKind = keyof typeof useKinds
 
 /** Use of a key by the work itself, by a catch, or by a function that has more input than the payload. */
 export type KeyUse = "work" | "catch" | { readonly input: unknown }
@@ -23,16 +20,7 @@ export const pieceOf = ({ branch, call }: Pick<Generation, "branch" | "call"> = 
 }
 
 /** Returns the name of a use within its visit. */
-export const useName = (kind: UseKind, generation?: Generation): string => `${kind}${pieceOf(generation)}`
-
-/** Returns the name of the carried number of a use. */
-export const carriedUse = (seq: number, name: string): string => `keys/use/${seq}/${name}`
-
-/** Reads the name of a carried number; `undefined` unless it is that of a use. */
-export const readUse = (carried: string): { readonly seq: number; readonly name: string } | undefined => {
-  const [, seq, name] = /^keys\/use\/(\d+)\/(.+)$/s.exec(carried) ?? []
-  return name === undefined ? undefined : { seq: Number(seq), name }
-}
+export const useName = (kind: UseKind, generation?: Generation): string => `${useKinds[kind]}${pieceOf(generation)}`
 
 /** Returns the uses of a visit among carried numbers, by their names. */
 export const usesIn = (carried: Iterable<readonly [string, number]>, seq: number): Array<[string, number]> =>

@@ -2,11 +2,11 @@
 import { Cause, DateTime, Duration, Effect, Exit } from "effect"
 import type { AnyEffect, RetryOptions } from "../../graph/Spec.ts"
 import type { RunJournal, Visit } from "../model.ts"
+import { ofBranch, ofState, ofUndo } from "../storedNames.ts"
 import { lastInstant, sleepUntil } from "../time.ts"
 import { work } from "./checkpoint.ts"
 import type { Frame } from "./frame.ts"
 import type { Named } from "./idempotencyKeys.ts"
-import { ofBranch, ofState, ofUndo } from "./RestNotes.ts"
 import type { Resting } from "./Rests.ts"
 import { continued, withConditions } from "./schedules.ts"
 

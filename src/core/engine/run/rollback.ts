@@ -5,11 +5,11 @@ import { CompensationFailed, CompensationTimeout } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, CompletedSteps } from "../../graph/Spec.ts"
 import { storeOf, withInput } from "../contexts.ts"
 import type { BegunStep, CompletedBranch, CompletedStep, Run, StepKey, Steps, Undo, Undone } from "../model.ts"
+import { keyOfUndo, ofRollback, ofUndo } from "../storedNames.ts"
 import { compensating } from "./compensating.ts"
 import type { Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
-import { type Generation, keyOfUndo } from "./idempotencyKeys.ts"
-import { ofRollback, ofUndo } from "./RestNotes.ts"
+import type { Generation } from "./idempotencyKeys.ts"
 import { resumedLimit, retryWhileKept, undoRetry } from "./resumed.ts"
 
 /** Run with completed steps. */

@@ -9,12 +9,11 @@ import { StayResult } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import type { Around } from "../policies.ts"
 import { valueFor } from "../result.ts"
-import { deadlineOfWait, Parked, work } from "../run/checkpoint.ts"
+import { Parked, work } from "../run/checkpoint.ts"
 import type { Frame } from "../run/frame.ts"
-import { callOfSignal, callOfTime } from "../run/idempotencyKeys.ts"
-import { ofOvertaken } from "../run/RestNotes.ts"
 import { failedBefore, noting } from "../run/resumed.ts"
 import type { Beside, Happening, Receiver, Time, Turn } from "../run/Taker.ts"
+import { callOfSignal, callOfTime, deadlineOfWait, ofOvertaken, timerOf } from "../storedNames.ts"
 import { checkLimit, firstDeadlineIn, instantOf, noteFirstDeadline, sleepUntil } from "../time.ts"
 import { type Alarm, callInTurn, hasStayed, setAgain, storedAlarm } from "./turns.ts"
 
@@ -248,7 +247,7 @@ class Listener implements Beside {
 
   /** Name under which the run stores a time that counts from the first visit of the state. */
   private nameOf({ name }: HeardTime): string {
-    return `${this.visit.node.name}/after/${name}`
+    return timerOf(this.visit.node.name, name)
   }
 
   /** Notes the times for later visits, and for other processes. */

@@ -5,7 +5,7 @@ import { openStatuses } from "../../../core/base/status.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import { forEachPage } from "../../journal/forEachPage.ts"
 import type { Journal } from "../../journal/Journal.ts"
-import { limitsName, queuesName } from "../../journal/names.ts"
+import { limitsName, queuesName, queuesNote } from "../../journal/names.ts"
 import { queued } from "../../journal/runStatus.ts"
 import { limitsOf, moveOf, type QueueLimits } from "../../journal/tagLimits.ts"
 import { writeNote } from "../../journal/writeNote.ts"
@@ -21,12 +21,12 @@ export const publishLimits = (journal: Journal, graph: Graph): Effect.Effect<voi
     const text = limits && JSON.stringify(limits)
     // The note comes first, so that the next process finishes the moves if this one dies. Without limits, new runs have no queue. They have
     // to move if the limits return.
-    if ((yield* journal.note(limitsName(name))) !== text) yield* writeNote(journal, queuesName(name), "stale")
-    if (limits === undefined || (yield* journal.note(queuesName(name))) !== "stale") return
+    if ((yield* journal.note(limitsName(name))) !== text) yield* writeNote(journal, queuesName(name), queuesNote.stale)
+    if (limits === undefined || (yield* journal.note(queuesName(name))) !== queuesNote.stale) return
     yield* journal.note(limitsName(name), text)
     yield* requeue(journal, graph, limits)
     yield* admitAgain(journal, name)
-    yield* journal.note(queuesName(name), "present")
+    yield* journal.note(queuesName(name), queuesNote.present)
   })
 
 /** Number of runs that are read at once for their moves. No run of the workflow begins meanwhile, so there should be few requests. */

@@ -4,7 +4,8 @@
  * A transition writes one row of `sluice_step` and nothing else. The row of a run is only written when the run starts, is taken, parks or
  * ends. `held` says that a process owns the run. The other columns about its visit are then out of date.
  */
-import { oldestWriter, oldestWriterName, refusalOf } from "../../../journal/oldestWriter.ts"
+import { oldestWriterName } from "../../../journal/names.ts"
+import { oldestWriter, refusalOf } from "../../../journal/oldestWriter.ts"
 import type { Sql } from "./Sql.ts"
 
 /** Upgrades of the tables, one for each format. A published upgrade never changes: a change is a new one. */
