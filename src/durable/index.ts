@@ -41,7 +41,7 @@ import { calleesOf, warnOfCopies } from "../core/builder/copies.ts"
 import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
 import { inMemory } from "../core/builder/inMemory.ts"
 import { serviceOf } from "../core/builder/service.ts"
-import { makeRunId } from "../core/engine/run/runId.ts"
+import { makeRunId } from "../core/engine/keys/runId.ts"
 import { watchOf } from "../core/engine/watch/Observation.ts"
 import type { Graph, HasGraph } from "../core/graph/Graph.ts"
 import type { PlaceName } from "../core/types/Snapshot.ts"
@@ -115,7 +115,7 @@ export {
 } from "./journal/durableErrors.ts"
 export { Journal } from "./journal/Journal.ts"
 export { migrate } from "./versions/Migration.ts"
-export { once } from "./worker/once.ts"
+export { once } from "./worker/once/once.ts"
 export { work } from "./worker/work.ts"
 
 /**

@@ -1,6 +1,6 @@
 /** Run of a job that is due, from its tick or trigger to its end. */
 import { type DateTime, Deferred, type Exit, type Fiber } from "effect"
-import { makeRunId } from "../core/engine/run/runId.ts"
+import { makeRunId } from "../core/engine/keys/runId.ts"
 import type { Tick } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
 

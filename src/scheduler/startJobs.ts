@@ -3,7 +3,7 @@
  */
 import { Clock, type Duration, Effect, Exit, Result, Scope } from "effect"
 import { countProblems, durationProblems } from "../core/base/numbersAndTimes.ts"
-import { Shift } from "../durable/worker/Shift.ts"
+import { Shift } from "../durable/worker/Invocation.ts"
 import { refuse } from "../durable/worker/work.ts"
 import { durableJobOf } from "./DurableJob.ts"
 import type { JobValue } from "./Job.ts"

@@ -17,7 +17,7 @@ import {
   registeringLate,
   undoOfWork,
   undosOf
-} from "./compensations.ts"
+} from "./undo/compensations.ts"
 import type { Edge, Machine, Node, Perform, Targets, Transition, Undos } from "./model.ts"
 import {
   type Around,
@@ -30,7 +30,7 @@ import {
   withPolicies,
   withShared
 } from "./policies.ts"
-import type { Layers } from "./run/checkpoint.ts"
+import type { Layers } from "./waits/checkpoint.ts"
 import { Checks } from "./schemaChecks.ts"
 import { isPlain, joinItems, joinNamed } from "./split/plan.ts"
 import { computedTimer, equalLayers, equalTimers, retryLayer, timeoutLayer } from "./storedNames.ts"

@@ -12,9 +12,9 @@ import type { AnyStore } from "../types/Store.ts"
 import { noEvents } from "./call/Call.ts"
 import type { Emit, Node, Perform, Run, Targets, Transition, Visit } from "./model.ts"
 import { toEffect } from "./result.ts"
-import { type Frame, noteGivenKey } from "./run/frame.ts"
-import type { Named } from "./run/idempotencyKeys.ts"
-import type { KeyUse } from "./run/keyUses.ts"
+import { type Frame, noteGivenKey } from "./undo/frame.ts"
+import type { Named } from "./keys/idempotencyKeys.ts"
+import type { KeyUse } from "./keys/keyUses.ts"
 
 let neverAborted: AbortSignal | undefined
 

@@ -5,14 +5,22 @@ import { CompensationFailed, JoinTimeout, StateTimeout } from "../base/Errors.ts
 import type { LimitInput } from "../base/numbersAndTimes.ts"
 import type { AnyEffect, Policy, RetryOptions, SharedPolicy, Spec, Work } from "../graph/Spec.ts"
 import type { AnyFunction } from "../types/Result.ts"
-import { allOrNothing, calleesOf, finisherOf, registering, undoneUnless, undoOfWork, undosOf } from "./compensations.ts"
+import {
+  allOrNothing,
+  calleesOf,
+  finisherOf,
+  registering,
+  undoneUnless,
+  undoOfWork,
+  undosOf
+} from "./undo/compensations.ts"
 import { failed, StayResult } from "./contexts.ts"
 import type { Hooks, Perform, Undo, Undos, Visit } from "./model.ts"
 import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
-import { begunAround, type Frame, guardStartOf } from "./run/frame.ts"
-import { first, type Generation, type GuardStart, type Named } from "./run/idempotencyKeys.ts"
+import { begunAround, type Frame, guardStartOf } from "./undo/frame.ts"
+import { first, type Generation, type GuardStart, type Named } from "./keys/idempotencyKeys.ts"
 import { inOwnFiber, OwnWork } from "./run/ownFiber.ts"
-import { failedBefore, noting, resumedLimit, resumedRetry } from "./run/resumed.ts"
+import { failedBefore, noting, resumedLimit, resumedRetry } from "./waits/resumed.ts"
 import { ofBranch, ofGuard } from "./storedNames.ts"
 import { checkLimit, durationOf } from "./time.ts"
 import { inTurns, Started } from "./work/concurrentStarts.ts"

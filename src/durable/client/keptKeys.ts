@@ -2,9 +2,9 @@
 import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
-import { readNotes } from "../../core/engine/run/checkpoint.ts"
-import { Generations } from "../../core/engine/run/idempotencyKeys.ts"
-import { pieceOf, usesIn } from "../../core/engine/run/keyUses.ts"
+import { readNotes } from "../../core/engine/waits/checkpoint.ts"
+import { Generations } from "../../core/engine/keys/idempotencyKeys.ts"
+import { pieceOf, usesIn } from "../../core/engine/keys/keyUses.ts"
 import { type GraphWork, targetsOf } from "../../core/graph/Graph.ts"
 import {
   type EarlierVisit,

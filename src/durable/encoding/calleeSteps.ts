@@ -4,7 +4,7 @@
  */
 import { Result, Schema } from "effect"
 import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
-import type { KeptWork } from "../../core/engine/run/CalleeKeys.ts"
+import type { KeptWork } from "../../core/engine/keys/CalleeKeys.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Work } from "../../core/graph/Spec.ts"
 import { schemaOf } from "../../core/graph/Store.ts"

@@ -13,9 +13,9 @@ import {
   type Generation,
   Generations,
   type Named
-} from "../../core/engine/run/idempotencyKeys.ts"
-import { pieceOf, useName } from "../../core/engine/run/keyUses.ts"
-import { formatOf } from "../../core/engine/run/RunFormat.ts"
+} from "../../core/engine/keys/idempotencyKeys.ts"
+import { pieceOf, useName } from "../../core/engine/keys/keyUses.ts"
+import { formatOf } from "../../core/engine/keys/RunFormat.ts"
 import { carriedUse, isCallOfSignal } from "../../core/engine/storedNames.ts"
 import type { Over, RunRecord, Visit } from "../journal/Journal.ts"
 import { earlierCell, noMoreRepeats, pieces, repeatsName, repeatsPattern } from "../journal/names.ts"

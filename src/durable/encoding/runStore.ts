@@ -3,7 +3,7 @@
  */
 
 import { Record } from "effect"
-import type { Named } from "../../core/engine/run/idempotencyKeys.ts"
+import type { Named } from "../../core/engine/keys/idempotencyKeys.ts"
 import { isCell } from "../../core/graph/Store.ts"
 import { type Draft, putValue, type Recorder, type Value, type Values, valueIn } from "../../core/graph/storeChanges.ts"
 import type { CellRecord } from "../../core/types/Store.ts"

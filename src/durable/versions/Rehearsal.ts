@@ -1,6 +1,6 @@
 /** Reads a whole run with the code that continues and undoes runs, and executes nothing. Both checks before a deploy use it. */
 import { Effect } from "effect"
-import { formatOf } from "../../core/engine/run/RunFormat.ts"
+import { formatOf } from "../../core/engine/keys/RunFormat.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Spec } from "../../core/graph/Spec.ts"
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"

@@ -3,12 +3,12 @@
  * name.
  */
 import { Effect, Function } from "effect"
-import { type CalledRun, calleesOf, findUndo, undoOfRun } from "../../core/engine/compensations.ts"
+import { type CalledRun, calleesOf, findUndo, undoOfRun } from "../../core/engine/undo/compensations.ts"
 import { StateVisit } from "../../core/engine/contexts.ts"
 import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
-import { restored } from "../../core/engine/run/frame.ts"
-import { first, type Generation, generationOfCallee } from "../../core/engine/run/idempotencyKeys.ts"
-import type { RunFormat } from "../../core/engine/run/RunFormat.ts"
+import { restored } from "../../core/engine/undo/frame.ts"
+import { first, type Generation, generationOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
+import type { RunFormat } from "../../core/engine/keys/RunFormat.ts"
 import { itemAgain, labelItem } from "../../core/engine/split/items.ts"
 import type { GraphWork } from "../../core/graph/Graph.ts"
 import type { Callee, Compensation, Spec } from "../../core/graph/Spec.ts"

@@ -1,6 +1,6 @@
 /** Runs that one worker executes now. */
 import { Effect, Fiber, Latch } from "effect"
-import type { Execution } from "./Execution.ts"
+import type { Execution } from "./execution/Execution.ts"
 import type { Transfers } from "./Transfers.ts"
 
 export class ActiveRuns {

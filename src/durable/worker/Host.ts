@@ -7,7 +7,7 @@ import type { Watch } from "../../core/engine/watch/Observation.ts"
 import type { Change, Committed, Journal, Message } from "../journal/Journal.ts"
 import type { EventWriter } from "./EventWriter.ts"
 import type { WorkerOptions } from "./options.ts"
-import type { Shift } from "./Shift.ts"
+import type { Shift } from "./Invocation.ts"
 import type { UnreadableSignals } from "./UnreadableSignals.ts"
 import type { WorkflowCode } from "./WorkflowCode.ts"
 

@@ -14,7 +14,7 @@ import type { Host } from "./Host.ts"
 import { catchUp, mayBeOvertaken } from "./overtakenRuns.ts"
 import type { PoisonRuns } from "./PoisonRuns.ts"
 import type { Admitted, Taker } from "./Poller.ts"
-import { terminateCallees } from "./stepsToUndo.ts"
+import { terminateCallees } from "./undo/stepsToUndo.ts"
 import type { Transfers } from "./Transfers.ts"
 import { type SignalReader, UnreadableSignals } from "./UnreadableSignals.ts"
 

@@ -4,7 +4,7 @@ import type { ActiveRuns } from "./ActiveRuns.ts"
 import type { Host } from "./Host.ts"
 import { type OldVisits, purgeSome } from "./maintenance/retention.ts"
 import type { Poller, Taker } from "./Poller.ts"
-import type { Shift, ShiftWorker } from "./Shift.ts"
+import type { Shift, ShiftWorker } from "./Invocation.ts"
 import type { Transfers } from "./Transfers.ts"
 
 interface Working extends Pick<Host, "journal" | "code" | "options"> {

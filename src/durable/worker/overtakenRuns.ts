@@ -8,7 +8,7 @@ import type { Change, LoadedRun } from "../journal/Journal.ts"
 import { plannedStart } from "../journal/runStatus.ts"
 import { limitsOf, withEqualTags } from "../journal/tagLimits.ts"
 import type { Host } from "./Host.ts"
-import { statusRecord } from "./nextStatus.ts"
+import { statusRecord } from "./execution/nextStatus.ts"
 import type { WorkflowCode } from "./WorkflowCode.ts"
 
 /** Whether a run with `latest` has its turn after it has waited for the time of its start. */

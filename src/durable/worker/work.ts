@@ -5,7 +5,7 @@ import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../core/base/numbersAndTimes.ts"
 import { lastInstant } from "../../core/engine/time.ts"
 import { presentWorkflow } from "./asyncContext.ts"
-import { lastBegin, lastEnd, Shift, WithinRun } from "./Shift.ts"
+import { lastBegin, lastEnd, Shift, WithinRun } from "./Invocation.ts"
 
 /**
  * Builds a Layer of durable workflows, does what is due, and closes the Layer. Use it where no process stays up: in a function, or in a

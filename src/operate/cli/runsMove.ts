@@ -15,7 +15,7 @@ import { realPath } from "../../durable/backends/sqlite/fileProblems.ts"
 import { OwnerFile } from "../../durable/backends/sqlite/OwnerFile.ts"
 import * as SqliteJournal from "../../durable/backends/sqlite/SqliteJournal.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
-import { onceTable, rowNameOf } from "../../durable/worker/onceRows.ts"
+import { onceTable, rowNameOf } from "../../durable/worker/once/onceRows.ts"
 import { refusal, type UserError } from "./userErrors.ts"
 
 type Row = Readonly<Record<string, SQLOutputValue>>

@@ -3,7 +3,7 @@
  * that a later change of the code changes no published definition.
  */
 import { Record, Result } from "effect"
-import { findUndo } from "../../core/engine/compensations.ts"
+import { findUndo } from "../../core/engine/undo/compensations.ts"
 import type { Graph, GraphWork } from "../../core/graph/Graph.ts"
 import type { Spec } from "../../core/graph/Spec.ts"
 import { isCell, schemaOf } from "../../core/graph/Store.ts"

@@ -1,5 +1,5 @@
 /** Runs of a list, each with the runs that it has called. */
-import { callerIdsOf } from "../../core/engine/run/idempotencyKeys.ts"
+import { callerIdsOf } from "../../core/engine/keys/idempotencyKeys.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run } from "../../durable/client/DurableRun.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"

@@ -1,7 +1,7 @@
 /** View of one run: its status and possible actions, its path in the diagram, its visits, and its data. */
 import { Clock, DateTime, Effect } from "effect"
 import { isEnded } from "../../core/base/status.ts"
-import { callerIdsOf } from "../../core/engine/run/idempotencyKeys.ts"
+import { callerIdsOf } from "../../core/engine/keys/idempotencyKeys.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run, Visit } from "../../durable/client/DurableRun.ts"
 import { using } from "../../durable/client/service.ts"

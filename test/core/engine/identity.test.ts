@@ -9,7 +9,7 @@ import {
   generationOfCallee,
   keyOf,
   originOf
-} from "../../../src/core/engine/run/idempotencyKeys.ts"
+} from "../../../src/core/engine/keys/idempotencyKeys.ts"
 import { keyOfUndo } from "../../../src/core/engine/storedNames.ts"
 
 const origin = "o-17/k3f9a2c1"

@@ -3,8 +3,8 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import * as fc from "fast-check"
-import { Mailbox, type Received } from "../../../src/core/engine/run/mailbox.ts"
-import { Taker } from "../../../src/core/engine/run/Taker.ts"
+import { Mailbox, type Received } from "../../../src/core/engine/signals/mailbox.ts"
+import { Taker } from "../../../src/core/engine/signals/SignalQueue.ts"
 
 const payloads = (mailbox: Mailbox, ...names: ReadonlyArray<string>): ReadonlyArray<unknown> => {
   const taken = mailbox.take(new Set(names))

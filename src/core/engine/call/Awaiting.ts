@@ -6,7 +6,7 @@ import { Context, Effect, Effectable, Exit, Fiber, Function, Predicate } from "e
 import { InputNotGiven, InvalidLimit, InvalidPayload, Rejected } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Visit } from "../model.ts"
-import { begunAround, type Frame, liesIn } from "../run/frame.ts"
+import { begunAround, type Frame, liesIn } from "../undo/frame.ts"
 
 /** Receives the value of a Promise that has succeeded after an interruption. The interruption waits for the Effect, if there is one. */
 export type Late = (value: unknown) => AnyEffect | undefined

@@ -12,11 +12,11 @@ import { isClosed, isExit, isUnused } from "../effectInternals.ts"
 import type { Edge, Node, RunJournal, Transition, Visit } from "../model.ts"
 import { ignoreRejection, tagOf, toEffect, toEffectThen } from "../result.ts"
 import { endOf, sleepUntil } from "../time.ts"
-import { Parked } from "./checkpoint.ts"
+import { Parked } from "../waits/checkpoint.ts"
 import { withRunScope } from "./lifetime.ts"
 import { OwnWork } from "./ownFiber.ts"
 import type { Run } from "./Run.ts"
-import { endIfFailed } from "./rollbackTriggers.ts"
+import { endIfFailed } from "../undo/rollbackTriggers.ts"
 
 /** Number of transitions without a wait after which a run yields to other fibers, as Effect's own run loop does. */
 const transitionsBeforeYield = 2048

@@ -6,7 +6,7 @@ import type { AnyEffect } from "../../graph/Spec.ts"
 import { bounded, undoable } from "./lifetime.ts"
 import { advance, step } from "./loop.ts"
 import type { Run } from "./Run.ts"
-import { isFound, listed } from "./signalDelivery.ts"
+import { isFound, listed } from "../signals/signalDelivery.ts"
 import { warnOfStepsInMemory } from "./durableCaller.ts"
 
 /** Executes a run from its present place, and surrounds it with everything that its workflow, caller and hooks need. */

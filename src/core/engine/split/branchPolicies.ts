@@ -11,7 +11,7 @@ import { GivenVisit, using } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import { type Around, type Placed, withPolicies } from "../policies.ts"
 import { tapEffect } from "../result.ts"
-import type { RestNotes } from "../run/RestNotes.ts"
+import type { RestNotes } from "../waits/RestNotes.ts"
 import { ofBranch } from "../storedNames.ts"
 import { type Branch, nameInEvents } from "./items.ts"
 

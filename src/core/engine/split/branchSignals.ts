@@ -5,9 +5,9 @@ import type { AnyFunction } from "../../types/Result.ts"
 import { reachOf } from "../call/reach.ts"
 import { withInput } from "../contexts.ts"
 import type { Visit } from "../model.ts"
-import type { Named } from "../run/idempotencyKeys.ts"
-import type { Received } from "../run/mailbox.ts"
-import type { Receiver, Taker, Turn } from "../run/Taker.ts"
+import type { Named } from "../keys/idempotencyKeys.ts"
+import type { Received } from "../signals/mailbox.ts"
+import type { Receiver, Taker, Turn } from "../signals/SignalQueue.ts"
 
 /** Value of a branch, and the signal whose payload it is, unless the journal has that signal as taken. */
 export interface Produced {

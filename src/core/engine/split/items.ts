@@ -9,7 +9,7 @@ import { giving } from "../contexts.ts"
 import type { BranchOfEvent, CompletedBranch, Label, Undo, Visit } from "../model.ts"
 import type { Surrounding } from "../policies.ts"
 import { invalidResult } from "../result.ts"
-import type { Named } from "../run/idempotencyKeys.ts"
+import type { Named } from "../keys/idempotencyKeys.ts"
 import type { Claims, Produced } from "./branchSignals.ts"
 
 /** Branch that may start. */

@@ -5,8 +5,8 @@
 import { type Clock, DateTime, Duration, Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Visit } from "../model.ts"
-import { work } from "../run/checkpoint.ts"
-import type { Receiver, Time } from "../run/Taker.ts"
+import { work } from "../waits/checkpoint.ts"
+import type { Receiver, Time } from "../signals/SignalQueue.ts"
 import { sleepUntil } from "../time.ts"
 import type { Claims } from "./branchSignals.ts"
 

@@ -2,7 +2,7 @@
 import { Effect, Function, Predicate } from "effect"
 import type { AnyEffect, BranchSignal, BranchWork, ForEachWork, SplitWork } from "../../graph/Spec.ts"
 import { asking, performing } from "../call/performing.ts"
-import { allOrNothing, type Choosing, isCall, undoOfBegun, undoOfBranch } from "../compensations.ts"
+import { allOrNothing, type Choosing, isCall, undoOfBegun, undoOfBranch } from "../undo/compensations.ts"
 import { giving, ItemVisit } from "../contexts.ts"
 import type { Perform, Visit } from "../model.ts"
 import { isSurrounding } from "../policies.ts"

@@ -4,9 +4,9 @@
  */
 import { Cause, Deferred, Effect, Exit } from "effect"
 import type { AnyEffect, Compensation, Spec } from "../../graph/Spec.ts"
-import { calleesOf } from "../compensations.ts"
+import { calleesOf } from "../undo/compensations.ts"
 import type { Node, Starts, Visit } from "../model.ts"
-import type { Frame } from "../run/frame.ts"
+import type { Frame } from "../undo/frame.ts"
 import { repeatedByRetry } from "./repeatedCalls.ts"
 
 /** Result of work that a guard has started, with its frame. The frame shows which of several results the guard returns. */

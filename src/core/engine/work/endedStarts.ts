@@ -5,8 +5,8 @@
 import { Cause, Effect, Exit } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { RunJournal, Visit } from "../model.ts"
-import type { Position } from "../run/RestNotes.ts"
-import { depthOf, failedBefore } from "../run/resumed.ts"
+import type { Position } from "../waits/RestNotes.ts"
+import { depthOf, failedBefore } from "../waits/resumed.ts"
 import { ofStart } from "../storedNames.ts"
 
 /** Time that a guard gets beyond twice its earlier time to interrupt a start again, in milliseconds. After that, the start does its work. */

@@ -2,11 +2,11 @@
 import { Cause, Duration, Effect, Schedule } from "effect"
 import { PollExhausted } from "../../base/Errors.ts"
 import type { PollWork } from "../../graph/Spec.ts"
-import type { Choosing } from "../compensations.ts"
+import type { Choosing } from "../undo/compensations.ts"
 import { giving, pending } from "../contexts.ts"
 import type { Perform } from "../model.ts"
 import { toEffect } from "../result.ts"
-import { Parked, work } from "../run/checkpoint.ts"
+import { Parked, work } from "../waits/checkpoint.ts"
 
 /** Failure that ends a poll with its answer, so that its schedule does not continue. */
 class Answered {

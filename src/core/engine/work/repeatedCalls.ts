@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import { AllBranchesFailed, CompensationFailed, QuorumNotReached, ToleranceExceeded } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, CallOptions, RetryOptions } from "../../graph/Spec.ts"
 import type { Run, Visit } from "../model.ts"
-import { calleeIdOf, first, type Generation, generationOfCallee } from "../run/idempotencyKeys.ts"
+import { calleeIdOf, first, type Generation, generationOfCallee } from "../keys/idempotencyKeys.ts"
 
 /**
  * Returns what happens in place of a call whose new callee would repeat final steps; `undefined` for any other call. That is left for a

@@ -10,8 +10,8 @@ import { Draft, Revocable } from "../../graph/storeChanges.ts"
 import { inCall, StayResult, signalled, timed } from "../contexts.ts"
 import type { Run, Visit } from "../model.ts"
 import type { Around } from "../policies.ts"
-import type { Frame } from "../run/frame.ts"
-import type { Time, Turn } from "../run/Taker.ts"
+import type { Frame } from "../undo/frame.ts"
+import type { Time, Turn } from "../signals/SignalQueue.ts"
 import { checkLimit, instantOf } from "../time.ts"
 
 /** A time with a function. */

@@ -8,7 +8,7 @@ import type { Graph } from "../../../core/graph/Graph.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { oldVisitsName } from "../../journal/names.ts"
 import { limitsOf } from "../../journal/tagLimits.ts"
-import type { Tidied } from "../Shift.ts"
+import type { Tidied } from "../Invocation.ts"
 
 /** Retention of ended runs, by status. */
 export type Keep = { readonly [S in EndedStatus]: Duration.Duration }

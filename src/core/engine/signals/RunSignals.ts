@@ -1,0 +1,152 @@
+/** Signals and times of a run: which signals it keeps, and what its present visit remembers of them. */
+
+import { Option } from "effect"
+import type { Keys, Machine, Node, RunJournal, Signals } from "../model.ts"
+import { callOfSignal } from "../storedNames.ts"
+import type { WaitNotes } from "../waits/checkpoint.ts"
+import type { Frame } from "../undo/frame.ts"
+import type { Mailbox, Received } from "./mailbox.ts"
+import { Taker, type Turn } from "./SignalQueue.ts"
+
+/** A run, as far as its signals need it. */
+interface Recipient {
+  readonly machine: Machine
+  readonly node: Node
+  readonly seq: number
+  readonly keys: Keys
+  readonly journal: RunJournal | undefined
+}
+
+export class RunSignals implements Signals {
+  private readonly run: Recipient
+  readonly taker: Taker = new Taker((happening) => this.run.journal?.inbox.loadBefore(happening))
+  readonly mailbox: Mailbox = this.taker.mailbox
+  beginsAt: number | undefined = undefined
+  /** Target of a delayed transition, until the run enters it. */
+  private next: Node | undefined = undefined
+  /** Whether the run has ended, and takes no signals. */
+  private isDeaf = false
+  private ownCarried: Map<string, number> | undefined = undefined
+  /** Notes of the last wait of a run in memory, with the number of its visit. */
+  private wait: (WaitNotes & { readonly seq: number }) | undefined = undefined
+  /** Signals that the branches of the last visit have taken, with the number of that visit. */
+  private claimed: { readonly seq: number; readonly signals: Map<string, Received> } | undefined = undefined
+
+  constructor(run: Recipient) {
+    this.run = run
+  }
+
+  get carried(): Map<string, number> {
+    this.ownCarried ??= this.run.journal?.cells.carried ?? new Map()
+    return this.ownCarried
+  }
+
+  /** Drops the signals that a state does not hear, as the run enters it. */
+  enter(node: Node): void {
+    this.forget(node, this.beginsAt === undefined ? node.acceptedSignals : node.policySignals)
+  }
+
+  keeps(signal: string): boolean {
+    const { answered, droppedSignals } = this.run.machine
+    if (this.isDeaf) return !answered.has(signal) && !droppedSignals.has(signal)
+    return !droppedSignals.has(signal) || this.heard.has(signal)
+  }
+
+  /** Signals that the run hears. Until the work of a state starts, these are the signals of its policies. */
+  private get heard(): ReadonlySet<string> {
+    const { beginsAt, next } = this
+    const { node } = this.run
+    return next?.policySignals ?? (beginsAt === undefined ? node.acceptedSignals : node.policySignals)
+  }
+
+  /** Notes the target of a delayed transition, and drops the signals that the policies of the target do not hear. */
+  headFor(next: Node): void {
+    this.next = next
+    this.forget(next, next.policySignals)
+  }
+
+  /** Ends the delay of a transition. The signals that came during the delay came in no state. */
+  arrive(next: Node): void {
+    // A target whose policies hear signals was entered before the delay.
+    this.next = next.policySignals.size === 0 ? next : undefined
+    this.forget(next, next.acceptedSignals)
+    this.next = undefined
+  }
+
+  /** Drops the signals that a place does not hear, unless they are kept for a later one. Returns the dropped signals. */
+  forget(next: Node, heard: ReadonlySet<string>): ReadonlyArray<Received> {
+    const { droppedSignals } = this.run.machine
+    const early = next === this.run.node && next !== this.next ? undefined : next.early
+    const names = this.mailbox.names.filter(
+      (name) => early?.has(name) || (droppedSignals.has(name) && !heard.has(name))
+    )
+    if (names.length === 0) return []
+    const dropped = this.mailbox.drop(
+      new Set(names),
+      ({ isForLater, name }) => isForLater === true && !early?.has(name)
+    )
+    for (const signal of dropped) this.drop(signal)
+    return dropped
+  }
+
+  drop(signal: Received): void {
+    this.run.journal?.inbox.settle(signal, Option.none(), undefined)
+    signal.answer?.(Option.none())
+  }
+
+  get ofBranches(): Map<string, Received> {
+    const { seq } = this.run
+    if (this.claimed?.seq !== seq) this.claimed = { seq, signals: new Map() }
+    return this.claimed.signals
+  }
+
+  get waitNotes(): WaitNotes {
+    const { journal, seq } = this.run
+    if (journal !== undefined) return journal.visit.notes
+    if (this.wait?.seq !== seq) this.wait = { seq }
+    return this.wait
+  }
+
+  claimKey(signal: number | undefined, frame: Frame | undefined): boolean {
+    const { waitNotes } = this
+    const { firstCall, keyHolder } = waitNotes
+    const generation = this.run.keys.generationOf(undefined, frame)?.state ?? 1
+    if (firstCall?.life === generation) return firstCall.signal === signal
+    if (signal === undefined ? keyHolder === "signal" : keyHolder !== undefined) return false
+    if (!this.run.keys.mayClaimKey(signal, generation)) return false
+    waitNotes.firstCall = { life: generation, signal }
+    return true
+  }
+
+  /**
+   * Notes that the oldest signal of a wait has the key of the visit. A process that has died may have called its function, and the signal
+   * may be dropped before that call is repeated.
+   */
+  presumeFirstCall(): void {
+    const oldest = this.mailbox.peek(this.run.node.waitsFor)
+    if (oldest !== undefined) this.claimKey(oldest.number, undefined)
+  }
+
+  reply({ reply, signal }: Turn): void {
+    if (signal === undefined) return
+    this.ownCarried?.delete(callOfSignal(signal.number))
+    signal.answer?.(reply)
+  }
+
+  /** Makes the results of the present visit final, and sends the replies. The visit has chosen its transition. */
+  commit(): void {
+    const { open } = this.taker
+    this.claimed = undefined
+    if (open.length === 0) return
+    this.taker.open = []
+    for (const { draft } of open) draft?.commit()
+    for (const turn of open) this.reply(turn)
+  }
+
+  /** Informs the senders of signals that the run has ended without a reply. */
+  end(): void {
+    this.isDeaf = true
+    for (const { signal } of this.taker.open) signal?.answer?.(Option.none())
+    for (const { answer } of this.mailbox.drop(this.run.machine.answered)) answer?.(Option.none())
+  }
+}

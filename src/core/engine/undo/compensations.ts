@@ -1,0 +1,218 @@
+/**
+ * Compensations of the steps of a state, by name. Each is registered at the moment when a function of the handler chooses the transition. A
+ * timeout or an interruption right after that moment therefore finds the compensation.
+ */
+import { Cause, Effect, Exit, Function } from "effect"
+import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, Spec, Work } from "../../graph/Spec.ts"
+import type { AnyFunction } from "../../types/Result.ts"
+import { covered, isAwaited } from "../call/Awaiting.ts"
+import { performing } from "../call/performing.ts"
+import type { BegunStep, CompletedBranch, Perform, Run, Transition, Undo, Undos, Visit } from "../model.ts"
+import { tagOf, tapEffect, toEffect } from "../result.ts"
+import { Parked } from "../waits/checkpoint.ts"
+import type { Begun } from "./frame.ts"
+import { generationOfCallee } from "../keys/idempotencyKeys.ts"
+import { resumedFailure } from "../waits/resumed.ts"
+import { runOf } from "../run/Run.ts"
+
+/** Turns a function that chooses the transition into the work of a state. */
+export type Choosing = (choose: AnyFunction) => Perform
+
+/** Compensations in the policies of a state, by target; `undefined` if there are none. */
+export const undosOf = (state: string, policies: ReadonlyArray<Policy>): Undos | undefined => {
+  const undos = policies
+    .filter((policy) => policy._tag === "compensate")
+    .flatMap(({ cases }) => Object.entries(cases))
+    .map(([target, compensation]): [string, Undo] => [target, { kind: "target", state, target, compensation }])
+  // `unfinished` covers the functions, too.
+  return undos.length === 0 && undoOfWork(state, policies) === undefined ? undefined : new Map(undos)
+}
+
+/** Compensation of a completed branch; `undefined` if the branch has none. */
+export const undoOfBranch = (state: string, compensation: Compensation | undefined): Undo | undefined =>
+  compensation === undefined ? undefined : { kind: "branch", state, target: undefined, compensation }
+
+/** Compensation of the unfinished work of a state, if its policies have one. */
+export const undoOfWork = (state: string, policies: ReadonlyArray<Policy>): Undo | undefined => {
+  const [compensation] = policies.flatMap((policy) => (policy._tag === "compensate" && policy.unfinished) || [])
+  return compensation && { kind: "unfinished", state, target: undefined, compensation }
+}
+
+/** Compensation of an unfinished branch. */
+export const undoOfBegun = (state: string, compensation: Compensation | undefined): Undo | undefined =>
+  compensation?.unfinished && {
+    kind: "unfinished",
+    state,
+    target: undefined,
+    compensation: { ...compensation, undo: compensation.unfinished }
+  }
+
+/** Durable callee, in the form that its compensation receives. */
+export interface CalledRun {
+  readonly id: string
+  /** Whether the caller may have died before it created this run. If `false`, the run was created, and a missing run cannot be undone. */
+  mayBeMissing: boolean
+}
+
+/** Compensation of a durable callee, which ends or undoes it. */
+export const undoOfRun = (state: string, { name, undo }: Pick<Callee, "name" | "undo">): Undo => ({
+  kind: "run",
+  state,
+  target: undefined,
+  callee: name,
+  compensation: {
+    undo: (context: { readonly cause: Cause.Cause<unknown>; readonly value: CalledRun; readonly store: object }) => {
+      const { id, mayBeMissing } = context.value
+      const { journal, keys } = runOf(context)
+      const address = journal?.waits.addressOf({ branch: generationOfCallee(id).branch, comesFirst: true })
+      return undo(id, { cause: context.cause, mayBeMissing, madeFinal: () => keys.addFinalCall(id), address })
+    },
+    retry: undefined,
+    timeout: undefined,
+    uninterruptible: false
+  }
+})
+
+/** Finds the compensation of a step that another process has completed, by the name of the step. */
+export const findUndo = (state: string, spec: Spec, kind: Undo["kind"], name: string | undefined): Undo | undefined => {
+  const { policies, work } = spec
+  if (name === undefined) return undoOfWork(state, policies)
+  if (kind === "target") return undosOf(state, policies)?.get(name)
+  const compensation =
+    work._tag === "split" && Object.hasOwn(work.compensations, name)
+      ? work.compensations[name]
+      : work._tag === "forEach"
+        ? work.compensation
+        : undefined
+  return kind === "unfinished" ? undoOfBegun(state, compensation) : undoOfBranch(state, compensation)
+}
+
+/** Whether a branch calls another workflow. */
+export const isCall = (work: BranchWork): work is BranchCall => typeof work !== "function" && work._tag === "call"
+
+/** Workflows that a state or its branches call. With the name of a branch of a split, only the workflow of that branch. */
+export const calleesOf = (work: Work, name?: string): ReadonlyArray<Callee> => {
+  if (work._tag === "call") return [work.callee]
+  if (work._tag === "split" && name !== undefined) return calleeOfBranch(work.branches[name]!)
+  const branches = work._tag === "split" ? Object.values(work.branches) : work._tag === "forEach" ? [work.each] : []
+  return branches.flatMap(calleeOfBranch)
+}
+
+const calleeOfBranch = (branch: BranchWork): ReadonlyArray<Callee> => (isCall(branch) ? [branch.callee] : [])
+
+/** Registers the compensation of the target that a function chooses. */
+export const registering =
+  (undos: Undos | undefined): Choosing =>
+  (choose) => {
+    const perform = registeringLate(undos)(choose)
+    if (undos === undefined) return perform
+    return (visit) => tapEffect(perform(visit), (result) => register(undos, visit, result))
+  }
+
+/** Makes an interruption wait for the Promise of a function that a compensation covers, and registers the target that it chooses then. */
+export const registeringLate =
+  (undos: Undos | undefined): Choosing =>
+  (choose) => {
+    const perform = performing(choose)
+    if (undos === undefined) return perform
+    return (visit) => {
+      const result = perform(visit)
+      return isAwaited(result) ? covered(visit, result, (late) => void register(undos, visit, late)) : result
+    }
+  }
+
+const register = (undos: Undos, { frame, named, runtime: run }: Visit, result: unknown): void => {
+  const undo = undos.get(tagOf(result))
+  // Only a transition has the tag of a target.
+  if (undo !== undefined)
+    run.steps.complete(undo, (result as Transition).payload, frame, run.keys.generationOf(named, frame))
+}
+
+/** Whether the work of a state always finishes once it has started. */
+const isUninterruptible = (undos: Undos | undefined): boolean =>
+  undos !== undefined && [...undos.values()].some(({ compensation }) => compensation.uninterruptible)
+
+/** Makes work uninterruptible, so that it finishes once it has started. */
+export const finishing =
+  (perform: Perform): Perform =>
+  (visit) =>
+    Effect.uninterruptible(Effect.suspend(() => toEffect(perform(visit))))
+
+/** Makes functions that choose a target uninterruptible, if the compensation of one target asks for it. */
+export const finisherOf = (undos: Undos | undefined): ((perform: Perform) => Perform) =>
+  isUninterruptible(undos) ? finishing : Function.identity
+
+/**
+ * Executes work that is undone unless it finishes. Its compensation is registered before the work starts. A timeout or an interruption
+ * therefore finds the compensation. For a run with a journal, the next process finds it as well.
+ */
+export const undoneUnless = (
+  isFinished: (value: unknown) => boolean,
+  undo: Undo,
+  begun: CompletedBranch,
+  { frame, named, runtime: run }: Visit,
+  work: (finish: () => void, registered: Begun) => AnyEffect
+): AnyEffect =>
+  Effect.suspend(() => {
+    let step = run.steps.begin(undo, begun, frame, run.keys.generationOf(named, frame))
+    let hasFinished = false
+    const drop = () => {
+      run.steps.finish(step)
+      run.journal?.parts.ended(step, true)
+    }
+    const finish = () => {
+      if (hasFinished) return
+      hasFinished = true
+      drop()
+    }
+    const own: Begun = {
+      undo,
+      frame,
+      get generation() {
+        return step.generation
+      },
+      moveTo: (generation) =>
+        Effect.uninterruptible(
+          Effect.suspend(() => {
+            drop()
+            step = run.steps.begin(undo, begun, frame, generation)
+            return registered(run, step) ?? Effect.void
+          })
+        )
+    }
+    const all = Effect.onExitPrimitive(
+      Effect.suspend(() => work(finish, own)),
+      (exit) => {
+        // Parked work has not ended: it continues later.
+        if (Exit.isSuccess(exit) && exit.value instanceof Parked) return undefined
+        if (Exit.isSuccess(exit) && isFinished(exit.value)) finish()
+        else if (!hasFinished) run.journal?.parts.ended(step, false)
+        return undefined
+      }
+    )
+    const written = registered(run, step)
+    return written === undefined ? all : Effect.andThen(written, all)
+  })
+
+/** Returns the write of work that is about to start; `undefined` if no journal has to know of it. */
+export const registered = (run: Run, step: BegunStep): Effect.Effect<void> | undefined =>
+  run.journal?.parts.register(step) ?? run.keeper?.write()
+
+/**
+ * Executes work that may fail after parts of it are completed. If it fails, these parts are undone. After an interruption, the code that
+ * has interrupted the work undoes them.
+ */
+export const allOrNothing = (visit: Visit, work: (visit: Visit) => AnyEffect): AnyEffect =>
+  Effect.suspend(() => {
+    const { runtime: run } = visit
+    const frame = run.frame(visit.frame)
+    if (run.journal !== undefined)
+      return resumedFailure(
+        visit,
+        () => work(visit.within(frame)),
+        (cause) => run.discard(frame, cause)
+      )
+    return Effect.onExitPrimitive(work(visit.within(frame)), (exit) =>
+      Exit.isSuccess(exit) || Cause.hasInterrupts(exit.cause) ? undefined : run.discard(frame, exit.cause)
+    )
+  })

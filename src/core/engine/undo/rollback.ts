@@ -1,0 +1,441 @@
+/** Rollback: runs the compensations of completed steps, the last step first, and collects their failures. */
+
+import { Cause, type Duration, Effect, Exit, Option } from "effect"
+import { CompensationFailed, CompensationTimeout } from "../../base/Errors.ts"
+import type { AnyEffect, Callee, CompletedSteps } from "../../graph/Spec.ts"
+import { storeOf, withInput } from "../contexts.ts"
+import type { BegunStep, CompletedBranch, CompletedStep, Run, StepKey, Steps, Undo, Undone } from "../model.ts"
+import { keyOfUndo, ofRollback, ofUndo } from "../storedNames.ts"
+import { compensating } from "./compensating.ts"
+import type { Frame } from "./frame.ts"
+import { isDiscarded } from "./frame.ts"
+import type { Generation } from "../keys/idempotencyKeys.ts"
+import { resumedLimit, retryWhileKept, undoRetry } from "../waits/resumed.ts"
+
+/** Run with completed steps. */
+interface Origin extends Run {
+  undoing(
+    steps: ReadonlyArray<CompletedStep>,
+    generations: ReadonlyArray<Generation>,
+    cause: Cause.Cause<unknown>
+  ): Effect.Effect<void> | undefined
+}
+
+class Completed implements CompletedStep {
+  readonly undo: Undo
+  readonly produced: unknown
+  readonly frame: Frame | undefined
+  readonly generation: Generation | undefined
+  before: ListedStep | undefined = undefined
+  /**
+   * Key of the step in the journal, or the number of its visit. A run in memory may have very many steps, and one field needs less memory
+   * than two.
+   */
+  private at: StepKey | number
+
+  constructor(
+    at: StepKey | number,
+    undo: Undo,
+    produced: unknown,
+    frame: Frame | undefined,
+    generation: Generation | undefined
+  ) {
+    this.at = at
+    this.undo = undo
+    this.produced = produced
+    this.frame = frame
+    this.generation = generation
+  }
+
+  /** Number of the visit that the step belongs to. */
+  get seq(): number {
+    return typeof this.at === "number" ? this.at : this.at.seq
+  }
+
+  get storedAs(): StepKey | undefined {
+    return typeof this.at === "number" ? undefined : this.at
+  }
+
+  set storedAs(key: StepKey) {
+    this.at = key
+  }
+}
+
+/** Started work that is undone unless it finishes. */
+class Begun extends Completed implements BegunStep {
+  isFinished = false
+}
+
+/** Steps of a callee, to be undone by the workflow of the callee. */
+class Adopted {
+  /** Number of the visit that has called the run. */
+  readonly seq: number
+  readonly callee: Callee
+  readonly rollback: Rollback
+  readonly frame: Frame | undefined
+  readonly generation: Generation | undefined
+  before: ListedStep | undefined = undefined
+
+  constructor(seq: number, callee: Callee, rollback: Rollback, frame?: Frame, generation?: Generation) {
+    this.seq = seq
+    this.callee = callee
+    this.rollback = rollback
+    this.frame = frame
+    this.generation = generation
+  }
+}
+
+/** Step in a linked list: each step refers to the one before it. A list is enough, because only a rollback reads the steps. */
+type ListedStep = Completed | Adopted
+
+const isFinished = (step: ListedStep | undefined): boolean => step instanceof Begun && step.isFinished
+
+/** Steps of a run that are being undone, the last one at the end. */
+interface Undoing {
+  readonly of: Rollback
+  readonly steps: Array<ListedStep>
+}
+
+/** Completed steps of a run, and the steps whose compensation has failed. */
+export class Rollback implements Steps {
+  private readonly origin: Origin
+  private last: ListedStep | undefined
+  size = 0
+  /** Whether the run ever had work that is undone unless it finishes. */
+  private hasBegun = false
+  private readonly failures: Array<CompensationFailed["failures"][number]> = []
+  private readonly untried: Array<CompensationFailed["untried"][number]> = []
+  private readonly kept: Array<CompensationFailed> = []
+  private count = 0
+  private why: Pick<CompensationFailed, "cause" | "exit"> | undefined
+  /** Error of the run as soon as a compensation has failed. No policy retries or catches it. */
+  failure: CompensationFailed | undefined
+
+  constructor(origin: Origin) {
+    this.origin = origin
+  }
+
+  complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: Generation, storedAs?: StepKey): void {
+    this.add(new Completed(storedAs ?? this.origin.seq, undo, produced, frame, generation))
+  }
+
+  private add(step: Completed): void {
+    if (this.origin.keeper?.add(step, this.origin, step.seq) !== false) this.push(step)
+  }
+
+  private push(step: ListedStep): void {
+    step.before = this.last
+    this.last = step
+    this.size++
+  }
+
+  /** Returns the steps after the first `count`, the last one at the end. */
+  private after(count: number): Array<ListedStep> {
+    const steps: Array<ListedStep> = []
+    for (let step = this.last; steps.length < this.size - count; step = step!.before) steps.push(step!)
+    return steps.reverse()
+  }
+
+  /** Removes the steps after the first `count`, and returns those that are to be undone. */
+  private takeAfter(count: number): Array<ListedStep> {
+    const steps = this.after(count)
+    if (steps.length > 0) this.last = steps[0]!.before
+    this.size -= steps.length
+    return this.hasBegun ? steps.filter((step) => !isFinished(step)) : steps
+  }
+
+  begin(
+    undo: Undo,
+    begun: CompletedBranch,
+    frame: Frame | undefined,
+    generation?: Generation,
+    storedAs?: StepKey
+  ): BegunStep {
+    this.hasBegun = true
+    const step = new Begun(storedAs ?? this.origin.seq, undo, begun, frame, generation)
+    this.add(step)
+    return step
+  }
+
+  finish(step: CompletedStep): void {
+    // The caller that finishes work has its step from `begin`.
+    const begun = step as Begun
+    begun.isFinished = true
+    this.origin.keeper?.drop(step, "over")
+    // A finished step with others after it stays in the list until the others are gone.
+    for (; isFinished(this.last); this.size--) this.last = this.last?.before
+  }
+
+  takeCompleted(): ReadonlyArray<CompletedStep> {
+    const completed: Array<CompletedStep> = []
+    for (const step of this.takeAll()) {
+      if (step instanceof Completed) completed.push(step)
+      else this.push(step)
+    }
+    return completed
+  }
+
+  get unwritten(): ReadonlyArray<CompletedStep> {
+    return this.after(0).filter(
+      (step): step is Completed =>
+        step instanceof Completed && step.storedAs === undefined && step.undo.kind === "target"
+    )
+  }
+
+  get adopted(): string | undefined {
+    return this.after(0).find((step) => step instanceof Adopted)?.callee.name
+  }
+
+  restore(steps: ReadonlyArray<CompletedStep>): void {
+    const later = this.takeAll()
+    for (const step of steps) this.push(this.completed(step))
+    for (const step of later) this.push(step)
+  }
+
+  /** Converts a step from a journal to a step of this run. */
+  private completed({ frame, storedAs, generation, produced, undo }: CompletedStep): Completed {
+    return new Completed(storedAs ?? this.origin.seq, undo, produced, frame, generation)
+  }
+
+  adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, generation?: Generation): void {
+    // The `CompletedSteps` of another run are always a `Rollback`.
+    if (steps.size > 0) this.push(new Adopted(this.origin.seq, callee, steps as Rollback, frame, generation))
+  }
+
+  /** Forgets the completed steps, so that they are never undone. */
+  forget(why: "over" | "final" = "final"): void {
+    const { keeper } = this.origin
+    if (keeper !== undefined)
+      for (const step of this.after(0)) {
+        if (step instanceof Adopted) step.rollback.forget(why)
+        else keeper.drop(step, why)
+      }
+    this.last = undefined
+    this.size = 0
+  }
+
+  /** Removes all steps, and returns those that are to be undone. */
+  takeAll(): Array<ListedStep> {
+    return this.takeAfter(0)
+  }
+
+  /** Removes and returns the steps that were completed within a frame, except the steps of the inner frame `kept`. */
+  takeWithin(frame: Frame, kept?: Frame): Array<ListedStep> {
+    const taken: Array<ListedStep> = []
+    for (const step of this.takeAfter(frame.from)) {
+      if (isDiscarded(step.frame, frame, kept, step.generation?.branch)) taken.push(step)
+      else this.push(step)
+    }
+    return taken
+  }
+
+  /** Whether `takeWithin` would return any step. */
+  holds(frame: Frame, kept?: Frame): boolean {
+    return this.after(frame.from).some(
+      (step) => !isFinished(step) && isDiscarded(step.frame, frame, kept, step.generation?.branch)
+    )
+  }
+
+  /**
+   * Undoes the steps that `take` returns, the last step first, within the time `limit`. The reason is a failure, or an exit that rolls
+   * back. No interruption can come between `take` and the compensations. The Effect never fails: afterwards, `failure` has the failed
+   * compensations.
+   */
+  unwind(
+    take: () => Array<ListedStep>,
+    cause: Cause.Cause<unknown>,
+    limit: Duration.Duration | undefined,
+    exit?: string
+  ): Effect.Effect<void> {
+    if (this.origin.keeper?.leavesSteps()) return Effect.void
+    // Runs whose steps are being undone, the latest callee at the end.
+    const open: Array<Undoing> = []
+    let current: Undone | undefined
+    const undoAll = (undoing: Undoing): AnyEffect => {
+      open.push(undoing)
+      return Effect.map(undoNext(undoing), () => open.pop())
+    }
+    const undoNext = (undoing: Undoing): AnyEffect =>
+      Effect.suspend(() => {
+        const { of, steps } = undoing
+        const step = of.origin.journal?.isLeft ? undefined : steps.pop()
+        if (step === undefined) return Effect.void
+        const undoRest = () => undoNext(undoing)
+        if (step instanceof Adopted) {
+          const { callee, rollback } = step
+          return Effect.flatMap(callee.within(undoAll({ of: rollback, steps: rollback.takeAll() })), undoRest)
+        }
+        const undone = of.describe(step)
+        current = undone
+        const { journal, keeper } = of.origin
+        const key = of.keyOf(step)
+        const failures = journal?.waits.notes.failures
+        const before = failures?.take(ofUndo(key))
+        const undo = before === undefined ? of.undo(step, key, undone, cause) : Effect.failCause(before)
+        return Effect.flatMap(Effect.exit(journal?.stop.whileKept(undo) ?? undo), (exit) => {
+          current = undefined
+          if (Exit.isSuccess(exit)) {
+            keeper?.drop(step, "undone")
+            journal?.waits.notes.forget(ofUndo(key))
+            const written = journal?.parts.undone(step) ?? keeper?.write()
+            return written === undefined ? undoRest() : Effect.flatMap(written, undoRest)
+          }
+          // The next owner of the run undoes the step again.
+          if (journal?.isLeft || (keeper?.journal.isLeft && Cause.hasInterruptsOnly(exit.cause))) return Effect.void
+          failures?.all.set(ofUndo(key), exit.cause)
+          this.failures.push({ ...undone, cause: exit.cause })
+          return undoRest()
+        })
+      })
+    // The type of the workflow has the services of the compensations. Therefore the context of its run has them, too.
+    const all = Effect.suspend(() => {
+      const steps = take()
+      const written = this.endGenerations(steps, cause)
+      return written === undefined
+        ? undoAll({ of: this, steps })
+        : Effect.andThen(written, undoAll({ of: this, steps }))
+    }) as Effect.Effect<void>
+    const { journal } = this.origin
+    const within = (left: Duration.Duration) => Effect.timeoutOption(all, left)
+    const undone =
+      limit === undefined
+        ? all
+        : Effect.map(
+            journal === undefined ? within(limit) : resumedLimit(journal, ofRollback, limit, within),
+            (done) => {
+              journal?.waits.notes.forget(ofRollback)
+              if (Option.isSome(done)) return
+              if (current !== undefined) {
+                const late = new CompensationTimeout({ state: current.state, duration: limit })
+                this.failures.push({ ...current, cause: Cause.fail(late) })
+              }
+              this.leaveUntried(open)
+            }
+          )
+    return Effect.uninterruptible(Effect.map(undone, () => this.noteFailure(cause, exit)))
+  }
+
+  /** Ends the generations that steps belong to. When their work is executed again, it has another key. */
+  private endGenerations(
+    steps: ReadonlyArray<ListedStep>,
+    cause: Cause.Cause<unknown>
+  ): Effect.Effect<void> | undefined {
+    const { origin } = this
+    const end = ({ keys }: Origin, step: ListedStep) =>
+      keys.end(step.seq, step.generation, step instanceof Adopted || step.undo.kind === "run")
+    const ended = steps.flatMap((step) => end(origin, step))
+    const callees = steps.filter((step) => step instanceof Adopted)
+    for (const { rollback } of callees) {
+      if (!rollback.origin.keys.outlastsVisits) continue
+      for (const step of rollback.after(0)) {
+        if (!isFinished(step)) end(rollback.origin, step)
+        if (step instanceof Adopted) callees.push(step)
+      }
+    }
+    return origin.undoing(
+      steps.filter((step) => step instanceof Completed),
+      ended,
+      cause
+    )
+  }
+
+  /** Undoes steps that an earlier process has left. */
+  undoLeft(
+    steps: ReadonlyArray<CompletedStep>,
+    cause: Cause.Cause<unknown>,
+    limit: Duration.Duration | undefined
+  ): Effect.Effect<void> {
+    return this.unwind(() => steps.map((step) => this.completed(step)), cause, limit)
+  }
+
+  keep(failure: CompensationFailed): void {
+    this.kept.push(failure)
+  }
+
+  /**
+   * Adds the failed compensations of interrupted callees to the failures of this run. `cause` is the reason for which this run has stopped
+   * the callees.
+   */
+  include(cause: Cause.Cause<unknown>): void {
+    for (const { failures, untried } of this.kept.splice(0)) {
+      for (const step of failures) this.failures.push(step)
+      for (const step of untried) this.untried.push(step)
+    }
+    this.noteFailure(cause)
+  }
+
+  /** Does the same at the end of the run, unless its cause has those failures. A race in a guard drops them. */
+  includeMissing(cause: Cause.Cause<unknown>): void {
+    const defects = cause.reasons.flatMap((reason) => (Cause.isDieReason(reason) ? [reason.defect] : []))
+    if (this.kept.some((failure) => !defects.includes(failure))) this.include(cause)
+  }
+
+  /** Adds the remaining steps of each run to `untried`, the last step first. */
+  private leaveUntried(open: Array<Undoing>): void {
+    for (let last = open.pop(); last !== undefined; last = open.pop()) {
+      const { of, steps } = last
+      const step = steps.pop()
+      if (step === undefined) continue
+      open.push(last)
+      if (step instanceof Adopted) open.push({ of: step.rollback, steps: step.rollback.takeAll() })
+      else this.untried.push(of.describe(step))
+    }
+  }
+
+  private describe({ produced, undo: { kind, state, target } }: Completed): Undone {
+    const { workflow } = this.origin
+    if (target !== undefined) return { workflow, state, target, payload: produced }
+    const { label, named, payload, value } = branchOf(produced)
+    const branch = named === undefined ? {} : { branch: label.name ?? label.index ?? named.name }
+    return kind === "unfinished"
+      ? { workflow, state, ...branch, unfinished: true, payload }
+      : { workflow, state, ...branch, payload: value }
+  }
+
+  /** Idempotency key of the compensation of a step. */
+  private keyOf(completed: Completed): string {
+    const { journal, keeper, keys } = this.origin
+    if (keeper !== undefined) return keeper.keyOfUndo(completed)
+    const { seq, storedAs } = completed
+    const step = storedAs ?? journal?.parts.newKey() ?? { seq, n: this.count++ }
+    return keyOfUndo(keys.origin, step.seq, step.n)
+  }
+
+  private undo(completed: Completed, key: string, step: Undone, cause: Cause.Cause<unknown>): AnyEffect {
+    const { produced, undo } = completed
+    const { target } = undo
+    const { origin } = this
+    const branch = target === undefined ? branchOf(produced) : undefined
+    const { generation, seq } = completed
+    const workKey =
+      undo.kind === "unfinished" ? origin.keys.keyOfUnfinished(seq, generation) : origin.keys.keyAt(seq, generation)
+    const contextOf = () =>
+      withInput(origin, {
+        run: { id: origin.id, idempotencyKey: key, key, workKey },
+        payload: branch === undefined ? produced : branch.payload,
+        cause,
+        store: completed.frame?.call?.store ?? storeOf(origin, branch?.named),
+        ...(branch && { value: branch.value, ...branch.label }),
+        ...(undo.kind === "unfinished" && { workKey })
+      })
+    const { journal, keeper } = origin
+    const retrying = journal ? undoRetry(journal, key, generation?.branch) : keeper && retryWhileKept(keeper.journal)
+    const undone = compensating(undo, step, contextOf, origin, retrying)
+    const watched = origin.hooks?.compensation(step, undone) ?? undone
+    const written = keeper?.write()
+    return written === undefined ? watched : Effect.andThen(written, watched)
+  }
+
+  /** Makes the failed compensations so far the failure of the run, with the reason of the first one. */
+  private noteFailure(cause: Cause.Cause<unknown>, exit?: string): void {
+    const { failures, untried } = this
+    if (failures.length === 0 && untried.length === 0) return
+    const { id: runId, workflow } = this.origin
+    this.why ??= { cause, ...(exit === undefined ? {} : { exit }) }
+    const lists = { failures: [...failures], untried: [...untried] }
+    this.failure = new CompensationFailed({ workflow, runId, ...this.why, ...lists })
+  }
+}
+
+/** Value of a branch, which is registered together with the label for its compensation. */
+const branchOf = (produced: unknown): CompletedBranch => produced as CompletedBranch

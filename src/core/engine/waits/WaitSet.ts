@@ -1,0 +1,123 @@
+/**
+ * Waits within a durable run that cannot park it by themselves, because other work may go on beside them: the waits of branches, and those
+ * of compensations. The run rests when all its work is in such waits. Its process may then leave it to the journal.
+ */
+import { Effect } from "effect"
+import type { Named } from "../keys/idempotencyKeys.ts"
+
+/** The work that waits. */
+export interface Resting {
+  /** `undefined` for the work of the state itself. */
+  readonly branch: Named | undefined
+  /** Whether a restart of the visit does nothing else before the end of the wait. */
+  readonly comesFirst: boolean
+}
+
+export interface Rest extends Resting {
+  /** End of the wait, in milliseconds since the epoch. */
+  readonly until?: number
+  /** Id of the run whose end ends the wait. */
+  readonly run?: string
+  /** Present if the journal would not learn of the end, so that the run has to wait in a process. */
+  readonly needsProcess?: true
+}
+
+/** A split whose join rule has not decided. */
+export interface OpenSplit {
+  /** Whether no branch works, and none can start. */
+  readonly isCalm: boolean
+  /** Signals that its branches wait for; `undefined` while one is offered. */
+  readonly signals: ReadonlySet<string> | undefined
+  /** Whether it keeps a signal for a branch that has not started. A journal would wake the run for that, again and again. */
+  readonly needsProcess: boolean
+  /** Names under which the notes have the branches that wait within an undo. */
+  readonly undoing: ReadonlyArray<string>
+}
+
+export class Rests {
+  readonly waits: Set<Rest> = new Set()
+  readonly splits: Set<OpenSplit> = new Set()
+  /** Number of waits by the name of their branch. A guard may start a branch several times. */
+  private readonly branches = new Map<string, number>()
+  /** Number of undos after which no restart could go on as this process does. */
+  private pins = 0
+  private readonly watchers = new Set<() => void>()
+
+  /** `changed` is called whenever the run may have come to rest, or a wait has ended. */
+  constructor(changed: () => void) {
+    this.watchers.add(changed)
+  }
+
+  get waitingBranches(): number {
+    return this.branches.size
+  }
+
+  get isEmpty(): boolean {
+    return this.waits.size + this.splits.size === 0
+  }
+
+  get needsProcess(): boolean {
+    return this.pins > 0 || [...this.waits, ...this.splits].some(({ needsProcess }) => needsProcess)
+  }
+
+  /** Signals that branches wait for; `undefined` unless all work waits. */
+  get signals(): ReadonlyArray<string> | undefined {
+    const all: Array<string> = []
+    for (const split of this.splits) {
+      const signals = split.isCalm ? split.signals : undefined
+      if (signals === undefined) return undefined
+      all.push(...signals)
+    }
+    return all.length + this.waits.size === 0 ? undefined : all
+  }
+
+  during<A, E>(rest: Rest, waiting: Effect.Effect<A, E>): Effect.Effect<A, E> {
+    const begin = Effect.sync(() => {
+      this.waits.add(rest)
+      this.count(rest, 1)
+      this.changed()
+    })
+    const end = Effect.sync(() => {
+      this.waits.delete(rest)
+      this.count(rest, -1)
+      this.changed()
+    })
+    return Effect.acquireUseRelease(
+      begin,
+      () => waiting,
+      () => end
+    )
+  }
+
+  /** Executes an undo during which the run stays in its process as long as it can. */
+  pinned(undo: Effect.Effect<void>): Effect.Effect<void> {
+    return Effect.acquireUseRelease(
+      Effect.sync(() => this.pins++),
+      () => undo,
+      () => Effect.sync(() => this.pins--)
+    )
+  }
+
+  private count({ branch }: Rest, more: 1 | -1): void {
+    if (branch === undefined) return
+    const count = (this.branches.get(branch.name) ?? 0) + more
+    if (count === 0) this.branches.delete(branch.name)
+    else this.branches.set(branch.name, count)
+  }
+
+  /** Waits until a condition of the waits and splits holds. */
+  when(holds: () => boolean): Effect.Effect<void> {
+    return Effect.callback((resume) => {
+      const look = () => {
+        if (holds() && this.watchers.delete(look)) resume(Effect.void)
+      }
+      this.watchers.add(look)
+      look()
+      return Effect.sync(() => void this.watchers.delete(look))
+    })
+  }
+
+  changed(): void {
+    for (const look of this.watchers) look()
+  }
+}

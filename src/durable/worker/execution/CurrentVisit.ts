@@ -1,0 +1,104 @@
+import type { StoredVisit, VisitPast } from "../../../core/engine/model.ts"
+import {
+  afterPause,
+  callingNotes,
+  Checkpoint,
+  type Layers,
+  noNotes,
+  type NotesData,
+  readNotes
+} from "../../../core/engine/waits/checkpoint.ts"
+import type { Migrated } from "../../encoding/migratedRun.ts"
+import type { LoadedRun } from "../../journal/Journal.ts"
+
+/** A run that was loaded in a visit. */
+interface Loaded {
+  readonly run: LoadedRun
+  /** Whether this process has just started the run. */
+  readonly isNew: boolean
+  readonly now: number
+  readonly migrated: Migrated | undefined
+}
+
+export class CurrentVisit implements StoredVisit {
+  readonly seq: number
+  readonly hasBegun: boolean
+  readonly isLate: boolean
+  readonly begins: number
+  readonly past: VisitPast | undefined
+  /** Start of the work, if it is not the time of the transition. */
+  private readonly began: number | undefined
+  /** Layers of the policies of the state. */
+  private readonly layers: Layers
+  /** Notes of the visit; `undefined` until there is something to remember. */
+  notesIfAny: Checkpoint | undefined
+  /** Notes with which the visit was loaded, or has last rested. */
+  loaded: NotesData
+  /** Name of the time whose function is being called, as a restart of the visit has to know it. */
+  calling: string | undefined
+  /** Changes of a migration, until they are written. */
+  migrated: Migrated | undefined
+
+  /** `at` is the time of the transition to the visit. `loaded` is absent if this process has made that transition. */
+  constructor(seq: number, at: number, layers: Layers, loaded?: Loaded) {
+    const text = loaded?.run.notes
+    const stored = readNotes(text)
+    const { endedAt } = stored
+    this.loaded = endedAt === undefined ? stored : afterPause({ ...stored, endedAt: undefined }, endedAt, loaded!.now)
+    const notes = text === undefined ? undefined : new Checkpoint(this.loaded, layers)
+    this.seq = seq
+    this.layers = layers
+    this.notesIfAny = notes
+    this.calling = notes?.calling
+    this.migrated = loaded?.migrated
+    this.hasBegun = notes === undefined || notes.begun > 0 || !notes.isPostponed
+    const isFirst = loaded !== undefined && (!this.hasBegun || (notes === undefined && hasWaited(loaded)))
+    this.isLate = isFirst || endedAt !== undefined
+    // A run that was resumed and then recovered has begun no earlier than its status.
+    const began = notes === undefined ? Math.max(at, loaded?.run.since ?? at) : (notes.heard?.since ?? at)
+    this.begins = isFirst ? Math.max(loaded!.now, notes?.begins ?? at) : began
+    this.began = this.isLate ? loaded!.now : stored.began
+    this.past = loaded && {
+      duration: Math.max(0, loaded.now - (this.began ?? at)),
+      attempts: stored.begun,
+      waitsForRetry: stored.begun > 0 && stored.attempt === stored.begun
+    }
+  }
+
+  get notes(): Checkpoint {
+    this.notesIfAny ??= new Checkpoint(undefined, this.layers)
+    return this.notesIfAny
+  }
+
+  get attempt(): number {
+    return this.notesIfAny?.attempt ?? 0
+  }
+
+  /** Notes with which the run parks. */
+  get notesOfWait(): string {
+    return JSON.stringify({ ...this.notes.data, began: this.began } satisfies NotesData)
+  }
+
+  /** Notes from which another process restarts the visit. */
+  get notesOfRestart(): string {
+    return this.textOf(this.notes.forRestart(this.loaded))
+  }
+
+  /** Returns some notes for a restart of the visit, as the journal stores them. */
+  textOf(notes: NotesData): string {
+    return JSON.stringify({ ...notes, ...callingNotes(this.calling), began: this.began })
+  }
+
+  /** Notes that outlast the end of the run, so that its calls keep their keys if an operator retries it. */
+  get notesOfEnd(): string | undefined {
+    const calls = this.notesIfAny?.ofCalls ?? {}
+    return Object.keys(calls).length === 0 ? undefined : JSON.stringify({ ...noNotes, ...calls })
+  }
+}
+
+/**
+ * Whether a visit without notes has waited for this process: in a queue, in a pause, or for a process with room. A run of a queue writes the
+ * start of its first visit, so it has not begun without notes, even if its process has died.
+ */
+const hasWaited = ({ isNew, run: { queue, recoveries, visit } }: Loaded): boolean =>
+  !isNew && (recoveries === 0 || (queue !== undefined && visit.seq === 0))

@@ -1,0 +1,424 @@
+/**
+ * A run while this process executes it, until it parks or ends. The engine reports what happens, and the run writes it to the journal.
+ */
+
+import { Cause, Duration, Effect, Exit, Function } from "effect"
+import { isEnded, type RunStatus } from "../../../core/base/status.ts"
+import type { CompletedStep, Node, RunJournal, Transition } from "../../../core/engine/model.ts"
+import { Parked } from "../../../core/engine/waits/checkpoint.ts"
+import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { Run } from "../../../core/engine/run/Run.ts"
+import { formatOf } from "../../../core/engine/keys/RunFormat.ts"
+import { start, startUnwinding } from "../../../core/engine/run/start.ts"
+import type { Address } from "../../../core/graph/Spec.ts"
+import type { RunResumed } from "../../../core/types/Event.ts"
+import { type EarlierVisits, readEarlier } from "../../encoding/earlierVisits.ts"
+import { besideOldStore, type Migrated } from "../../encoding/migratedRun.ts"
+import { RunEncoder } from "../../encoding/RunEncoder.ts"
+import type { StoreBuffer } from "../../encoding/runStore.ts"
+import { withinSpan } from "../../encoding/startSpan.ts"
+import { StepsNotKept } from "../../journal/durableErrors.ts"
+import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
+import { isWorkedOn } from "../../journal/runStatus.ts"
+import type { ReadableRun } from "../../versions/Reader.ts"
+import { CurrentVisit } from "./CurrentVisit.ts"
+import { entersAtOnce, Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
+import type { Host } from "../Host.ts"
+import { Inbox } from "./Inbox.ts"
+import { joined } from "./joined.ts"
+import { KeptEvents } from "./KeptEvents.ts"
+import { statusAfter, statusOfFailure, statusRecord } from "./nextStatus.ts"
+import { markRecorded } from "../once/OnceResults.ts"
+import { Parking } from "./Parking.ts"
+import { noteRepeats } from "./repeatedVisits.ts"
+import { Stop } from "./Stop.ts"
+import { StoreWrites } from "./StoreWrites.ts"
+import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
+import { VisitParts } from "../undo/VisitParts.ts"
+
+/** The part of a change that callers of `write` provide. The run adds the rest. */
+type Happened = Pick<Change, "next" | "standing" | "taken" | "parts" | "settled" | "cells"> & {
+  readonly forgotten?: Forgotten | undefined
+}
+
+export class Execution implements RunJournal {
+  private readonly host: Host
+  readonly key: number
+  readonly loaded: LoadedRun
+  readonly resumed: RunResumed["reason"] | undefined
+  readonly run: Run
+  private readonly payload: unknown
+  visit: CurrentVisit
+  readonly cells: StoreBuffer
+  readonly parts: VisitParts
+  readonly earlier: EarlierVisits | undefined
+  readonly inbox: Inbox
+  readonly encoder: RunEncoder
+  readonly waits: Parking
+  readonly events: KeptEvents
+  readonly finality: Finality
+  readonly stop: Stop = new Stop()
+  private storeWrites: StoreWrites | undefined
+  private status: RunStatus
+  /** Reason for the rollback, as it is stored. */
+  private reason: string | undefined
+  /**
+   * Time at which the run is due again, once the journal has it as waiting or ended. Later messages are for its next owner. `undefined`
+   * while this process owns the run.
+   */
+  private releasedUntil: number | undefined
+  /** Result of the run, once it has ended here. At an exit, it is set when the exit is written. */
+  outcome: Exit.Exit<unknown, unknown> | undefined
+
+  constructor(
+    host: Host,
+    { cells, hasMoreSignals, input, isNew, payload, run: loaded }: ReadableRun,
+    migrated: Migrated | undefined
+  ) {
+    const { compensationTimeout, deadline, id, origin, startedAt, visit } = loaded
+    const { codecs, machine } = host.code
+    const node = machine.nodes.get(visit.place)!
+    this.host = host
+    this.key = loaded.key
+    this.loaded = loaded
+    this.status = loaded.status
+    this.reason = loaded.reason
+    this.visit = new CurrentVisit(visit.seq, visit.at, node.layers, { run: loaded, isNew, now: host.now(), migrated })
+    this.resumed = whyResumed(loaded, this.visit)
+    this.cells = cells
+    this.earlier = readEarlier(loaded, cells)
+    this.payload = payload
+    const timeout = deadline === undefined ? undefined : Duration.millis(deadline - startedAt)
+    const settings = { id, origin: origin ?? id, format: formatOf(origin), timeout, compensationTimeout, journal: this }
+    this.run = new Run(machine, node, input, settings, host.watchOf(id))
+    this.encoder = new RunEncoder(this.run, codecs, host.options.payloadLimit)
+    this.waits = new Parking(host, this)
+    this.events = new KeptEvents(host, this)
+    this.finality = new Finality(host, this, loaded)
+    this.finality.recover(loaded)
+    if (this.visit.loaded.isCancelled && this.status === "undoing") this.stop.obey("cancel")
+    this.inbox = new Inbox(host, this, loaded.inbox, hasMoreSignals)
+    this.parts = new VisitParts(host, this, loaded, this.visit.notesIfAny?.parts ?? 0)
+    this.parts.recover(loaded)
+  }
+
+  get seq(): number {
+    return this.visit.seq
+  }
+
+  get address(): Address {
+    return { journal: this.host.journal, run: this.key, priority: this.loaded.priority }
+  }
+
+  /**
+   * Executes the run until it parks or ends, writes the result, and calls `over`. An interruption of the run does not interrupt the last
+   * two.
+   */
+  work(over: () => void): Effect.Effect<void> {
+    // The context of the Layer has the services that handlers need.
+    const begun = Effect.suspend(() => this.begin()) as Effect.Effect<unknown, unknown>
+    const { trace } = this.loaded
+    const traced = trace === undefined ? begun : withinSpan(begun, trace)
+    return Effect.withFiber((fiber) => {
+      this.stop.fiber = fiber
+      return Effect.uninterruptibleMask((restore) =>
+        Effect.flatMap(Effect.exit(restore(traced)), (exit) =>
+          // Another process may own the run by then.
+          Effect.map(Effect.exit(this.end(exit)), () => {
+            if (this.isOver) this.outcome ??= exit
+            over()
+          })
+        )
+      )
+    })
+  }
+
+  private begin(): Effect.Effect<unknown, unknown, unknown> {
+    const { host, payload, reason, run, status, timeLeft } = this
+    const [notes, stopped] = [this.visit.notesIfAny, this.stop.reason]
+    // A run that is undone at an exit has no reason.
+    if (status === "undoing")
+      return reason === undefined ? start(run, payload) : startUnwinding(run, host.code.codecs.cause.decode(reason))
+    if (stopped !== undefined && this.loaded.recoveries > 0) run.signalsIfAny?.presumeFirstCall()
+    if (stopped !== undefined && stopped !== "paused") return startUnwinding(run, Cause.interrupt())
+    const isOver = timeLeft !== undefined && !Duration.isPositive(timeLeft)
+    if (stopped === undefined && this.inbox.mayMiss(run.node))
+      return Effect.flatMap(this.inbox.readSignals, () => this.begin())
+    // While a run waits, its state still hears the signals and times of its policies. It handles them at once.
+    const hasNews = () => run.signalsIfAny?.mailbox.has(run.node.policySignals) || notes!.hearsAt <= host.now()
+    if (stopped === undefined && (isOver || notes === undefined || notes.isDue(host.now()) || hasNews())) {
+      if (!this.visit.hasBegun) run.signalsIfAny?.arrive(run.node)
+      return notes?.restartsTimeouts ? Effect.andThen(warnOfTimeouts(run), start(run, payload)) : start(run, payload)
+    }
+    return Effect.as(this.waits.parkAgain(), new Parked({ for: "time" }))
+  }
+
+  /** Writes the end of the run, if that is not written yet. */
+  private end(exit: Exit.Exit<unknown, unknown>): Effect.Effect<void> {
+    const { reason: stopped } = this.stop
+    if (this.releasedUntil !== undefined || stopped === "lost") return Effect.void
+    if (stopped === "suspended") {
+      const { parts, reason } = this
+      const { held, rested } = this.waits
+      const { asBlocked } = this.stop
+      if (held !== undefined && rested === undefined && asBlocked === undefined) return this.write({ standing: held })
+      const status = this.status === "undoing" ? "undoing" : "running"
+      // The next process repeats the work, and with it the changes of the store. Those of stored branches are written already.
+      if (status === "running") this.cells.settle()
+      const completed = status === "running" ? parts.writeCompleted() : undefined
+      if (rested !== undefined) {
+        parts.over.forgetLast()
+        return this.write({ ...rested, parts: completed })
+      }
+      const notes = this.visit.notesOfRestart
+      const due = this.standing(status, { wakeAt: this.host.now(), notes, reason })
+      const standing = asBlocked?.(due) ?? due
+      return this.write({ standing, parts: completed })
+    }
+    if (Exit.isSuccess(exit)) {
+      const standing = this.standing(this.run.node.rollsBack ? "undone" : "done")
+      const ended = Effect.flatMap(this.finality.overdue ?? Effect.undefined, (forgotten) =>
+        this.write({ standing, forgotten })
+      )
+      // A run that was cancelled before this write does not end here. The process that takes it next undoes it.
+      const due = Effect.suspend(() => this.write({ standing: this.standing("running", { wakeAt: this.host.now() }) }))
+      return Effect.catchCause(ended, () => (this.stop.isToEnd ? due : Effect.void))
+    }
+    // A run whose deadline passed on the way to its exit has not arrived there.
+    const isAtExit = this.run.node.edges === undefined && !this.visit.notes.isPostponed
+    const status = statusOfFailure(exit.cause, isAtExit, this.stop.isToEnd)
+    const reason = this.host.code.codecs.cause.encode(exit.cause)
+    return this.write({
+      standing: this.standing(status, { reason, notes: this.visit.notesOfEnd }),
+      taken: this.inbox.commands
+    })
+  }
+
+  /** Time at which the parked run is due again. If messages have arrived here meanwhile, it may be due at once. */
+  get wakeAt(): number {
+    return this.inbox.hasNews ? this.host.now() : (this.releasedUntil ?? Number.POSITIVE_INFINITY)
+  }
+
+  /** Whether the run has ended for good. */
+  get isOver(): boolean {
+    return isEnded(this.status)
+  }
+
+  get isLeft(): boolean {
+    return this.releasedUntil !== undefined || this.stop.isSuspended
+  }
+
+  get timeLeft(): Duration.Duration | undefined {
+    const { deadline } = this.loaded
+    return deadline === undefined || this.status === "undoing" ? undefined : Duration.millis(deadline - this.host.now())
+  }
+
+  writeTransition(transition: Transition): Effect.Effect<Transition | Parked> {
+    const node = this.host.code.machine.nodes.get(transition._tag)!
+    // A stop has cut off compensations of this visit. Only a restart of the visit continues them.
+    if (this.stop.isSuspended && this.parts.undoRest !== undefined) return Effect.interrupt
+    return Effect.uninterruptibleMask((restore) => {
+      const first = this.parts.undoAbandoned() ?? (this.inbox.mayMiss(node) ? this.inbox.readSignals : undefined)
+      if (first !== undefined) return restore(Effect.flatMap(first, () => this.writeTransition(transition)))
+      return node.isFinal
+        ? Effect.flatMap(restore(this.finality.atTransition), (steps) => this.moveOn(node, transition, steps))
+        : this.moveOn(node, transition)
+    })
+  }
+
+  /** Writes the next state or exit of the run, and the end of its visit. The caller is uninterruptible. */
+  private moveOn(node: Node, transition: Transition, toForget?: Forgotten): Effect.Effect<Transition | Parked> {
+    const { host, parts, run } = this
+    const { codecs, graph } = host.code
+    const { _tag: place } = transition
+    const at = host.now()
+    const isPaused = this.stop.reason === "paused"
+    const standing = statusAfter(node, transition, {
+      at,
+      deadline: this.loaded.deadline,
+      isPaused,
+      isStopping: host.isStopping
+    })
+    const next = { place, payload: this.encoder.payload(transition), at, version: graph.version }
+    const forgotten = toForget && entersAtOnce(node, standing) ? toForget : undefined
+    const callee = forgotten === undefined ? run.rollback?.adopted : undefined
+    if (callee !== undefined) throw new StepsNotKept({ workflow: run.workflow, callee })
+    // A cancellation or termination is taken only when the run has ended. Until then, it applies to every process.
+    const commands = this.stop.isToEnd ? [] : this.inbox.commands
+    if (commands.length > 0) this.inbox.commands = []
+    const isNext = transition.after === undefined && !isPaused
+    const heard = isNext ? node.acceptedSignals : node.policySignals
+    run.signalsIfAny?.forget(node, heard)
+    // A cancellation between the write and this code would undo the previous visit. The journal would reject that.
+    const { parts: completed, taken } = this.inbox.withTurns(parts.takeCompleted(), commands)
+    return this.writeThen({ next, standing, taken, parts: completed, forgotten }, () => {
+      this.visit = new CurrentVisit(this.seq + 1, at, node.layers)
+      parts.clear()
+      run.commit()
+      // Refuses signals that have arrived meanwhile, and that the next state does not hear. Otherwise, their senders would wait for its
+      // end.
+      for (const { number } of run.signalsIfAny?.forget(node, heard) ?? []) host.refuse(this, number)
+      const left = host.options.readBack
+        ? { _tag: place, payload: codecs.payload(place).decode(next.payload) }
+        : transition
+      if (this.isOver) this.outcome = Exit.succeed(left)
+      const isOnItsWay = standing === undefined || this.isOver || standing.status === "undoing"
+      return isOnItsWay ? left : new Parked({ for: "transition", until: standing.wakeAt ?? at })
+    })
+  }
+
+  get writeCarried(): Effect.Effect<void> {
+    return Effect.suspend(() => this.write({ cells: this.cells.takeCarried() }))
+  }
+
+  get writeNotes(): Effect.Effect<void> {
+    return Effect.suspend(() => this.write({ standing: this.continuing, cells: {} }))
+  }
+
+  /** Status of the run while it continues, with the notes from which another process would restart its visit. */
+  get continuing(): StatusRecord {
+    const { loaded, reason, status, visit } = this
+    const notes = visit.notesOfRestart
+    const standing =
+      status === "undoing" ? this.standing(status, { notes, reason }) : this.standing("running", { notes })
+    return { ...standing, since: loaded.since }
+  }
+
+  unwind(cause: Cause.Cause<unknown>): Effect.Effect<boolean> {
+    return Effect.gen({ self: this }, function* () {
+      const { host, isLeft, key, parts, run, status, stop } = this
+      const { notes } = this.visit
+      if (isLeft) return false
+      if (stop.reason === "terminated") {
+        yield* terminateCallees(host, key)
+        return false
+      }
+      if (status !== "undoing") yield* this.finality.beforeRollback ?? Effect.void
+      const mayUndo = host.code.compensates || status === "undoing" || (run.rollback?.size ?? 0) > 0
+      if (!mayUndo && (yield* stepsToUndo(host, key, run)).length === 0) return true
+      const unwritten: Array<CompletedStep> = []
+      const completed = parts.takeCompleted(unwritten)
+      if (status !== "undoing") {
+        // A rollback at an exit has no reason.
+        if (cause.reasons.length > 0) this.reason = host.code.codecs.cause.encode(cause)
+        // The notes show whether the present visit has ever started.
+        const stored = notes.isPostponed ? JSON.stringify(notes.data) : this.visit.notesOfEnd
+        yield* this.write({
+          standing: this.standing("undoing", { reason: this.reason, notes: stored }),
+          parts: completed
+        })
+      }
+      // A compensation sees what its step has stored. The journal does not get it, because the signal of the step is not taken.
+      for (const { draft } of run.turns) draft?.commit()
+      if (run.turns.length > 0) this.cells.settle()
+      const left = [...(yield* parts.toUndo), ...unwritten]
+      if (left.length > 0) run.steps.restore(left)
+      return true
+    })
+  }
+
+  private standing(status: RunStatus, rest?: Partial<StatusRecord>): StatusRecord {
+    return statusRecord(status, this.host.now(), rest)
+  }
+
+  /**
+   * Writes a change, and with it the changes of the store. If the visit may restart before its next transition, these are only the changes
+   * of `branch`, whose result the change has.
+   */
+  write(change: Happened, branch?: Named): Effect.Effect<void> {
+    const now = (change: Happened) => this.writeThen(change, Function.constVoid)
+    const isOfBranch = branch !== undefined && this.status !== "undoing" && this.cells.hasChangesOf(branch)
+    if (!isOfBranch && !this.inbox.hasSettled) return Effect.uninterruptible(now(change))
+    this.storeWrites ??= new StoreWrites(this, now)
+    return Effect.uninterruptible(
+      isOfBranch
+        ? this.storeWrites.ofBranch(branch, change)
+        : this.storeWrites.oneAtATime(Effect.suspend(() => now(change)))
+    )
+  }
+
+  /** Writes a change, and then calls `then`. The caller is uninterruptible, so nothing prevents the call. */
+  private writeThen<A>(change: Happened, then: () => A): Effect.Effect<A> {
+    const { cells, host, key, parts, run, seq, stop } = this
+    if (stop.reason === "lost") return Effect.interrupt
+    const { writing } = this.waits
+    if (writing !== undefined) return Effect.flatMap(writing, () => this.writeThen(change, then))
+    const { forgotten, next } = change
+    noteRepeats(host.code, run, this.earlier, next)
+    if (next !== undefined) markRecorded(this)
+    const calls = this.inbox.takeSettled()
+    const hasNotes = next !== undefined || !calls?.hasCall || this.status === "undoing"
+    const standing = change.standing ?? (hasNotes ? undefined : this.continuing)
+    // Runs of an older version stay as they are until their next transition.
+    const changed = next === undefined ? undefined : this.visit.migrated
+    const mayBeginAgain = next === undefined && change.standing === undefined && this.status !== "undoing"
+    const ofWork =
+      mayBeginAgain || change.cells !== undefined
+        ? change.cells
+        : cells.takeWritten((name, value) => this.encoder.value(name, value), next !== undefined, seq)
+    const stored = calls === undefined ? ofWork : { ...calls.cells, ...ofWork }
+    const finished = parts.finished.take()
+    const isOver = next !== undefined || (standing !== undefined && standing.status !== "running")
+    const failed = isOver ? parts.over.takeFailed("all") : undefined
+    const written = {
+      run: key,
+      seq,
+      next,
+      standing,
+      taken: joined(joined(change.taken, changed?.taken), calls?.taken),
+      parts: joined(joined(change.parts, failed?.parts), calls?.parts),
+      settled: joined(joined(change.settled, failed?.settled), finished),
+      input: changed?.input,
+      cells: changed === undefined ? this.besideOldStore(stored) : { ...changed.cells, ...stored }
+    }
+    const all = this.finality.withCalls(forgotten ? forgetting(written, forgotten) : written)
+    return host.commitThen(all, run.hooks, (committed) => {
+      if (committed === "Lost") {
+        stop.reason = "lost"
+        return Effect.interrupt
+      }
+      if (committed === "Told") {
+        parts.putBack(finished)
+        this.inbox.putBack(calls)
+        return Effect.andThen(this.inbox.readInbox, Effect.interrupt)
+      }
+      if (forgotten !== undefined) this.finality.written(forgotten)
+      this.status = standing?.status ?? this.status
+      if (committed === "Due" && this.inbox.hasMoreSignals && seq === this.loaded.visit.seq) host.intake.whole.add(key)
+      if (standing !== undefined && !isWorkedOn(standing))
+        this.releasedUntil = committed === "Due" ? host.now() : (standing.wakeAt ?? Number.POSITIVE_INFINITY)
+      return Effect.succeed(then())
+    })
+  }
+
+  /** Returns changes of the store for a write without a transition. */
+  private besideOldStore(stored: Change["cells"]): Change["cells"] {
+    const { host, visit } = this
+    if (visit.migrated === undefined || stored === undefined) return stored
+    const { later, now } = besideOldStore(visit.migrated, stored, host.code.graph, visit.seq)
+    visit.migrated = later
+    return now
+  }
+}
+
+/** Returns the reason for which a run continues in this process; `undefined` if it is new. */
+const whyResumed = (
+  { inbox, notes, recoveries, status }: LoadedRun,
+  { hasBegun, seq }: CurrentVisit
+): RunResumed["reason"] | undefined => {
+  if (recoveries > 0) return "recovery"
+  if (seq === 0 && status !== "undoing" && (notes === undefined || !hasBegun)) return undefined
+  return inbox.length > 0 ? "message" : "time"
+}
+
+/** States for which this warning was logged. Many runs may wait in one state. */
+const warned = new WeakSet<Node>()
+
+const warnOfTimeouts = ({ node, workflow }: Run): Effect.Effect<void> =>
+  Effect.suspend(() => {
+    if (warned.has(node)) return Effect.void
+    warned.add(node)
+    return Effect.logWarning(
+      `Several timeouts of state '${node.name}' in workflow '${workflow}' changed in one deploy, and cannot be matched to the old ones. They start again for runs that wait in this state`
+    )
+  })

@@ -1,0 +1,180 @@
+/**
+ * A durable run whose work only waits, in branches or in compensations. A call of `work` parks it. A process that stays keeps it, and writes
+ * where it is. The next owner restarts the visit, and continues these waits.
+ */
+import { Cause, Effect, Equal, Latch } from "effect"
+import type { NotesData } from "../../../core/engine/waits/checkpoint.ts"
+import { RestNotes } from "../../../core/engine/waits/RestNotes.ts"
+import { Rests } from "../../../core/engine/waits/WaitSet.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import { isOfWork, ofRollback } from "../../../core/engine/storedNames.ts"
+import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
+import type { CurrentVisit } from "./CurrentVisit.ts"
+import type { Host } from "../Host.ts"
+import type { Inbox } from "./Inbox.ts"
+import { statusRecord } from "./nextStatus.ts"
+import type { Stop } from "./Stop.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+
+/** Time for which a run rests in its process before that is written, in milliseconds. */
+const untilWritten = 5_000
+
+/** Longest time for which a rollback is parked, in milliseconds. Without a time, a journal takes such a run for one that has an owner. */
+const longestUndo = 86_400_000
+
+/** The execution that rests. */
+export interface Rester {
+  readonly run: Run
+  readonly loaded: LoadedRun
+  readonly visit: CurrentVisit
+  readonly parts: VisitParts
+  readonly inbox: Inbox
+  readonly stop: Stop
+  readonly isLeft: boolean
+  /** Status of the run while it continues. */
+  readonly continuing: StatusRecord
+}
+
+/** Write with which a run parks. */
+export type Parked = Pick<Change, "standing" | "taken">
+
+export class Resting {
+  private readonly host: Host
+  private readonly owner: Rester
+  readonly visit: CurrentVisit
+  readonly rests: Rests = new Rests(() => this.changed())
+  readonly notes: RestNotes
+  private isToWrite = false
+  /** Waits for the write of where the run rests, which no later write may overtake; `undefined` unless that is under way. */
+  writing: Effect.Effect<void> | undefined
+
+  constructor(host: Host, owner: Rester) {
+    const { failures, positions } = owner.visit.loaded
+    const causes = Object.entries<string>(JSON.parse(failures ?? "{}"))
+    this.host = host
+    this.owner = owner
+    this.visit = owner.visit
+    this.notes = new RestNotes(
+      positions,
+      causes.map(([name, text]) => [name, host.code.codecs.cause.decode(text)])
+    )
+  }
+
+  get isResting(): boolean {
+    const { isLeft, run } = this.owner
+    return !isLeft && this.rests.signals !== undefined && !run.turns.some(({ isCalling }) => isCalling)
+  }
+
+  changed(): void {
+    const { host, rests } = this
+    if (rests.isEmpty) return
+    host.active.changed()
+    if (this.isToWrite || !this.isResting) return
+    this.isToWrite = true
+    host.clear(this.owner.loaded.key)
+    const isOver = rests.when(() => rests.isEmpty)
+    host.fork(
+      Effect.flatMap(Effect.timeoutOption(isOver, untilWritten), () => {
+        this.isToWrite = false
+        return this.isResting && this.writing === undefined ? this.write() : Effect.void
+      })
+    )
+  }
+
+  /** Writes where the run rests. That is progress: deaths of the process during a long wait do not make it a poison run. */
+  private write(): Effect.Effect<void> {
+    const { host, owner, visit } = this
+    const { loaded, parts } = owner
+    visit.loaded = this.notesNow()
+    const failed = parts.over.takeFailed("retried")
+    const settled = [...(failed.settled ?? []), parts.newKey()]
+    const written = Latch.makeUnsafe()
+    this.writing = written.await
+    const change = { run: loaded.key, seq: visit.seq, standing: owner.continuing, parts: failed.parts, settled }
+    return Effect.onExitPrimitive(Effect.asVoid(host.commit(change)), () => {
+      this.writing = undefined
+      return void written.openUnsafe()
+    })
+  }
+
+  /** Notes from which the next owner restarts the visit. */
+  private notesNow(): NotesData {
+    const { notes, owner, visit } = this
+    const { attempt } = owner.run
+    const { data } = visit.notes
+    const ofWork = {
+      ...data,
+      attempt: Math.max(data.attempt, attempt - 1),
+      begun: Math.max(data.begun, attempt),
+      // Unfinished work that no retry has followed starts again under its key.
+      over: Object.fromEntries(Object.entries(data.over ?? {}).filter(([, layer]) => layer > 0))
+    }
+    return {
+      ...(owner.continuing.status === "undoing" ? visit.notes.forRestart(visit.loaded) : ofWork),
+      positions: Object.fromEntries(notes.positions.all),
+      failures: this.failures
+    }
+  }
+
+  /** Failures for the notes, as far as they fit. Those of single branches come last, because a restart can do without them. */
+  private get failures(): string | undefined {
+    const { code, options, shift } = this.host
+    const { decode, encode } = code.codecs.cause
+    const undoing = [...this.rests.splits].flatMap(({ undoing }) =>
+      undoing.map((name) => [name, Cause.interrupt()] as const)
+    )
+    const all = [...undoing, ...this.notes.failures.all].sort(
+      ([one], [other]) => Number(isOfWork(one)) - Number(isOfWork(other))
+    )
+    const texts: Array<readonly [string, string]> = []
+    let room = options.payloadLimit / 2
+    for (const [name, cause] of all) {
+      const text = encode(cause)
+      room -= name.length + text.length
+      if (room < 0) break
+      // A process that stays rather repeats work than gives a catch a failure that has lost its class.
+      if (shift !== undefined || isSameCause(cause, decode(text))) texts.push([name, text])
+    }
+    return texts.length === 0 ? undefined : JSON.stringify(Object.fromEntries(texts))
+  }
+
+  /** Returns the write with which the resting run parks. The caller then interrupts it. */
+  park(): Parked {
+    const { host, notes, owner, rests, visit } = this
+    const { continuing, inbox, loaded, parts, run, stop } = owner
+    const isUndoing = continuing.status === "undoing"
+    const first = [...rests.waits].filter(({ comesFirst }) => comesFirst)
+    const waits = first.length > 0 ? first : [...rests.waits]
+    const callees = new Set(waits.flatMap(({ run }) => run ?? []))
+    const signals = first.length > 0 ? [] : [...(rests.signals ?? []), ...run.node.policySignals]
+    const limits =
+      first.length > 0
+        ? [notes.positions.all.get(ofRollback)?.until]
+        : [...[...notes.limits].map(({ until }) => until), visit.notes.end, visit.notes.hearsAt]
+    const times = [
+      ...waits.map(({ needsProcess, until }) => (needsProcess ? host.now() : until)),
+      ...limits,
+      isUndoing ? host.now() + longestUndo : loaded.deadline
+    ]
+    const wakeAt = times.reduce<number>((one, other) => Math.min(one, other ?? one), Number.POSITIVE_INFINITY)
+    // Each other request would wake the run at once, and so would a cancellation that it has obeyed.
+    run.signalsIfAny?.forget(run.node, new Set(signals))
+    const isObeyed = isUndoing && stop.reason !== "terminated"
+    const taken = inbox.obeyed(callees, isObeyed)
+    const isCancelled = isObeyed && stop.isToEnd ? true : undefined
+    const kept = { notes: visit.textOf({ ...this.notesNow(), isCancelled }), reason: continuing.reason }
+    const waitsFor = [...new Set(signals), ...callees]
+    const standing = statusRecord(isUndoing ? "undoing" : "waiting", host.now(), { ...kept, wakeAt, waitsFor })
+    // The notes have the failure of work that is being undone as a whole.
+    if (first.length > 0 && rests.splits.size === 0 && host.shift !== undefined) parts.over.retried(undefined)
+    return { standing, taken }
+  }
+}
+
+const isSameCause = (one: Cause.Cause<unknown>, other: Cause.Cause<unknown>): boolean =>
+  one.reasons.every((reason, index) => {
+    const read = other.reasons[index]
+    if (!Cause.isFailReason(reason)) return Cause.isInterruptReason(reason)
+    if (read === undefined || !Cause.isFailReason(read)) return false
+    return Object(reason.error).constructor === Object(read.error).constructor && Equal.equals(reason.error, read.error)
+  })

@@ -1,0 +1,270 @@
+/** Messages of a durable run while this process executes it: those that have arrived, and those that the run has taken. */
+
+import { Effect, Option, Result } from "effect"
+import type { JournalInbox, Node } from "../../../core/engine/model.ts"
+import { isSameGeneration } from "../../../core/engine/keys/idempotencyKeys.ts"
+import type { Received } from "../../../core/engine/signals/mailbox.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import type { Happening } from "../../../core/engine/signals/SignalQueue.ts"
+import { isFleeting } from "../../../core/graph/heardSignals.ts"
+import { cellOfMessage } from "../../encoding/actions.ts"
+import { textCodec } from "../../encoding/codecs.ts"
+import type { RunEncoder } from "../../encoding/RunEncoder.ts"
+import type { StoreBuffer } from "../../encoding/runStore.ts"
+import type { Change, LoadedRun, Message, Part } from "../../journal/Journal.ts"
+import type { CurrentVisit } from "./CurrentVisit.ts"
+import type { Finality } from "../undo/Finality.ts"
+import type { Host } from "../Host.ts"
+import { joined } from "./joined.ts"
+import { OnceResults } from "../once/OnceResults.ts"
+import type { Stop } from "./Stop.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+
+/** The execution that receives the messages. */
+interface Recipient {
+  readonly loaded: LoadedRun
+  readonly key: number
+  readonly seq: number
+  readonly run: Run
+  readonly cells: StoreBuffer
+  readonly parts: VisitParts
+  readonly stop: Stop
+  readonly visit: CurrentVisit
+  readonly encoder: RunEncoder
+  /** Writes the notes from which another process would restart the visit, and what is settled. */
+  readonly writeNotes: Effect.Effect<void>
+  readonly isLeft: boolean
+  readonly finality: Finality
+}
+
+/** Signals and times that are final while the run stays in its state, until they are written. */
+export interface Settled {
+  readonly taken: Array<number>
+  /** Replies. */
+  readonly parts: Array<Part>
+  readonly cells: Record<string, string | null>
+  /** Whether a function was called, so that the notes of the visit may have changed. */
+  hasCall: boolean
+}
+
+export class Inbox implements JournalInbox {
+  private readonly host: Host
+  private readonly owner: Recipient
+  /** Numbers of the messages that have arrived and are not signals. A list never changes: a write that has it may still be on its way. */
+  commands: ReadonlyArray<number> = []
+  /** Ids of the callees whose ends have arrived, by the number of the message. Those that were loaded with the run are empty. */
+  private ends: Map<number, string> | undefined
+  /** Numbers of the messages that have arrived. The same message may arrive twice: with the inbox, and by a delivery. */
+  private received: Set<number> | undefined
+  /** Whether the journal may have signals that the run has not received here. New signals are behind them, and wait in the journal. */
+  hasMoreSignals = false
+  /** Number of the messages that were loaded with the run. */
+  private readonly loaded: number
+  /** Number of the last kept signal that was loaded with the run. */
+  private readonly lastLoaded: number
+  /** Time at which the inbox was last read, in milliseconds since the epoch. */
+  private readAt: number
+  private settled: Settled | undefined
+  /** Keys of the store whose changes by a function and by the work cannot be merged. */
+  readonly conflicts: Array<string> = []
+
+  constructor(host: Host, owner: Recipient, messages: ReadonlyArray<Message>, hasMoreSignals: boolean) {
+    this.host = host
+    this.owner = owner
+    this.loaded = messages.length
+    this.lastLoaded = messages.findLast(({ kind }) => kind === "signal")?.n ?? 0
+    this.readAt = host.now()
+    for (const message of messages) this.receive(message)
+    for (const n of this.ends?.keys() ?? []) this.ends!.set(n, "")
+    this.hasMoreSignals = hasMoreSignals
+  }
+
+  /**
+   * Returns the commands to take with a wait for some callees. The end of one of these is left, unless it is older than that wait. `isAll`
+   * says whether the run has obeyed the other kinds.
+   */
+  obeyed(callees: ReadonlySet<string>, isAll: boolean): ReadonlyArray<number> {
+    return this.commands.filter((n) => {
+      const callee = this.ends?.get(n)
+      return callee === undefined ? isAll : !callees.has(callee)
+    })
+  }
+
+  /** Whether the run may have messages that were not loaded with it. */
+  get hasNews(): boolean {
+    return this.hasMoreSignals || (this.received?.size ?? 0) > this.loaded
+  }
+
+  /** Receives a message. Returns false for a signal that the present state does not answer. */
+  receive(message: Message): boolean {
+    const { kind, n } = message
+    this.received ??= new Set()
+    if (this.received.has(n) || (kind === "signal" && this.hasMoreSignals)) return true
+    this.received.add(n)
+    if (kind === "signal" || kind === "ask") return this.receiveSignal(message)
+    const { cells, isLeft, stop } = this.owner
+    this.commands = [...this.commands, n]
+    if (kind === "ended") this.ends = (this.ends ?? new Map<number, string>()).set(n, message.name)
+    cells.addAction(cellOfMessage(message))
+    // The process that continues the run gets this message, too.
+    if (kind !== "ended" && !isLeft) stop.obey(kind)
+    return true
+  }
+
+  private receiveSignal(message: Message): boolean {
+    const { at, kind, n, name, payload } = message
+    const { host, owner } = this
+    const { hooks, signals } = owner.run
+    const declared = host.code.graph.signals.find((signal) => signal.name === name)
+    // A signal that this code does not know stays in the inbox for newer code. The run does not wait for it, so it wakes nothing.
+    if (declared === undefined && kind === "signal") return true
+    const isWanted = declared !== undefined && (kind === "signal" || signals.keeps(name))
+    const read = isWanted ? Result.try(() => textCodec(declared.payload).decode(payload)) : undefined
+    const signal = { name, payload: read && Result.getOrUndefined(read), number: n, at, isForLater: kind === "signal" }
+    if (declared === undefined || read === undefined) {
+      this.settle(signal, Option.none(), undefined)
+      return false
+    }
+    if (Result.isSuccess(read)) {
+      signals.mailbox.putBack(signal)
+      hooks?.signalled(name, signal.payload)
+    } else if (declared.reply === undefined || (signal.isForLater && isFleeting(declared)))
+      host.intake.unreadable.setAside(owner, message, declared, read.failure)
+    else {
+      // The sender of a request gets `NotWaiting`, so no later code may take it.
+      this.settle(signal, Option.none(), undefined)
+      host.refuse(owner, n)
+    }
+    return true
+  }
+
+  /** Whether the journal may have signals that a state needs, and that the run has not received here. */
+  mayMiss({ needsSignals }: Node): boolean {
+    return this.hasMoreSignals && needsSignals
+  }
+
+  loadBefore(happening: Happening): Effect.Effect<void> | undefined {
+    if ("signal" in happening)
+      return this.hasMoreSignals && happening.signal.number > this.lastLoaded ? this.readSignals : undefined
+    // A signal that another process has sent in time may not have been delivered yet.
+    const { at } = happening.time
+    if (this.owner.run.node.acceptedSignals.size === 0 || (!this.hasMoreSignals && at <= this.readAt)) return undefined
+    return Effect.map(this.readSignals, () => {
+      this.readAt = Math.max(this.readAt, at)
+    })
+  }
+
+  /** Loads all signals of the run. */
+  get readSignals(): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      // Signals that arrive meanwhile may be missing in the inbox, so `receive` has to accept them.
+      this.hasMoreSignals = false
+      return this.readInbox
+    })
+  }
+
+  get readInbox(): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      const now = this.host.now()
+      return Effect.map(this.host.inboxOf(this.owner.key), (inbox) => {
+        this.readAt = now
+        for (const message of inbox) this.receive(message)
+      })
+    })
+  }
+
+  calling(time: string | undefined): Effect.Effect<void> | undefined {
+    const { visit } = this.owner
+    if (visit.calling === time) return undefined
+    visit.calling = time
+    return this.write
+  }
+
+  settle(...[signal, reply, call]: Parameters<JournalInbox["settle"]>): void {
+    const { cells, encoder, parts, visit } = this.owner
+    const changed = call?.draft?.changed ?? new Map<string, Option.Option<unknown>>()
+    // Nothing is settled if a value cannot be encoded.
+    const texts = [...changed].map(([name, value]) => [
+      name,
+      Option.isSome(value) ? encoder.value(name, value.value) : null
+    ])
+    const replies = signal === undefined ? [] : this.writeReply(signal, reply)
+    const ofOnce =
+      call && OnceResults.of(this.owner).withFunction(call.draft, signal === undefined, this.host.code.codecs)
+    this.conflicts.push(...(call?.draft?.commit() ?? []))
+    cells.keep(changed, call?.draft)
+    if (changed.size > 0) cells.noteChanges(changed.keys(), signal !== undefined, visit.seq)
+    this.settled ??= { taken: [], parts: [], cells: {}, hasCall: false }
+    if (signal !== undefined) this.settled.taken.push(signal.number)
+    this.settled.parts.push(...replies)
+    Object.assign(this.settled.cells, Object.fromEntries(texts))
+    if (call === undefined) return
+    this.settled.hasCall = true
+    Object.assign(this.settled.cells, cells.takeCarried(), ofOnce)
+    // The first call for a time is progress, as a completed part is. A time that comes again and again must not hide a poison run.
+    if (visit.notes.heard?.times[visit.calling ?? ""]?.calls === 0) parts.finished.countAsProgress(parts.newKey())
+    visit.calling = undefined
+    parts.finished.release(
+      (step) => call.generation !== undefined && isSameGeneration(step.generation, call.generation)
+    )
+  }
+
+  /** Returns what is settled, for the next write. */
+  takeSettled(): Settled | undefined {
+    const { settled } = this
+    this.settled = undefined
+    return settled
+  }
+
+  /** Takes back what is settled, because the journal has not written it. */
+  putBack(settled: Settled | undefined): void {
+    const later = this.settled
+    this.settled = settled ?? later
+    if (settled !== undefined && later !== undefined) settled.taken.push(...later.taken)
+  }
+
+  get write(): Effect.Effect<void> {
+    return Effect.flatMap(this.owner.writeNotes, () =>
+      this.conflicts.length > 0 ? this.restart(this.conflicts) : Effect.void
+    )
+  }
+
+  get hasSettled(): boolean {
+    return this.settled !== undefined
+  }
+
+  restart(conflicts: ReadonlyArray<string>): Effect.Effect<never> {
+    const { run, stop } = this.owner
+    if (stop.isSuspended) return Effect.interrupt
+    const keys = conflicts.map((key) => `'${key}'`)
+    const warning = `State '${run.state}' of run '${run.id}' (workflow '${run.workflow}') starts its work again: the work and a function beside it have both read and set store key ${keys.join(", ")}. Use \`store.update\` in one of them`
+    return Effect.flatMap(Effect.logWarning(warning), () => {
+      stop.leave("suspended")
+      return Effect.interrupt
+    })
+  }
+
+  /** Returns the changes for the turns that become final with a transition: their signals and their replies. */
+  withTurns(parts: ReadonlyArray<Part> | undefined, commands: ReadonlyArray<number>): Pick<Change, "taken" | "parts"> {
+    const { turns } = this.owner.run
+    if (turns.length === 0) return { taken: commands, parts }
+    const replies = turns.flatMap(({ reply, signal }) => (signal === undefined ? [] : this.writeReply(signal, reply)))
+    const { cells, visit } = this.owner
+    for (const { draft, signal } of turns) {
+      const keys = [...(draft?.changed?.keys() ?? [])]
+      if (signal !== undefined) cells.expectFromSignal(keys, visit.seq)
+      draft?.commit()
+    }
+    return {
+      taken: [...turns.flatMap(({ signal }) => signal?.number ?? []), ...commands],
+      parts: joined(parts, replies)
+    }
+  }
+
+  private writeReply(signal: Received, reply: Option.Option<unknown>): ReadonlyArray<Part> {
+    if (Option.isNone(reply)) return []
+    const value = this.host.code.codecs.reply(signal.name).encode(reply.value)
+    const name = String(signal.number)
+    return [{ ...this.owner.parts.newKey(), state: this.owner.run.state, kind: "reply", name, value, undo: false }]
+  }
+}

@@ -1,0 +1,62 @@
+/** Events that a durable run keeps in its journal, while this process executes it. */
+import { Effect, Record } from "effect"
+import { errorLine } from "../../../core/base/errorLine.ts"
+import type { Run } from "../../../core/engine/model.ts"
+import type { RunEncoder } from "../../encoding/RunEncoder.ts"
+import { type StoreBuffer, writeEvents } from "../../encoding/runStore.ts"
+import { eventCell } from "../../journal/names.ts"
+import type { Host } from "../Host.ts"
+
+/** The execution that emits the events. */
+interface Emitter {
+  readonly key: number
+  readonly seq: number
+  readonly run: Run
+  readonly cells: StoreBuffer
+  readonly encoder: RunEncoder
+  readonly isLeft: boolean
+}
+
+export class KeptEvents {
+  private readonly host: Host
+  private readonly owner: Emitter
+
+  constructor(host: Host, owner: Emitter) {
+    this.host = host
+    this.owner = owner
+  }
+
+  emitted(state: string, event: string, payload: unknown): void {
+    const { cells, isLeft, run } = this.owner
+    // Work that continues after the end of its state emits no events.
+    if (isLeft || state !== run.state) return
+    cells.keepEvent(eventCell(event), () => this.encode(event, payload))
+    this.host.eventWriter.add(this)
+  }
+
+  private encode(event: string, payload: unknown): string | undefined {
+    const { host, owner } = this
+    try {
+      return owner.encoder.value(eventCell(event), payload)
+    } catch (error) {
+      const { id, workflow } = owner.run
+      const problem = `Event '${event}' of run '${id}' (workflow '${workflow}') was not stored, and the run continues`
+      if (host.eventWriter.isFirstRefusal(event)) host.fork(Effect.logWarning(`${problem}: ${errorLine(error)}`))
+      return undefined
+    }
+  }
+
+  /** Writes the last events that the run keeps, if they are not written yet. */
+  get writeEvents(): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      const { cells, isLeft, key, seq } = this.owner
+      const events = cells.unwritten
+      const texts = isLeft ? {} : writeEvents(events)
+      if (Record.isEmptyRecord(texts)) return Effect.void
+      return Effect.map(this.host.commit({ run: key, seq, cells: texts }), (committed) => {
+        // If the result is `Lost`, an earlier transition has written the events.
+        if (committed === "Written") cells.forget(events)
+      })
+    })
+  }
+}

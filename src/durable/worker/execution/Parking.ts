@@ -1,0 +1,178 @@
+/** Waits of a durable run: it parks in its journal, pauses, or holds a long wait in this process. */
+import { DateTime, Effect } from "effect"
+import type { JournalWaits } from "../../../core/engine/model.ts"
+import { type Leave, type Park, Parked } from "../../../core/engine/waits/checkpoint.ts"
+import { type Frame, guardStartOf } from "../../../core/engine/undo/frame.ts"
+import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import type { RestNotes } from "../../../core/engine/waits/RestNotes.ts"
+import type { Rests, Rest, Resting as RestingWork } from "../../../core/engine/waits/WaitSet.ts"
+import { sleepUntil } from "../../../core/engine/time.ts"
+import type { Address } from "../../../core/graph/Spec.ts"
+import type { Change, StatusRecord } from "../../journal/Journal.ts"
+import type { Host } from "../Host.ts"
+import { statusRecord } from "./nextStatus.ts"
+import { type Parked as Left, type Rester, Resting } from "./IdleRun.ts"
+import { lastBegin } from "../Invocation.ts"
+
+/** Shortest wait of a schedule that is left to a journal, in milliseconds. A run waits in memory for shorter ones, if its worker lasts. */
+const shortest = 5_000
+
+/** The execution that waits. */
+interface Waiter extends Rester {
+  readonly address: Address
+  write(change: Pick<Change, "standing" | "taken" | "parts">): Effect.Effect<void>
+}
+
+export class Parking implements JournalWaits {
+  private readonly host: Host
+  private readonly owner: Waiter
+  /** Status to write if the process stops during a long wait. Such a wait stays in memory if a guard has to see its end. */
+  held: StatusRecord | undefined
+  /** Write with which the run parks, if it was left while it rested. */
+  rested: Left | undefined
+  /** `undefined` until a visit has branches or compensations. */
+  private ownResting: Resting | undefined
+
+  constructor(host: Host, owner: Waiter) {
+    this.host = host
+    this.owner = owner
+  }
+
+  private get resting(): Resting {
+    const { host, owner, ownResting } = this
+    if (ownResting?.visit === owner.visit) return ownResting
+    if (ownResting === undefined) owner.run.signalsIfAny?.taker.watch(() => this.ownResting?.changed())
+    this.ownResting = new Resting(host, owner)
+    return this.ownResting
+  }
+
+  get rests(): Rests {
+    return this.resting.rests
+  }
+
+  get notes(): RestNotes {
+    return this.resting.notes
+  }
+
+  get writing(): Effect.Effect<void> | undefined {
+    return this.ownResting?.writing
+  }
+
+  /** Whether the run rests, and its journal can wake it. */
+  get isResting(): boolean {
+    return this.ownResting?.isResting === true && !this.rests.needsProcess
+  }
+
+  /** Interrupts the run, because the next owner continues it. A run that rests is parked. */
+  suspend(): void {
+    if (this.ownResting?.isResting) this.rested = this.resting.park()
+    this.owner.stop.leave("suspended")
+  }
+
+  addressOf(work: RestingWork): Address {
+    const restFor = (run: string | undefined): Rest =>
+      run === undefined ? { ...work, needsProcess: true } : { ...work, run }
+    return { ...this.owner.address, awaiting: (run, waiting) => this.rests.during(restFor(run), waiting) }
+  }
+
+  retried(branch?: Named, layer = 0): void {
+    this.owner.parts.over.retried(branch)
+    if (branch === undefined) this.notes.retryState()
+    else this.notes.retryBranch(branch.name, layer)
+  }
+
+  isLong(until: number, millis: number): boolean {
+    const { shift } = this.host
+    return millis >= shortest || (shift !== undefined && until >= lastBegin(shift))
+  }
+
+  park(park: Park): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      const { parts, stop } = this.owner
+      const standing = this.parkedFor(park)
+      if (stop.reason === "paused") return this.pause({ notes: standing.notes })
+      this.dropOthers(standing.waitsFor)
+      return this.owner.write({ standing, parts: parts.takeCompleted() })
+    })
+  }
+
+  /** Parks a run again that was taken before its time, or pauses it. */
+  parkAgain(): Effect.Effect<void> {
+    const { inbox, loaded, run, stop, visit } = this.owner
+    const notes = loaded.recoveries > 0 ? visit.notesOfRestart : loaded.notes
+    const kept = { notes, waitsFor: [...run.node.policySignals] }
+    this.dropOthers(kept.waitsFor)
+    return stop.reason === undefined
+      ? this.owner.write({ standing: this.waiting(kept), taken: inbox.commands })
+      : this.pause(kept)
+  }
+
+  /** Drops the requests that a parked run does not wait for, and that no later state may take. Each would wake it again at once. */
+  private dropOthers(waitsFor: ReadonlyArray<string>): void {
+    const { run } = this.owner
+    run.signalsIfAny?.forget(run.node, new Set([...waitsFor, ...run.node.policySignals]))
+  }
+
+  /** Status of the run while it waits for something. */
+  private parkedFor({ for: what, hasBranches, isWoken, run: callee, signals = [], until }: Park): StatusRecord {
+    const { parts, run, visit } = this.owner
+    const { notes } = visit
+    if (until !== undefined && (what === "retry" || what === "answer")) notes.postpone(until)
+    if (isWoken === undefined) {
+      // An attempt that waits continues when the run is woken. A retry waits between two attempts.
+      notes.attempt = what === "retry" ? run.attempt : Math.max(0, run.attempt - 1)
+      notes.begun = run.attempt
+      if (hasBranches === undefined) notes.parts = parts.count
+    }
+    const waitsFor = [...signals, ...(callee === undefined ? [] : [callee])]
+    return this.waiting({ notes: visit.notesOfWait, waitsFor })
+  }
+
+  longWaits(frame: Frame | undefined): Leave {
+    const { shift } = this.host
+    return (park, millis) => {
+      if (!this.isLong(park.until!, millis)) return undefined
+      if (guardStartOf(frame) === undefined) return Effect.fail(new Parked(park))
+      return shift === undefined ? this.hold(park) : this.giveUp(park)
+    }
+  }
+
+  /** Leaves a wait within a guard to the next call of `work`, as if the process stopped. */
+  private giveUp(park: Park): Effect.Effect<never> {
+    return Effect.suspend(() => {
+      this.held = this.parkedFor(park)
+      const leave = Effect.sync(() => this.owner.stop.leave("suspended"))
+      this.host.fork(Effect.andThen(Effect.yieldNow, leave))
+      return Effect.never
+    })
+  }
+
+  hold(park: Park): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      this.held = this.parkedFor(park)
+      const until = park.until!
+      const sleep = sleepUntil(DateTime.makeUnsafe(until))
+      const wait =
+        this.host.shift === undefined ? sleep : this.rests.during({ branch: undefined, comesFirst: true, until }, sleep)
+      return Effect.map(this.host.whileIdle(this.owner.loaded.key, wait), () => {
+        this.held = undefined
+        this.owner.visit.notes.isDue(this.host.now())
+      })
+    })
+  }
+
+  /** Writes that the run is paused. Signals get no replies until it continues. */
+  private pause(kept: Pick<StatusRecord, "notes">): Effect.Effect<void> {
+    const { inbox, run } = this.owner
+    run.signalsIfAny?.forget(run.node, new Set())
+    const standing = statusRecord("paused", this.host.now(), kept)
+    return this.owner.write({ standing, taken: inbox.commands })
+  }
+
+  /** Status of a run that waits until its own deadline, or the first deadline of its visit. */
+  private waiting(rest: Partial<StatusRecord>): StatusRecord {
+    const { deadline = Number.POSITIVE_INFINITY } = this.owner.loaded
+    const { end, hearsAt } = this.owner.visit.notes
+    return statusRecord("waiting", this.host.now(), { ...rest, wakeAt: Math.min(deadline, end, hearsAt) })
+  }
+}

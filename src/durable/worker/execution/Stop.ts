@@ -1,0 +1,47 @@
+/** Early end of an execution, before its run parks or ends. */
+import { Effect, type Fiber, Latch } from "effect"
+import type { AnyEffect } from "../../../core/graph/Spec.ts"
+import type { StatusRecord } from "../../journal/Journal.ts"
+
+const reasons = { cancel: "cancelled", terminate: "terminated", pause: "paused" } as const
+
+export class Stop {
+  /** Reason for the stop: the process stops, another process owns the run, or a message says so. `undefined` while the run continues. */
+  reason: "suspended" | "lost" | "paused" | "cancelled" | "terminated" | undefined
+  /** Fiber that executes the run, once it has started. */
+  fiber: Fiber.Fiber<unknown, unknown> | undefined
+  /** Turns the status from which the visit would restart into that of a blocked run. Present if the run is left for an operator. */
+  asBlocked: ((due: StatusRecord) => StatusRecord) | undefined
+  /** Opened when the run is left to another process. It is created when the first compensation starts. */
+  private leaving: Latch.Latch | undefined
+
+  /** Whether the run was cancelled or terminated. */
+  get isToEnd(): boolean {
+    return this.reason === "cancelled" || this.reason === "terminated"
+  }
+
+  get isSuspended(): boolean {
+    return this.reason === "suspended" || this.reason === "lost"
+  }
+
+  /** Obeys a message. A cancellation or termination interrupts the run. A run that has to pause ends its visit first. */
+  obey(kind: keyof typeof reasons): void {
+    // A run that has to end does not pause first.
+    if (kind === "pause" && this.isToEnd) return
+    this.reason = reasons[kind]
+    if (kind !== "pause") this.fiber?.interruptUnsafe()
+  }
+
+  /** Interrupts the run, because another process will continue it, or does so already. In the second case, nothing more is written. */
+  leave(why: "suspended" | "lost"): void {
+    if (this.reason !== "lost") this.reason = why
+    // In the other order, the run would continue behind its compensations before it is interrupted.
+    this.fiber?.interruptUnsafe()
+    this.leaving?.openUnsafe()
+  }
+
+  whileKept(undo: AnyEffect): AnyEffect {
+    this.leaving ??= Latch.makeUnsafe()
+    return Effect.raceFirst(undo, Effect.andThen(this.leaving.await, Effect.interrupt))
+  }
+}

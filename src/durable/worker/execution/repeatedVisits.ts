@@ -1,0 +1,69 @@
+/** Notes with each transition which earlier visit the next one repeats, and what a later retry has to know of the visit that ends. */
+import { Result } from "effect"
+import { useName } from "../../../core/engine/keys/keyUses.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import { readUse } from "../../../core/engine/storedNames.ts"
+import type { EarlierVisit, EarlierVisits } from "../../encoding/earlierVisits.ts"
+import { sortedJson } from "../../encoding/sortedJson.ts"
+import type { Change } from "../../journal/Journal.ts"
+import { unclaimedWait } from "../../journal/names.ts"
+import type { WorkflowCode } from "../WorkflowCode.ts"
+
+type Next = NonNullable<Change["next"]>
+
+/** Prepares the carried numbers of a run for a write. `next` is absent if the write has no transition. */
+export const noteRepeats = (
+  code: WorkflowCode,
+  run: Run,
+  earlier: EarlierVisits | undefined,
+  next: Next | undefined
+): void => {
+  earlier?.takeBack(run.seq + 1)
+  if (next === undefined) return
+  forgetUses(run, earlier)
+  if (isUnclaimedWait(code, run)) run.signals.carried.set(unclaimedWait, run.seq)
+  if (earlier !== undefined) repeatSame(code, earlier, run.seq + 1, next)
+}
+
+type Texts = Pick<WorkflowCode, "codecs" | "migrations">
+
+/** Lets the next visit, `seq`, repeat an earlier one with the same state and the same payload, if there is one. */
+export const repeatSame = (code: Texts, earlier: EarlierVisits, seq: number, next: Next): void => {
+  const text = textOf(next)
+  earlier.repeat(seq, (visit) => presentTextOf(code, visit) === text)
+}
+
+/** Removes the uses of earlier visits, which the journal has with those. Those that decide `run.workKey` of a repeated visit stay. */
+const forgetUses = ({ journal, seq }: Run, earlier: EarlierVisits | undefined): void => {
+  const { carried } = journal!.cells
+  for (const name of carried.keys()) {
+    const use = readUse(name)
+    if (use === undefined || use.seq === seq) continue
+    const decidesKey = use.name === useName("input") || use.name.startsWith(useName("caught"))
+    if (!decidesKey || earlier?.workOf(use.seq) === undefined) carried.delete(name)
+  }
+}
+
+const isUnclaimedWait = ({ graph }: WorkflowCode, run: Run): boolean => {
+  if (run.node.waitsFor.size === 0) return false
+  const { firstCall, keyHolder = "time" } = run.signals.waitNotes
+  if (firstCall?.signal !== undefined || keyHolder !== "time") return false
+  return graph.places.some(({ name, work }) => name === run.state && work?.kind === "wait")
+}
+
+const textOf = ({ payload, place }: Pick<Next, "place" | "payload">): string =>
+  sortedJson([place, JSON.parse(payload)], false)
+
+const texts = new WeakMap<EarlierVisit, string>()
+
+/** Returns the state and the payload of a visit as the present code would write them; an empty text if it cannot read them. */
+const presentTextOf = ({ codecs, migrations }: Texts, visit: EarlierVisit): string => {
+  const convert = () => {
+    const { payload, place } = migrations.visit({ ...visit, seq: visit.work.seq, at: 0 })
+    const codec = codecs.payload(place)
+    return textOf({ place, payload: codec.encode(codec.decode(payload)) })
+  }
+  const text = texts.get(visit) ?? Result.getOrElse(Result.try(convert), () => "")
+  texts.set(visit, text)
+  return text
+}

@@ -1,0 +1,200 @@
+/**
+ * Results of `Durable.once` in the journal. The entry `onceCell` has those of one visit, and is written with its transition. A retry
+ * that repeats the visit finds them there, when their rows are deleted. A result that the entry lacks keeps its row.
+ */
+import { Option, Record } from "effect"
+import { type Draft, putValue, type Update, valueIn } from "../../../core/graph/storeChanges.ts"
+import type { Codecs } from "../../encoding/codecs.ts"
+import { isRecordedSoFar, type NotedResult, type ResultsOfVisit } from "../../encoding/onceRecords.ts"
+import type { StoreBuffer } from "../../encoding/runStore.ts"
+import { DraftBesideWork } from "../../encoding/unwrittenChanges.ts"
+import type { LoadedRun } from "../../journal/Journal.ts"
+import { carriedCell, onceCell, recordedTimes, recordedVisit } from "../../journal/names.ts"
+import type { Changes, StoredResult } from "../../encoding/onceResult.ts"
+import type { Finality } from "../undo/Finality.ts"
+
+/** Changes of the store by work whose transaction may not have been committed. They count only if its row exists. */
+interface Expected {
+  readonly key: string
+  /** The changes as the row has them. */
+  readonly ofRow: string
+  /** The same with the changes of later functions. */
+  readonly cells: string
+}
+
+/** Keys of the last rows that no retry needs, of any visit: one of the work, and one of the functions beside it. */
+type Replaceable = { readonly [Slot in "work" | "beside"]?: string }
+
+interface Entry extends ResultsOfVisit {
+  readonly expected?: Expected | undefined
+  readonly replaceable?: Replaceable
+}
+
+/** Changes of one function, by store key. */
+type Updates = ReadonlyMap<string, Update>
+
+/** Returns some values of a store after the changes of a function. */
+const updated = (texts: Changes, updates: Updates, codecs: Codecs): Changes =>
+  Record.map(texts, (text, name) => {
+    const update = updates.get(name)
+    if (update === undefined) return text
+    const { decode, encode } = codecs.cell(name)
+    return Option.getOrNull(Option.map(update(Option.map(Option.fromNullishOr(text), decode)), encode))
+  })
+
+/** Number of functions whose changes a visit remembers for work that has not restarted yet. */
+const mostMissed = 1000
+
+/** Number of results after which further times of a visit keep their rows instead. A time may come again without end. */
+const mostResults = 20
+
+interface ExecutedRun {
+  readonly seq: number
+  readonly loaded: LoadedRun
+  readonly cells: StoreBuffer
+  readonly finality: Finality
+}
+
+let isUsed = false
+
+/** Notes that the program has a function of `once`. Any other program writes no marks, which cost a row for each transition. */
+export const noteUse = (): void => {
+  isUsed = true
+}
+
+/** Whether the present visit is recorded, apart from what this process will record. */
+const isRecorded = ({ finality, loaded, seq }: ExecutedRun): boolean =>
+  isUsed &&
+  finality.mayBeRepeated &&
+  (seq > loaded.visit.seq || isRecordedSoFar(loaded, JSON.parse(loaded.cells[carriedCell] ?? "{}")))
+
+/** Marks the present visit as recorded, for the write of its transition. */
+export const markRecorded = (run: ExecutedRun): void => {
+  if (isRecorded(run)) run.cells.carried.set(recordedVisit, run.seq)
+}
+
+const known = new WeakMap<ExecutedRun, OnceResults>()
+
+export class OnceResults {
+  private readonly run: ExecutedRun
+  private readonly seq: number
+  private readonly results: Map<string, NotedResult>
+  private expected: Expected | undefined
+  private replaceable: Replaceable
+  /** Changes of the functions beside the work in this process. A row of an earlier process lacks them. */
+  private readonly missed: Array<Updates> = []
+  /** Values of the store without the changes of the open transaction of the work. Functions change them, too. */
+  base: Map<string, unknown> | undefined
+  private hasNews = false
+
+  private constructor(run: ExecutedRun, previous: OnceResults | undefined) {
+    const entry: Entry = previous ? {} : JSON.parse(run.loaded.cells[onceCell] ?? "{}")
+    const { expected, results = {} } = entry.seq === run.seq ? entry : {}
+    this.run = run
+    this.seq = run.seq
+    this.results = new Map(Object.entries(results))
+    this.expected = expected
+    this.replaceable = previous?.replaceable ?? entry.replaceable ?? {}
+  }
+
+  /** Returns the results of the present visit of a run. */
+  static of(run: ExecutedRun): OnceResults {
+    if (known.get(run)?.seq !== run.seq) known.set(run, new OnceResults(run, known.get(run)))
+    return known.get(run)!
+  }
+
+  get(key: string): NotedResult | undefined {
+    return this.results.get(key)
+  }
+
+  /** Notes the result of the work before its commit. */
+  expect(key: string, { cells }: StoredResult): void {
+    this.expected = { key, ofRow: cells, cells }
+  }
+
+  /** Returns the result of the work after its commit, with the changes that functions have made since `expect`. */
+  committed(key: string, stored: StoredResult): StoredResult {
+    const { expected } = this
+    this.expected = undefined
+    this.base = undefined
+    return expected?.key === key && expected.ofRow === stored.cells ? { ...stored, cells: expected.cells } : stored
+  }
+
+  /** Returns the row of the work with the changes that functions have made since it was written. */
+  upToDate(key: string, stored: StoredResult, codecs: Codecs): StoredResult {
+    const { expected, missed } = this
+    if (expected?.key === key && expected.ofRow === stored.cells) return { ...stored, cells: expected.cells }
+    const changes = missed.reduce<Changes>(
+      (texts, updates) => updated(texts, updates, codecs),
+      JSON.parse(stored.cells)
+    )
+    return { ...stored, cells: JSON.stringify(changes) }
+  }
+
+  /** Notes the result of a function, unless the visit has too many. */
+  note(key: string, result: NotedResult): void {
+    if (!result.isWork && !this.results.has(key) && this.results.size >= mostResults) return
+    this.results.set(key, result)
+    this.changed()
+  }
+
+  /** Notes that no retry needs the row of a key, so that a later visit may replace it. */
+  release(key: string, isBeside: boolean): void {
+    if (!this.run.finality.mayBeRepeated) return
+    this.replaceable = { ...this.replaceable, [isBeside ? "beside" : "work"]: key }
+    this.changed()
+  }
+
+  /** Whether a retry may need the row of a key, because the journal may lack its result. */
+  needsRow(key: string): boolean {
+    const { replaceable, results, run } = this
+    return (
+      run.finality.mayBeRepeated && results.get(key)?.stored === undefined && !Object.values(replaceable).includes(key)
+    )
+  }
+
+  private changed(): void {
+    this.hasNews = true
+    this.run.cells.keepEvent(onceCell, () => this.text)
+  }
+
+  /**
+   * Returns the entry to write with a function that stays. The changes of the function are added to those of the work: if the work
+   * restarts, it sets these values.
+   */
+  withFunction(draft: Draft | undefined, isTime: boolean, codecs: Codecs): Readonly<Record<string, string>> {
+    if (draft?.changed?.size) this.add(draft, codecs)
+    const { run, seq } = this
+    if (isTime && isRecorded(run)) run.cells.carried.set(recordedTimes, seq)
+    if (!this.hasNews) return {}
+    this.hasNews = false
+    return { [onceCell]: this.text }
+  }
+
+  private add(draft: Draft, codecs: Codecs): void {
+    const updates: Updates = new Map([...(draft.changed?.keys() ?? [])].map((name) => [name, draft.updateOf(name)]))
+    const after = (cells: string) => JSON.stringify(updated(JSON.parse(cells), updates, codecs))
+    const { base, expected, missed } = this
+    if (draft instanceof DraftBesideWork && missed.length < mostMissed) missed.push(updates)
+    if (base !== undefined) for (const [name, update] of updates) putValue(base, name, update(valueIn(base, name)))
+    if (expected !== undefined) {
+      this.expected = { ...expected, cells: after(expected.cells) }
+      this.hasNews = true
+    }
+    for (const [key, { before = {}, isWork, stored }] of this.results) {
+      if (!isWork || stored === undefined) continue
+      const cells = after(stored.cells)
+      if (cells !== stored.cells)
+        this.note(key, { isWork, before: updated(before, updates, codecs), stored: { ...stored, cells } })
+    }
+  }
+
+  private get text(): string {
+    return JSON.stringify({
+      seq: this.seq,
+      results: Object.fromEntries(this.results),
+      expected: this.expected,
+      replaceable: this.replaceable
+    } satisfies Entry)
+  }
+}

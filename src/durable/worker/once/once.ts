@@ -1,0 +1,342 @@
+/**
+ * States whose SQL is written exactly once, even if their step restarts. One transaction contains the SQL and the transition.
+ */
+
+import { Clock, Effect, Random } from "effect"
+import { SqlClient, type SqlError } from "effect/sql"
+import { StayResult } from "../../../core/engine/contexts.ts"
+import type { RunJournal, Targets } from "../../../core/engine/model.ts"
+import { isPromise } from "../../../core/engine/call/Awaiting.ts"
+import { innerStoreOf } from "../../../core/engine/call/callStore.ts"
+import { ignoreRejection, tagOf, toEffect } from "../../../core/engine/result.ts"
+import { type Run, runOf } from "../../../core/engine/run/Run.ts"
+import { repeaterOf } from "../../../core/engine/run/durableCaller.ts"
+import { valuesOf } from "../../../core/graph/Store.ts"
+import type { RunInfo } from "../../../core/types/Context.ts"
+import type { IsUnchecked, Problem, Unchecked } from "../../../core/types/Problem.ts"
+import type { AnyEffect, Result } from "../../../core/types/Result.ts"
+import type { Fine } from "../../../core/types/Value.ts"
+import type { AnyStore } from "../../../core/types/Store.ts"
+import { codecsOf } from "../../encoding/codecs.ts"
+import type { NotedResult } from "../../encoding/onceRecords.ts"
+import type { Journal } from "../../journal/Journal.ts"
+import { keptNameOf } from "../../journal/names.ts"
+import { withTransaction } from "../../journal/transaction.ts"
+import { whenAvailable } from "../../journal/whenAvailable.ts"
+import type { Execution } from "../execution/Execution.ts"
+import { noteUse, OnceResults } from "./OnceResults.ts"
+import { isCountedTime, mayRepeat, needOf, type Progress, signalOfKey } from "./onceNeeds.ts"
+import { blockForDecision, earlierResult, workWithKey } from "./onceRepeated.ts"
+import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../../encoding/onceResult.ts"
+import {
+  deleteEnded,
+  deleteLater,
+  onceTable,
+  readRows,
+  type Row,
+  replaceRow,
+  rowNameOf,
+  slotOf,
+  slotsOf
+} from "./onceRows.ts"
+
+/** Parts of a task's context that `once` reads. */
+interface OnceContext {
+  readonly run: RunInfo
+  readonly store: AnyStore
+  readonly to: Targets
+}
+
+const notInTransaction =
+  "the queries of an async function are not in the transaction of once: use run.idempotencyKey as a unique key"
+
+type NotAsync<Out> = [Fine<PromiseIn<Out>>] extends [never] ? Problem<typeof notInTransaction> : unknown
+
+type PromiseIn<Out> =
+  IsUnchecked<Out> extends true ? never : Out extends AnyEffect ? never : Extract<Out, PromiseLike<unknown>>
+
+/** Result of a transaction. */
+interface Done {
+  /** Names that the rows of the result have, or may get. */
+  readonly names: ReadonlyArray<string>
+  /** Row of another key that the transaction has moved. */
+  readonly moved?: { readonly key: string; readonly names: ReadonlyArray<string> } | undefined
+  readonly chosen: OnceResult
+  readonly stored: StoredResult
+  readonly before: Changes | undefined
+}
+
+/** Failure of a transaction that has to be repeated, after `wait`. */
+class Repeat {
+  readonly wait: Effect.Effect<unknown>
+
+  constructor(wait: Effect.Effect<unknown> = Effect.void) {
+    this.wait = wait
+  }
+}
+
+/** Longest time for which a transaction waits for the journal, in milliseconds. */
+const longestCheck = 3000
+
+/** Number of times that a transaction is repeated because others have written its row. */
+const mostConflicts = 3
+
+/** Key of the last work whose changes the store of a run in memory has. A failed attempt leaves them there. */
+const applied = new WeakMap<Run, string>()
+
+const realTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
+
+interface CheckedStep {
+  readonly seq: number
+  readonly key: string
+  /** Number of the signal in the journal, if the function is called for one. */
+  readonly signal: number | undefined
+  readonly readsInbox: boolean
+}
+
+/**
+ * Interrupts a step that the journal has ended. A process that was frozen beyond its lease may still execute such a step, whose row the
+ * next owner has deleted. The check follows the insert: until the commit, the new row keeps other processes from writing theirs.
+ */
+const checkStep = (
+  { id, workflow }: Run,
+  { address }: RunJournal,
+  { key, readsInbox, seq, signal }: CheckedStep
+): Effect.Effect<Progress, Repeat> => {
+  // The engine does not know the type of the journal in an address.
+  const journal = address.journal as Journal
+  const findBy = (reader: Pick<Journal, "find" | "inbox"> = journal) => {
+    const inbox = readsInbox ? reader.inbox([address.run]) : Effect.succeed([])
+    return Effect.zip(reader.find(workflow, id), inbox)
+  }
+  const finding = Effect.flatMap(journal.inTransaction ?? Effect.undefined, findBy)
+  // No transaction stays open while the run waits for the journal. The journal may need the connection that this transaction has.
+  const pause = Effect.flatMap(Random.nextIntBetween(0, 1000), (millis) => realTime(Effect.sleep(millis)))
+  return Effect.matchEffect(realTime(Effect.timeout(finding, longestCheck)), {
+    onFailure: () => Effect.fail(new Repeat(Effect.andThen(pause, whenAvailable(journal, workflow, finding)))),
+    onSuccess: ([found, inbox]) => {
+      if (found?.key !== address.run || found.visit.seq !== seq) return Effect.interrupt
+      const { notes } = found
+      const untaken = inbox.map(({ n }) => n)
+      // A function that stays ends no visit. Its signal is taken then, or its time is counted.
+      const hasStayed = signal === undefined ? isCountedTime(key, notes) : !untaken.includes(signal)
+      return hasStayed ? Effect.interrupt : Effect.succeed({ notes, untaken })
+    }
+  })
+}
+
+/**
+ * Executes the function of a task, a signal or a time in one transaction of the `SqlClient`, which may belong to any database. The same transaction stores the
+ * result, and the changes to the store of the run. If the step restarts after a crash, it finds them, and continues without a call of
+ * the function. So the SQL of the function is written exactly once.
+ *
+ * If the function fails, nothing is written, and the task fails with the same error. The task can also fail with `SqlError`. The table
+ * `sluice_once` is created if it is missing, and has a row for each result that may be needed again. When nothing can repeat the step, a
+ * later `once` deletes the row. `Durable.retry` does not repeat the SQL, unless the step was undone. If an earlier release has left no
+ * record of the step, the run is blocked until an operator decides. A branch cannot use `once`.
+ *
+ * ```ts
+ * import { Effect, Schema } from "effect"
+ * import { SqlClient } from "effect/sql"
+ * import { Workflow } from "sluice"
+ * import * as Durable from "sluice/durable"
+ *
+ * class Transfer extends Workflow.define("Transfer")
+ *   .state("Book", Schema.Struct({ to: Schema.String, sum: Schema.Finite }), ["Booked"])
+ *   .exit("Booked", Schema.Void)
+ *   .start("Book") {}
+ *
+ * const Book = Transfer.task(
+ *   "Book",
+ *   Durable.once(function* ({ payload, to }) {
+ *     const sql = yield* SqlClient.SqlClient
+ *     yield* sql`update accounts set balance = balance + ${payload.sum} where name = ${payload.to}`
+ *     return to.Booked()
+ *   })
+ * ).catchTag("SqlError", Effect.die)
+ * ```
+ */
+export const once = <Context extends object, Out = Unchecked>(
+  work: ((context: Context) => Out) & NotAsync<Out>
+): ((
+  context: Context
+) => Effect.Effect<
+  Result<Out>["value"],
+  Result<Out>["error"] | SqlError.SqlError,
+  Result<Out>["services"] | SqlClient.SqlClient
+>) => {
+  noteUse()
+  return (context) => {
+    // The types of the task describe what its function returns and needs. The context has these parts in every task.
+    const { run, store, to } = context as unknown as OnceContext
+    const { key } = run
+    // The id alone is not unique: another workflow may have a run with it, and a deleted run may have had it.
+    const running = runOf({ store })
+    const { machine, seq } = running
+    // The engine does not know the type of the journal of a run.
+    const journal = running.journal as Execution | undefined
+    const origin = running.keys.workOrigin
+    const codecs = codecsOf(machine.graph)
+    const turn = running.turns.find((turn) => turn.isCalling && turn.store === innerStoreOf(store))
+    const signal = turn?.signal
+    const answered = signal !== undefined && machine.answered.has(signal.name) ? signal.name : undefined
+    const ofVisit = journal && OnceResults.of(journal)
+    // No retry repeats the function for a signal that is taken.
+    const results = signal === undefined ? ofVisit : undefined
+    const isOnlyRecord = (key: string) => signalOfKey(key, origin) === undefined && ofVisit?.needsRow(key) === true
+    const repeated = journal?.earlier?.workOf(seq)
+    const earlier = workWithKey(repeated, key)
+    const isRepeating = repeated !== undefined || (journal?.earlier?.rest.length ?? 0) > 0
+    const isBeside = turn !== undefined && running.signals.taker.isBeside(turn)
+    const slot = slotOf({ origin, seq }, isBeside, isRepeating)
+    const repeater = repeaterOf(running)
+    const visitOfRepeater = repeater.seq
+    const ofWork = turn === undefined ? results : undefined
+    const slots = [{ origin, seq }, ...earlier.map(({ id, origin = id, seq }) => ({ origin, seq }))].flatMap(slotsOf)
+    const step = `State '${running.state}' of run '${running.id}' (workflow '${running.workflow}')`
+    const textsOf = (values: ReadonlyMap<string, unknown>, names: ReadonlyArray<string>): Changes =>
+      Object.fromEntries(
+        names.map((name) => [name, values.has(name) ? codecs.cell(name).encode(values.get(name)) : null])
+      )
+    let hasRead = false
+    let conflicts = 0
+    const replaying = Effect.fnUntraced(function* (stored: StoredResult, before: Changes | undefined) {
+      const { changes, result } = readResult(stored, to, codecs, answered)
+      if (applied.get(running) === key) return { chosen: result, stored, before }
+      const present = textsOf(yield* valuesOf(store), Object.keys(changes))
+      for (const [name, text] of Object.entries(changes)) {
+        if (before !== undefined && present[name] !== before[name] && present[name] !== text)
+          yield* Effect.logWarning(
+            `${step} sets store key '${name}' to the value that \`Durable.once\` has recorded, although other work has changed it since. Give \`once\` a key of its own`
+          )
+        yield* text === null ? store.remove(name) : store.set(name, codecs.cell(name).decode(text))
+      }
+      return { chosen: result, stored, before: present }
+    })
+    /** Writes the row of the function. Returns where it has written, and what it has moved. */
+    const writing = Effect.fnUntraced(function* (
+      sql: SqlClient.SqlClient,
+      row: string,
+      kept: string,
+      stored: StoredResult
+    ) {
+      // Releases up to a0f98d6 look for each result in the slot of the work.
+      const copy = journal !== undefined && isBeside && !isRepeating ? [yield* rowNameOf(sql, origin)] : []
+      const rows = yield* readRows(sql, [row, kept, ...copy])
+      // The next transaction finds the row that another process has written meanwhile.
+      if (rows.some(({ visit }) => visit === key)) return yield* Effect.fail(new Repeat())
+      const rowIn = (name: string) => rows.find(({ run }) => run === name)
+      const former = rowIn(row)
+      yield* Effect.mapError(replaceRow(sql, { ...stored, run: row, visit: key }, former), (error) =>
+        error.reason._tag === "UniqueViolation" && ++conflicts <= mostConflicts ? new Repeat() : error
+      )
+      const number = journal && signal?.number
+      const readsInbox =
+        number !== undefined ||
+        (journal !== undefined && rows.some(({ visit }) => signalOfKey(visit, origin) !== undefined))
+      const checked = { seq: visitOfRepeater, key, signal: number, readsInbox }
+      const progress = repeater.journal && (yield* checkStep(repeater, repeater.journal, checked))
+      const isNeeded = ({ visit }: Row) => isOnlyRecord(visit) || mayRepeat(running, visit, isRepeating, progress)
+      // A later retry may only know the visit that has first had the key.
+      if (earlier.length > 0) yield* replaceRow(sql, { ...stored, run: kept, visit: key }, undefined)
+      for (const run of copy) {
+        const other = rowIn(run)
+        if (other === undefined || !isNeeded(other))
+          yield* Effect.ignore(withTransaction(sql, replaceRow(sql, { ...stored, run, visit: key }, other)))
+      }
+      const names = [row, kept, ...copy]
+      if (former === undefined || !isNeeded(former)) return { names }
+      const run = yield* rowNameOf(sql, keptNameOf(former.visit))
+      // The row may have been moved from another slot before.
+      yield* replaceRow(sql, { ...former, run }, former)
+      return { names, moved: { key: former.visit, names: [run] } }
+    })
+    const working = Effect.fnUntraced(function* (
+      sql: SqlClient.SqlClient,
+      before: ReadonlyMap<string, unknown>,
+      noted: NotedResult | "unknown" | undefined
+    ) {
+      const row = yield* rowNameOf(sql, slot)
+      const kept = yield* rowNameOf(sql, keptNameOf(key))
+      const places = new Set([kept, ...slots, ...(yield* Effect.forEach(slots, (name) => rowNameOf(sql, name)))])
+      const rows = (yield* readRows(sql, [...places])).filter(({ visit }) => visit === key)
+      hasRead = true
+      const names = [kept, ...rows.map(({ run }) => run)]
+      if (noted !== "unknown" && noted?.stored !== undefined)
+        return { names, ...(yield* replaying(noted.stored, noted.before)) }
+      if (rows[0] !== undefined) {
+        const { run: _, visit: __, ...stored } = rows[0]
+        const latest = ofWork?.upToDate(key, stored, codecs) ?? stored
+        return { names, ...(yield* replaying(latest, undefined)) }
+      }
+      if (noted === "unknown") return undefined
+      const result =
+        Object.prototype.toString.call(work) === "[object AsyncFunction]" ? Promise.resolve() : work(context)
+      if (isPromise(result)) {
+        ignoreRejection(result)
+        throw new Error(`${step} gives \`Durable.once\` a function that returns a Promise, but ${notInTransaction}`)
+      }
+      const chosen = (yield* toEffect(result)) as OnceResult
+      if (!(chosen instanceof StayResult) && !machine.nodes.has(tagOf(chosen)))
+        throw new Error(
+          `${step} has written nothing: the function of \`Durable.once\` has returned no transition and no \`stay()\`. A branch has neither, so let the branch call a workflow whose task uses \`once\``
+        )
+      const values = yield* valuesOf(store)
+      const written = Object.keys(machine.graph.cells).filter((name) => before.get(name) !== values.get(name))
+      const stored = writeResult(chosen, textsOf(values, written), codecs, answered, yield* Clock.currentTimeMillis)
+      ofWork?.expect(key, stored)
+      return {
+        ...(yield* writing(sql, row, kept, stored)),
+        chosen,
+        stored,
+        before: results && textsOf(before, written)
+      }
+    })
+    return Effect.gen(function* () {
+      const sql = yield* SqlClient.SqlClient
+      yield* deleteEnded(sql)
+      let noted: NotedResult | "unknown" | undefined = results?.get(key)
+      if (journal !== undefined && results !== undefined && noted === undefined && earlier.length > 0) {
+        const source = journal.address.journal as Journal
+        const reading = earlierResult(source, running.workflow, earlier, key, turn !== undefined)
+        noted = yield* whenAvailable(source, running.workflow, reading)
+      }
+      const before = new Map(yield* valuesOf(store))
+      if (ofWork !== undefined) ofWork.base = before
+      const done: Effect.Effect<Done | undefined, unknown, unknown> = Effect.catch(
+        withTransaction(sql, working(sql, before, noted)),
+        (error) =>
+          error instanceof Repeat
+            ? error.wait.pipe(Effect.andThen(restore(store, before)), Effect.andThen(done))
+            : Effect.fail(error)
+      )
+      // If the first statement fails, the table may be missing. The function was not called then.
+      const found = yield* done.pipe(
+        Effect.catch((error) => (hasRead ? Effect.fail(error) : Effect.andThen(onceTable, done))),
+        Effect.tapError(() => Effect.sync(() => hasRead && noted === undefined && results?.note(key, {})))
+      )
+      // Only a run with a journal has earlier work.
+      if (found === undefined) return yield* blockForDecision(journal!, { key, isBeside })
+      const { chosen, moved, names, ...result } = found
+      const stored = ofWork?.committed(key, result.stored) ?? result.stored
+      results?.note(key, { ...result, stored, isWork: turn === undefined })
+      if (signalOfKey(key, origin) === undefined && (signal !== undefined || !isOnlyRecord(key)))
+        ofVisit?.release(key, isBeside)
+      if (journal === undefined && turn === undefined) applied.set(running, key)
+      // The next step replaces the other rows.
+      if (repeater !== running || (journal !== undefined && signalOfKey(key, origin) === undefined))
+        deleteLater(sql, { names, key, need: needOf(running, key, isOnlyRecord(key)) })
+      if (moved !== undefined && repeater === running)
+        deleteLater(sql, { ...moved, need: needOf(running, moved.key, isOnlyRecord(moved.key)) })
+      return chosen
+    }) as never
+  }
+}
+
+/** Takes back the changes of a function to the store, after its transaction was rolled back. */
+const restore = (store: AnyStore, before: ReadonlyMap<string, unknown>): Effect.Effect<void> =>
+  Effect.gen(function* () {
+    const values = yield* valuesOf(store)
+    for (const name of values.keys()) if (!before.has(name)) yield* store.remove(name)
+    for (const [name, value] of before) if (values.get(name) !== value) yield* store.set(name, value)
+  })

@@ -1,0 +1,155 @@
+/**
+ * Steps of the callees in memory of a durable run. The journal has each as a part of the present visit, before the callee does further
+ * work. A process that restarts the visit undoes the steps that no callee completes again.
+ */
+import { Effect, Semaphore } from "effect"
+import type { CompletedStep, Run, StepKeeper } from "../../../core/engine/model.ts"
+import { calleeIdOf, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { keyOfUndo } from "../../../core/engine/storedNames.ts"
+import { type CalleeStep, writeCalleeStep } from "../../encoding/calleeSteps.ts"
+import type { StoreBuffer } from "../../encoding/runStore.ts"
+import type { Change, Part, PartKey } from "../../journal/Journal.ts"
+import { finalStep, finishedStep, inMemory, usedParts } from "../../journal/names.ts"
+import type { Stop } from "../execution/Stop.ts"
+
+/** The durable run that calls. */
+interface Caller {
+  readonly run: Run
+  readonly seq: number
+  readonly cells: StoreBuffer
+  readonly stop: Stop
+  write(change: Pick<Change, "parts" | "settled" | "cells">): Effect.Effect<void>
+}
+
+/** The parts of its visit. */
+interface Parts {
+  newKey(): PartKey
+  takeOver(name: string): PartKey | undefined
+}
+
+interface Kept extends Pick<CalleeStep, "path" | "workKey" | "work"> {
+  readonly run: Run
+  /** Name of the part. It is the same for a step that is repeated. */
+  readonly name: string
+  key: PartKey | undefined
+}
+
+export class CalleeSteps {
+  private readonly caller: Caller
+  private readonly parts: Parts
+  /** Largest text, in bytes. */
+  private readonly limit: number
+  /** Steps that this process undoes from its memory. */
+  private readonly kept = new Map<CompletedStep, Kept>()
+  private readonly unwritten = new Set<CompletedStep>()
+  private dropped: Array<PartKey> = []
+  private readonly oneAtATime = Semaphore.makeUnsafe(1).withPermits(1)
+  private writes = 0
+  /** Calls of which earlier processes have left steps. */
+  private readonly left = new Set<string>()
+  /** Steps with values that the journal could not store. */
+  private readonly incomplete = new Set<CompletedStep>()
+
+  constructor(caller: Caller, parts: Parts, limit: number) {
+    this.parts = parts
+    this.caller = caller
+    this.limit = limit
+  }
+
+  /** Parts whose steps this process has in its memory, or has dropped. No rollback in this visit reads them. */
+  get keys(): ReadonlyArray<PartKey> {
+    return [...this.dropped, ...[...this.kept.values()].flatMap(({ key }) => key ?? [])]
+  }
+
+  /** Notes a step that an earlier process has left. */
+  recover({ path }: CalleeStep, branch: Named | undefined): void {
+    for (let length = 1; length <= path.length; length++) this.left.add(nameOfCall(path.slice(0, length), branch))
+  }
+
+  /** Whether another process can undo all steps. */
+  private areWhole(): boolean {
+    for (const step of this.unwritten) this.partOf(step)
+    return this.incomplete.size === 0
+  }
+
+  keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): StepKeeper {
+    const { stop } = this.caller
+    return {
+      // The caller is a durable run.
+      journal: this.caller.run.journal!,
+      hasLeftSteps: this.left.size > 0 && this.left.has(nameOfCall(path, branch)),
+      leavesSteps: () => stop.reason === "terminated" || (stop.isSuspended && this.areWhole()),
+      within: (callee) => this.keeperOf([...path, callee], branch),
+      add: (step, run, seq) => this.add(step, run, seq, path, branch),
+      drop: (step, why) => this.drop(step, why),
+      keyOfUndo: (step) => {
+        const { n, seq } = this.store(step)
+        return keyOfUndo(this.caller.run.keys.origin, seq, n)
+      },
+      write: () => this.write()
+    }
+  }
+
+  private add(step: CompletedStep, run: Run, seq: number, path: Kept["path"], branch: Named | undefined): boolean {
+    const { caller } = this
+    const { generation, undo } = step
+    const workKey = run.keys.keyAt(seq, generation)
+    if (caller.cells.carried.has(finalStep(caller.seq, workKey))) return false
+    const ofWork = undo.kind === "run" ? run.keys.calleeIdOf(generation) : workKey
+    // The name of a part of this kind ends as the id of a callee does, which shows its branch.
+    const name = calleeIdOf(`${undo.kind} ${ofWork}`, caller.seq, { state: 1, number: 1, branch })
+    const key = this.parts.takeOver(name)
+    this.kept.set(step, { run, path, workKey, work: run.keys.keptWork(seq, generation), name, key })
+    // A write counts as progress. Work that is only repeated must not hide a poison run.
+    if (key === undefined && !caller.cells.carried.has(finishedStep(caller.seq, name))) this.store(step)
+    return true
+  }
+
+  /** Returns the key of the part for a step. The next write has that part, unless the journal does. */
+  private store(step: CompletedStep): PartKey {
+    // A callee has only steps that `add` has accepted.
+    const kept = this.kept.get(step)!
+    if (kept.key !== undefined) return kept.key
+    kept.key = this.parts.newKey()
+    this.unwritten.add(step)
+    this.caller.cells.carried.set(usedParts(this.caller.seq), kept.key.n + 1)
+    return kept.key
+  }
+
+  private drop(step: CompletedStep, why: "undone" | "over" | "final"): void {
+    const kept = this.kept.get(step)
+    if (kept === undefined) return
+    this.kept.delete(step)
+    this.incomplete.delete(step)
+    const { cells, seq } = this.caller
+    if (why === "final") cells.carried.set(finalStep(seq, kept.workKey), 1)
+    if (why === "over") cells.carried.set(finishedStep(seq, kept.name), 1)
+    if (!this.unwritten.delete(step) && kept.key !== undefined) this.dropped.push(kept.key)
+  }
+
+  private write(): Effect.Effect<void> | undefined {
+    if (this.unwritten.size + this.dropped.length + this.writes === 0) return undefined
+    const writing = Effect.suspend(() => {
+      const { caller, dropped: settled } = this
+      const parts = [...this.unwritten].map((step) => this.partOf(step))
+      if (parts.length + settled.length === 0) return Effect.void
+      this.unwritten.clear()
+      this.dropped = []
+      this.writes++
+      const written = caller.write({ parts, settled, cells: caller.cells.takeCarried() })
+      return Effect.onExitPrimitive(written, () => void this.writes--)
+    })
+    return Effect.uninterruptible(this.oneAtATime(writing))
+  }
+
+  private partOf(step: CompletedStep): Part {
+    // Unwritten steps are kept, and have a key.
+    const { key, name, run, ...place } = this.kept.get(step)!
+    const { isWhole, value } = writeCalleeStep(step, run, place, this.limit)
+    if (!isWhole) this.incomplete.add(step)
+    return { ...key!, state: this.caller.run.state, kind: "run", name, value, life: inMemory, undo: true }
+  }
+}
+
+const nameOfCall = (path: ReadonlyArray<string>, branch: Named | undefined): string =>
+  JSON.stringify([branch?.name, path])

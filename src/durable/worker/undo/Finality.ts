@@ -1,0 +1,160 @@
+/**
+ * Final places of a durable run. When the run enters one, the journal forgets the steps that a rollback would have undone.
+ *
+ * That usually happens in the write of the transition. It happens later if the transition is delayed, or if no process with this definition
+ * has made it: the run was moved by an operator or a migration, or the place has become final in a deploy.
+ *
+ * The journal also stores which callees of the run have final steps.
+ */
+import { Effect, Option, Result } from "effect"
+import type { Node } from "../../../core/engine/model.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import { readFinalCalls, writeFinalCall } from "../../encoding/finalCalls.ts"
+import { isDone } from "../../encoding/keptItems.ts"
+import type { Change, LoadedRun, Part, StatusRecord, Step } from "../../journal/Journal.ts"
+import { finalCell } from "../../journal/names.ts"
+import { isCallee } from "../../journal/runStatus.ts"
+import type { CurrentVisit } from "../execution/CurrentVisit.ts"
+import type { Host } from "../Host.ts"
+
+/** Steps that the journal has to forget, because the run enters a final place. */
+export interface Forgotten {
+  /** Number of the visit to the final place. */
+  readonly seq: number
+  readonly steps: ReadonlyArray<Step>
+  /** Whether the run enters the place only now, so that an earlier cancellation prevents it. */
+  readonly isEntering: boolean
+}
+
+/** The run that enters final places. */
+interface FinalRun {
+  readonly key: number
+  readonly run: Run
+  readonly visit: CurrentVisit
+  write(change: { readonly forgotten: Forgotten }): Effect.Effect<void>
+}
+
+export class Finality {
+  private readonly host: Host
+  private readonly owner: FinalRun
+  /** Whether a retry may go behind a visit of the run, or a new callee may repeat the run. */
+  readonly mayBeRepeated: boolean
+  /** Number of the last visit before which the journal has no step to undo. */
+  private since: number
+  /** Number of the visit in which the run was loaded, if its place is final. Later visits to final places need only their transitions. */
+  private readonly loadedAtFinal: number | undefined
+  /** Changes of the entries for callees with final steps, until they are written. */
+  private calls: Map<string, string | null> | undefined
+
+  constructor(host: Host, owner: FinalRun, loaded: LoadedRun) {
+    this.host = host
+    this.owner = owner
+    this.mayBeRepeated = host.code.compensates || isCallee(loaded)
+    this.since = readSince(loaded)
+    this.loadedAtFinal = owner.run.node.isFinal ? loaded.visit.seq : undefined
+  }
+
+  /** Recovers the callees with final steps. The owner calls it after it has set its `finality`. */
+  recover(loaded: LoadedRun): void {
+    for (const id of readFinalCalls(loaded)) {
+      const { keys } = this.owner.run
+      keys.addFinalCall(id)
+      keys.finalCalls?.recovered.add(id)
+    }
+    this.calls = undefined
+  }
+
+  /** Whether the run or one of its callees has final steps. */
+  get hasFinalSteps(): boolean {
+    return this.since > 0 || this.owner.run.keys.finalCalls !== undefined
+  }
+
+  called(id: string, replaced: ReadonlyArray<string>): void {
+    this.calls ??= new Map()
+    for (const [name, value] of writeFinalCall(this.owner.key, id, replaced)) this.calls.set(name, value)
+  }
+
+  /** Returns a change that also stores the callees since the last write. */
+  withCalls(change: Change): Change {
+    const { calls } = this
+    if (calls === undefined) return change
+    // The journal rejects the end of a run, and its entry into a final place, after a cancellation. The next write has the callees again.
+    if (change.standing === undefined && !change.isFinal) this.calls = undefined
+    return { ...change, cells: { ...change.cells, ...Object.fromEntries(calls) } }
+  }
+
+  /** Reads the steps to forget with the transition that ends the present visit. */
+  get atTransition(): Effect.Effect<Forgotten> {
+    return this.read(this.owner.visit.seq + 1, true)
+  }
+
+  /** Reads the steps to forget if the run is at a final place, and the journal may still have earlier steps. */
+  get overdue(): Effect.Effect<Forgotten> | undefined {
+    const { seq } = this.owner.visit
+    return seq === this.loadedAtFinal && this.since < seq ? this.read(seq, !this.hasEntered) : undefined
+  }
+
+  /** Forgets the overdue steps before the work of a state starts. */
+  get beforeWork(): Effect.Effect<void> | undefined {
+    const { overdue, owner } = this
+    return overdue && Effect.flatMap(overdue, (forgotten) => owner.write({ forgotten }))
+  }
+
+  /** Does the same before a rollback starts, unless the run is still on its way to the place. */
+  get beforeRollback(): Effect.Effect<void> | undefined {
+    return this.hasEntered ? this.beforeWork : undefined
+  }
+
+  private get hasEntered(): boolean {
+    const { run, visit } = this.owner
+    return visit.hasBegun || isEnteredEarly(run.node)
+  }
+
+  /** Notes that the journal has forgotten steps. */
+  written({ seq }: Forgotten): void {
+    this.since = seq
+    this.calls = undefined
+    // The steps of a callee in memory are in the list of the run, too.
+    if (seq > this.owner.visit.seq) this.owner.run.rollback?.forget()
+  }
+
+  private read(seq: number, isEntering: boolean): Effect.Effect<Forgotten> {
+    const { host, owner, since } = this
+    const reading = host.journal.toUndo(owner.key, { seq, n: 0 }, Number.MAX_SAFE_INTEGER, since)
+    return Effect.map(host.waitFor(reading), (steps) => ({ seq, steps, isEntering }))
+  }
+}
+
+/** Whether a run enters a node with its transition, after which it has this status. Only a delayed transition has notes. */
+export const entersAtOnce = (node: Node, standing: StatusRecord | undefined): boolean =>
+  standing?.notes === undefined || isEnteredEarly(node)
+
+/** Whether a state is entered before a delayed transition to it takes effect. */
+const isEnteredEarly = ({ policySignals }: Node): boolean => policySignals.size > 0
+
+/** Returns a change that also forgets steps, including those that the change itself completes. */
+export const forgetting = (change: Change, { isEntering, seq, steps }: Forgotten): Change => {
+  const { cells, parts = [], run, settled = [] } = change
+  return {
+    ...change,
+    parts: [...parts.filter(({ undo }) => !undo), ...[...steps, ...parts.filter(({ undo }) => undo)].flatMap(valueOf)],
+    settled: [...settled, ...steps.map(({ n, seq }) => ({ seq, n }))],
+    cells: { ...cells, [finalCell]: JSON.stringify([run, seq]) },
+    isFinal: isEntering
+  }
+}
+
+/** Returns the value of a completed branch as a part without a compensation. Parts never change, so it has a number below all others. */
+const valueOf = (step: Part): ReadonlyArray<Part> =>
+  isDone(step) ? [{ ...step, n: step.n - 2 ** 31, undo: false }] : []
+
+/** Whether a stored run or one of its callees has final steps. */
+export const hasFinalSteps = (run: LoadedRun): boolean => readSince(run) > 0 || readFinalCalls(run).length > 0
+
+/** Reads the entry `finalCell`. A fork has the entry of another run. Without the entry, all visits are searched for steps. */
+const readSince = ({ cells, key }: LoadedRun): number => {
+  const text = cells[finalCell]
+  if (text === undefined) return 0
+  const entry = Result.getSuccess(Result.try((): readonly [run: number, seq: number] => JSON.parse(text)))
+  return Option.isSome(entry) && entry.value[0] === key ? entry.value[1] : 0
+}

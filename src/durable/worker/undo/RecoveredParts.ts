@@ -1,0 +1,111 @@
+/**
+ * Parts that earlier processes have left in the present visit of a run: completed branches and unfinished work. A process that restarts the
+ * visit continues with the parts that it needs again. It undoes the others.
+ */
+import type { BegunStep, CompletedBranch, CompletedStep } from "../../../core/engine/model.ts"
+import { first, type Generation, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import type { Part, PartKey } from "../../journal/Journal.ts"
+
+export class RecoveredParts {
+  /** Completed branches, by generation, until their values are needed. */
+  private readonly done = new Map<string, Part>()
+  /** Unfinished work, called runs, and work whose transition was not written. The first equal step that starts again continues each of them. */
+  private readonly begun = new Set<BegunStep>()
+  /** Generations that have started again. */
+  private readonly again = new Set<string>()
+  /** Numbers of the steps that a callee in memory was about to undo. */
+  readonly cutOff = new Set<number>()
+
+  addDone(branch: Part, generation: Generation): void {
+    this.done.set(nameOfGeneration(generation), branch)
+  }
+
+  addBegun(step: BegunStep): void {
+    this.begun.add(step)
+  }
+
+  get isEmpty(): boolean {
+    return this.done.size + this.begun.size === 0
+  }
+
+  beginGeneration(generation: Generation | undefined): void {
+    // Most visits have no recovered parts, and it takes time to build the name of an item.
+    if (!this.isEmpty) this.again.add(nameOfGeneration(generation))
+  }
+
+  /** Removes and returns the completed part of a branch's generation. A later attempt of the branch executes it again. */
+  takeDone(generation: Generation | undefined): Part | undefined {
+    if (this.done.size === 0) return undefined
+    const name = nameOfGeneration(generation)
+    const part = this.done.get(name)
+    this.done.delete(name)
+    return part
+  }
+
+  hasDone(generation: Generation | undefined): boolean {
+    return this.done.size > 0 && this.done.has(nameOfGeneration(generation))
+  }
+
+  /** Removes and returns the completed parts that have a compensation: those of one branch, or of all. */
+  takeToUndo(branch: Named | undefined): ReadonlyArray<Part> {
+    const parts = [...this.done].filter(([, { name, undo }]) => undo && (branch === undefined || name === branch.name))
+    for (const [generation] of parts) this.done.delete(generation)
+    return parts.map(([, part]) => part)
+  }
+
+  /** Removes and returns the unfinished step that is equal to a step about to start. */
+  takeBegun(step: CompletedStep): BegunStep | undefined {
+    return this.takeNamed(workOf(step))
+  }
+
+  takeNamed(name: string): BegunStep | undefined {
+    for (const step of this.begun) if (workOf(step) === name && this.begun.delete(step)) return step
+    return undefined
+  }
+
+  /** Forgets a step that was undone. */
+  forget(step: CompletedStep): void {
+    for (const begun of this.begun) if (begun === step) this.begun.delete(begun)
+    if (isOfCallee(step)) this.cutOff.delete(step.storedAs!.n)
+  }
+
+  /** Id of the run that a branch, or the state itself, had called. */
+  calleeOf(branch: Named | undefined): string | undefined {
+    const called = [...this.begun].find(
+      ({ generation, undo }) => undo.callee !== undefined && generation?.branch?.name === branch?.name
+    )
+    return called && nameOf(called)
+  }
+
+  /** Generation of the state in which a branch had begun. */
+  stateOf({ name }: Named): number | undefined {
+    for (const step of this.begun)
+      if (step.generation?.branch?.name === name && !isOfCallee(step)) return step.generation.state
+    return undefined
+  }
+
+  /** Unfinished steps that no new step has continued. */
+  get abandoned(): ReadonlyArray<BegunStep> {
+    return [...this.begun].filter(
+      ({ generation, undo }) =>
+        undo.kind === "run" || undo.kind === "target" || !this.again.has(nameOfGeneration(generation))
+    )
+  }
+
+  /** Completed branches that have a compensation and have not started again. */
+  get unasked(): ReadonlyArray<PartKey> {
+    return [...this.done].flatMap(([generation, part]) => (part.undo && !this.again.has(generation) ? part : []))
+  }
+}
+
+/** Whether a step is one of a callee in memory. */
+const isOfCallee = ({ undo }: CompletedStep): boolean => undo.kind === "run" && undo.callee === undefined
+
+const nameOf = ({ produced }: CompletedStep): string | undefined => (produced as CompletedBranch).named?.name
+
+const nameOfGeneration = ({ branch, call, number }: Generation = first): string =>
+  JSON.stringify([branch?.name, call, number])
+
+/** Returns a name that distinguishes steps: the id of a called run, or the kind and the generation of other work. */
+const workOf = (step: CompletedStep): string =>
+  step.undo.kind === "run" ? nameOf(step)! : `${step.undo.kind} ${nameOfGeneration(step.generation)}`

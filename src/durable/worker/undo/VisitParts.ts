@@ -1,0 +1,364 @@
+/**
+ * Parts of the present visit of a run, as its journal has them: branches, called runs and other work. A part is unfinished, completed, or
+ * about to be undone.
+ */
+
+import { Cause, Effect, Function, Option } from "effect"
+import type { BegunStep, CompletedBranch, CompletedStep, PartJournal, StoredVisit } from "../../../core/engine/model.ts"
+import { type Generation, isSameGeneration, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import type { Received } from "../../../core/engine/signals/mailbox.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import { undoLeft } from "../../../core/engine/undo/rollbackTriggers.ts"
+import { isCalledRun, readCalleeStep } from "../../encoding/calleeSteps.ts"
+import { undoneBefore } from "../../encoding/earlierVisits.ts"
+import { isDone } from "../../encoding/keptItems.ts"
+import type { StoreBuffer } from "../../encoding/runStore.ts"
+import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../../journal/Journal.ts"
+import { carriedCell, usedParts } from "../../journal/names.ts"
+import { readGeneration } from "../../versions/completedParts.ts"
+import { CalleeSteps } from "./CalleeSteps.ts"
+import { FinishedWork } from "./FinishedWork.ts"
+import type { Host } from "../Host.ts"
+import { joined } from "../execution/joined.ts"
+import { OverPart } from "./UndoProgress.ts"
+import { RecoveredParts } from "./RecoveredParts.ts"
+import type { Stop } from "../execution/Stop.ts"
+import { stepsToUndo } from "./stepsToUndo.ts"
+
+/** The run to which the parts belong. */
+interface PartsRun {
+  readonly key: number
+  readonly loaded: LoadedRun
+  readonly run: Run
+  readonly seq: number
+  readonly visit: StoredVisit
+  readonly cells: StoreBuffer
+  readonly stop: Stop
+  write(change: Pick<Change, "parts" | "settled" | "taken" | "cells">, branch?: Named): Effect.Effect<void>
+}
+
+/** Shared empty list: most visits have no parts. */
+const none: ReadonlyArray<never> = []
+
+export class VisitParts implements PartJournal {
+  private readonly host: Host
+  private readonly owner: PartsRun
+  count: number
+  /** Parts that earlier processes have left, if any. */
+  private recovered: RecoveredParts | undefined
+  /** Branches that earlier processes have completed in any attempt, by name. */
+  private readonly earlier = new Map<string, Part>()
+  readonly over: OverPart
+  /** Number of runs that the visit had called before its restart. */
+  private calls = 0
+  /** Steps in the last change for the journal, in case the journal does not write it. */
+  private given: ReadonlyArray<CompletedStep> = none
+  readonly finished: FinishedWork = new FinishedWork()
+  /** Steps of any visit that this process has undone, or has tried to undo. */
+  private tried: Set<string> | undefined
+  private calleeSteps: CalleeSteps | undefined
+
+  /** `count` is the number of parts that ended attempts have left. */
+  constructor(host: Host, owner: PartsRun, { parts }: Pick<LoadedRun, "parts">, count: number) {
+    this.host = host
+    this.owner = owner
+    this.count = count
+    this.over = new OverPart(host, owner.run, parts, () => this.newKey())
+  }
+
+  /**
+   * Recovers the parts that earlier processes have left. It may call functions of the user, and their context needs the parts of the run.
+   * So the owner calls it after it has set them.
+   */
+  recover({ cells, parts, visit }: Pick<LoadedRun, "cells" | "parts" | "visit">): void {
+    if (cells[carriedCell] !== undefined)
+      this.count = Math.max(this.count, this.owner.cells.carried.get(usedParts(visit.seq)) ?? 0)
+    for (const part of parts) this.recoverPart(part, visit)
+  }
+
+  private recoverPart(part: Part, visit: Visit): void {
+    const { host, over, owner } = this
+    const { run } = owner
+    const { notes } = owner.visit
+    const { kind, n } = part
+    this.recovered ??= new RecoveredParts()
+    this.count = Math.max(this.count, n + 1)
+    const ofCallee = kind === "run" && !isCalledRun(part) ? readCalleeStep(part) : undefined
+    if (ofCallee !== undefined) this.ofCallees.recover(ofCallee, readGeneration(part).branch)
+    if (kind === "over" || kind === "reply" || over.value?.parts.includes(n)) return
+    if (ofCallee?.work !== undefined && run.keys.calledVisits.hasEnded(ofCallee.work)) this.recovered.cutOff.add(n)
+    else if (kind === "unfinished" || kind === "run" || kind === "target") {
+      // If work around this part is discarded before the part starts again, this part is undone with it.
+      const { frame, storedAs, generation, produced, undo } = host.code.parts.read({ ...part, kind }, visit, run)
+      const by = notes.over.get(n)
+      const within = by === undefined ? frame : notes.leftBy(by)
+      const step = run.steps.begin(undo, produced as CompletedBranch, within, generation, storedAs)
+      if (by === undefined) this.recovered.addBegun(step)
+      if (kind === "run") this.calls = Math.max(this.calls, generation!.state - 1, generation!.number - 1)
+    }
+    // The branch is registered again when its value is needed. Parts of ended attempts are left out: the next attempt executes the branch
+    // again.
+    else if (isDone(part)) {
+      this.earlier.set(part.name, part)
+      if (n >= notes.parts) this.recovered.addDone(part, readGeneration(part))
+    }
+  }
+
+  /** Removes the parts of the ended visit, because the next one has started. */
+  clear(): void {
+    this.count = 0
+    this.recovered = undefined
+    if (this.earlier.size > 0) this.earlier.clear()
+    this.over.clear()
+    this.calls = 0
+    this.calleeSteps = undefined
+  }
+
+  get ofCallees(): CalleeSteps {
+    this.calleeSteps ??= new CalleeSteps(this.owner, this, this.host.options.payloadLimit)
+    return this.calleeSteps
+  }
+
+  /** Returns the key of a part that an earlier process has left of a callee in memory. The repeated callee undoes that step from now on. */
+  takeOver(name: string): PartKey | undefined {
+    const before = this.recovered?.takeNamed(name)
+    if (before !== undefined) this.owner.run.steps.finish(before)
+    return before?.storedAs
+  }
+
+  calleeIdOf(generation: Generation): string {
+    const { calls, owner, recovered } = this
+    const { run, seq } = owner
+    const earlier = { attempt: run.attempt, count: calls, sameWork: () => recovered?.calleeOf(generation.branch) }
+    return run.keys.format.calleeId(run.keys.origin, seq, generation, earlier)
+  }
+
+  stateOf(branch: Named): number | undefined {
+    const state = this.recovered?.stateOf(branch)
+    return state === undefined || this.owner.run.keys.generations.hasEnded({ state, number: state }) ? undefined : state
+  }
+
+  beginGeneration(generation: Generation | undefined): void {
+    this.recovered?.beginGeneration(generation)
+  }
+
+  valueOf(generation: Generation | undefined): Option.Option<{ readonly value: unknown; readonly key: PartKey }> {
+    const done = this.recovered?.takeDone(generation)
+    return done === undefined ? Option.none() : Option.some({ value: this.host.code.parts.valueOf(done), key: done })
+  }
+
+  earlierValueOf(branch: Named): Option.Option<unknown> {
+    const part = this.earlier.size === 0 ? undefined : this.earlier.get(branch.name)
+    return part === undefined ? Option.none() : Option.some(this.host.code.parts.valueOf(part))
+  }
+
+  keep(
+    state: string,
+    branch: CompletedBranch,
+    generation: Generation | undefined,
+    signal: Received | undefined
+  ): Effect.Effect<PartKey> {
+    return Effect.suspend(() => {
+      const { host, owner } = this
+      const write = () => host.code.parts.writeBranch(state, branch, generation, this.newKey(), owner.run)
+      const first = write()
+      // An undo removes its part. The signal stays the value of its branch, so it gets a part of its own.
+      const parts = signal !== undefined && first.undo ? [{ ...first, undo: false }, write()] : [first]
+      const { n, seq } = parts.at(-1)!
+      const key = { seq, n }
+      return Effect.as(owner.write({ parts, taken: signal && [signal.number] }, branch.named), key)
+    })
+  }
+
+  newKey(): PartKey {
+    return { seq: this.owner.seq, n: this.count++ }
+  }
+
+  register(step: BegunStep): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      const { host, owner, recovered } = this
+      const before = recovered?.takeBegun(step)
+      step.storedAs = before?.storedAs ?? this.newKey()
+      // A branch whose value is stored does no work.
+      if (before === undefined && step.undo.kind === "unfinished" && recovered?.hasDone(step.generation))
+        return Effect.void
+      if (before === undefined) return owner.write({ parts: [host.code.parts.write(step, step.storedAs, owner.run)] })
+      owner.run.steps.finish(before)
+      return Effect.void
+    })
+  }
+
+  ended(step: BegunStep, hasFinished: boolean): void {
+    // `register` has set the key before the step started.
+    if (!hasFinished) this.owner.visit.notes.giveUp(step.storedAs!.n)
+    // A branch has written its value already.
+    else if (step.generation?.branch !== undefined) this.finished.remove(step)
+    else this.finished.hold(step)
+  }
+
+  /**
+   * Returns the steps completed since the last call, to be written to the journal. After that, the journal knows what a rollback has to
+   * undo. If `unwritten` is given, it receives the steps that cannot be encoded. They may be the reason why the run has failed. Without
+   * `unwritten`, the error is thrown.
+   */
+  takeCompleted(unwritten?: Array<CompletedStep>): ReadonlyArray<Part> | undefined {
+    const { host, owner } = this
+    this.finished.release(Function.constTrue)
+    const completed = owner.run.rollback?.takeCompleted().filter(({ storedAs }) => storedAs === undefined)
+    this.given = completed ?? none
+    for (const step of this.given) this.replaceRecovered(step)
+    return completed?.flatMap((step) => {
+      try {
+        return host.code.parts.write(step, this.newKey(), owner.run)
+      } catch (error) {
+        if (unwritten === undefined) throw error
+        unwritten.push(step)
+        return []
+      }
+    })
+  }
+
+  keepCompleted(): Effect.Effect<void> | undefined {
+    const parts = this.writeCompleted()
+    return parts.length === 0 ? undefined : this.owner.write({ parts })
+  }
+
+  restoreUnasked(branch: Named | undefined): void {
+    const { host, owner, recovered } = this
+    const { loaded, run } = owner
+    // Only steps have a compensation.
+    const steps = (recovered?.takeToUndo(branch) ?? none).map((part) =>
+      host.code.parts.read(part as Step, loaded.visit, run)
+    )
+    if (steps.length > 0) run.steps.restore(steps)
+  }
+
+  keepRepeated(): Effect.Effect<void> | undefined {
+    return this.recovered === undefined || this.recovered.isEmpty ? undefined : this.keepCompleted()
+  }
+
+  /** Returns the parts for the steps that have chosen a target. Another process undoes them, unless it completes the same work again. */
+  writeCompleted(): ReadonlyArray<Part> {
+    return (this.owner.run.rollback?.unwritten ?? none).flatMap((step) => {
+      const parts = this.writeStep(step)
+      if (parts.length === 0) return parts
+      this.replaceRecovered(step)
+      this.finished.release((finished) => isSameGeneration(finished.generation, step.generation))
+      return parts
+    })
+  }
+
+  /** Removes the step that an earlier process had completed, if the same work has been completed again. */
+  private replaceRecovered(step: CompletedStep): void {
+    const before = step.undo.kind === "target" ? this.recovered?.takeBegun(step) : undefined
+    if (before === undefined) return
+    this.owner.run.steps.finish(before)
+    this.finished.remove(before)
+  }
+
+  /** Takes back the last change, because the journal has not written it. Its steps have to be undone now. */
+  putBack(finished: ReadonlyArray<PartKey>): void {
+    this.finished.putBack(finished)
+    this.owner.run.steps.restore(this.given)
+  }
+
+  /** Undoes the parts of earlier processes that nothing has continued. Returns `undefined` if there are none. */
+  undoAbandoned(): Effect.Effect<void> | undefined {
+    const { owner, recovered } = this
+    if (recovered === undefined || recovered.isEmpty) return undefined
+    for (const step of owner.run.rollback?.unwritten ?? none) this.replaceRecovered(step)
+    // The work of the state itself has ended.
+    recovered.beginGeneration(owner.run.keys.generationOf(undefined, undefined))
+    const { abandoned, unasked } = recovered
+    this.recovered = undefined
+    for (const step of abandoned) owner.run.steps.finish(step)
+    const left = [...abandoned.map(({ storedAs }) => storedAs!), ...unasked]
+    return left.length === 0 ? undefined : this.undo(left, Cause.interrupt())
+  }
+
+  get undoRest(): Effect.Effect<void> | undefined {
+    const { host, owner, recovered } = this
+    const over = this.over.value
+    if (!over?.parts.length && !recovered?.cutOff.size) return undefined
+    const left = [...(over?.parts ?? none), ...(recovered?.cutOff ?? none)].map((n) => ({ seq: owner.seq, n }))
+    return this.undo(left, over === undefined ? Cause.interrupt() : host.code.codecs.cause.decode(over.cause))
+  }
+
+  /** Undoes steps that earlier processes have left in the present visit. */
+  private undo(left: ReadonlyArray<PartKey>, cause: Cause.Cause<unknown>): Effect.Effect<void> {
+    const { key, run } = this.owner
+    const names = new Set(left.map(nameOf))
+    return Effect.flatMap(stepsToUndo(this.host, key, run), (steps) =>
+      undoLeft(
+        run,
+        run.steps,
+        steps.filter(({ storedAs }) => names.has(nameOf(storedAs!))),
+        cause
+      )
+    )
+  }
+
+  /** Steps of all visits that a rollback has to undo, except those that this process has tried to undo, or has in a callee. */
+  get toUndo(): Effect.Effect<ReadonlyArray<CompletedStep>> {
+    const { key, run } = this.owner
+    return Effect.map(stepsToUndo(this.host, key, run), (steps) => {
+      const others = new Set([...(this.tried ?? []), ...(this.calleeSteps?.keys ?? none).map(nameOf)])
+      return steps.filter(({ storedAs }) => storedAs === undefined || !others.has(nameOf(storedAs)))
+    })
+  }
+
+  undoing(
+    steps: ReadonlyArray<CompletedStep>,
+    generations: ReadonlyArray<Generation>,
+    cause: Cause.Cause<unknown>
+  ): Effect.Effect<void> | undefined {
+    const { host, owner } = this
+    const { seq } = owner
+    const over = this.over.value
+    const written = steps.flatMap((step) => this.writeStep(step))
+    this.finished.release((step) => generations.some((ended) => isSameGeneration(ended, step.generation)))
+    const keys = steps.flatMap(({ storedAs }) => storedAs ?? [])
+    this.tried ??= new Set()
+    for (const key of keys) this.tried.add(nameOf(key))
+    const parts = keys.flatMap((key) => (key.seq === seq && !over?.parts.includes(key.n) ? key.n : []))
+    const from = Math.min(over?.from ?? seq, ...keys.map(({ seq }) => seq))
+    if (generations.length === 0 && parts.length === 0 && from === (over?.from ?? seq)) return undefined
+    const now = {
+      parts: [...(over?.parts ?? []), ...parts],
+      from,
+      undone: undoneBefore(seq, steps, over),
+      cause: host.code.codecs.cause.encode(cause)
+    }
+    const replaced = this.over.replace(now, generations)
+    return owner.write({ ...replaced, parts: joined(written, replaced.parts) })
+  }
+
+  /** Gives a key to a step that is about to be undone, if it has none. Returns the part to write for it. */
+  private writeStep(step: CompletedStep): ReadonlyArray<Part> {
+    if (step.storedAs !== undefined) return []
+    try {
+      const key = this.newKey()
+      const part = this.host.code.parts.write(step, key, this.owner.run)
+      step.storedAs = key
+      return [part]
+    } catch {
+      // This process undoes the step, although it cannot be encoded. If the process dies before that, no other process can undo it.
+      return []
+    }
+  }
+
+  undone(step: CompletedStep): Effect.Effect<void> {
+    const { over, owner, recovered } = this
+    recovered?.forget(step)
+    // A step without a key was never written. So there is nothing to update in the journal.
+    if (step.storedAs === undefined) return Effect.void
+    const { n, seq } = step.storedAs
+    owner.visit.notes.over.delete(n)
+    if (seq === owner.seq) over.undone(n)
+    // The step of a branch has the form of a branch.
+    const branch = step.undo.kind === "branch" ? (step.produced as CompletedBranch).named : undefined
+    return owner.write({ settled: [{ seq, n }] }, branch)
+  }
+}
+
+const nameOf = ({ n, seq }: PartKey): string => `${seq}/${n}`

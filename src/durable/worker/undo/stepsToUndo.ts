@@ -1,0 +1,44 @@
+/** Reads from the journal which steps and called runs a rollback has to undo. */
+
+import { Effect } from "effect"
+import type { CompletedStep } from "../../../core/engine/model.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import { calledRunOf } from "../../encoding/calleeSteps.ts"
+import type { Step } from "../../journal/Journal.ts"
+import type { Host } from "../Host.ts"
+
+/** Largest number of steps that are read at once. */
+const page = 256
+
+/** Reads the completed steps of a run that a rollback has to undo, in order of completion. */
+export const stepsToUndo = (host: Host, key: number, run: Run): Effect.Effect<ReadonlyArray<CompletedStep>> => {
+  const { journal } = host
+  const { parts } = host.code
+  const read = (part: Step) =>
+    parts.needsVisit(part)
+      ? Effect.map(host.waitFor(journal.visits(key, part.seq, 1)), ([visit]) => parts.read(part, visit, run))
+      : Effect.succeed(parts.read(part, undefined, run))
+  return Effect.gen(function* () {
+    const steps: Array<CompletedStep> = []
+    for (let last: Step | undefined, rest = true; rest; ) {
+      const found: ReadonlyArray<Step> = yield* host.waitFor(journal.toUndo(key, last, page))
+      for (const part of found) steps.push(yield* read(part))
+      last = found.at(-1)
+      rest = found.length === page
+    }
+    return steps.reverse()
+  })
+}
+
+/** Terminates the runs that a run has called. */
+export const terminateCallees = (host: Host, key: number): Effect.Effect<void> => {
+  const { journal } = host
+  const { parts } = host.code
+  const all = Effect.flatMap(host.waitFor(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER)), (steps) =>
+    Effect.forEach(steps.flatMap(calledRunOf), (step) => parts.endingOfRun(step).terminate(step.name), {
+      discard: true
+    })
+  )
+  // The context of the Layer has the services that callees need.
+  return all as Effect.Effect<void>
+}
