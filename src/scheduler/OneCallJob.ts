@@ -3,7 +3,7 @@ import { Cause, Duration, Effect, Exit, Result, Semaphore } from "effect"
 import type { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
 import { isEnded } from "../core/base/status.ts"
 import { sleepUntil } from "../core/engine/time.ts"
-import type { ShiftJob } from "../durable/worker/Invocation.ts"
+import type { InvocationJob } from "../durable/worker/Invocation.ts"
 import { Backoff } from "./Backoff.ts"
 import { type AnyExit, inputOf, makeDue } from "./Due.ts"
 import { blocked, type DurableJob } from "./DurableJob.ts"
@@ -19,7 +19,7 @@ const untilStarted = 10_000
 /** Longest time for which a due tick waits for the last run at the start of a call, in milliseconds. */
 const headStart = 5_000
 
-export class OneCallJob implements ShiftJob {
+export class OneCallJob implements InvocationJob {
   private readonly job: JobSetup
   private readonly durable: DurableJob
   private readonly backoff: Backoff

@@ -3,7 +3,7 @@
  */
 import { Clock, type Duration, Effect, Exit, Result, Scope } from "effect"
 import { countProblems, durationProblems } from "../core/base/numbersAndTimes.ts"
-import { Shift } from "../durable/worker/Invocation.ts"
+import { Invocation } from "../durable/worker/Invocation.ts"
 import { refuse } from "../durable/worker/work.ts"
 import { durableJobOf } from "./DurableJob.ts"
 import type { JobValue } from "./Job.ts"
@@ -36,11 +36,11 @@ export const start = Effect.fnUntraced(function* (
   const untilStopped = shutdownTimeout ?? stopWithin ?? defaultShutdownTimeout
   const clock = yield* Clock.Clock
   const now = clock.currentTimeMillisUnsafe()
-  const shift = yield* Shift
+  const invocation = yield* Invocation
   const jobs = yield* Effect.forEach(entries, ([id, entry]) =>
     Effect.gen(function* () {
       const durable = yield* durableJobOf(entry, scheduler, id)
-      if (shift !== undefined && durable === undefined && entry.trigger._tag !== "manual")
+      if (invocation !== undefined && durable === undefined && entry.trigger._tag !== "manual")
         refuse(
           `job '${id}' of scheduler '${scheduler}' has its runs in memory, and no call would know the ticks of the last one: provide its workflow with \`Durable.layer\``
         )
@@ -68,8 +68,8 @@ export const start = Effect.fnUntraced(function* (
       return { job, state }
     })
   )
-  if (shift !== undefined) {
-    for (const { job, state } of jobs) if (job.durable) shift.jobs.push(new OneCallJob(job, job.durable, state))
+  if (invocation !== undefined) {
+    for (const { job, state } of jobs) if (job.durable) invocation.jobs.push(new OneCallJob(job, job.durable, state))
     return withoutOperations(scheduler)
   }
   const runners = jobs.map(({ job, state }) => new Runner(job, state))

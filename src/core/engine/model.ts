@@ -17,13 +17,13 @@ import type { CalleeKeys, KeptWork } from "./keys/CalleeKeys.ts"
 import type { Checkpoint, Layers, Leave, NotesData, Park, Parked, WaitNotes } from "./waits/checkpoint.ts"
 import type { FinalCalls } from "./keys/FinalCalls.ts"
 import type { Frame, Undo } from "./undo/frame.ts"
-import type { Generation, Generations, Named } from "./keys/idempotencyKeys.ts"
+import type { WorkId, Generations, Named } from "./keys/idempotencyKeys.ts"
 import type { KeyUse } from "./keys/keyUses.ts"
 import type { Mailbox, Received } from "./signals/mailbox.ts"
 import type { RestNotes } from "./waits/RestNotes.ts"
-import type { Resting, Rests } from "./waits/WaitSet.ts"
+import type { WaitingWork, WaitSet } from "./waits/WaitSet.ts"
 import type { RunFormat } from "./keys/RunFormat.ts"
-import type { Happening, Taker, Turn } from "./signals/SignalQueue.ts"
+import type { Happening, SignalQueue, Turn } from "./signals/SignalQueue.ts"
 
 export type { Undo }
 
@@ -180,7 +180,7 @@ export interface CompletedStep {
   /** Frame of the visit in which the step was completed. */
   readonly frame: Frame | undefined
   /** Generation of the work that the step belongs to; `undefined` for the first generation of the work of a state. */
-  readonly generation?: Generation | undefined
+  readonly generation?: WorkId | undefined
   /** Key of the step in the journal; absent until the step is written there. */
   storedAs?: StepKey | undefined
 }
@@ -199,19 +199,13 @@ export interface StepKey {
 /** Completed steps of a run that a rollback may have to undo. */
 export interface Steps extends CompletedSteps {
   /** Registers a completed step with its compensation, and with the payload of its target or its branch. */
-  complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: Generation, kept?: StepKey): void
+  complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: WorkId, kept?: StepKey): void
   /** Registers work that is about to start. A rollback undoes this work, unless `finish` has removed it. */
-  begin(
-    undo: Undo,
-    begun: CompletedBranch,
-    frame: Frame | undefined,
-    generation?: Generation,
-    kept?: StepKey
-  ): BegunStep
+  begin(undo: Undo, begun: CompletedBranch, frame: Frame | undefined, generation?: WorkId, kept?: StepKey): BegunStep
   /** Removes work that has finished. */
   finish(step: CompletedStep): void
   /** Registers all steps of a callee. */
-  adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, generation?: Generation): void
+  adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, generation?: WorkId): void
   /**
    * Removes and returns the steps that were completed since the last call. A journal stores them, and returns them when they have to be
    * undone.
@@ -228,14 +222,14 @@ export interface Steps extends CompletedSteps {
 }
 
 /** Journal of a durable run, as a callee in memory sees it. It stores the steps of the callee, so that another process can undo them. */
-export interface StepKeeper {
+export interface UndoLog {
   readonly journal: RunJournal
   /** Whether an earlier process has left steps of the callee. */
   readonly hasLeftSteps: boolean
   /** Whether the callee undoes nothing: its caller is terminated, or the next process continues with the steps. */
   readonly leavesSteps: () => boolean
   /** Returns the keeper for a callee of the callee. */
-  within(callee: string): StepKeeper
+  within(callee: string): UndoLog
   /** Adds a step of the visit `seq`. Returns `false` if the same work has become final before a restart. */
   add(step: CompletedStep, run: Run, seq: number): boolean
   drop(step: CompletedStep, why: "undone" | "over" | "final"): void
@@ -260,9 +254,9 @@ export interface Keys {
   /** Generations of the work of the present visit. */
   readonly generations: Generations
   /** Returns the present generation of a branch, or of the work of the state. `undefined` means the first one of the work of the state. */
-  generationOf(branch: Named | undefined, frame: Frame | undefined): Generation | undefined
+  generationOf(branch: Named | undefined, frame: Frame | undefined): WorkId | undefined
   /** Returns the generation for a call. It is a later one than that of the work, if earlier callees have failed or were undone. */
-  generationOfCall(branch: Named | undefined, frame: Frame | undefined): Generation | undefined
+  generationOfCall(branch: Named | undefined, frame: Frame | undefined): WorkId | undefined
   /** Returns the idempotency key of the present visit, or of one of its branches. */
   keyOf(branch: Named | undefined, frame: Frame | undefined): string
   /** Returns a function that gives the key of the present visit, or of one of its branches, and notes its use. */
@@ -270,26 +264,26 @@ export interface Keys {
   /** Returns the write of the input of a join or an outcome, if `unfinished` needs it to know the key after a crash. */
   writeInput(input: unknown, frame: Frame | undefined): Effect.Effect<void> | undefined
   /** Returns the keys for a callee in memory; `undefined` if nothing can repeat the call. */
-  keysOfCallee(input: unknown, generation: Generation | undefined): CalleeKeys | undefined
+  keysOfCallee(input: unknown, generation: WorkId | undefined): CalleeKeys | undefined
   /** Whether the function for a signal, or for the deadline, may have the key of its wait. In a repeated wait, only the same one may. */
   mayClaimKey(signal: number | undefined, generation: number): boolean
   /** Returns the idempotency key of a generation in a visit. */
-  keyAt(seq: number, generation: Generation | undefined): string
+  keyAt(seq: number, generation: WorkId | undefined): string
   /**
    * Returns the key of unfinished work. If a function of a wait has used the key of its visit and has stayed, that work is not unfinished.
    * The rest of the wait then has a key that no partner knows.
    */
-  keyOfUnfinished(seq: number, generation: Generation | undefined): string
+  keyOfUnfinished(seq: number, generation: WorkId | undefined): string
   /** Returns the id of the run that a generation calls. */
-  calleeIdOf(generation: Generation | undefined): string
+  calleeIdOf(generation: WorkId | undefined): string
   /** Returns a generation of a callee in memory as its caller knows it; `undefined` if no later callee repeats it. */
-  keptWork(seq: number, generation: Generation | undefined): KeptWork | undefined
+  keptWork(seq: number, generation: WorkId | undefined): KeptWork | undefined
   /** Ends a generation of a visit, because its work or only its callee is about to be undone. Returns what has ended, for a journal. */
-  end(seq: number, generation: Generation | undefined, isOfCallee: boolean): ReadonlyArray<Generation>
+  end(seq: number, generation: WorkId | undefined, isOfCallee: boolean): ReadonlyArray<WorkId>
   /** Ends a generation, because its callee is about to be undone. The journal has that end before the undo starts. */
-  endGeneration(generation: Generation | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined
+  endGeneration(generation: WorkId | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined
   /** Ends a generation, because its callee has failed. A retry calls another run. */
-  failGeneration(generation: Generation | undefined): void
+  failGeneration(generation: WorkId | undefined): void
   /** Callees that have final steps; `undefined` until there is one. */
   readonly finalCalls: FinalCalls | undefined
   /** Notes that a callee has final steps. For the caller of this run, they are final steps of this run. */
@@ -301,14 +295,9 @@ export interface Keys {
 /** Signals and times of a run. */
 export interface Signals {
   readonly mailbox: Mailbox
-  readonly taker: Taker
+  readonly queue: SignalQueue
   /** Start of the work of the present state, in milliseconds since the epoch. `undefined` unless the work starts later than the visit. */
   beginsAt: number | undefined
-  /**
-   * Numbers that last from visit to visit, by name. These are the deadlines that count from the first visit of a state, in milliseconds
-   * since the epoch, and the next generation of each signal's call that was undone.
-   */
-  readonly carried: Map<string, number>
   /** Notes of the wait of the present visit. */
   readonly waitNotes: WaitNotes
   /** Whether the run takes a signal that comes now, in the present state or in a later one. */
@@ -334,6 +323,11 @@ export interface Run {
   readonly seq: number
   readonly keys: Keys
   readonly signals: Signals
+  /**
+   * Numbers that last from visit to visit, by name. These are the deadlines that count from the first visit of a state, in milliseconds
+   * since the epoch, and the next generation of each signal's call that was undone.
+   */
+  readonly metadata: Map<string, number>
   readonly workflow: string
   /** Name of the present state or exit. */
   readonly state: string
@@ -342,7 +336,7 @@ export interface Run {
   readonly hooks: Hooks | undefined
   readonly journal: RunJournal | undefined
   /** `undefined` unless the run lives in memory within a durable run, and may have steps to undo. */
-  readonly keeper: StepKeeper | undefined
+  readonly keeper: UndoLog | undefined
   /** Whether the run has an input. A single step may have none, and `givenInput` throws then. */
   readonly hasInput: boolean
   readonly givenInput: unknown
@@ -386,8 +380,8 @@ export interface RunJournal {
   readonly isLeft: boolean
   /** Time until the deadline of the run, if it has one. */
   readonly timeLeft: Duration.Duration | undefined
-  /** Writes the numbers that the run carries. */
-  readonly writeCarried: Effect.Effect<void>
+  /** Writes the metadata of the run. */
+  readonly writeMetadata: Effect.Effect<void>
   /** Writes the end of the visit and the next place of the run. Returns the transition, or a `Parked` if the run has to wait first. */
   writeTransition(transition: Transition): Effect.Effect<Transition | Parked>
   /**
@@ -417,9 +411,9 @@ export interface RunJournal {
 /** Keys that work had before a retry went behind it. `seq` is the number of the visit that repeats the work. */
 export interface EarlierKeys {
   /** Returns the key that a generation keeps; `undefined` if it has its own. */
-  keyAt(seq: number, generation: Generation | undefined): string | undefined
+  keyAt(seq: number, generation: WorkId | undefined): string | undefined
   /** Returns the origin that a callee in memory keeps, if any. `input` is the fingerprint of its input. */
-  originAt(seq: number, generation: Generation | undefined, input: number): string | undefined
+  originAt(seq: number, generation: WorkId | undefined, input: number): string | undefined
   /** Returns the ids that the callee of the state, or of a branch, may have had, the latest first. */
   calleesAt(seq: number, branch: Named | undefined): Iterable<string>
   /** Returns what the earlier visits have used their keys for, the latest last. */
@@ -472,7 +466,7 @@ export interface JournalInbox {
   settle(
     signal: Received | undefined,
     reply: Option.Option<unknown>,
-    call: { readonly draft: Draft | undefined; readonly generation: Generation | undefined } | undefined
+    call: { readonly draft: Draft | undefined; readonly generation: WorkId | undefined } | undefined
   ): void
   /** Writes what is settled, and the notes from which another process would restart the visit. */
   readonly write: Effect.Effect<void>
@@ -485,7 +479,7 @@ export interface StoredCells extends Map<string, unknown> {
   /** Returns the values for a function beside the work. It sees the written ones: a crash makes the work change them again. */
   draftBesideWork(): Draft
   /** Numbers that last from visit to visit. */
-  readonly carried: Map<string, number>
+  readonly metadata: Map<string, number>
 }
 
 /** Waits of a durable run. */
@@ -502,10 +496,10 @@ export interface JournalWaits {
   /** Whether a wait is worth leaving to the journal. */
   isLong(until: number, millis: number): boolean
   /** Waits of the branches and compensations of the present visit, and their notes. */
-  readonly rests: Rests
+  readonly waitSet: WaitSet
   readonly notes: RestNotes
   /** Returns the address with which some work of the run waits for a callee. */
-  addressOf(resting: Resting): Address
+  addressOf(resting: WaitingWork): Address
   /** Notes that another attempt follows: of the state, or of a layer of a branch. */
   retried(branch?: Named, layer?: number): void
 }
@@ -513,18 +507,18 @@ export interface JournalWaits {
 /** Part of the journal of a durable run for the work within its present visit. */
 export interface PartJournal {
   /** Notes that a generation starts. What an earlier process has left of this generation then belongs to the same work, and is not undone. */
-  beginGeneration(generation: Generation | undefined): void
+  beginGeneration(generation: WorkId | undefined): void
   /**
    * Returns the value that a generation of a branch had produced before the visit restarted. The value comes with its key, if the journal has it.
    */
-  valueOf(generation: Generation | undefined): Option.Option<{ readonly value: unknown; readonly key: StepKey }>
+  valueOf(generation: WorkId | undefined): Option.Option<{ readonly value: unknown; readonly key: StepKey }>
   /** Returns the value that a branch had in an earlier attempt of the visit, before the visit restarted. */
   earlierValueOf(branch: Named): Option.Option<unknown>
   /** Writes the value of a branch, and the signal that the branch has taken for it. Returns the key of the step. */
   keep(
     state: string,
     branch: CompletedBranch,
-    generation: Generation | undefined,
+    generation: WorkId | undefined,
     signal: Received | undefined
   ): Effect.Effect<StepKey>
   /** Writes the completed steps of the visit before its transition, which has to wait. Returns `undefined` if there are none. */
@@ -535,25 +529,25 @@ export interface PartJournal {
    */
   keepRepeated(): Effect.Effect<void> | undefined
   /** Makes steps of the stored branches that have not started again since a restart, so that they are undone with discarded work. */
-  restoreUnasked(branch: Named | undefined): void
+  registerStoredBranches(branch: Named | undefined): void
   /** Returns an unused key. It is for a step that is not written, because it is undone in its own visit. */
   newKey(): StepKey
   /** Writes that another run is about to be called, or that work is about to start that is undone unless it finishes. */
   register(step: BegunStep): Effect.Effect<void>
   /** Notes that registered work has ended, finished or unfinished. Work that starts after that is a different piece of work. */
   ended(step: BegunStep, hasFinished: boolean): void
-  readonly over: {
+  readonly undoProgress: {
     /** Generations of the present visit, with those that had ended before the visit restarted; `undefined` while all generations are first ones. */
     readonly generations: Generations | undefined
     /**
      * Notes the generations that have ended because a callee has failed. The journal writes that when the visit waits or ends. A process
      * that restarts the visit before that receives the same failure.
      */
-    failed(branch: Named | undefined, ended: ReadonlyArray<Generation>): void
+    failed(branch: Named | undefined, ended: ReadonlyArray<WorkId>): void
   }
   readonly ofCallees: {
     /** Returns the keeper for the last workflow of a path of calls in memory, which begins in the state or in one of its branches. */
-    keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): StepKeeper
+    keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): UndoLog
   }
   /**
    * Writes which steps are about to be undone, before the first compensation starts. It also writes which generations end with that, because no
@@ -561,7 +555,7 @@ export interface PartJournal {
    */
   undoing(
     steps: ReadonlyArray<CompletedStep>,
-    generations: ReadonlyArray<Generation>,
+    generations: ReadonlyArray<WorkId>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined
   /**
@@ -570,7 +564,7 @@ export interface PartJournal {
    */
   stateOf(branch: Named): number | undefined
   /** Returns the id of the run that a generation calls. After a crash, this is the run that the generation had called before. */
-  calleeIdOf(generation: Generation): string
+  calleeIdOf(generation: WorkId): string
   /** Undoes the remaining steps of an undo during which an earlier process has died; `undefined` if there are none. */
   readonly undoRest: Effect.Effect<void> | undefined
   /** Writes that a step has been undone. */

@@ -18,7 +18,7 @@ import { failed, StayResult } from "./contexts.ts"
 import type { Hooks, Perform, Undo, Undos, Visit } from "./model.ts"
 import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { begunAround, type Frame, guardStartOf } from "./undo/frame.ts"
-import { first, type Generation, type GuardStart, type Named } from "./keys/idempotencyKeys.ts"
+import { first, type WorkId, type GuardStart, type Named } from "./keys/idempotencyKeys.ts"
 import { inOwnFiber, OwnWork } from "./run/ownFiber.ts"
 import { failedBefore, noting, resumedLimit, resumedRetry } from "./waits/resumed.ts"
 import { ofBranch, ofGuard } from "./storedNames.ts"
@@ -328,7 +328,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     )
   })
 
-const isSame = (one: Generation = first, other: Generation = first): boolean => one.number === other.number
+const isSame = (one: WorkId = first, other: WorkId = first): boolean => one.number === other.number
 
 /**
  * Policies of the state itself. If a catch chooses a target, the compensations after the catch in the chain apply, as they do for the work.

@@ -17,15 +17,15 @@ export const keyOfWaiting = (key: string): string => `${key}/waiting`
 /** Beginning of the names of the calls for signals. */
 export const signalCalls = "signal/"
 
-/** Name of the call for a signal, from the number of the signal. Once that call was undone, the run carries its next generation under this name. */
+/** Name of the call for a signal, from the number of the signal. Once that call was undone, the metadata of the run has its next generation under this name. */
 export const callOfSignal = (n: number): string => `${signalCalls}${n}`
 
 /** Whether a name is that of the call for a signal. The signal may be put back, and have the same call in a later visit. */
 export const isCallOfSignal = (call: string): boolean => /^signal\/\d+$/.test(call)
 
 /**
- * Name of a timer within its owner. In a key, the owner is the number of a visit. Among the carried numbers, it is a state, and the number
- * is the deadline of a timer that counts from the first visit. The deadline of a wait is carried under the name of its state alone.
+ * Name of a timer within its owner. In a key, the owner is the number of a visit. Among the metadata, it is a state, and the number
+ * is the deadline of a timer that counts from the first visit. The deadline of a wait has the name of its state alone.
  */
 export const timerOf = (owner: string | number, name: string): string => `${owner}/after/${name}`
 
@@ -58,14 +58,14 @@ export const equalLayers = (name: string): string => `${name} #`
 /** Name of a call that does not exist. Its ended generations say that only the child of a piece has ended, so the piece keeps its key. */
 export const continuedCall = (piece: string): string => `continued${piece}`
 
-// Carried numbers that say what a visit has used its keys for
+// Metadata that say what a visit has used its keys for
 
-/** Returns the name of the carried number of a use. */
-export const carriedUse = (seq: number, name: string): string => `keys/use/${seq}/${name}`
+/** Returns the name of the metadata entry of a use. */
+export const useEntry = (seq: number, name: string): string => `keys/use/${seq}/${name}`
 
-/** Reads the name of a carried number; `undefined` unless it is that of a use. */
-export const readUse = (carried: string): { readonly seq: number; readonly name: string } | undefined => {
-  const [, seq, name] = /^keys\/use\/(\d+)\/(.+)$/s.exec(carried) ?? []
+/** Reads the name of a metadata entry; `undefined` unless it is that of a use. */
+export const readUse = (metadata: string): { readonly seq: number; readonly name: string } | undefined => {
+  const [, seq, name] = /^keys\/use\/(\d+)\/(.+)$/s.exec(metadata) ?? []
   return name === undefined ? undefined : { seq: Number(seq), name }
 }
 

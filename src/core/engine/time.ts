@@ -35,14 +35,14 @@ export const durationOf = (limit: Limit, clock: Clock.Clock): Duration.Duration 
 export const lastInstant = 8.64e15
 
 /** Returns the deadline with a name that counts from the first visit of a state; `undefined` before that visit. */
-export const firstDeadlineIn = (carried: ReadonlyMap<string, number>, name: string): number | undefined => {
-  const end = carried.get(name)
+export const firstDeadlineIn = (metadata: ReadonlyMap<string, number>, name: string): number | undefined => {
+  const end = metadata.get(name)
   return end === lastInstant ? Number.POSITIVE_INFINITY : end
 }
 
 /** Stores a deadline that counts from the first visit of a state. */
-export const noteFirstDeadline = (carried: Map<string, number>, name: string, end: number): void => {
-  carried.set(name, Math.min(end, lastInstant))
+export const noteFirstDeadline = (metadata: Map<string, number>, name: string, end: number): void => {
+  metadata.set(name, Math.min(end, lastInstant))
 }
 
 /** Returns the end of a limit that started at an instant, in milliseconds since the epoch. */

@@ -8,7 +8,7 @@ import { isRecordedSoFar } from "../encoding/onceRecords.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import {
-  carriedCell,
+  metadataCell,
   earlierCell,
   isAboutKeys,
   isAboutStore,
@@ -19,22 +19,22 @@ import {
 
 export type Entries = Readonly<Record<string, string>>
 
-export const carriedIn = (cells: Entries): Readonly<Record<string, number>> => JSON.parse(cells[carriedCell] ?? "{}")
+export const metadataIn = (cells: Entries): Readonly<Record<string, number>> => JSON.parse(cells[metadataCell] ?? "{}")
 
-const withCarried = (cells: Entries, carried: Readonly<Record<string, number>>): Entries =>
-  Record.isEmptyRecord(carried)
-    ? Record.remove(cells, carriedCell)
-    : { ...cells, [carriedCell]: JSON.stringify(carried) }
+const withMetadata = (cells: Entries, metadata: Readonly<Record<string, number>>): Entries =>
+  Record.isEmptyRecord(metadata)
+    ? Record.remove(cells, metadataCell)
+    : { ...cells, [metadataCell]: JSON.stringify(metadata) }
 
-/** Returns the carried number that says that the visit is recorded from which an operator moves a run, if it is. */
+/** Returns the metadata entry that says that the visit is recorded from which an operator moves a run, if it is. */
 export const markOfLeft = (run: LoadedRun): Readonly<Record<string, number>> =>
-  isRecordedSoFar(run, carriedIn(run.cells)) ? { [recordedVisit]: run.visit.seq } : {}
+  isRecordedSoFar(run, metadataIn(run.cells)) ? { [recordedVisit]: run.visit.seq } : {}
 
 /** Returns an earlier store for another run, which has its own signals and visits. */
 export const forAnotherRun = (cells: Entries): Entries =>
-  withCarried(
+  withMetadata(
     Record.remove(cells, earlierCell),
-    Record.filter(carriedIn(cells), (_, name) => !isCallOfSignal(name) && !isAboutStore(name) && !isAboutKeys(name))
+    Record.filter(metadataIn(cells), (_, name) => !isCallOfSignal(name) && !isAboutStore(name) && !isAboutKeys(name))
   )
 
 /**
@@ -47,23 +47,23 @@ export const forSameRun = (
   to: number,
   visits: ReadonlyArray<EarlierVisit> | undefined
 ): Entries => {
-  const present = carriedIn(run.cells)
+  const present = metadataIn(run.cells)
   // A later retry may go behind the visit that the run leaves.
   const cells = { ...past, ...Record.filter(run.cells, (_, name) => name === onceCell) }
-  const carried = {
-    ...Record.filter(carriedIn(cells), (_, name) => !isAboutKeys(name)),
+  const metadata = {
+    ...Record.filter(metadataIn(cells), (_, name) => !isAboutKeys(name)),
     ...Record.filter(present, (_, name) => isCallOfSignal(name)),
     ...markOfLeft(run)
   }
   if (visits !== undefined)
-    return withCarried(
+    return withMetadata(
       { ...cells, ...writeEarlier(run.origin ?? run.id, visits) },
-      { ...carried, ...(visits[0]?.work.seq === to && repeatingFirst(run.visit.seq + 1)) }
+      { ...metadata, ...(visits[0]?.work.seq === to && repeatingFirst(run.visit.seq + 1)) }
     )
   const earlier = run.cells[earlierCell]
-  if (earlier === undefined) return withCarried(cells, carried)
+  if (earlier === undefined) return withMetadata(cells, metadata)
   const repeats = Record.filter(present, (_, name) => isAboutKeys(name))
-  return withCarried({ ...cells, [earlierCell]: earlier }, { ...repeats, ...carried, [noMoreRepeats]: 1 })
+  return withMetadata({ ...cells, [earlierCell]: earlier }, { ...repeats, ...metadata, [noMoreRepeats]: 1 })
 }
 
 /**
@@ -80,7 +80,7 @@ export const valuesOfSignals = (
     const values: Record<string, string | null> = {}
     const valueAt = (key: string, seq: number) => Effect.map(journal.cellsAt(run.key, seq), (cells) => cells[key])
     for (const key of keys) {
-      const { first, last, work = -1 } = changedIn(carriedIn(run.cells), key) ?? { first: -1, last: -1 }
+      const { first, last, work = -1 } = changedIn(metadataIn(run.cells), key) ?? { first: -1, last: -1 }
       if (last < to) continue
       if (work >= to || (to < first && (yield* valueAt(key, to)) !== (yield* valueAt(key, first))))
         return yield* new RunNotReady({

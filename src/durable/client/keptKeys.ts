@@ -16,8 +16,8 @@ import {
 import { joinRecords, recordOf } from "../encoding/onceRecords.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
-import { carriedCell, handlersName, pieces, unclaimedWait } from "../journal/names.ts"
-import { carriedIn, type Entries } from "./earlierStore.ts"
+import { metadataCell, handlersName, pieces, unclaimedWait } from "../journal/names.ts"
+import { metadataIn, type Entries } from "./earlierStore.ts"
 import { type Starter, wasStartedWith } from "./repeatedStart.ts"
 
 /** Returns the earlier visits for a retry that goes back to the visit `from`. It fails if work might be repeated under another key. */
@@ -62,7 +62,7 @@ export const entriesOfCallee = (
       const { visits } = yield* readVisits(client, run, 0)
       const [first] = visits
       const isSameStart = first?.work.seq === 0 && placeOf(client, first) === client.graph.start
-      return { ...writeEarlier(id, visits), ...(isSameStart && { [carriedCell]: JSON.stringify(repeatingFirst(0)) }) }
+      return { ...writeEarlier(id, visits), ...(isSameStart && { [metadataCell]: JSON.stringify(repeatingFirst(0)) }) }
     }
     return undefined
   })
@@ -80,7 +80,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
     const handlers = new Map(
       Object.entries<string>(JSON.parse((yield* journal.note(handlersName(run.workflow))) ?? "{}"))
     )
-    const earlier = readEarlier(run, { carried: new Map(Object.entries(carriedIn(run.cells))) })
+    const earlier = readEarlier(run, { metadata: new Map(Object.entries(metadataIn(run.cells))) })
     const last = overs.get(present.seq)
     const visits: Array<EarlierVisit> = []
     const handlerOf = (state: string): GraphWork | undefined => JSON.parse(handlers.get(state) ?? "null") ?? undefined
@@ -105,10 +105,10 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
       }
       const waits = handler ? handler.kind === "wait" && !!handler.signals?.length : client.graph.signals.length > 0
       const cells = seq < present.seq ? yield* journal.cellsAt(key, seq + 1) : run.cells
-      const carried = carriedIn(cells)
-      const once = recordOf(run, seq, cells, carried)
-      const signal = waits ? signalOf(run, seq, carried, last) : undefined
-      const work = { id, origin, seq, undone, signal, once, uses: usesOf(seq, carried), before: earlier?.workOf(seq) }
+      const metadata = metadataIn(cells)
+      const once = recordOf(run, seq, cells, metadata)
+      const signal = waits ? signalOf(run, seq, metadata, last) : undefined
+      const work = { id, origin, seq, undone, signal, once, uses: usesOf(seq, metadata), before: earlier?.workOf(seq) }
       visits.push({
         place,
         payload,
@@ -119,9 +119,9 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
     return { visits: [...visits, ...(earlier?.rest ?? [])], doubt }
   })
 
-/** Returns the uses of the keys of a visit, from the numbers that the run has carried at its end. */
-const usesOf = (seq: number, carried: Readonly<Record<string, number>>): EarlierWork["uses"] => {
-  const uses = usesIn(Object.entries(carried), seq)
+/** Returns the uses of the keys of a visit, from the metadata of the run at its end. */
+const usesOf = (seq: number, metadata: Readonly<Record<string, number>>): EarlierWork["uses"] => {
+  const uses = usesIn(Object.entries(metadata), seq)
   return uses.length === 0 ? undefined : Object.fromEntries(uses)
 }
 
@@ -182,10 +182,10 @@ const compensatedOf = (handler: GraphWork | undefined, target?: string): Readonl
 const signalOf = (
   { notes, visit }: LoadedRun,
   seq: number,
-  carried: Readonly<Record<string, number>>,
+  metadata: Readonly<Record<string, number>>,
   last: Over | undefined
 ): EarlierWork["signal"] => {
-  if (seq < visit.seq) return carried[unclaimedWait] === seq ? undefined : "taken"
+  if (seq < visit.seq) return metadata[unclaimedWait] === seq ? undefined : "taken"
   const { firstCall, keyHolder = "time" } = readNotes(notes)
   if (keyHolder !== "time") return "taken"
   const { state } = new Generations(last?.lives).now(undefined, undefined)

@@ -14,14 +14,14 @@ import { asUnwritten, undecidedOf } from "../encoding/onceRecords.ts"
 import { storeChange } from "../encoding/runStore.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
 import type { Change, LoadedRun, Message, Over, Part, StatusRecord, Step } from "../journal/Journal.ts"
-import { carriedCell } from "../journal/names.ts"
+import { metadataCell } from "../journal/names.ts"
 import { unblocked } from "../journal/runStatus.ts"
 import { readGeneration } from "../versions/completedParts.ts"
 import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
 import { repeatSame } from "../worker/execution/repeatedVisits.ts"
 import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
-import { carriedIn, forAnotherRun, forSameRun, markOfLeft, valuesOfSignals } from "./earlierStore.ts"
+import { metadataIn, forAnotherRun, forSameRun, markOfLeft, valuesOfSignals } from "./earlierStore.ts"
 import { visitsOfRetry } from "./keptKeys.ts"
 
 type Failure = JournalUnavailable | RunNotFound
@@ -142,7 +142,7 @@ const retryHere = (
     const next = { place, payload: codecs.payload(place).encode(payload), at: now, version: graph.version }
     // The operator has said that the work is complete, so no rollback may undo it as unfinished.
     const settled = undecided?.isBeside === false ? run.parts.filter(isUnfinishedState) : undefined
-    const change = { next, settled, cells: carriedTo(client, run, next), standing: going(now) }
+    const change = { next, settled, cells: metadataFor(client, run, next), standing: going(now) }
     if (run.version === graph.version) return change
     const { cells, input } = migrations.rest(run)
     return { ...change, input, cells: { ...storeChange(run.cells, cells, graph.cells), ...change.cells } }
@@ -153,12 +153,12 @@ const isUnfinishedState = (part: Part): boolean => {
   return part.kind === "unfinished" && branch === undefined && call === undefined
 }
 
-/** Returns the entry with the carried numbers for a visit that an operator has chosen. It repeats an earlier visit as any other does. */
-const carriedTo = (client: Client, run: LoadedRun, next: NonNullable<Change["next"]>): Change["cells"] => {
-  const carried = new Map(Object.entries({ ...carriedIn(run.cells), ...markOfLeft(run) }))
-  const earlier = readEarlier(run, { carried })
+/** Returns the entry with the metadata for a visit that an operator has chosen. It repeats an earlier visit as any other does. */
+const metadataFor = (client: Client, run: LoadedRun, next: NonNullable<Change["next"]>): Change["cells"] => {
+  const metadata = new Map(Object.entries({ ...metadataIn(run.cells), ...markOfLeft(run) }))
+  const earlier = readEarlier(run, { metadata })
   if (earlier !== undefined) repeatSame(client, earlier, run.visit.seq + 1, next)
-  return { [carriedCell]: JSON.stringify(Object.fromEntries(carried)) }
+  return { [metadataCell]: JSON.stringify(Object.fromEntries(metadata)) }
 }
 
 /** Moves a run back to an earlier visit, with the store as it was then. */

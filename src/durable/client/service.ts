@@ -11,7 +11,7 @@ import type { Service } from "../../core/builder/service.ts"
 import { serviceUser } from "../../core/builder/serviceUser.ts"
 import { isUnchanged } from "../../core/builder/snapshot.ts"
 import { type From, startingPoint } from "../../core/builder/startingPoint.ts"
-import type { StepKeeper } from "../../core/engine/model.ts"
+import type { UndoLog } from "../../core/engine/model.ts"
 import { pathLength } from "../../core/engine/run/failurePosition.ts"
 import { makeRunId } from "../../core/engine/keys/runId.ts"
 import { EventLog } from "../../core/engine/watch/EventLog.ts"
@@ -60,7 +60,7 @@ export const makeService = (client: Client, inMemory?: Service): DurableService 
     [CalleeKey]: {
       run: (input: unknown, options: CallOptions) =>
         // The engine has made the keeper.
-        (options.keeper as StepKeeper | undefined)?.hasLeftSteps
+        (options.keeper as UndoLog | undefined)?.hasLeftSteps
           ? (former?.run(input, options) ?? Effect.die(new Error(withoutCode(client.graph.name))))
           : client.call(input, options),
       within: former?.within ?? Function.identity,

@@ -12,21 +12,21 @@ export interface ChangedIn {
   readonly work: number | undefined
 }
 
-export const noteFunction = (carried: Map<string, number>, key: string, seq: number): void => {
-  if (!carried.has(changeName(key, "first"))) carried.set(changeName(key, "first"), seq)
-  carried.set(changeName(key, "last"), seq)
+export const noteFunction = (metadata: Map<string, number>, key: string, seq: number): void => {
+  if (!metadata.has(changeName(key, "first"))) metadata.set(changeName(key, "first"), seq)
+  metadata.set(changeName(key, "last"), seq)
 }
 
-export const noteWork = (carried: Map<string, number>, key: string, seq: number): void => {
-  if (carried.size > 0 && carried.has(changeName(key, "first"))) carried.set(changeName(key, "work"), seq)
+export const noteWork = (metadata: Map<string, number>, key: string, seq: number): void => {
+  if (metadata.size > 0 && metadata.has(changeName(key, "first"))) metadata.set(changeName(key, "work"), seq)
 }
 
 /** Returns the visits that have changed a key; `undefined` if no function has. */
-export const changedIn = (carried: Readonly<Record<string, number>>, key: string): ChangedIn | undefined => {
+export const changedIn = (metadata: Readonly<Record<string, number>>, key: string): ChangedIn | undefined => {
   const {
     [changeName(key, "first")]: first,
     [changeName(key, "last")]: last,
     [changeName(key, "work")]: work
-  } = carried
+  } = metadata
   return first === undefined || last === undefined ? undefined : { first, last, work }
 }

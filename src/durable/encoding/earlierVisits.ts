@@ -2,7 +2,7 @@
  * Visits that a retry has gone behind, and the keys of their work. A later visit to the same state with the same payload repeats one of
  * them. Its work has the keys that it had there, unless it was undone.
  *
- * The retry stores the visits once, in the entry `earlierCell`. Which later visit repeats which is among the numbers that the run carries.
+ * The retry stores the visits once, in the entry `earlierCell`. Which later visit repeats which is among the metadata of the run.
  */
 import { Record } from "effect"
 import type { CompletedStep, EarlierKeys } from "../../core/engine/model.ts"
@@ -10,13 +10,13 @@ import {
   calleeIdOf,
   type EndedGenerations,
   first,
-  type Generation,
+  type WorkId,
   Generations,
   type Named
 } from "../../core/engine/keys/idempotencyKeys.ts"
 import { pieceOf, useName } from "../../core/engine/keys/keyUses.ts"
 import { formatOf } from "../../core/engine/keys/RunFormat.ts"
-import { carriedUse, isCallOfSignal } from "../../core/engine/storedNames.ts"
+import { useEntry, isCallOfSignal } from "../../core/engine/storedNames.ts"
 import type { Over, RunRecord, Visit } from "../journal/Journal.ts"
 import { earlierCell, noMoreRepeats, pieces, repeatsName, repeatsPattern } from "../journal/names.ts"
 import type { OnceRecord } from "./onceRecords.ts"
@@ -63,7 +63,7 @@ export const undoneBefore = (
   return Record.isEmptyRecord(undone) ? undefined : undone
 }
 
-/** Returns the carried number that lets the visit `seq` repeat the first of the earlier visits. */
+/** Returns the metadata entry that lets the visit `seq` repeat the first of the earlier visits. */
 export const repeatingFirst = (seq: number): Readonly<Record<string, number>> => ({ [repeatsName(seq, 0)]: 1 })
 
 /** Returns the entry with the earlier visits of the run whose keys begin with `origin`. */
@@ -77,12 +77,12 @@ export const writeEarlier = (
 /** Reads the earlier visits of a run; `undefined` if it has none. A fork by an earlier release has the entry of another run. */
 export const readEarlier = (
   { cells, id, origin = id }: Pick<RunRecord, "id" | "origin"> & { readonly cells: Readonly<Record<string, string>> },
-  store: { readonly carried: Map<string, number> }
+  store: { readonly metadata: Map<string, number> }
 ): EarlierVisits | undefined => {
   const text = cells[earlierCell]
   if (text === undefined) return undefined
   const stored: { readonly origin: string; readonly visits: ReadonlyArray<EarlierVisit> } = JSON.parse(text)
-  return stored.origin === origin ? new EarlierVisits(stored.visits, store.carried) : undefined
+  return stored.origin === origin ? new EarlierVisits(stored.visits, store.metadata) : undefined
 }
 
 interface Row {
@@ -94,22 +94,22 @@ interface Row {
 /** A generation of earlier work. */
 interface Found {
   readonly work: EarlierWork
-  readonly generation: Generation
+  readonly generation: WorkId
 }
 
 export class EarlierVisits implements EarlierKeys {
   private readonly visits: ReadonlyArray<EarlierVisit>
-  private readonly carried: Map<string, number>
+  private readonly metadata: Map<string, number>
   /** Visits that repeat earlier ones, in the order of their numbers. */
   private readonly rows: Array<Row>
   private readonly repeated = new Set<number>()
   private readonly generations = new Map<EarlierWork, Generations>()
   private readonly sets = new Map<ReadonlyArray<string>, ReadonlySet<string>>()
 
-  constructor(visits: ReadonlyArray<EarlierVisit>, carried: Map<string, number>) {
+  constructor(visits: ReadonlyArray<EarlierVisit>, metadata: Map<string, number>) {
     this.visits = visits
-    this.carried = carried
-    this.rows = [...carried].flatMap(([name, count]) => {
+    this.metadata = metadata
+    this.rows = [...metadata].flatMap(([name, count]) => {
       const [, seq, index] = repeatsPattern.exec(name) ?? []
       return seq === undefined ? [] : { seq: Number(seq), index: Number(index), count }
     })
@@ -118,7 +118,7 @@ export class EarlierVisits implements EarlierKeys {
 
   /** Earlier visits that a later one may still repeat. */
   get rest(): ReadonlyArray<EarlierVisit> {
-    return this.carried.has(noMoreRepeats) ? [] : this.visits.filter((_, index) => !this.repeated.has(index))
+    return this.metadata.has(noMoreRepeats) ? [] : this.visits.filter((_, index) => !this.repeated.has(index))
   }
 
   /** Returns the work that a visit repeats. */
@@ -129,7 +129,7 @@ export class EarlierVisits implements EarlierKeys {
 
   /** Lets the next visit, `seq`, repeat the first earlier one that is the same, and that no other visit repeats. */
   repeat(seq: number, isSame: (visit: EarlierVisit) => boolean): void {
-    if (this.carried.has(noMoreRepeats) || this.repeated.size === this.visits.length) return
+    if (this.metadata.has(noMoreRepeats) || this.repeated.size === this.visits.length) return
     const index = this.visits.findIndex((visit, index) => !this.repeated.has(index) && isSame(visit))
     if (index < 0) return
     let row = this.rows.at(-1)
@@ -138,7 +138,7 @@ export class EarlierVisits implements EarlierKeys {
       this.rows.push(row)
     }
     this.repeated.add(index)
-    this.carried.set(repeatsName(row.seq, row.index), ++row.count)
+    this.metadata.set(repeatsName(row.seq, row.index), ++row.count)
   }
 
   /** Takes back `repeat`, if it was called for the next visit, `seq`. The transition to that visit was not written. */
@@ -147,17 +147,17 @@ export class EarlierVisits implements EarlierKeys {
     if (row === undefined || row.seq + row.count <= seq) return
     this.repeated.delete(row.index + --row.count)
     const name = repeatsName(row.seq, row.index)
-    if (row.count > 0) this.carried.set(name, row.count)
+    if (row.count > 0) this.metadata.set(name, row.count)
     else {
-      this.carried.delete(name)
+      this.metadata.delete(name)
       this.rows.pop()
     }
   }
 
-  keyAt(seq: number, generation: Generation = first): string | undefined {
+  keyAt(seq: number, generation: WorkId = first): string | undefined {
     const isOfState = pieceOf(generation) === pieces.state
-    const input = isOfState ? this.carried.get(carriedUse(seq, useName("input"))) : undefined
-    const isOfCatch = this.carried.has(carriedUse(seq, useName("caught", generation)))
+    const input = isOfState ? this.metadata.get(useEntry(seq, useName("input"))) : undefined
+    const isOfCatch = this.metadata.has(useEntry(seq, useName("caught", generation)))
     const found = this.find(
       this.workFor(seq, generation),
       generation,
@@ -172,7 +172,7 @@ export class EarlierVisits implements EarlierKeys {
     return formatOf(origin).workKey(origin ?? id, at, found.generation)
   }
 
-  originAt(seq: number, generation: Generation | undefined, input: number): string | undefined {
+  originAt(seq: number, generation: WorkId | undefined, input: number): string | undefined {
     const piece = generation ?? first
     const fits = ({ work }: Found) => (work.uses?.[useName("call", piece)] ?? input) === input
     const found = this.find(this.workFor(seq, piece), piece, fits)
@@ -193,13 +193,13 @@ export class EarlierVisits implements EarlierKeys {
   }
 
   /** Returns the work that a generation repeats. Later generations follow an undo, and the key for a signal has no visit in it. */
-  private workFor(seq: number, generation: Generation): EarlierWork | undefined {
+  private workFor(seq: number, generation: WorkId): EarlierWork | undefined {
     const { call } = generation
     return isFirst(generation) && (call === undefined || !isCallOfSignal(call)) ? this.workOf(seq) : undefined
   }
 
   /** Finds the generation whose key a piece had in earlier work; `undefined` if the piece needs a new key. `fits` says whether a key had the same use. */
-  private find(work: EarlierWork | undefined, piece: Generation, fits: (found: Found) => boolean): Found | undefined {
+  private find(work: EarlierWork | undefined, piece: WorkId, fits: (found: Found) => boolean): Found | undefined {
     if (work === undefined || this.isAmong(work.undone, piece)) return undefined
     if (work.signal === "taken" && piece.call === undefined) return undefined
     const generation = this.generationsOf(work).firstOf(this.lastOf(work, piece))
@@ -208,7 +208,7 @@ export class EarlierVisits implements EarlierKeys {
   }
 
   /** Returns the ids of the runs that a piece may have called, the latest first. */
-  private *calleesOf(work: EarlierWork | undefined, piece: Generation): Generator<string> {
+  private *calleesOf(work: EarlierWork | undefined, piece: WorkId): Generator<string> {
     if (work === undefined || this.isAmong(work.undone, piece)) return
     const last = this.lastOf(work, piece)
     let generation = last
@@ -225,14 +225,14 @@ export class EarlierVisits implements EarlierKeys {
   }
 
   /** Returns the last generation of a piece in earlier work. */
-  private lastOf(work: EarlierWork, piece: Generation): Generation {
+  private lastOf(work: EarlierWork, piece: WorkId): WorkId {
     const generations = this.generationsOf(work)
     if (piece.call === undefined) return generations.now(piece.branch, undefined)
     const call = `${work.seq}${pieceOf(piece)}`
     return { state: 1, call, number: generations.numberOfCall(call) }
   }
 
-  private isAmong(names: ReadonlyArray<string> | undefined, piece: Generation): boolean {
+  private isAmong(names: ReadonlyArray<string> | undefined, piece: WorkId): boolean {
     if (names === undefined) return false
     const set = this.sets.get(names) ?? new Set(names)
     this.sets.set(names, set)
@@ -242,7 +242,7 @@ export class EarlierVisits implements EarlierKeys {
   }
 }
 
-const isFirst = ({ number, state }: Generation): boolean => state === 1 && number === 1
+const isFirst = ({ number, state }: WorkId): boolean => state === 1 && number === 1
 
 const calleeOf = ({ generation, work: { id, origin = id, seq } }: Found): string => calleeIdOf(origin, seq, generation)
 

@@ -2,7 +2,7 @@
 import { Record } from "effect"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Change } from "../journal/Journal.ts"
-import { carriedCell, separateCell } from "../journal/names.ts"
+import { metadataCell, separateCell } from "../journal/names.ts"
 import type { SeparateStore } from "./runStore.ts"
 
 /** Changes of a migration to the input, the store and the inbox. */
@@ -22,7 +22,7 @@ export const besideOldStore = (
   seq: number
 ): { readonly now: Change["cells"]; readonly later: Migrated } => {
   const { separateKeys } = migrated
-  const isInStore = (name: string) => name === carriedCell || Object.hasOwn(graph.cells, name)
+  const isInStore = (name: string) => name === metadataCell || Object.hasOwn(graph.cells, name)
   const cells = { ...migrated.cells, ...Record.filter(stored, (_, name) => isInStore(name)) }
   const later = { ...migrated, cells: { ...cells, [separateCell]: null } }
   const keys = [...separateKeys]

@@ -29,13 +29,13 @@ export interface OnceRecord extends Pick<ResultsOfVisit, "results"> {
 }
 
 type Entries = Readonly<Record<string, string>>
-type Carried = Readonly<Record<string, number>>
+type Metadata = Readonly<Record<string, number>>
 
 /** Whether the present visit of a run is recorded so far. The row of its work is never deleted before its transition. */
-export const isRecordedSoFar = ({ notes, visit }: Pick<LoadedRun, "notes" | "visit">, carried: Carried): boolean => {
+export const isRecordedSoFar = ({ notes, visit }: Pick<LoadedRun, "notes" | "visit">, metadata: Metadata): boolean => {
   const { alarm, heard } = readNotes(notes)
   const times = [...Object.values(heard?.times ?? {}), ...(alarm ? [alarm] : [])]
-  return carried[recordedTimes] === visit.seq || times.every(({ calls }) => calls === 0)
+  return metadata[recordedTimes] === visit.seq || times.every(({ calls }) => calls === 0)
 }
 
 const resultsIn = (cells: Entries, seq: number): ResultsOfVisit["results"] => {
@@ -43,9 +43,9 @@ const resultsIn = (cells: Entries, seq: number): ResultsOfVisit["results"] => {
   return entry.seq === seq ? entry.results : undefined
 }
 
-/** Returns the record of the visit `seq` of a run, from the entries and the carried numbers at the end of that visit. */
-export const recordOf = (run: LoadedRun, seq: number, cells: Entries, carried: Carried): OnceRecord => {
-  const isRecorded = seq === run.visit.seq ? isRecordedSoFar(run, carried) : carried[recordedVisit] === seq
+/** Returns the record of the visit `seq` of a run, from the entries and the metadata at the end of that visit. */
+export const recordOf = (run: LoadedRun, seq: number, cells: Entries, metadata: Metadata): OnceRecord => {
+  const isRecorded = seq === run.visit.seq ? isRecordedSoFar(run, metadata) : metadata[recordedVisit] === seq
   return { results: resultsIn(cells, seq), hasGaps: isRecorded ? undefined : true }
 }
 

@@ -7,7 +7,7 @@ import type { Named } from "../../core/engine/keys/idempotencyKeys.ts"
 import { isCell } from "../../core/graph/Store.ts"
 import { type Draft, putValue, type Recorder, type Value, type Values, valueIn } from "../../core/graph/storeChanges.ts"
 import type { CellRecord } from "../../core/types/Store.ts"
-import { carriedCell, separateCell } from "../journal/names.ts"
+import { metadataCell, separateCell } from "../journal/names.ts"
 import { noteFunction, noteWork } from "./changedBySignals.ts"
 import type { TextCodec } from "./codecs.ts"
 import { Author, DraftBesideWork, UnwrittenKey } from "./unwrittenChanges.ts"
@@ -59,8 +59,8 @@ export class StoreBuffer extends Map<string, unknown> {
   private draft: DraftBesideWork | undefined
   /** Changed keys that only the function for a signal has changed. */
   private ofSignal: ReadonlySet<string> | undefined
-  private storedCarried: string
-  private ownCarried: Map<string, number> | undefined
+  private storedMetadata: string
+  private ownMetadata: Map<string, number> | undefined
   /** Actions of operators on the run, as the store keeps them, until they are written. */
   private actions: Readonly<Record<string, string>> | undefined
   /** The last event of each key, until it is written. */
@@ -68,13 +68,13 @@ export class StoreBuffer extends Map<string, unknown> {
 
   constructor(kept: Readonly<Record<string, string>>) {
     super()
-    this.storedCarried = kept[carriedCell] ?? "{}"
+    this.storedMetadata = kept[metadataCell] ?? "{}"
   }
 
-  /** Numbers that the run carries from visit to visit, beside its store. */
-  get carried(): Map<string, number> {
-    this.ownCarried ??= new Map(Object.entries(JSON.parse(this.storedCarried)))
-    return this.ownCarried
+  /** Metadata of the run: numbers that last from visit to visit, beside its store. */
+  get metadata(): Map<string, number> {
+    this.ownMetadata ??= new Map(Object.entries(JSON.parse(this.storedMetadata)))
+    return this.ownMetadata
   }
 
   override set(name: string, value: unknown): this {
@@ -149,7 +149,7 @@ export class StoreBuffer extends Map<string, unknown> {
 
   /** Notes which keys a function has changed in a visit. A retry of the visit repeats the function for a time, as it does work. */
   noteChanges(keys: Iterable<string>, isForSignal: boolean, seq: number): void {
-    for (const key of keys) (isForSignal ? noteFunction : noteWork)(this.carried, key, seq)
+    for (const key of keys) (isForSignal ? noteFunction : noteWork)(this.metadata, key, seq)
   }
 
   /** Notes the keys that the function for a signal is about to change together with its transition. */
@@ -158,12 +158,12 @@ export class StoreBuffer extends Map<string, unknown> {
     this.ofSignal = new Set(keys.filter((key) => !this.changed.has(key)))
   }
 
-  /** Returns the entry with the carried numbers, if they have changed since the last call. */
-  takeCarried(): Readonly<Record<string, string>> {
-    const text = this.carried.size === 0 ? "{}" : JSON.stringify(Object.fromEntries(this.carried))
-    if (text === this.storedCarried) return {}
-    this.storedCarried = text
-    return { [carriedCell]: text }
+  /** Returns the entry with the metadata, if they have changed since the last call. */
+  takeMetadata(): Readonly<Record<string, string>> {
+    const text = this.metadata.size === 0 ? "{}" : JSON.stringify(Object.fromEntries(this.metadata))
+    if (text === this.storedMetadata) return {}
+    this.storedMetadata = text
+    return { [metadataCell]: text }
   }
 
   /** Forgets all changes: the journal has the values, or must not get them. */
@@ -205,12 +205,12 @@ export class StoreBuffer extends Map<string, unknown> {
     seq: number
   ): Readonly<Record<string, string | null>> | undefined {
     const { actions, events } = this
-    if (this.changed.size === 0 && this.ownCarried === undefined && actions === undefined && events === undefined)
+    if (this.changed.size === 0 && this.ownMetadata === undefined && actions === undefined && events === undefined)
       return undefined
     const texts: Array<[string, string | null]> = Object.entries({ ...actions, ...(events && writeEvents(events)) })
     this.actions = undefined
     for (const name of this.changed.keys()) {
-      if (!this.ofSignal?.has(name)) noteWork(this.carried, name, seq)
+      if (!this.ofSignal?.has(name)) noteWork(this.metadata, name, seq)
       try {
         texts.push([name, this.has(name) ? encode(name, this.get(name)) : null])
       } catch (error) {
@@ -218,7 +218,7 @@ export class StoreBuffer extends Map<string, unknown> {
         if (isGoingOn) throw error
       }
     }
-    texts.push(...Object.entries(this.takeCarried()))
+    texts.push(...Object.entries(this.takeMetadata()))
     this.settle()
     this.ofSignal = undefined
     this.events = undefined

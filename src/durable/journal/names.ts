@@ -2,12 +2,12 @@
  * Reserved names in a journal. They are stored, so none of them may change. Releases that do not know a name leave its data as it is, so
  * these need no format. `core/engine/storedNames.ts` has the names of the engine.
  */
-import { carriedUse, readUse } from "../../core/engine/storedNames.ts"
+import { useEntry, readUse } from "../../core/engine/storedNames.ts"
 
 // Entries beside the values of a run's store. No key of a store has one of these names.
 
-/** Entry with the numbers that a run carries from visit to visit, such as the deadlines that count from the first visit of a state. */
-export const carriedCell = ""
+/** Entry with the metadata of the run from visit to visit, such as the deadlines that count from the first visit of a state. */
+export const metadataCell = ""
 
 /**
  * Entry with the values that a migrated run has stored before its next transition. Until then, the run has its old version, whose processes
@@ -42,7 +42,7 @@ export const actionCell = (at: number, action: string): string => `action ${at} 
 /** Pattern of `actionCell`, with groups for the time and the action. */
 export const actionCellPattern = /^action (\d+) (\w+)$/
 
-// Carried numbers, in the entry `carriedCell`
+// Metadata, in the entry `metadataCell`
 
 /** Name of the number of visits in a row, from `seq` on, that repeat the visits of `earlierCell` from `index` on. */
 export const repeatsName = (seq: number, index: number): string => `keys/${seq}/${index}`
@@ -62,7 +62,7 @@ export const recordedVisit = "keys/recorded"
 /** Name of the number of the last visit whose timers have lost no result of `Durable.once` so far. */
 export const recordedTimes = "keys/times"
 
-/** Whether a carried number is about the keys of visits. */
+/** Whether a metadata entry is about the keys of visits. */
 export const isAboutKeys = (name: string): boolean =>
   [noMoreRepeats, unclaimedWait, recordedVisit, recordedTimes].includes(name) ||
   repeatsPattern.test(name) ||
@@ -71,17 +71,17 @@ export const isAboutKeys = (name: string): boolean =>
 /** Name of the number of the `first` or the `last` visit in which a signal handler has changed a store key, or in which `work` has since. */
 export const changeName = (key: string, what: "first" | "last" | "work"): string => `store/${what}/${key}`
 
-/** Whether a carried number is one of `changeName`. */
+/** Whether a metadata entry is one of `changeName`. */
 export const isAboutStore = (name: string): boolean => /^store\/(first|last|work)\//.test(name)
 
 /** Name of the number of parts that a visit has used for steps of children in memory. Each is in the key of a compensation, also if its part is gone. */
-export const usedParts = (seq: number): string => carriedUse(seq, "step count")
+export const usedParts = (seq: number): string => useEntry(seq, "step count")
 
 /** Name of the mark that the step of a child in memory with this key is final. */
-export const finalStep = (seq: number, workKey: string): string => carriedUse(seq, `step final ${workKey}`)
+export const finalStep = (seq: number, workKey: string): string => useEntry(seq, `step final ${workKey}`)
 
 /** Name of the mark that the step of a child in memory whose part had this name needs no undo any more. */
-export const finishedStep = (seq: number, part: string): string => carriedUse(seq, `step over ${part}`)
+export const finishedStep = (seq: number, part: string): string => useEntry(seq, `step over ${part}`)
 
 // Parts, and lists of their pieces
 

@@ -10,7 +10,7 @@ import { type Codecs, codecsOf, type TextCodec } from "../encoding/codecs.ts"
 import { isDone, readItem, textOf } from "../encoding/keptItems.ts"
 import type { SeparateStore } from "../encoding/runStore.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
-import { carriedCell, earlierCell, finalCell, onceCell, separateCell } from "../journal/names.ts"
+import { metadataCell, earlierCell, finalCell, onceCell, separateCell } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */
@@ -293,7 +293,7 @@ class VersionStep {
   /** Values of the store keys that still exist. */
   cells(cells: Past["cells"]): Past["cells"] {
     const kept = Object.entries(cells).flatMap(([name, text]) => {
-      if ([carriedCell, finalCell, earlierCell, onceCell].includes(name)) return [[name, text]]
+      if ([metadataCell, finalCell, earlierCell, onceCell].includes(name)) return [[name, text]]
       return Object.hasOwn(this.migration.to.cells, name) ? [[name, this.cell(name, text)]] : []
     })
     return Object.fromEntries(kept)
@@ -307,13 +307,13 @@ class VersionStep {
 
 /** Renames a state in the store of a run, so that its deadlines that count from the first visit are kept. */
 const renamed = (cells: Past["cells"], before: string, now: string): Past["cells"] => {
-  const text = cells[carriedCell]
+  const text = cells[metadataCell]
   if (before === now || text === undefined) return cells
   const isOwn = ([name]: readonly [string, unknown]) => name === before || name.startsWith(timerOf(before, ""))
   const ends = Object.entries(JSON.parse(text))
   const own = ends.filter(isOwn).map(([name, end]) => [now + name.slice(before.length), end] as const)
   const others = ends.filter((end) => !isOwn(end))
-  return { ...cells, [carriedCell]: JSON.stringify(Object.fromEntries([...others, ...own])) }
+  return { ...cells, [metadataCell]: JSON.stringify(Object.fromEntries([...others, ...own])) }
 }
 
 /** Returns the case for a name. Properties that every object inherits are no cases. */

@@ -7,7 +7,7 @@ import { type CalledRun, calleesOf, findUndo, undoOfRun } from "../../core/engin
 import { StateVisit } from "../../core/engine/contexts.ts"
 import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
 import { restored } from "../../core/engine/undo/frame.ts"
-import { first, type Generation, generationOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
+import { first, type WorkId, generationOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
 import type { RunFormat } from "../../core/engine/keys/RunFormat.ts"
 import { itemAgain, labelItem } from "../../core/engine/split/items.ts"
 import type { GraphWork } from "../../core/graph/Graph.ts"
@@ -68,13 +68,7 @@ export class Parts {
   }
 
   /** Writes a branch whose value is stored, whether or not the branch may have to be undone. */
-  writeBranch(
-    state: string,
-    branch: CompletedBranch,
-    generation: Generation | undefined,
-    key: PartKey,
-    run: Run
-  ): Step {
+  writeBranch(state: string, branch: CompletedBranch, generation: WorkId | undefined, key: PartKey, run: Run): Step {
     const name = branch.named!.name
     const undo = findUndo(state, this.specs.get(state)!, "branch", name) !== undefined
     const text = this.codecOf(state, name).encode(branch.value)
@@ -254,7 +248,7 @@ const isWhole = ({ kind, value }: Pick<Part, "kind" | "value">): boolean => kind
  * Writes the generation that a step belongs to; `undefined` for the first generation. The version of the step may follow it, and then the
  * name of its call.
  */
-const writeGeneration = ({ branch, call, number, state }: Generation = first, version?: number): string | undefined => {
+const writeGeneration = ({ branch, call, number, state }: WorkId = first, version?: number): string | undefined => {
   if (call !== undefined) return `${state}.${number}.${version}.${call}`
   if (version !== undefined) return `${state}.${number}.${version}`
   if (state === 1 && number === 1) return undefined
@@ -268,7 +262,7 @@ const versionOf = ({ kind, life }: Step): number | undefined => {
 }
 
 /** Reads the generation that a part belongs to. */
-export const readGeneration = (part: Part): Generation => {
+export const readGeneration = (part: Part): WorkId => {
   const { kind, life = "1.1", name } = part
   if (kind === "run") return generationOfCallee(name)
   const [state = 1, number = state] = life.split(".", 2).map(Number)

@@ -7,7 +7,7 @@ import type { Watch } from "../../core/engine/watch/Observation.ts"
 import type { Change, Committed, Journal, Message } from "../journal/Journal.ts"
 import type { EventWriter } from "./EventWriter.ts"
 import type { WorkerOptions } from "./options.ts"
-import type { Shift } from "./Invocation.ts"
+import type { Invocation } from "./Invocation.ts"
 import type { UnreadableSignals } from "./UnreadableSignals.ts"
 import type { WorkflowCode } from "./WorkflowCode.ts"
 
@@ -19,7 +19,7 @@ export interface Host {
   /** Whether the process is about to end, so that no visit may start. */
   readonly isStopping: boolean
   /** The call of `work` for which the worker lives; `undefined` in a process that stays. */
-  readonly shift: Shift | undefined
+  readonly invocation: Invocation | undefined
   /** Observers of a run. */
   watchOf(id: string): Watch | undefined
   /** Milliseconds since the epoch. */

@@ -13,7 +13,7 @@ import { type Admission, decide } from "./admission.ts"
 import type { Host } from "./Host.ts"
 import { catchUp, mayBeOvertaken } from "./overtakenRuns.ts"
 import type { PoisonRuns } from "./PoisonRuns.ts"
-import type { Admitted, Taker } from "./Poller.ts"
+import type { Admitted, RunConsumer } from "./Poller.ts"
 import { terminateCallees } from "./undo/stepsToUndo.ts"
 import type { Transfers } from "./Transfers.ts"
 import { type SignalReader, UnreadableSignals } from "./UnreadableSignals.ts"
@@ -43,7 +43,7 @@ interface Neighbours {
   wakeAll(): void
 }
 
-export class Intake implements Taker {
+export class Intake implements RunConsumer {
   private readonly worker: Executor
   private readonly workers: Neighbours
   readonly workflow: string

@@ -3,7 +3,7 @@ import { Context, type Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
 /** A worker that lives for one call. */
-export interface ShiftWorker {
+export interface InvocationWorker {
   /** Whether its runs only wait, and it knows of none that is due. */
   readonly isResting: () => boolean
   /** Waits until it may be resting. */
@@ -24,7 +24,7 @@ export interface Tidied {
 }
 
 /** A job of a scheduler that lives for one call. */
-export interface ShiftJob {
+export interface InvocationJob {
   /** Takes ticks while the workers are busy, until it is interrupted. */
   readonly ticks: Effect.Effect<never>
   /** Records the end of its run, and takes its due ticks. Returns whether that has made a run due. */
@@ -33,9 +33,9 @@ export interface ShiftJob {
   readonly next: () => number
 }
 
-export interface Shift {
-  readonly workers: Array<ShiftWorker>
-  readonly jobs: Array<ShiftJob>
+export interface Invocation {
+  readonly workers: Array<InvocationWorker>
+  readonly jobs: Array<InvocationJob>
   /** Start of the call, in milliseconds since the epoch. */
   readonly began: number
   /** Longest time of the call, in milliseconds. */
@@ -43,15 +43,18 @@ export interface Shift {
 }
 
 /** Time after which no step begins. */
-export const lastBegin = ({ began, timeout }: Shift): number => began + timeout / 2
+export const lastBegin = ({ began, timeout }: Invocation): number => began + timeout / 2
 
 /** Time at which steps are interrupted. The rest of the call is for writing that. */
-export const lastEnd = ({ began, timeout }: Shift): number => began + 0.9 * timeout
+export const lastEnd = ({ began, timeout }: Invocation): number => began + 0.9 * timeout
 
 /** The call of `work` that builds a Layer; `undefined` in a process that stays. */
-export const Shift: Context.Reference<Shift | undefined> = Context.Reference<Shift | undefined>("sluice/Shift", {
-  defaultValue: () => undefined
-})
+export const Invocation: Context.Reference<Invocation | undefined> = Context.Reference<Invocation | undefined>(
+  "sluice/Invocation",
+  {
+    defaultValue: () => undefined
+  }
+)
 
 /** Name of the workflow whose durable run a fiber belongs to. */
 export const WithinRun: Context.Reference<string | undefined> = Context.Reference<string | undefined>(

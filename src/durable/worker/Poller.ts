@@ -8,7 +8,7 @@ import { sleepTowards } from "../../core/engine/time.ts"
 import type { Journal, LoadedRun, Served } from "../journal/Journal.ts"
 
 /** Worker of one workflow, as the search needs it. */
-export interface Taker {
+export interface RunConsumer {
   readonly workflow: string
   /** Versions of the runs that the worker can continue. */
   readonly versions: ReadonlyArray<number>
@@ -37,7 +37,7 @@ export interface Admitted {
 
 /** A worker that takes part in the search. */
 interface Member {
-  readonly taker: Taker
+  readonly consumer: RunConsumer
   /** Earliest time at which one of its runs may be due. */
   next: number
   /** Runs that other processes have blocked. The worker may have the code to continue them. */
@@ -55,7 +55,7 @@ const [shortestPause, longestPause] = [10, 1000]
 
 export class Poller {
   private readonly journal: Journal
-  private readonly members = new Map<Taker, Member>()
+  private readonly members = new Map<RunConsumer, Member>()
   /** Held by the worker whose fiber executes the search. */
   private readonly lead = Semaphore.makeUnsafe(1)
   private readonly woken = Latch.makeUnsafe()
@@ -68,8 +68,8 @@ export class Poller {
   }
 
   /** Starts a search for the due runs of a worker at `at`, or earlier. Default: now. */
-  wake(taker: Taker, at: number = taker.now()): void {
-    const member = this.members.get(taker)
+  wake(consumer: RunConsumer, at: number = consumer.now()): void {
+    const member = this.members.get(consumer)
     if (member === undefined || at >= member.next) return
     member.next = at
     this.lookAgain()
@@ -82,8 +82,8 @@ export class Poller {
   }
 
   /** Records that another process has blocked a run. */
-  addBlocked(taker: Taker, key: number): void {
-    this.members.get(taker)?.blocked.add(key)
+  addBlocked(consumer: RunConsumer, key: number): void {
+    this.members.get(consumer)?.blocked.add(key)
   }
 
   /** Wakes the search, because a worker has room again or stops, or because the next suspect may start. */
@@ -93,8 +93,8 @@ export class Poller {
   }
 
   /** Whether the search has found no due run of a worker, and nothing has woken it since. */
-  isRestingFor(taker: Taker): boolean {
-    return this.asleep.isOpen() && this.members.has(taker)
+  isRestingFor(consumer: RunConsumer): boolean {
+    return this.asleep.isOpen() && this.members.has(consumer)
   }
 
   /** Waits until the search sleeps. */
@@ -103,26 +103,26 @@ export class Poller {
   }
 
   /** Starts the runs of a worker when they are due, until the worker stops. */
-  serve(taker: Taker): Effect.Effect<void> {
+  serve(consumer: RunConsumer): Effect.Effect<void> {
     const join = Effect.sync(() => {
-      this.members.set(taker, { taker, next: Number.NEGATIVE_INFINITY, blocked: new Set() })
+      this.members.set(consumer, { consumer, next: Number.NEGATIVE_INFINITY, blocked: new Set() })
       this.lookAgain()
     })
-    const leave = Effect.sync(() => this.members.delete(taker))
+    const leave = Effect.sync(() => this.members.delete(consumer))
     return Effect.acquireUseRelease(
       join,
-      () => this.lead.withPermit(this.search(taker)),
+      () => this.lead.withPermit(this.search(consumer)),
       () => leave
     )
   }
 
   /** Workers that can start runs now. */
   private get ready(): ReadonlyArray<Member> {
-    return [...this.members.values()].filter(({ taker }) => taker.room > 0 && !taker.isStopping)
+    return [...this.members.values()].filter(({ consumer }) => consumer.room > 0 && !consumer.isStopping)
   }
 
   /** Executes the search for all workers in the fiber of one of them, until that one stops. */
-  private search(leader: Taker): Effect.Effect<void> {
+  private search(leader: RunConsumer): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       // The last leader may have stopped in the middle of a search, so the first one is for all workers.
       let nextForAll = Number.NEGATIVE_INFINITY
@@ -133,10 +133,10 @@ export class Poller {
           this.wakeAll()
         }
         this.woken.closeUnsafe()
-        for (const { blocked, taker } of this.ready)
+        for (const { blocked, consumer } of this.ready)
           for (const run of blocked) {
             blocked.delete(run)
-            yield* unlessClosed(taker.unblock(run))
+            yield* unlessClosed(consumer.unblock(run))
           }
         // This is repeated after each search, because another process may take the suspect first.
         const waking = leader.wakeSuspect()
@@ -157,23 +157,24 @@ export class Poller {
   }
 
   /** Takes the runs that may be due. If there are no more of them, it notes when the next one is due. */
-  private takeDue(leader: Taker): Effect.Effect<void, JournalUnavailable> {
+  private takeDue(leader: RunConsumer): Effect.Effect<void, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
       const now = leader.now()
       const members = this.ready.filter(({ next }) => next <= now)
-      const takers = members.map(({ taker }) => taker)
-      if (takers.length === 0) return
-      const limit = limitOf(takers)
-      const taken = yield* this.take(takers, now, limit)
+      const consumers = members.map(({ consumer }) => consumer)
+      if (consumers.length === 0) return
+      const limit = limitOf(consumers)
+      const taken = yield* this.take(consumers, now, limit)
       if (taken.length === limit) {
         // A worker with little room must not slow down the others.
-        for (const taker of new Set(taken))
-          if (limit < batch && taker.room > limit && !taker.isStopping) yield* this.take([taker], now, limitOf([taker]))
+        for (const consumer of new Set(taken))
+          if (limit < batch && consumer.room > limit && !consumer.isStopping)
+            yield* this.take([consumer], now, limitOf([consumer]))
         return
       }
       // A run that parks meanwhile sets its own time.
       for (const member of members) member.next = Number.POSITIVE_INFINITY
-      const asked = Effect.tapError(this.journal.nextDue(servedBy(takers)), () => Effect.sync(() => this.wakeAll()))
+      const asked = Effect.tapError(this.journal.nextDue(servedBy(consumers)), () => Effect.sync(() => this.wakeAll()))
       const next = (yield* asked) ?? Number.POSITIVE_INFINITY
       // Another process has locked the runs that are due, or owns the journal.
       const isRefused = taken.length === 0 && next <= now
@@ -185,13 +186,15 @@ export class Poller {
 
   /** Takes due runs, and passes them to their workers. Returns the worker of each run. */
   private take(
-    takers: ReadonlyArray<Taker>,
+    consumers: ReadonlyArray<RunConsumer>,
     now: number,
     limit: number
-  ): Effect.Effect<ReadonlyArray<Taker>, JournalUnavailable> {
-    const taking = Effect.flatMap(this.journal.take(servedBy(takers), now, limit), (runs) => {
-      const chosen = runs.map((run) => takers.find((taker) => serves(taker, run))!)
-      const admitted = [...new Set(chosen)].map((taker) => taker.admit(runs.filter((_, at) => chosen[at] === taker)))
+  ): Effect.Effect<ReadonlyArray<RunConsumer>, JournalUnavailable> {
+    const taking = Effect.flatMap(this.journal.take(servedBy(consumers), now, limit), (runs) => {
+      const chosen = runs.map((run) => consumers.find((consumer) => serves(consumer, run))!)
+      const admitted = [...new Set(chosen)].map((consumer) =>
+        consumer.admit(runs.filter((_, at) => chosen[at] === consumer))
+      )
       // A run may kill its process as soon as it starts. That death would count for all runs that the process still owns.
       const givenBack = Effect.forEach(admitted, ({ giveBack }) => unlessClosed(giveBack), { discard: true })
       return Effect.map(givenBack, () => {
@@ -199,7 +202,7 @@ export class Poller {
         return chosen
       })
     })
-    return takers.reduce((transfer, taker) => taker.transfer(transfer), taking)
+    return consumers.reduce((transfer, consumer) => consumer.transfer(transfer), taking)
   }
 }
 
@@ -208,13 +211,13 @@ const unlessClosed = (operation: Effect.Effect<void>): Effect.Effect<void> =>
   Effect.catchCauseIf(operation, Cause.hasInterruptsOnly, () => Effect.void)
 
 /** Returns the number of runs for which each of the workers has room. */
-const limitOf = (takers: ReadonlyArray<Taker>): number => Math.min(batch, ...takers.map(({ room }) => room))
+const limitOf = (consumers: ReadonlyArray<RunConsumer>): number => Math.min(batch, ...consumers.map(({ room }) => room))
 
-const serves = ({ versions, workflow }: Taker, run: LoadedRun): boolean =>
+const serves = ({ versions, workflow }: RunConsumer, run: LoadedRun): boolean =>
   workflow === run.workflow && versions.includes(run.version)
 
-const servedBy = (takers: ReadonlyArray<Taker>): Served =>
+const servedBy = (consumers: ReadonlyArray<RunConsumer>): Served =>
   Record.map(
-    Array.groupBy(takers, ({ workflow }) => workflow),
+    Array.groupBy(consumers, ({ workflow }) => workflow),
     (same) => Array.dedupe(same.flatMap(({ versions }) => versions))
   )

@@ -31,7 +31,7 @@ import { publishLimits } from "./maintenance/limits.ts"
 import { OldVisits } from "./maintenance/retention.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { Poller } from "./Poller.ts"
-import { lastEnd, Shift, WithinRun } from "./Invocation.ts"
+import { lastEnd, Invocation, WithinRun } from "./Invocation.ts"
 import { Transfers } from "./Transfers.ts"
 import { WorkerGroup } from "./WorkerGroup.ts"
 import { compileCode, type WorkflowCode } from "./WorkflowCode.ts"
@@ -64,7 +64,7 @@ export class Worker implements Host {
   readonly waiters = new Listeners<string, (exit: Exit.Exit<unknown, unknown>, hasFinalSteps: boolean) => void>()
   /** Functions that are called when this process has written a change of a run, by run key. */
   readonly followers = new Listeners<number, () => void>()
-  shift: Shift | undefined
+  invocation: Invocation | undefined
   isStopping = false
   /** Whether the worker has stopped waiting for a journal that is not available. */
   private isClosed = false
@@ -156,9 +156,9 @@ export class Worker implements Host {
   start(context: Context.Context<never>): Effect.Effect<void, never, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
       const { graph } = this.code
-      const shift = Context.get(context, Shift)
-      this.shift = shift
-      const fork = Effect.runForkWith(Context.add(Context.omit(Shift)(context), WithinRun, graph.name))
+      const invocation = Context.get(context, Invocation)
+      this.invocation = invocation
+      const fork = Effect.runForkWith(Context.add(Context.omit(Invocation)(context), WithinRun, graph.name))
       const inContext = presentContext(graph.name)
       this.fork = (effect) => inContext(() => fork(effect))
       const { workers } = this
@@ -189,14 +189,14 @@ export class Worker implements Host {
         this.isOwner = true
         yield* this.waitFor(writeNote(this.journal, limitName(graph.name), String(this.options.payloadLimit)))
         yield* this.waitFor(publishLimits(this.journal, graph))
-        yield* shift === undefined ? maintain(this) : prepare(this)
+        yield* invocation === undefined ? maintain(this) : prepare(this)
         yield* prepared.open
         yield* this.due.serve(this.intake)
       })
       const report = (defect: unknown) =>
         Effect.logError(`This process executes no runs of workflow '${graph.name}': ${defect}`)
       const serving = yield* Effect.forkScoped(Effect.tapDefect(owning, report), { startImmediately: true })
-      shift?.workers.push(forOneCall(this, shift, serving, prepared))
+      invocation?.workers.push(forOneCall(this, invocation, serving, prepared))
       if (graph.events.some(({ keep }) => keep)) yield* Effect.forkScoped(this.eventWriter.write)
     })
   }
@@ -294,12 +294,13 @@ export class Worker implements Host {
 
   /** Begins no further step, and interrupts those that have not ended within a time, or before the end of a call of `work`. */
   stop(within: Duration.Duration, beforeInterrupting: Effect.Effect<void> = Effect.void): Effect.Effect<void> {
-    const { active, shift, transfers } = this
-    const quiet = shift === undefined ? active.whenQuiet(transfers) : active.whenParked(transfers)
+    const { active, invocation, transfers } = this
+    const quiet = invocation === undefined ? active.whenQuiet(transfers) : active.whenParked(transfers)
     const stopping = Effect.gen({ self: this }, function* () {
       this.isStopping = true
       this.due.lookAgain()
-      const left = this.shift === undefined ? within : Duration.millis(Math.max(0, lastEnd(this.shift) - this.now()))
+      const left =
+        this.invocation === undefined ? within : Duration.millis(Math.max(0, lastEnd(this.invocation) - this.now()))
       if (Option.isSome(yield* Effect.timeoutOption(quiet, Duration.min(within, left)))) return
       this.isClosed = true
       yield* beforeInterrupting

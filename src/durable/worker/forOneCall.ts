@@ -3,13 +3,13 @@ import { Duration, Effect, Fiber, type Latch } from "effect"
 import type { ActiveRuns } from "./ActiveRuns.ts"
 import type { Host } from "./Host.ts"
 import { type OldVisits, purgeSome } from "./maintenance/retention.ts"
-import type { Poller, Taker } from "./Poller.ts"
-import type { Shift, ShiftWorker } from "./Invocation.ts"
+import type { Poller, RunConsumer } from "./Poller.ts"
+import type { Invocation, InvocationWorker } from "./Invocation.ts"
 import type { Transfers } from "./Transfers.ts"
 
 interface Working extends Pick<Host, "journal" | "code" | "options"> {
   readonly due: Poller
-  readonly intake: Taker
+  readonly intake: RunConsumer
   readonly active: ActiveRuns
   readonly oldVisits: OldVisits | undefined
   readonly transfers: Transfers
@@ -19,10 +19,10 @@ interface Working extends Pick<Host, "journal" | "code" | "options"> {
 /** `serving` is the fiber that gets the runs of the worker. `prepared` opens when it begins to search for them. */
 export const forOneCall = (
   worker: Working,
-  shift: Shift,
+  invocation: Invocation,
   serving: Fiber.Fiber<void>,
   prepared: Latch.Latch
-): ShiftWorker => {
+): InvocationWorker => {
   const { active, code, due, intake, journal, oldVisits, options } = worker
   const { graph, migrations } = code
   const resting = Effect.all([prepared.await, active.whenResting(worker.transfers), due.whenAsleep], { discard: true })
@@ -32,7 +32,7 @@ export const forOneCall = (
     whenResting: Effect.raceFirst(resting, Fiber.join(serving)),
     stop: worker.stop(
       Duration.infinity,
-      Effect.suspend(() => warnOfLongSteps(graph.name, active, shift))
+      Effect.suspend(() => warnOfLongSteps(graph.name, active, invocation))
     ),
     tidy: Effect.gen(function* () {
       const { hasDeleted, next } = yield* purgeSome(journal, graph, options.keep)
@@ -47,7 +47,7 @@ export const forOneCall = (
 }
 
 /** Warns of the steps that have had almost the whole call. One that began later may end in the next call. */
-const warnOfLongSteps = (workflow: string, active: ActiveRuns, { began, timeout }: Shift): Effect.Effect<void> => {
+const warnOfLongSteps = (workflow: string, active: ActiveRuns, { began, timeout }: Invocation): Effect.Effect<void> => {
   const long = [...active.all.values()].filter(({ visit }) => visit.begins <= began + timeout / 10)
   const examples = new Map(long.map(({ loaded, run }) => [run.node.name, loaded.id]))
   return Effect.forEach(

@@ -5,7 +5,7 @@ import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../core/base/numbersAndTimes.ts"
 import { lastInstant } from "../../core/engine/time.ts"
 import { presentWorkflow } from "./asyncContext.ts"
-import { lastBegin, lastEnd, Shift, WithinRun } from "./Invocation.ts"
+import { lastBegin, lastEnd, Invocation, WithinRun } from "./Invocation.ts"
 
 /**
  * Builds a Layer of durable workflows, does what is due, and closes the Layer. Use it where no process stays up: in a function, or in a
@@ -47,23 +47,28 @@ export const work = <A, E, R>(
     if (outer !== undefined)
       refuse(`it is called within a run of workflow '${outer}': call it outside of handlers, where the program begins`)
     const began = yield* Clock.currentTimeMillis
-    const shift: Shift = { workers: [], jobs: [], began, timeout: Duration.toMillis(timeout ?? Duration.infinity) }
-    const { jobs, workers } = shift
+    const invocation: Invocation = {
+      workers: [],
+      jobs: [],
+      began,
+      timeout: Duration.toMillis(timeout ?? Duration.infinity)
+    }
+    const { jobs, workers } = invocation
     // A Layer that the caller has built already would start no workers.
-    yield* Effect.timeoutOrElse(Effect.provideService(Layer.build(Layer.fresh(layer)), Shift, shift), {
-      duration: yield* until(lastEnd(shift)),
+    yield* Effect.timeoutOrElse(Effect.provideService(Layer.build(Layer.fresh(layer)), Invocation, invocation), {
+      duration: yield* until(lastEnd(invocation)),
       orElse: () => new JournalUnavailable({ reason: "The Layer of `work` was not ready within its `timeout`" })
     })
     if (workers.length === 0) refuse("its Layer executes no runs: pass one that contains `Durable.layer`")
 
-    const working = Effect.raceAllFirst([untilDone(shift), ...jobs.map(({ ticks }) => ticks)])
+    const working = Effect.raceAllFirst([untilDone(invocation), ...jobs.map(({ ticks }) => ticks)])
     const isDone = yield* Effect.timeoutOrElse(Effect.as(working, true), {
-      duration: yield* until(lastBegin(shift)),
+      duration: yield* until(lastBegin(invocation)),
       orElse: () => Effect.succeed(false)
     })
     yield* Effect.forEach(workers, ({ stop }) => stop, atOnce)
-    if (!isDone) yield* advance(shift)
-    const deletion = yield* tidy(shift)
+    if (!isDone) yield* advance(invocation)
+    const deletion = yield* tidy(invocation)
     const due = yield* Effect.forEach(workers, ({ nextDue }) => nextDue, atOnce)
     const next = Math.min(deletion, ...due, ...jobs.map(({ next }) => next()))
     return next <= lastInstant ? DateTime.makeUnsafe(Math.ceil(next)) : undefined
@@ -80,16 +85,16 @@ const until = (instant: number): Effect.Effect<Duration.Duration> =>
   Effect.map(Clock.currentTimeMillis, (now) => Duration.millis(Math.max(0, instant - now)))
 
 /** Waits until no worker and no job has anything to do. Each may give another something. */
-const untilDone = Effect.fnUntraced(function* (shift: Shift): Effect.fn.Return<void, JournalUnavailable> {
-  const areResting = () => shift.workers.every(({ isResting }) => isResting())
+const untilDone = Effect.fnUntraced(function* (invocation: Invocation): Effect.fn.Return<void, JournalUnavailable> {
+  const areResting = () => invocation.workers.every(({ isResting }) => isResting())
   while (true) {
-    for (const { whenResting } of shift.workers) yield* whenResting
+    for (const { whenResting } of invocation.workers) yield* whenResting
     yield* Effect.yieldNow
-    if (areResting() && !(yield* advance(shift)) && areResting()) return
+    if (areResting() && !(yield* advance(invocation)) && areResting()) return
   }
 })
 
-const advance = ({ jobs }: Shift): Effect.Effect<boolean, JournalUnavailable> =>
+const advance = ({ jobs }: Invocation): Effect.Effect<boolean, JournalUnavailable> =>
   Effect.map(
     Effect.forEach(jobs, ({ advance }) => advance, atOnce),
     (all) => all.includes(true)
@@ -99,11 +104,11 @@ const advance = ({ jobs }: Shift): Effect.Effect<boolean, JournalUnavailable> =>
 const mostRounds = 20
 
 /** Deletes what is no longer kept, and returns the time of the next deletion. */
-const tidy = Effect.fnUntraced(function* (shift: Shift): Effect.fn.Return<number, JournalUnavailable> {
+const tidy = Effect.fnUntraced(function* (invocation: Invocation): Effect.fn.Return<number, JournalUnavailable> {
   for (let round = 1; ; round++) {
-    const all = yield* Effect.forEach(shift.workers, ({ tidy }) => tidy, atOnce)
+    const all = yield* Effect.forEach(invocation.workers, ({ tidy }) => tidy, atOnce)
     if (!all.some(({ hasDeleted }) => hasDeleted)) return Math.min(...all.map(({ next }) => next))
     const now = yield* Clock.currentTimeMillis
-    if (round === mostRounds || now >= lastEnd(shift)) return now
+    if (round === mostRounds || now >= lastEnd(invocation)) return now
   }
 })

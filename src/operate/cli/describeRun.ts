@@ -11,7 +11,7 @@ import { causeCodec, eventIn } from "../../durable/encoding/codecs.ts"
 import { hidden } from "../../durable/encoding/redaction.ts"
 import { isEncoded } from "../../durable/journal/encodedJournal.ts"
 import type { Journal, LoadedRun, Visit } from "../../durable/journal/Journal.ts"
-import { carriedCell, earlierCell, finalCell, onceCell, separateCell } from "../../durable/journal/names.ts"
+import { metadataCell, earlierCell, finalCell, onceCell, separateCell } from "../../durable/journal/names.ts"
 import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
 
 export const runJson = (run: LoadedRun, { queuedFor, stalled }: WhyStill = {}) => ({
@@ -104,7 +104,7 @@ export const readData = (
 ): Effect.Effect<ShownData, JournalUnavailable> =>
   Effect.map(readFingerprint(journal, workflow, version), (known) => {
     const {
-      [carriedCell]: _,
+      [metadataCell]: _,
       [separateCell]: __,
       [finalCell]: ___,
       [earlierCell]: ____,

@@ -4,7 +4,7 @@ import {
   calleeIdOf,
   callerIdsOf,
   first,
-  type Generation,
+  type WorkId,
   Generations,
   generationOfCallee,
   keyOf,
@@ -13,7 +13,7 @@ import {
 import { keyOfUndo } from "../../../src/core/engine/storedNames.ts"
 
 const origin = "o-17/k3f9a2c1"
-const flight: Generation = { state: 1, branch: { name: "flight" }, number: 1 }
+const flight: WorkId = { state: 1, branch: { name: "flight" }, number: 1 }
 
 describe("a key", () => {
   it("has this form in format 2", () => {

@@ -4,7 +4,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import * as fc from "fast-check"
 import { Mailbox, type Received } from "../../../src/core/engine/signals/mailbox.ts"
-import { Taker } from "../../../src/core/engine/signals/SignalQueue.ts"
+import { SignalQueue } from "../../../src/core/engine/signals/SignalQueue.ts"
 
 const payloads = (mailbox: Mailbox, ...names: ReadonlyArray<string>): ReadonlyArray<unknown> => {
   const taken = mailbox.take(new Set(names))
@@ -96,8 +96,8 @@ describe("a mailbox", () => {
 
   it.effect("wakes who waits when a signal comes, and when one is put back", () =>
     Effect.gen(function* () {
-      const taker = new Taker(() => undefined)
-      const { mailbox } = taker
+      const queue = new SignalQueue(() => undefined)
+      const { mailbox } = queue
       mailbox.put({ name: "a", payload: 1, at: 0 })
       const signal = mailbox.take(new Set(["a"]))!
       const put: ReadonlyArray<() => void> = [
@@ -106,7 +106,7 @@ describe("a mailbox", () => {
       ]
       for (const wake of put) {
         const waiting = yield* Effect.forkChild(
-          taker.when(() => mailbox.has(new Set(["a", "b"]))),
+          queue.when(() => mailbox.has(new Set(["a", "b"]))),
           { startImmediately: true }
         )
         mailbox.put({ name: "other", payload: 0, at: 0 })
@@ -121,11 +121,11 @@ describe("a mailbox", () => {
   it.effect("does no more work for a signal however many are kept", () =>
     Effect.gen(function* () {
       const count = 100_000
-      const taker = new Taker(() => undefined)
-      const { mailbox } = taker
+      const queue = new SignalQueue(() => undefined)
+      const { mailbox } = queue
       const names = new Names(["awaited", "also"])
       const waiting = yield* Effect.forkChild(
-        taker.when(() => mailbox.has(names)),
+        queue.when(() => mailbox.has(names)),
         { startImmediately: true }
       )
       for (let i = 0; i < count; i++) mailbox.put({ name: "other", payload: i, at: 0 })

@@ -3,11 +3,11 @@
  * earlier one that had the same state and the same payload: their work keeps its keys, unless it was undone.
  */
 import { factKinds, factPrefix } from "../storedNames.ts"
-import { type Generation, Generations, originOf } from "./idempotencyKeys.ts"
+import { type WorkId, Generations, originOf } from "./idempotencyKeys.ts"
 import { fingerprintOf } from "./keyUses.ts"
 
 /** Visit of a callee, as the keys of its work have it. */
-export interface KeptVisit {
+export interface MatchedVisit {
   readonly origin: string
   /** Number in the keys. It is that of the first visit that has done this work. */
   readonly seq: number
@@ -17,18 +17,18 @@ export interface KeptVisit {
 }
 
 /** Generation of the work of such a visit, as data. */
-export interface KeptWork extends Pick<KeptVisit, "origin" | "seq"> {
-  readonly generation: Generation
+export interface KeptWork extends Pick<MatchedVisit, "origin" | "seq"> {
+  readonly generation: WorkId
 }
 
 /** Fact about the callees of one origin: the number of a visit, the holder of the key of a wait, or an ended generation. */
 type Fact =
   | readonly [kind: typeof factKinds.visit, origin: string, work: string]
   | readonly [kind: typeof factKinds.holder, origin: string, seq: number, generation: number]
-  | readonly [kind: typeof factKinds.ended, origin: string, seq: number, generation: Generation]
+  | readonly [kind: typeof factKinds.ended, origin: string, seq: number, generation: WorkId]
 
 /** Returns a generation that JSON can write. */
-export const asData = ({ branch, call, number, state }: Generation): Generation => ({
+export const asData = ({ branch, call, number, state }: WorkId): WorkId => ({
   state,
   number,
   call,
@@ -43,15 +43,15 @@ export class CalledVisits {
   private readonly unused = new Map<string, number>()
   private readonly calls = new Set<string>()
   private readonly texts = new WeakMap<object, string>()
-  private readonly carry: ((name: string, value: number) => void) | undefined
+  private readonly store: ((name: string, value: number) => void) | undefined
   /** Whether a generation has ended that the journal of the caller does not have. */
   isUnwritten = false
 
-  /** `carried` has the uses of keys that a durable caller has noted so far, and `carry` notes another one. */
-  constructor(carried: Iterable<readonly [name: string, value: number]> = [], carry?: CalledVisits["carry"]) {
-    for (const [name, value] of carried)
+  /** `metadata` has the uses of keys that a durable caller has noted so far, and `store` notes another one. */
+  constructor(metadata: Iterable<readonly [name: string, value: number]> = [], store?: CalledVisits["store"]) {
+    for (const [name, value] of metadata)
       if (name.startsWith(factPrefix)) this.learn(JSON.parse(name.slice(factPrefix.length)), value)
-    this.carry = carry
+    this.store = store
   }
 
   /** Returns a text that is the same for visits with the same content. */
@@ -65,14 +65,14 @@ export class CalledVisits {
   }
 
   /** Returns the visit that does a piece of work. New work gets the number `seq`, unless that is used. */
-  visitOf(origin: string, work: string, seq: number): KeptVisit {
+  visitOf(origin: string, work: string, seq: number): MatchedVisit {
     const kept = this.noteFirst([factKinds.visit, origin, work], Math.max(seq, this.unused.get(origin) ?? 0))
     const generations = this.generationsOf(origin, kept)
     return { origin, seq: kept, generations, initial: new Generations(generations.data) }
   }
 
   /** Notes generations that have ended in a visit. */
-  ended({ origin, seq }: Pick<KeptVisit, "origin" | "seq">, generations: ReadonlyArray<Generation>): void {
+  ended({ origin, seq }: Pick<MatchedVisit, "origin" | "seq">, generations: ReadonlyArray<WorkId>): void {
     for (const generation of generations) {
       this.noteFirst([factKinds.ended, origin, seq, asData(generation)], 1)
       this.isUnwritten = true
@@ -90,7 +90,7 @@ export class CalledVisits {
   }
 
   /** Whether the function for a signal, or for the deadline, may have the key of a wait. No other callee has the same signal. */
-  claimKey({ origin, seq }: KeptVisit, isSignal: boolean, generation: number): boolean {
+  claimKey({ origin, seq }: MatchedVisit, isSignal: boolean, generation: number): boolean {
     const fact = [factKinds.holder, origin, seq, generation] as const
     if (isSignal && this.facts.has(JSON.stringify(fact))) return false
     return this.noteFirst(fact, Number(isSignal)) === Number(isSignal)
@@ -108,7 +108,7 @@ export class CalledVisits {
     const known = this.facts.get(JSON.stringify(fact))
     if (known !== undefined) return known
     this.learn(fact, value)
-    this.carry?.(factPrefix + JSON.stringify(fact), value)
+    this.store?.(factPrefix + JSON.stringify(fact), value)
     return value
   }
 
@@ -132,7 +132,7 @@ export interface CalleeVisit {
   readonly seq: number
   readonly state: string
   readonly payload: unknown
-  kept: KeptVisit | undefined
+  kept: MatchedVisit | undefined
 }
 
 /** Keys of one callee. A visit is looked up when it first needs a key, so other visits cost neither time nor memory. */
@@ -141,7 +141,7 @@ export class CalleeKeys {
   private readonly input: unknown
   private readonly findOrigin: () => string
   private origin: string | undefined
-  private readonly visits = new Map<number, KeptVisit>()
+  private readonly visits = new Map<number, MatchedVisit>()
   /** Number of visits so far, by their content. Equal visits of a loop are repeated in their order. */
   private readonly counts = new Map<string, number>()
   /** Present visit; `undefined` before the first one. */
@@ -154,7 +154,7 @@ export class CalleeKeys {
   }
 
   /** Returns a visit as the keys of its work have it. */
-  find(visit: CalleeVisit): KeptVisit {
+  find(visit: CalleeVisit): MatchedVisit {
     if (visit.kept !== undefined) return visit.kept
     const content = this.called.identify(this.input, visit.state, visit.payload)
     const count = this.counts.get(content) ?? 0
@@ -166,7 +166,7 @@ export class CalleeKeys {
   }
 
   /** Returns the visit with a number; `undefined` if it has ended without using a key. */
-  at(seq: number): KeptVisit | undefined {
+  at(seq: number): MatchedVisit | undefined {
     return this.present?.seq === seq ? this.find(this.present) : this.visits.get(seq)
   }
 }

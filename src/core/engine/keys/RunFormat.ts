@@ -1,5 +1,5 @@
 /** Rules that differ between the stored formats of runs. A run keeps the format of its start until its end, because partners have its keys. */
-import { calleeIdOf, type Generation, keyOf } from "./idempotencyKeys.ts"
+import { calleeIdOf, type WorkId, keyOf } from "./idempotencyKeys.ts"
 
 /** Calls of a visit so far, also those before its restart. */
 export interface EarlierCalls {
@@ -17,9 +17,9 @@ export interface RunFormat {
   /** Whether `payloadLimit` applies to the values of the store. */
   readonly limitsStore: boolean
   /** Returns the idempotency key of a generation in a visit. */
-  workKey(origin: string, seq: number, generation: Generation | undefined): string
+  workKey(origin: string, seq: number, generation: WorkId | undefined): string
   /** Returns the id of the run that a generation calls. */
-  calleeId(origin: string, seq: number, generation: Generation, earlier: EarlierCalls): string
+  calleeId(origin: string, seq: number, generation: WorkId, earlier: EarlierCalls): string
 }
 
 /** Format of new runs: each piece of work has its own key. */

@@ -1,11 +1,11 @@
 /** Identity of a run and of each piece of its work. A run creates this object when it first needs its id or a key. */
 import type { Cause, Effect } from "effect"
 import type { CompletedStep, Keys, Node, RunJournal, Signals } from "../model.ts"
-import { carriedUse, isCallOfSignal, keyOfWaiting } from "../storedNames.ts"
-import { asData, CalledVisits, CalleeKeys, type KeptVisit, type KeptWork } from "./CalleeKeys.ts"
+import { useEntry, isCallOfSignal, keyOfWaiting } from "../storedNames.ts"
+import { asData, CalledVisits, CalleeKeys, type MatchedVisit, type KeptWork } from "./CalleeKeys.ts"
 import { FinalCalls } from "./FinalCalls.ts"
 import { begunAround, type Frame, guardStartOf } from "../undo/frame.ts"
-import { calleeIdOf, first, type Generation, Generations, keyOf, type Named, originOf } from "./idempotencyKeys.ts"
+import { calleeIdOf, first, type WorkId, Generations, keyOf, type Named, originOf } from "./idempotencyKeys.ts"
 import { fingerprintOf, type KeyUse, type UseKind, useName, usesIn } from "./keyUses.ts"
 import { presentFormat, type RunFormat } from "./RunFormat.ts"
 import { makeRunId } from "./runId.ts"
@@ -15,10 +15,11 @@ interface Keyed {
   readonly seq: number
   readonly node: Node
   readonly journal: RunJournal | undefined
-  readonly signals: Pick<Signals, "carried" | "waitNotes">
+  readonly signals: Pick<Signals, "waitNotes">
+  readonly metadata: Map<string, number>
   undoing(
     steps: ReadonlyArray<CompletedStep>,
-    generations: ReadonlyArray<Generation>,
+    generations: ReadonlyArray<WorkId>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined
 }
@@ -71,7 +72,7 @@ export class RunKeys implements Keys {
   }
 
   /** Present visit of a callee in memory that may repeat an earlier one. */
-  private get kept(): KeptVisit | undefined {
+  private get kept(): MatchedVisit | undefined {
     return this.given?.calleeKeys?.at(this.run.seq)
   }
 
@@ -94,7 +95,8 @@ export class RunKeys implements Keys {
   }
 
   get generations(): Generations {
-    this.ownGenerations ??= this.kept?.generations ?? this.run.journal?.parts.over.generations ?? new Generations()
+    this.ownGenerations ??=
+      this.kept?.generations ?? this.run.journal?.parts.undoProgress.generations ?? new Generations()
     return this.ownGenerations
   }
 
@@ -112,19 +114,19 @@ export class RunKeys implements Keys {
     return (
       this.ownGenerations === undefined &&
       this.given?.calleeKeys === undefined &&
-      this.run.journal?.parts.over.generations === undefined
+      this.run.journal?.parts.undoProgress.generations === undefined
     )
   }
 
-  generationOf(named: Named | undefined, frame: Frame | undefined): Generation | undefined {
+  generationOf(named: Named | undefined, frame: Frame | undefined): WorkId | undefined {
     const generation = this.generationOfCall(named, frame)
     return generation && named === undefined ? this.generations.firstOf(generation) : generation
   }
 
-  generationOfCall(named: Named | undefined, frame: Frame | undefined): Generation | undefined {
+  generationOfCall(named: Named | undefined, frame: Frame | undefined): WorkId | undefined {
     const call = frame?.call?.name
     if (call !== undefined) {
-      const number = Math.max(this.generations.numberOfCall(call), this.run.signals.carried.get(call) ?? 1)
+      const number = Math.max(this.generations.numberOfCall(call), this.run.metadata.get(call) ?? 1)
       return { state: 1, call, number }
     }
     if (this.isFirst) return named && { state: 1, branch: named, number: 1 }
@@ -132,7 +134,7 @@ export class RunKeys implements Keys {
   }
 
   /** Returns the generation whose key the work has. A branch with a compensation is stored, and undone, with the generation of its callee. */
-  private generationOfKey(named: Named | undefined, frame: Frame | undefined): Generation | undefined {
+  private generationOfKey(named: Named | undefined, frame: Frame | undefined): WorkId | undefined {
     const generation = this.generationOfCall(named, frame)
     if (generation === undefined || generation.number === 1) return generation
     return named !== undefined && this.run.node.hasCompensation(named)
@@ -166,56 +168,56 @@ export class RunKeys implements Keys {
   }
 
   /** Notes what a durable run has used a key for. A retry that goes back gives the key to the same use. */
-  private noteUse(use: KeyUse, seq: number, generation: Generation = first): void {
-    const { journal, signals } = this.run
-    const nameOf = (kind: UseKind) => carriedUse(seq, useName(kind, generation))
+  private noteUse(use: KeyUse, seq: number, generation: WorkId = first): void {
+    const { journal } = this.run
+    const nameOf = (kind: UseKind) => useEntry(seq, useName(kind, generation))
     const reading = `${nameOf("catch")}/${generation.number}`
     if (use === "catch") {
       // An earlier process may have executed the work.
       const isRestarted = journal?.resumed !== undefined && journal.visit.past !== undefined && journal.visit.hasBegun
-      if (!isRestarted && !this.read?.has(reading)) signals.carried.set(nameOf("catch"), generation.number)
-      if (journal?.earlier !== undefined) signals.carried.set(nameOf("caught"), 1)
+      if (!isRestarted && !this.read?.has(reading)) this.run.metadata.set(nameOf("catch"), generation.number)
+      if (journal?.earlier !== undefined) this.run.metadata.set(nameOf("caught"), 1)
       return
     }
     this.read ??= new Set()
     this.read.add(reading)
-    signals.carried.delete(nameOf("catch"))
-    signals.carried.delete(nameOf("caught"))
-    if (use !== "work") signals.carried.set(nameOf("input"), fingerprintOf(use.input))
+    this.run.metadata.delete(nameOf("catch"))
+    this.run.metadata.delete(nameOf("caught"))
+    if (use !== "work") this.run.metadata.set(nameOf("input"), fingerprintOf(use.input))
   }
 
   writeInput(input: unknown, frame: Frame | undefined): Effect.Effect<void> | undefined {
     const { journal, seq } = this.run
     if (journal?.earlier === undefined || begunAround(frame) === undefined) return undefined
     this.noteUse({ input }, seq, this.generationOf(undefined, frame))
-    return journal.writeCarried
+    return journal.writeMetadata
   }
 
-  keysOfCallee(input: unknown, generation: Generation = first): CalleeKeys | undefined {
-    const { journal, node, seq, signals } = this.run
+  keysOfCallee(input: unknown, generation: WorkId = first): CalleeKeys | undefined {
+    const { journal, node, seq } = this.run
     if (journal === undefined && this.given?.calleeKeys === undefined && !node.repeats) return undefined
     const oldest = generation.number === 1 ? generation : this.generations.firstOf(generation)
     return new CalleeKeys(this.calledVisits, input, () => {
       if (journal === undefined) return this.calleeIdOf(oldest)
       const fingerprint = fingerprintOf(input)
-      signals.carried.set(carriedUse(seq, useName("call", generation)), fingerprint)
+      this.run.metadata.set(useEntry(seq, useName("call", generation)), fingerprint)
       return journal.earlier?.originAt(seq, oldest, fingerprint) ?? this.calleeIdOf(oldest)
     })
   }
 
   /** What the callees in memory of the present visit have done, also in earlier processes. */
   get calledVisits(): CalledVisits {
-    const { journal, seq, signals } = this.run
+    const { journal, seq } = this.run
     this.called ??=
       this.given?.calleeKeys?.called ??
       new CalledVisits(
-        journal && [...(journal.earlier?.usesAt(seq) ?? []), ...usesIn(signals.carried, seq)],
-        journal && ((name, value) => signals.carried.set(carriedUse(seq, name), value))
+        journal && [...(journal.earlier?.usesAt(seq) ?? []), ...usesIn(this.run.metadata, seq)],
+        journal && ((name, value) => this.run.metadata.set(useEntry(seq, name), value))
       )
     return this.called
   }
 
-  keptWork(seq: number, generation: Generation | undefined): KeptWork | undefined {
+  keptWork(seq: number, generation: WorkId | undefined): KeptWork | undefined {
     const kept = this.keptAt(seq, generation)
     if (kept === undefined) return undefined
     return {
@@ -230,17 +232,17 @@ export class RunKeys implements Keys {
     const { called, run } = this
     if (!called?.isUnwritten || run.journal === undefined) return undefined
     called.isUnwritten = false
-    return run.journal.writeCarried
+    return run.journal.writeMetadata
   }
 
-  keyAt(seq: number, generation: Generation | undefined): string {
+  keyAt(seq: number, generation: WorkId | undefined): string {
     const kept = this.keptAt(seq, generation)
     if (kept !== undefined) return keyOf(kept.origin, kept.seq, generation ?? kept.initial.now(undefined, undefined))
     return this.run.journal?.earlier?.keyAt(seq, generation) ?? this.format.workKey(this.origin, seq, generation)
   }
 
   /** Returns the visit of a callee in memory whose keys a generation has. The function for a signal is never repeated. */
-  private keptAt(seq: number, generation: Generation | undefined): KeptVisit | undefined {
+  private keptAt(seq: number, generation: WorkId | undefined): MatchedVisit | undefined {
     const call = generation?.call
     return call !== undefined && isCallOfSignal(call) ? undefined : this.given?.calleeKeys?.at(seq)
   }
@@ -251,14 +253,14 @@ export class RunKeys implements Keys {
     return generation > 1 || (run.journal?.earlier?.mayClaimKey(run.seq, signal) ?? true)
   }
 
-  keyOfUnfinished(seq: number, generation: Generation = first): string {
+  keyOfUnfinished(seq: number, generation: WorkId = first): string {
     const key = this.keyAt(seq, generation)
     if (seq !== this.run.seq || generation.call !== undefined || generation.branch !== undefined) return key
     const { firstCall } = this.run.signals.waitNotes
     return firstCall?.hasStayed && firstCall.life === generation.state ? keyOfWaiting(key) : key
   }
 
-  calleeIdOf(generation: Generation = first): string {
+  calleeIdOf(generation: WorkId = first): string {
     const { kept, run } = this
     if (kept !== undefined) return calleeIdOf(kept.origin, kept.seq, generation)
     return run.journal?.parts.calleeIdOf(generation) ?? calleeIdOf(this.origin, run.seq, generation)
@@ -268,13 +270,13 @@ export class RunKeys implements Keys {
     return this.given?.calleeKeys !== undefined
   }
 
-  end(seq: number, generation: Generation | undefined, isOfCallee: boolean): ReadonlyArray<Generation> {
+  end(seq: number, generation: WorkId | undefined, isOfCallee: boolean): ReadonlyArray<WorkId> {
     const kept = this.keptAt(seq, generation)
     if (kept === undefined && seq !== this.run.seq) return []
     const ending = generation ?? kept?.initial.now(undefined, undefined) ?? first
     const { call, number } = ending
     if (call !== undefined && isCallOfSignal(call)) {
-      this.run.signals.carried.set(call, number + 1)
+      this.run.metadata.set(call, number + 1)
       if (this.outlastsVisits) return []
     }
     const generations = kept?.generations ?? this.generations
@@ -283,7 +285,7 @@ export class RunKeys implements Keys {
     return ended
   }
 
-  endGeneration(generation: Generation | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
+  endGeneration(generation: WorkId | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
     return this.run.undoing([], this.end(this.run.seq, generation, true), cause)
   }
 
@@ -295,8 +297,8 @@ export class RunKeys implements Keys {
     this.given?.madeFinal?.()
   }
 
-  failGeneration(generation: Generation | undefined): void {
+  failGeneration(generation: WorkId | undefined): void {
     const ended = this.end(this.run.seq, generation, true)
-    this.run.journal?.parts.over.failed(generation?.branch, ended)
+    this.run.journal?.parts.undoProgress.failed(generation?.branch, ended)
   }
 }

@@ -14,7 +14,7 @@ export interface Named {
 }
 
 /** One generation of a piece of work. Each generation has its own idempotency key. */
-export interface Generation {
+export interface WorkId {
   /** Number of the generation of the state, from 1. */
   readonly state: number
   /** The branch; absent for the work of the state itself. */
@@ -26,10 +26,10 @@ export interface Generation {
 }
 
 /** First generation of the work of a state. */
-export const first: Generation = { state: 1, number: 1 }
+export const first: WorkId = { state: 1, number: 1 }
 
 /** Whether two generations are the same one of the same piece of work. */
-export const isSameGeneration = (one: Generation = first, other: Generation = first): boolean =>
+export const isSameGeneration = (one: WorkId = first, other: WorkId = first): boolean =>
   one.number === other.number && one.call === other.call && one.branch?.name === other.branch?.name
 
 /**
@@ -44,7 +44,7 @@ export const originOf = (id: string): string => {
 }
 
 /** Idempotency key of a piece of work in a visit. */
-export const keyOf = (origin: string, seq: number, generation: Generation = first): string => {
+export const keyOf = (origin: string, seq: number, generation: WorkId = first): string => {
   // Most work belongs to a state itself, and was never undone.
   if (generation === first) return `${origin}/${seq}`
   const { branch, call, number, state } = generation
@@ -56,11 +56,11 @@ export const keyOf = (origin: string, seq: number, generation: Generation = firs
 }
 
 /** Id of the run that a piece of work calls, with which all keys of that run begin. */
-export const calleeIdOf = (origin: string, seq: number, generation: Generation): string =>
+export const calleeIdOf = (origin: string, seq: number, generation: WorkId): string =>
   generation.branch === undefined ? `${origin}/${seq}/${generation.state}` : keyOf(origin, seq, generation)
 
 /** Returns the generation that has called a run, from the id of that run. */
-export const generationOfCallee = (id: string): Generation => {
+export const generationOfCallee = (id: string): WorkId => {
   const [, state = "1", name, number = "1"] = /\/(\d+)(?:\.([^/]+?)(?:\.(\d+))?)?$/.exec(id) ?? []
   return name === undefined
     ? { state: Number(state), number: Number(state) }
@@ -128,7 +128,7 @@ export class Generations {
   }
 
   /** Returns the present generation of the work of a state, or of one of its branches. */
-  now(branch: Named | undefined, start: GuardStart | undefined): Generation {
+  now(branch: Named | undefined, start: GuardStart | undefined): WorkId {
     let ofState = start
     while (ofState?.branch !== undefined) ofState = ofState.outer
     const state = start?.branch?.state ?? this.numberOf("", ofState)
@@ -143,12 +143,12 @@ export class Generations {
   }
 
   /** Whether a generation of a branch, or of the work of the state, has ended. */
-  hasEnded({ branch, number }: Generation): boolean {
+  hasEnded({ branch, number }: WorkId): boolean {
     return this.isOver(nameOf(branch), number)
   }
 
   /** Ends a generation. Returns false if it was over before. */
-  end({ branch, call, number }: Generation): boolean {
+  end({ branch, call, number }: WorkId): boolean {
     const name = call === undefined ? nameOf(branch) : `/${call}`
     if (this.isOver(name, number)) return false
     const [last = 0, ...others] = this.ended.get(name) ?? []
@@ -160,7 +160,7 @@ export class Generations {
   }
 
   /** Ends a generation because of its callee. Returns what has ended, for a journal. */
-  endCall(generation: Generation): ReadonlyArray<Generation> {
+  endCall(generation: WorkId): ReadonlyArray<WorkId> {
     if (!this.end(generation)) return []
     const { branch, number } = generation
     const name = nameOf(branch)
@@ -175,7 +175,7 @@ export class Generations {
   }
 
   /** Ends a generation, and those that continue its work, because that work is undone. Returns what has ended, for a journal. */
-  endWork(generation: Generation): ReadonlyArray<Generation> {
+  endWork(generation: WorkId): ReadonlyArray<WorkId> {
     let last = generation
     while (last.call === undefined && this.isContinued(last)) last = numbered(last, last.number + 1)
     if (!this.end(last)) return []
@@ -183,7 +183,7 @@ export class Generations {
   }
 
   /** Returns the first generation of the work that a generation continues. The work has the key of that one. */
-  firstOf(generation: Generation): Generation {
+  firstOf(generation: WorkId): WorkId {
     if (generation.number === 1 || generation.call !== undefined) return generation
     const [all = 0] = this.ended.get(`/${markOf(generation).call}`) ?? []
     let { number } = generation
@@ -195,7 +195,7 @@ export class Generations {
    * Yields the earlier generations whose callees the callee of a generation repeats, the latest first. An earlier release has not stored
    * why a generation has ended: it was undone if the work has a compensation.
    */
-  *repeatedBy(generation: Generation, hasCompensation: boolean): Generator<Generation> {
+  *repeatedBy(generation: WorkId, hasCompensation: boolean): Generator<WorkId> {
     for (let number = generation.number - 1; number > 0; number--) {
       const earlier = numbered(generation, number)
       if (!this.isContinued(earlier) && (hasCompensation || !this.hasEnded(earlier))) return
@@ -203,7 +203,7 @@ export class Generations {
     }
   }
 
-  private isContinued(generation: Generation): boolean {
+  private isContinued(generation: WorkId): boolean {
     return this.isOver(`/${markOf(generation).call}`, generation.number)
   }
 
@@ -241,11 +241,11 @@ export class Generations {
   }
 }
 
-const numbered = ({ branch, state }: Generation, number: number): Generation =>
+const numbered = ({ branch, state }: WorkId, number: number): WorkId =>
   branch === undefined ? { state: number, number } : { state, branch, number }
 
 /** Mark that the next generation continues the work of this one. It is stored as the ended generation of a call that does not exist. */
-const markOf = ({ branch, number }: Generation): Generation => ({
+const markOf = ({ branch, number }: WorkId): WorkId => ({
   state: 1,
   call: continuedCall(nameOf(branch)),
   number

@@ -1,12 +1,12 @@
 /**
- * What a visit of a durable run has used its keys for, beside its payload. The run carries this as numbers until its next visit has
+ * What a visit of a durable run has used its keys for, beside its payload. The metadata of the run has this until its next visit has
  * written something. A retry that goes back reads them, so that no other request gets a key that a partner knows.
  */
 import { Predicate, Redacted } from "effect"
 import { isError } from "../../base/errorLine.ts"
 import { hash } from "../../base/hash.ts"
 import { readUse, useKinds } from "../storedNames.ts"
-import { first, type Generation } from "./idempotencyKeys.ts"
+import { first, type WorkId } from "./idempotencyKeys.ts"
 
 export type UseKind = keyof typeof useKinds
 
@@ -14,17 +14,17 @@ export type UseKind = keyof typeof useKinds
 export type KeyUse = "work" | "catch" | { readonly input: unknown }
 
 /** Returns the name of a piece of work, which is the same in each visit. */
-export const pieceOf = ({ branch, call }: Pick<Generation, "branch" | "call"> = first): string => {
+export const pieceOf = ({ branch, call }: Pick<WorkId, "branch" | "call"> = first): string => {
   if (call !== undefined) return call.slice(call.indexOf("/"))
   return branch === undefined ? "" : `.${branch.name}`
 }
 
 /** Returns the name of a use within its visit. */
-export const useName = (kind: UseKind, generation?: Generation): string => `${useKinds[kind]}${pieceOf(generation)}`
+export const useName = (kind: UseKind, generation?: WorkId): string => `${useKinds[kind]}${pieceOf(generation)}`
 
-/** Returns the uses of a visit among carried numbers, by their names. */
-export const usesIn = (carried: Iterable<readonly [string, number]>, seq: number): Array<[string, number]> =>
-  [...carried].flatMap(([name, value]) => {
+/** Returns the uses of a visit among metadata, by their names. */
+export const usesIn = (metadata: Iterable<readonly [string, number]>, seq: number): Array<[string, number]> =>
+  [...metadata].flatMap(([name, value]) => {
     const use = readUse(name)
     return use?.seq === seq ? [[use.name, value]] : []
   })

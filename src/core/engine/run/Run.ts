@@ -10,12 +10,12 @@ import type { AnyStore } from "../../types/Store.ts"
 import { stopUnclaimed } from "../call/Awaiting.ts"
 import { innerStoreOf } from "../call/callStore.ts"
 import { StateVisit } from "../contexts.ts"
-import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, StepKeeper, Visit } from "../model.ts"
+import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, UndoLog, Visit } from "../model.ts"
 import { Observation, type Watch } from "../watch/Observation.ts"
 import type { CalleeKeys } from "../keys/CalleeKeys.ts"
 import { annotateFailure, pathLength } from "./failurePosition.ts"
 import { branchOf, type Frame } from "../undo/frame.ts"
-import type { Generation } from "../keys/idempotencyKeys.ts"
+import type { WorkId } from "../keys/idempotencyKeys.ts"
 import type { OwnFiber, Restore } from "./ownFiber.ts"
 import type { RunFormat } from "../keys/RunFormat.ts"
 import { RunKeys } from "../keys/RunKeys.ts"
@@ -30,7 +30,7 @@ export const noInput = Symbol("no input")
 /** Options at the start of a run. They come from a program, from a calling run, or from the owner of a durable run. */
 export interface RunSettings extends Partial<CallOptions> {
   readonly calleeKeys?: CalleeKeys | undefined
-  readonly keeper?: StepKeeper | undefined
+  readonly keeper?: UndoLog | undefined
   /** Journal of a durable run. */
   readonly journal?: RunJournal
   /** Storage format of the run. Default: the present format. */
@@ -67,6 +67,8 @@ export class Run implements AnyRun {
   restore: Restore | undefined = undefined
   /** Fiber in which the states execute; `undefined` until the run has to wait. */
   ownFiber: OwnFiber | undefined = undefined
+  /** Metadata of the run; `undefined` until it is needed. */
+  metadataIfAny: Map<string, number> | undefined = undefined
   private readonly input: unknown
   private ownKeys: RunKeys | undefined = undefined
   private ownSignals: RunSignals | undefined = undefined
@@ -95,6 +97,11 @@ export class Run implements AnyRun {
     return this.ownKeys
   }
 
+  get metadata(): Map<string, number> {
+    this.metadataIfAny ??= this.journal?.cells.metadata ?? new Map()
+    return this.metadataIfAny
+  }
+
   get signals(): RunSignals {
     this.ownSignals ??= new RunSignals(this)
     return this.ownSignals
@@ -111,7 +118,7 @@ export class Run implements AnyRun {
    */
   undoing(
     steps: ReadonlyArray<CompletedStep>,
-    generations: ReadonlyArray<Generation>,
+    generations: ReadonlyArray<WorkId>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined {
     if (this.journal === undefined) return this.settings?.undoing?.(cause)
@@ -137,7 +144,7 @@ export class Run implements AnyRun {
     return this.settings?.journal
   }
 
-  get keeper(): StepKeeper | undefined {
+  get keeper(): UndoLog | undefined {
     return this.machine.compensates ? this.settings?.keeper : undefined
   }
 
@@ -180,7 +187,7 @@ export class Run implements AnyRun {
 
   /** Turns of the present visit whose results become final with its transition. */
   get turns(): ReadonlyArray<Turn> {
-    return this.ownSignals?.taker.open ?? noTurns
+    return this.ownSignals?.queue.open ?? noTurns
   }
 
   /** Makes the results of the present visit final, and sends the replies. The visit has chosen its transition. */
@@ -213,8 +220,8 @@ export class Run implements AnyRun {
   discard(frame: Frame, cause: Cause.Cause<unknown>, kept?: Frame): Effect.Effect<void> | undefined {
     const stopped = stopUnclaimed(this, frame, kept)
     if (stopped !== undefined) return Effect.flatMap(stopped, () => this.discard(frame, cause, kept) ?? Effect.void)
-    this.ownSignals?.taker.putBack(frame, kept)
-    this.journal?.parts.restoreUnasked(branchOf(frame))
+    this.ownSignals?.queue.putBack(frame, kept)
+    this.journal?.parts.registerStoredBranches(branchOf(frame))
     return this.rollback === undefined ? undefined : discard(this, this.rollback, frame, this.annotate(cause), kept)
   }
 

@@ -6,7 +6,7 @@ import { callOfSignal } from "../storedNames.ts"
 import type { WaitNotes } from "../waits/checkpoint.ts"
 import type { Frame } from "../undo/frame.ts"
 import type { Mailbox, Received } from "./mailbox.ts"
-import { Taker, type Turn } from "./SignalQueue.ts"
+import { SignalQueue, type Turn } from "./SignalQueue.ts"
 
 /** A run, as far as its signals need it. */
 interface Recipient {
@@ -14,19 +14,19 @@ interface Recipient {
   readonly node: Node
   readonly seq: number
   readonly keys: Keys
+  readonly metadataIfAny: Map<string, number> | undefined
   readonly journal: RunJournal | undefined
 }
 
 export class RunSignals implements Signals {
   private readonly run: Recipient
-  readonly taker: Taker = new Taker((happening) => this.run.journal?.inbox.loadBefore(happening))
-  readonly mailbox: Mailbox = this.taker.mailbox
+  readonly queue: SignalQueue = new SignalQueue((happening) => this.run.journal?.inbox.loadBefore(happening))
+  readonly mailbox: Mailbox = this.queue.mailbox
   beginsAt: number | undefined = undefined
   /** Target of a delayed transition, until the run enters it. */
   private next: Node | undefined = undefined
   /** Whether the run has ended, and takes no signals. */
   private isDeaf = false
-  private ownCarried: Map<string, number> | undefined = undefined
   /** Notes of the last wait of a run in memory, with the number of its visit. */
   private wait: (WaitNotes & { readonly seq: number }) | undefined = undefined
   /** Signals that the branches of the last visit have taken, with the number of that visit. */
@@ -34,11 +34,6 @@ export class RunSignals implements Signals {
 
   constructor(run: Recipient) {
     this.run = run
-  }
-
-  get carried(): Map<string, number> {
-    this.ownCarried ??= this.run.journal?.cells.carried ?? new Map()
-    return this.ownCarried
   }
 
   /** Drops the signals that a state does not hear, as the run enters it. */
@@ -129,16 +124,16 @@ export class RunSignals implements Signals {
 
   reply({ reply, signal }: Turn): void {
     if (signal === undefined) return
-    this.ownCarried?.delete(callOfSignal(signal.number))
+    this.run.metadataIfAny?.delete(callOfSignal(signal.number))
     signal.answer?.(reply)
   }
 
   /** Makes the results of the present visit final, and sends the replies. The visit has chosen its transition. */
   commit(): void {
-    const { open } = this.taker
+    const { open } = this.queue
     this.claimed = undefined
     if (open.length === 0) return
-    this.taker.open = []
+    this.queue.open = []
     for (const { draft } of open) draft?.commit()
     for (const turn of open) this.reply(turn)
   }
@@ -146,7 +141,7 @@ export class RunSignals implements Signals {
   /** Informs the senders of signals that the run has ended without a reply. */
   end(): void {
     this.isDeaf = true
-    for (const { signal } of this.taker.open) signal?.answer?.(Option.none())
+    for (const { signal } of this.queue.open) signal?.answer?.(Option.none())
     for (const { answer } of this.mailbox.drop(this.run.machine.answered)) answer?.(Option.none())
   }
 }

@@ -62,7 +62,7 @@ export class Turn {
 /** Returns the Effect that loads the signals which may come before a signal or a time; `undefined` if the run has them all. */
 type LoadBefore = (happening: Happening) => Effect.Effect<void> | undefined
 
-export class Taker {
+export class SignalQueue {
   readonly mailbox: Mailbox = new Mailbox(() => this.notify())
   /** Turns of the present visit that are neither final nor discarded. */
   open: ReadonlyArray<Turn> = []

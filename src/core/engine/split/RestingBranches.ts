@@ -35,19 +35,19 @@ export class RestingBranches implements OpenSplit {
   }
 
   open(): void {
-    this.waits.rests.splits.add(this)
+    this.waits.waitSet.splits.add(this)
   }
 
   /** Called after branches have started or ended. */
   changed(isOver: boolean): void {
-    const { rests } = this.waits
-    if (isOver) rests.splits.delete(this)
-    rests.changed()
+    const { waitSet } = this.waits
+    if (isOver) waitSet.splits.delete(this)
+    waitSet.changed()
   }
 
-  get isCalm(): boolean {
+  get allBranchesWait(): boolean {
     const { begun, decision, limit, open, tally, work } = this.split
-    const working = open - (work?.claims?.size ?? 0) - this.lost - this.waits.rests.waitingBranches
+    const working = open - (work?.claims?.size ?? 0) - this.lost - this.waits.waitSet.waitingBranches
     // After the decision, only branches that undo something are left.
     return open > 0 && working <= 0 && (decision !== "wait" || open >= limit || tally.total === begun)
   }
@@ -64,26 +64,27 @@ export class RestingBranches implements OpenSplit {
 
   get undoing(): ReadonlyArray<string> {
     const nameOf = this.split.decision === "wait" ? ofUndoing : ofLoser
-    return [...this.waits.rests.waits].flatMap(({ branch, comesFirst }) =>
+    return [...this.waits.waitSet.waits].flatMap(({ branch, comesFirst }) =>
       comesFirst && branch ? nameOf(branch.name) : []
     )
   }
 
   /** Waits until each branch has ended again that had ended before the run rested; `undefined` if the run has not rested. */
   get caughtUp(): Effect.Effect<void> | undefined {
-    const { notes, rests } = this.waits
-    return notes.hasRested ? rests.when(() => this.isCalm) : undefined
+    const { notes, waitSet } = this.waits
+    return notes.hasRested ? waitSet.when(() => this.allBranchesWait) : undefined
   }
 
   /** Starts a branch. If the run has rested while the branch was undone, it fails as before, or starts only if the join rule needs it. */
   begin(branch: Branch, work: BranchWork): AnyEffect {
-    const { notes, rests } = this.waits
+    const { notes, waitSet } = this.waits
     const cause = notes.hasRested ? this.lossOf(branch) : undefined
     if (cause === undefined) return work.begin(branch)
     if (!Cause.hasInterruptsOnly(cause)) return Effect.failCause(cause)
     const needed = Effect.acquireUseRelease(
       Effect.sync(() => this.lost++),
-      () => rests.when(() => this.isCalm && this.split.decision === "wait" && !this.split.deadline?.hasPassed),
+      () =>
+        waitSet.when(() => this.allBranchesWait && this.split.decision === "wait" && !this.split.deadline?.hasPassed),
       () => Effect.sync(() => this.lost--)
     )
     return Effect.flatMap(needed, () => {

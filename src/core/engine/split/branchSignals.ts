@@ -7,7 +7,7 @@ import { withInput } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
 import type { Received } from "../signals/mailbox.ts"
-import type { Receiver, Taker, Turn } from "../signals/SignalQueue.ts"
+import type { Receiver, SignalQueue, Turn } from "../signals/SignalQueue.ts"
 
 /** Value of a branch, and the signal whose payload it is, unless the journal has that signal as taken. */
 export interface Produced {
@@ -25,7 +25,7 @@ interface Claim {
 /** The branches of one attempt that wait for signals. */
 export class Claims implements Receiver {
   private readonly visit: Visit
-  private readonly taker: Taker
+  private readonly queue: SignalQueue
   readonly clock: Clock.Clock
   readonly times: ReadonlyArray<never> = []
   /** Waiting branches by signal, in the order of their start. */
@@ -48,9 +48,9 @@ export class Claims implements Receiver {
   constructor(visit: Visit, clock: Clock.Clock, idle: () => void) {
     this.visit = visit
     this.clock = clock
-    this.taker = visit.runtime.signals.taker
-    this.taker.enter(this)
-    this.stop = this.taker.watch(() => {
+    this.queue = visit.runtime.signals.queue
+    this.queue.enter(this)
+    this.stop = this.queue.watch(() => {
       if (this.offer()) idle()
     })
   }
@@ -61,7 +61,7 @@ export class Claims implements Receiver {
 
   /** Whether no signal is being offered, or waits for its turn. */
   get isIdle(): boolean {
-    return !this.isOffering && !this.taker.hasCome(this)
+    return !this.isOffering && !this.queue.hasCome(this)
   }
 
   /** Whether there are signals for branches that have not started. */
@@ -88,10 +88,10 @@ export class Claims implements Receiver {
       for (const signal of this.left) {
         if (signal.name !== name || decisionOf(claim, signal) === false) continue
         this.left.delete(signal)
-        this.taker.mailbox.putBack(signal)
+        this.queue.mailbox.putBack(signal)
         break
       }
-      this.taker.notify()
+      this.queue.notify()
       return Effect.sync(() => this.remove(name, claim))
     })
   }
@@ -114,7 +114,7 @@ export class Claims implements Receiver {
   /** Stops waiting for further branches to start. A signal that no started branch accepts lets later signals and times pass. */
   start(): void {
     this.started.openUnsafe()
-    this.taker.notify()
+    this.queue.notify()
   }
 
   /** Notes that a branch has ended. */
@@ -135,14 +135,14 @@ export class Claims implements Receiver {
     this.isHeld = false
     if (this.isOffering) this.finish()
     else this.offer()
-    this.taker.notify()
+    this.queue.notify()
   }
 
   private finish(): void {
     const { taking } = this
     if (!taking?.isCounted) return
     this.taking = undefined
-    this.taker.finish(taking.turn)
+    this.queue.finish(taking.turn)
   }
 
   /** Takes no more signals. Those that no branch has taken stay for a later state. */
@@ -151,14 +151,14 @@ export class Claims implements Receiver {
     this.isHeld = true
     this.putBack(this.left)
     if (this.taking !== undefined) this.taking.turn.isCalling = false
-    this.taker.leave(this)
+    this.queue.leave(this)
   }
 
   private putBack(signals: Set<Received>): void {
     if (signals.size === 0) return
     const all = [...signals].reverse()
     signals.clear()
-    for (const signal of all) this.taker.mailbox.putBack(signal)
+    for (const signal of all) this.queue.mailbox.putBack(signal)
   }
 
   /** Offers the signals whose turn it is. Returns whether there were any. */
@@ -173,19 +173,19 @@ export class Claims implements Receiver {
   }
 
   private offerNext(): boolean {
-    const { taker, visit } = this
+    const { queue, visit } = this
     const { signals } = visit.runtime
-    const happening = taker.peek(this)
+    const happening = queue.peek(this)
     if (happening === undefined || !("signal" in happening)) return false
     const { signal } = happening
     const [claim, decision] = this.claimFor(signal)
     if (claim === undefined && !this.started.isOpen()) return false
-    const turn = taker.begin(this, happening, visit.frame)
+    const turn = queue.begin(this, happening, visit.frame)
     turn.signal = undefined
     if (claim === undefined) {
       if (this.isComplete) signals.drop(signal)
       else this.left.add(signal)
-      taker.finish(turn)
+      queue.finish(turn)
       return true
     }
     this.remove(signal.name, claim)

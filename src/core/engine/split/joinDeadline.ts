@@ -44,21 +44,21 @@ export class JoinDeadline implements Receiver {
       caughtUp ? Effect.andThen(Effect.timeoutOption(caughtUp, this.limit), wait) : wait
     if (claims === undefined) return later(this.hasPassed ? Effect.yieldNow : sleepUntil(DateTime.makeUnsafe(at)))
     const { frame, runtime: run } = this.visit
-    const { taker } = run.signals
-    const next: AnyEffect = taker.take(
+    const { queue } = run.signals
+    const next: AnyEffect = queue.take(
       this,
       frame,
       (turn) => {
         turn.isCalling = false
         return Effect.void
       },
-      () => Effect.flatMap(taker.whenDue(this), () => next)
+      () => Effect.flatMap(queue.whenDue(this), () => next)
     )
     // After a late restart, the items of a stream have to be read again before their signals can count.
-    const started = this.hasPassed ? Effect.timeoutOption(claims.started.await, this.limit) : taker.whenDue(this)
+    const started = this.hasPassed ? Effect.timeoutOption(claims.started.await, this.limit) : queue.whenDue(this)
     const offered = Effect.map(later(started), () => claims.start())
-    taker.enter(this)
-    return Effect.onExitPrimitive(Effect.andThen(offered, next), () => void taker.leave(this))
+    queue.enter(this)
+    return Effect.onExitPrimitive(Effect.andThen(offered, next), () => void queue.leave(this))
   }
 
   /** Forgets the deadline, so that the next attempt has a new one. */

@@ -10,7 +10,7 @@ import { performing } from "../call/performing.ts"
 import type { BegunStep, CompletedBranch, Perform, Run, Transition, Undo, Undos, Visit } from "../model.ts"
 import { tagOf, tapEffect, toEffect } from "../result.ts"
 import { Parked } from "../waits/checkpoint.ts"
-import type { Begun } from "./frame.ts"
+import type { UnfinishedWork } from "./frame.ts"
 import { generationOfCallee } from "../keys/idempotencyKeys.ts"
 import { resumedFailure } from "../waits/resumed.ts"
 import { runOf } from "../run/Run.ts"
@@ -151,7 +151,7 @@ export const undoneUnless = (
   undo: Undo,
   begun: CompletedBranch,
   { frame, named, runtime: run }: Visit,
-  work: (finish: () => void, registered: Begun) => AnyEffect
+  work: (finish: () => void, registered: UnfinishedWork) => AnyEffect
 ): AnyEffect =>
   Effect.suspend(() => {
     let step = run.steps.begin(undo, begun, frame, run.keys.generationOf(named, frame))
@@ -165,7 +165,7 @@ export const undoneUnless = (
       hasFinished = true
       drop()
     }
-    const own: Begun = {
+    const own: UnfinishedWork = {
       undo,
       frame,
       get generation() {

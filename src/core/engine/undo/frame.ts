@@ -3,7 +3,7 @@
 import type { Duration } from "effect"
 import type { AnyEffect, Compensation } from "../../graph/Spec.ts"
 import type { AnyStore } from "../../types/Store.ts"
-import type { Generation, GuardStart, Named } from "../keys/idempotencyKeys.ts"
+import type { WorkId, GuardStart, Named } from "../keys/idempotencyKeys.ts"
 
 /** Compensation, with the step that it undoes: a transition to a target, a branch, a callee, or unfinished work. */
 export interface Undo {
@@ -16,13 +16,13 @@ export interface Undo {
 }
 
 /** Started work that is undone unless it finishes. */
-export interface Begun {
+export interface UnfinishedWork {
   readonly undo: Undo
-  readonly generation?: Generation | undefined
+  readonly generation?: WorkId | undefined
   /** Frame in which the work has started. */
   readonly frame: Frame | undefined
   /** Registers the work with a later generation, in place of one that was undone. */
-  moveTo(generation: Generation | undefined): AnyEffect
+  moveTo(generation: WorkId | undefined): AnyEffect
 }
 
 /**
@@ -39,15 +39,15 @@ export interface Frame {
   /** Start of the work by a guard, if this frame is one. */
   readonly start?: GuardStart
   /** Work of this frame, if it is undone unless it finishes. */
-  readonly begun?: Begun
+  readonly begun?: UnfinishedWork
   /** Timeout of the work of this frame, if that is a split which keeps the time itself. */
   readonly timeout?: { readonly duration: Duration.Duration; readonly orElse: () => AnyEffect } | undefined
   /** Call of the function for a signal or a time, if this frame is one, or lies within one. */
-  readonly call?: Call | undefined
+  readonly call?: CallFrame | undefined
 }
 
 /** Call of the function for a signal or a time. */
-export interface Call {
+export interface CallFrame {
   /** Name of the call in its idempotency key; `undefined` if it has the key of its visit. */
   readonly name: string | undefined
   /** Store with the changes of the call. */
@@ -70,7 +70,7 @@ export const noteGivenKey = (frame: Frame | undefined): void => {
 }
 
 /** Returns the innermost work around a frame that is undone unless it finishes; `undefined` if there is none. */
-export const begunAround = (frame: Frame | undefined): Begun | undefined => {
+export const begunAround = (frame: Frame | undefined): UnfinishedWork | undefined => {
   for (let at = frame; at !== undefined; at = at.outer) if (at.begun !== undefined) return at.begun
   return undefined
 }
@@ -99,7 +99,7 @@ export const branchOf = (frame: Frame | undefined): Named | undefined =>
   frame && (frame.branch ?? branchOf(frame.outer))
 
 /** Frame of attempts that ended before their visit restarted, and that left unfinished work which was not undone. */
-export class Left implements Frame {
+export class AbandonedAttempts implements Frame {
   readonly from = 0
   outer: Frame | undefined = restored
 

@@ -9,14 +9,14 @@ import { keyOfUndo, ofRollback, ofUndo } from "../storedNames.ts"
 import { compensating } from "./compensating.ts"
 import type { Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
-import type { Generation } from "../keys/idempotencyKeys.ts"
+import type { WorkId } from "../keys/idempotencyKeys.ts"
 import { resumedLimit, retryWhileKept, undoRetry } from "../waits/resumed.ts"
 
 /** Run with completed steps. */
 interface Origin extends Run {
   undoing(
     steps: ReadonlyArray<CompletedStep>,
-    generations: ReadonlyArray<Generation>,
+    generations: ReadonlyArray<WorkId>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined
 }
@@ -25,7 +25,7 @@ class Completed implements CompletedStep {
   readonly undo: Undo
   readonly produced: unknown
   readonly frame: Frame | undefined
-  readonly generation: Generation | undefined
+  readonly generation: WorkId | undefined
   before: ListedStep | undefined = undefined
   /**
    * Key of the step in the journal, or the number of its visit. A run in memory may have very many steps, and one field needs less memory
@@ -38,7 +38,7 @@ class Completed implements CompletedStep {
     undo: Undo,
     produced: unknown,
     frame: Frame | undefined,
-    generation: Generation | undefined
+    generation: WorkId | undefined
   ) {
     this.at = at
     this.undo = undo
@@ -62,7 +62,7 @@ class Completed implements CompletedStep {
 }
 
 /** Started work that is undone unless it finishes. */
-class Begun extends Completed implements BegunStep {
+class Started extends Completed implements BegunStep {
   isFinished = false
 }
 
@@ -73,10 +73,10 @@ class Adopted {
   readonly callee: Callee
   readonly rollback: Rollback
   readonly frame: Frame | undefined
-  readonly generation: Generation | undefined
+  readonly generation: WorkId | undefined
   before: ListedStep | undefined = undefined
 
-  constructor(seq: number, callee: Callee, rollback: Rollback, frame?: Frame, generation?: Generation) {
+  constructor(seq: number, callee: Callee, rollback: Rollback, frame?: Frame, generation?: WorkId) {
     this.seq = seq
     this.callee = callee
     this.rollback = rollback
@@ -88,7 +88,7 @@ class Adopted {
 /** Step in a linked list: each step refers to the one before it. A list is enough, because only a rollback reads the steps. */
 type ListedStep = Completed | Adopted
 
-const isFinished = (step: ListedStep | undefined): boolean => step instanceof Begun && step.isFinished
+const isFinished = (step: ListedStep | undefined): boolean => step instanceof Started && step.isFinished
 
 /** Steps of a run that are being undone, the last one at the end. */
 interface Undoing {
@@ -115,7 +115,7 @@ export class Rollback implements Steps {
     this.origin = origin
   }
 
-  complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: Generation, storedAs?: StepKey): void {
+  complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: WorkId, storedAs?: StepKey): void {
     this.add(new Completed(storedAs ?? this.origin.seq, undo, produced, frame, generation))
   }
 
@@ -148,18 +148,18 @@ export class Rollback implements Steps {
     undo: Undo,
     begun: CompletedBranch,
     frame: Frame | undefined,
-    generation?: Generation,
+    generation?: WorkId,
     storedAs?: StepKey
   ): BegunStep {
     this.hasBegun = true
-    const step = new Begun(storedAs ?? this.origin.seq, undo, begun, frame, generation)
+    const step = new Started(storedAs ?? this.origin.seq, undo, begun, frame, generation)
     this.add(step)
     return step
   }
 
   finish(step: CompletedStep): void {
     // The caller that finishes work has its step from `begin`.
-    const begun = step as Begun
+    const begun = step as Started
     begun.isFinished = true
     this.origin.keeper?.drop(step, "over")
     // A finished step with others after it stays in the list until the others are gone.
@@ -197,7 +197,7 @@ export class Rollback implements Steps {
     return new Completed(storedAs ?? this.origin.seq, undo, produced, frame, generation)
   }
 
-  adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, generation?: Generation): void {
+  adopt(callee: Callee, steps: CompletedSteps, frame: Frame | undefined, generation?: WorkId): void {
     // The `CompletedSteps` of another run are always a `Rollback`.
     if (steps.size > 0) this.push(new Adopted(this.origin.seq, callee, steps as Rollback, frame, generation))
   }

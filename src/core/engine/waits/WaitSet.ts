@@ -6,14 +6,14 @@ import { Effect } from "effect"
 import type { Named } from "../keys/idempotencyKeys.ts"
 
 /** The work that waits. */
-export interface Resting {
+export interface WaitingWork {
   /** `undefined` for the work of the state itself. */
   readonly branch: Named | undefined
   /** Whether a restart of the visit does nothing else before the end of the wait. */
   readonly comesFirst: boolean
 }
 
-export interface Rest extends Resting {
+export interface OpenWait extends WaitingWork {
   /** End of the wait, in milliseconds since the epoch. */
   readonly until?: number
   /** Id of the run whose end ends the wait. */
@@ -25,7 +25,7 @@ export interface Rest extends Resting {
 /** A split whose join rule has not decided. */
 export interface OpenSplit {
   /** Whether no branch works, and none can start. */
-  readonly isCalm: boolean
+  readonly allBranchesWait: boolean
   /** Signals that its branches wait for; `undefined` while one is offered. */
   readonly signals: ReadonlySet<string> | undefined
   /** Whether it keeps a signal for a branch that has not started. A journal would wake the run for that, again and again. */
@@ -34,8 +34,8 @@ export interface OpenSplit {
   readonly undoing: ReadonlyArray<string>
 }
 
-export class Rests {
-  readonly waits: Set<Rest> = new Set()
+export class WaitSet {
+  readonly waits: Set<OpenWait> = new Set()
   readonly splits: Set<OpenSplit> = new Set()
   /** Number of waits by the name of their branch. A guard may start a branch several times. */
   private readonly branches = new Map<string, number>()
@@ -64,14 +64,14 @@ export class Rests {
   get signals(): ReadonlyArray<string> | undefined {
     const all: Array<string> = []
     for (const split of this.splits) {
-      const signals = split.isCalm ? split.signals : undefined
+      const signals = split.allBranchesWait ? split.signals : undefined
       if (signals === undefined) return undefined
       all.push(...signals)
     }
     return all.length + this.waits.size === 0 ? undefined : all
   }
 
-  during<A, E>(rest: Rest, waiting: Effect.Effect<A, E>): Effect.Effect<A, E> {
+  during<A, E>(rest: OpenWait, waiting: Effect.Effect<A, E>): Effect.Effect<A, E> {
     const begin = Effect.sync(() => {
       this.waits.add(rest)
       this.count(rest, 1)
@@ -98,7 +98,7 @@ export class Rests {
     )
   }
 
-  private count({ branch }: Rest, more: 1 | -1): void {
+  private count({ branch }: OpenWait, more: 1 | -1): void {
     if (branch === undefined) return
     const count = (this.branches.get(branch.name) ?? 0) + more
     if (count === 0) this.branches.delete(branch.name)

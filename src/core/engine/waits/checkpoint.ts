@@ -11,10 +11,10 @@ import type { AnyEffect, RetryOptions } from "../../graph/Spec.ts"
 import type { Waiting } from "../../types/Event.ts"
 import { deadlineOfWait, timeoutLayer } from "../storedNames.ts"
 import type { Frame } from "../undo/frame.ts"
-import { Left } from "../undo/frame.ts"
+import { AbandonedAttempts } from "../undo/frame.ts"
 import type { FirstCall, KeyHolder } from "../keys/idempotencyKeys.ts"
 import type { Position } from "./RestNotes.ts"
-import { type AnySchedule, continued, type Steps, withConditions } from "./schedules.ts"
+import { type AnySchedule, continued, type ScheduleProgress, withConditions } from "./schedules.ts"
 
 /** Reason why a run waits, and its deadline in milliseconds since the epoch. */
 export interface Park extends Pick<Waiting<string>, "for" | "signals" | "cause" | "until"> {
@@ -39,7 +39,7 @@ export class Parked {
 }
 
 /** Attempts that follow a schedule. */
-export interface Tries extends Steps {
+export interface Tries extends ScheduleProgress {
   /** Number of failures in a row, if failures are tolerated. */
   readonly failed: number
 }
@@ -78,7 +78,7 @@ export interface NotesData {
   /** Times that the visit hears during its work, if there are any. */
   readonly heard?: HeardNotes | undefined
   /** Present if the function for the deadline of a wait has let the wait continue. */
-  readonly alarm?: Alarm
+  readonly alarm?: StoredTimer
   /** Present if a function has the idempotency key of the visit. Earlier releases read and write this without `keyHolder`. */
   readonly hasRefused?: true
   readonly keyHolder?: KeyHolder
@@ -115,11 +115,11 @@ export interface HeardNotes {
   /** Start of the work of the visit, in milliseconds since the epoch. */
   readonly since: number
   /** Times by name. */
-  readonly times: Readonly<Record<string, Alarm>>
+  readonly times: Readonly<Record<string, StoredTimer>>
 }
 
 /** A time that a visit hears. */
-export interface Alarm {
+export interface StoredTimer {
   /** Instant at which the time comes, in milliseconds since the epoch; `null` if it does not come again. */
   readonly at: number | null
   /** Number of calls of its function. */
@@ -129,7 +129,7 @@ export interface Alarm {
 /** Data of a wait that lasts through all attempts of its visit. */
 export interface WaitNotes {
   /** Next call of the function for the deadline, if that function has let the wait continue. */
-  alarm?: Alarm | undefined
+  alarm?: StoredTimer | undefined
   keyHolder?: KeyHolder | undefined
   firstCall?: FirstCall | undefined
 }
@@ -159,7 +159,7 @@ export const afterPause = (notes: NotesData, since: number, now: number): NotesD
   const { alarm, durations = [], heard, limits } = notes
   const later = <At extends number | null>(name: string, at: At): At | number =>
     at !== null && at > since && durations.includes(name) ? at + now - since : at
-  const moved = (time: Alarm, name: string): Alarm => ({ ...time, at: later(name, time.at) })
+  const moved = (time: StoredTimer, name: string): StoredTimer => ({ ...time, at: later(name, time.at) })
   return {
     ...notes,
     limits: Record.map(limits, (end, layer) => (Number(layer) === work ? later(deadlineOfWait, end) : end)),
@@ -177,7 +177,7 @@ export class Checkpoint implements WaitNotes {
   readonly limits: Map<number, number>
   readonly tries: Map<number, Tries>
   heard: HeardNotes | undefined
-  alarm: Alarm | undefined
+  alarm: StoredTimer | undefined
   keyHolder: KeyHolder | undefined
   firstCall: FirstCall | undefined
   /** Name of the time whose function an earlier process has called, until this process calls it again. */
@@ -188,7 +188,7 @@ export class Checkpoint implements WaitNotes {
   /** Whether timeouts start again, because they cannot be matched to the timeouts that had started. */
   readonly restartsTimeouts: boolean
   private readonly layers: Layers
-  private readonly left = new Map<number, Left>()
+  private readonly left = new Map<number, AbandonedAttempts>()
 
   /** Reads notes for the present layers of the policies. Notes of a removed policy are dropped. */
   constructor(
@@ -338,8 +338,8 @@ export class Checkpoint implements WaitNotes {
   }
 
   /** Returns the frame of the attempts of a retry that ended before the visit restarted. */
-  leftBy(layer: number): Left {
-    const left = this.left.get(layer) ?? new Left()
+  leftBy(layer: number): AbandonedAttempts {
+    const left = this.left.get(layer) ?? new AbandonedAttempts()
     this.left.set(layer, left)
     return left
   }

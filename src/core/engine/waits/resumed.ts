@@ -7,19 +7,20 @@ import { lastInstant, sleepUntil } from "../time.ts"
 import { work } from "./checkpoint.ts"
 import type { Frame } from "../undo/frame.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
-import type { Resting } from "./WaitSet.ts"
+import type { WaitingWork } from "./WaitSet.ts"
 import { continued, withConditions } from "./schedules.ts"
 
 export type Retrying = (attempts: AnyEffect, options: RetryOptions) => AnyEffect
 
 /** Returns the retry with a name in the notes. `again` is called before each wait. */
 export const resumedRetry =
-  ({ visit, waits }: RunJournal, name: string, resting: Resting, again?: () => void): Retrying =>
+  ({ visit, waits }: RunJournal, name: string, resting: WaitingWork, again?: () => void): Retrying =>
   (attempts, options) =>
     Effect.clockWith((clock) => {
       const { positions } = waits.notes
       const { count = 0, since = Number.NaN, until } = positions.take(name) ?? {}
-      const wait = (until: number) => waits.rests.during({ ...resting, until }, sleepUntil(DateTime.makeUnsafe(until)))
+      const wait = (until: number) =>
+        waits.waitSet.during({ ...resting, until }, sleepUntil(DateTime.makeUnsafe(until)))
       const schedule = continued(
         withConditions(options),
         () => ({ count, since }),
@@ -34,7 +35,7 @@ export const resumedRetry =
       if (until === undefined) return retried
       // The deadline of the join comes first, even if both have passed.
       const isLate = !resting.comesFirst && until > (visit.notes.limits.get(work) ?? until)
-      if (isLate) return waits.rests.during(resting, Effect.never)
+      if (isLate) return waits.waitSet.during(resting, Effect.never)
       return until > clock.currentTimeMillisUnsafe() ? Effect.andThen(wait(until), retried) : retried
     })
 

@@ -5,17 +5,21 @@ import type { AnyEffect, RetryOptions } from "../../graph/Spec.ts"
 export type AnySchedule = Schedule.Schedule<unknown, unknown, unknown, unknown>
 
 /** Steps of a schedule so far. */
-export interface Steps {
+export interface ScheduleProgress {
   readonly count: number
   /** Time of the first step, in milliseconds since the epoch. */
   readonly since: number
 }
 
 /** Takes the place of the wait after a step. Returns `undefined` to leave the wait to the schedule. */
-export type Stepped = (steps: Steps, until: number, millis: number) => AnyEffect | undefined
+export type Stepped = (steps: ScheduleProgress, until: number, millis: number) => AnyEffect | undefined
 
 /** Returns a schedule that continues after some steps. */
-export const continued = (schedule: AnySchedule, before: () => Steps | undefined, stepped: Stepped): AnySchedule =>
+export const continued = (
+  schedule: AnySchedule,
+  before: () => ScheduleProgress | undefined,
+  stepped: Stepped
+): AnySchedule =>
   Schedule.fromStep(
     Effect.map(Schedule.toStep(schedule), (step) => {
       let { count, since } = before() ?? { count: 0, since: Number.NaN }

@@ -58,7 +58,7 @@ export class EndedStarts {
   undoing(undo: Effect.Effect<void>): Effect.Effect<void> {
     return Effect.suspend(() => {
       for (const name of this.ended.keys()) this.note(name)
-      return this.journal.waits.rests.pinned(undo)
+      return this.journal.waits.waitSet.pinned(undo)
     })
   }
 

@@ -15,7 +15,7 @@ import { failedBefore, noting } from "../waits/resumed.ts"
 import type { Beside, Happening, Receiver, Time, Turn } from "../signals/SignalQueue.ts"
 import { callOfSignal, callOfTime, deadlineOfWait, ofOvertaken, timerOf } from "../storedNames.ts"
 import { checkLimit, firstDeadlineIn, instantOf, noteFirstDeadline, sleepUntil } from "../time.ts"
-import { type Alarm, callInTurn, hasStayed, setAgain, storedAlarm } from "./turns.ts"
+import { type Timer, callInTurn, hasStayed, setAgain, storedAlarm } from "./turns.ts"
 
 /** A time that a state hears, and the function for it. */
 export interface HeardTime extends Pick<WaitLimit, "since"> {
@@ -42,7 +42,7 @@ export const listening =
   (visit) =>
     Effect.clockWith((clock) => new Listener(work, heard, visit, clock).hear())
 
-interface HeardAlarm extends Alarm {
+interface HeardTimer extends Timer {
   readonly time: HeardTime
 }
 
@@ -63,7 +63,7 @@ class Listener implements Beside {
   readonly names: ReadonlySet<string>
   /** Start of the work, past or future, in milliseconds since the epoch. */
   private readonly since: number
-  readonly times: ReadonlyArray<HeardAlarm>
+  readonly times: ReadonlyArray<HeardTimer>
   /** Stored deadline of the work, from before a restart of the visit. */
   private readonly timesOfWork: ReadonlyArray<Time>
   /** Whether a function had ended the work before the run rested. That function has had its turn. */
@@ -89,7 +89,7 @@ class Listener implements Beside {
     if (this.hasOvertaken) return undefined
     const { clock, heard, timesOfWork, visit } = this
     const { journal, signals } = visit.runtime
-    const { hasWorkWaited } = signals.taker
+    const { hasWorkWaited } = signals.queue
     const isPostponed = journal?.visit.notes.isPostponed === true
     // Until the work is due, its signals are kept as for a later state. Branches keep theirs from attempt to attempt.
     if (signals.beginsAt !== undefined || (isPostponed && !journal.visit.hasBegun)) return undefined
@@ -101,19 +101,19 @@ class Listener implements Beside {
     const { journal, signals } = this.visit.runtime
     const isToWrite = this.times.length > 0 && journal?.visit.isLate === true && !journal.visit.notes.isPostponed
     const heard = Effect.suspend(() => {
-      signals.taker.listen(this)
+      signals.queue.listen(this)
       return isToWrite ? Effect.andThen(journal.inbox.write, this.beforeWork()) : this.beforeWork()
     })
     return Effect.onExitPrimitive(heard, () => {
       signals.beginsAt = undefined
-      return void signals.taker.leave(this)
+      return void signals.queue.leave(this)
     })
   }
 
   /** Handles the signals and times that have come already. For example, a cancelled order is not charged first. */
   private beforeWork(): AnyEffect {
     const { frame, runtime: run } = this.visit
-    return run.signals.taker.take(
+    return run.signals.queue.take(
       this,
       frame,
       (turn, happening) =>
@@ -129,19 +129,19 @@ class Listener implements Beside {
   private untilWork(): AnyEffect {
     const { journal, signals } = this.visit.runtime
     const park = { for: "time", isWoken: true, signals: [...this.names] } as const
-    if (!signals.taker.hasCome(this)) return Effect.succeed(new Parked(park))
+    if (!signals.queue.hasCome(this)) return Effect.succeed(new Parked(park))
     // A signal of the work comes first, in its next attempt. The journal would wake the run at once, again and again.
     return Effect.andThen(journal!.waits.hold({ ...park, until: journal!.visit.notes.end }), this.beforeWork())
   }
 
   private besideWork(): AnyEffect {
     const { runtime: run } = this.visit
-    const { taker } = run.signals
+    const { queue } = run.signals
     const worked = Effect.flatMap(Effect.exit(this.begin(this.visit.within(this.frame))), (exit) => {
       // Further signals are left to the next state. The result of the work waits for a function that is running.
-      taker.leave(this)
-      const written = taker.isHeldBy(this) ? run.journal?.parts.keepCompleted() : undefined
-      const calm = taker.when(() => !taker.isHeldBy(this))
+      queue.leave(this)
+      const written = queue.isHeldBy(this) ? run.journal?.parts.keepCompleted() : undefined
+      const calm = queue.when(() => !queue.isHeldBy(this))
       return Effect.as(written === undefined ? calm : Effect.andThen(written, calm), {
         exit,
         byFunction: false
@@ -164,8 +164,8 @@ class Listener implements Beside {
     if (discarded === undefined) return chosen
     const noted = noting(run.journal, ofOvertaken, Cause.interrupt(), discarded)
     // A parked run would drop the request, although its function has ended the work.
-    const isAsked = run.signals.taker.open.some(({ signal }) => signal && run.machine.droppedSignals.has(signal.name))
-    const undone = (isAsked && run.journal?.waits.rests.pinned(noted)) || noted
+    const isAsked = run.signals.queue.open.some(({ signal }) => signal && run.machine.droppedSignals.has(signal.name))
+    const undone = (isAsked && run.journal?.waits.waitSet.pinned(noted)) || noted
     // A failure stays a failure, whatever happens while the work is undone.
     return Exit.isFailure(chosen) ? Effect.onExitPrimitive(chosen, () => undone) : Effect.andThen(undone, chosen)
   }
@@ -186,8 +186,8 @@ class Listener implements Beside {
   /** Calls the functions for signals and times as they come, until one function ends the state. */
   private listen(): AnyEffect {
     const { frame, runtime: run } = this.visit
-    const { taker } = run.signals
-    return taker.take(
+    const { queue } = run.signals
+    return queue.take(
       this,
       frame,
       (turn, happening) =>
@@ -196,13 +196,13 @@ class Listener implements Beside {
         ),
       // An interruption of the state reaches the work first. No function may start before it has come here, too.
       () =>
-        Effect.flatMap(taker.whenDue(this), () =>
-          taker.isWorkLeaving ? Effect.andThen(Effect.yieldNow, this.listen()) : this.listen()
+        Effect.flatMap(queue.whenDue(this), () =>
+          queue.isWorkLeaving ? Effect.andThen(Effect.yieldNow, this.listen()) : this.listen()
         )
     )
   }
 
-  private call(turn: Turn, happening: Happening<HeardAlarm>): AnyEffect {
+  private call(turn: Turn, happening: Happening<HeardTimer>): AnyEffect {
     const { runtime: run } = this.visit
     const { signal } = turn
     const alarm = "time" in happening ? happening.time : undefined
@@ -224,7 +224,7 @@ class Listener implements Beside {
     })
   }
 
-  private alarmOf(time: HeardTime, name: string): HeardAlarm {
+  private alarmOf(time: HeardTime, name: string): HeardTimer {
     const { runtime: run } = this.visit
     const { since, until } = time
     const visit = run.journal?.visit
@@ -235,7 +235,7 @@ class Listener implements Beside {
     // Until its first call, a time is calculated again if a deploy has changed it, or if it was noted before the work began.
     if (known !== undefined && ((visit?.hasBegun && name === time.name) || known.calls > 0 || hasBegun))
       return { time, name, hasBegun, at: known.at ?? Number.POSITIVE_INFINITY, calls: known.calls }
-    const first = since === "first" ? firstDeadlineIn(run.signals.carried, this.nameOf(time)) : undefined
+    const first = since === "first" ? firstDeadlineIn(run.metadata, this.nameOf(time)) : undefined
     if (first !== undefined) {
       notes?.noteLimit(name, typeof until === "function" ? undefined : toLimit(until))
       return { time, name, at: first, calls: 0 }
@@ -253,9 +253,9 @@ class Listener implements Beside {
   /** Notes the times for later visits, and for other processes. */
   private note(): void {
     const { since, times } = this
-    const { journal, signals } = this.visit.runtime
+    const { journal } = this.visit.runtime
     for (const { at, time } of times)
-      if (time.since === "first") noteFirstDeadline(signals.carried, this.nameOf(time), at)
+      if (time.since === "first") noteFirstDeadline(this.visit.runtime.metadata, this.nameOf(time), at)
     if (journal !== undefined && times.length > 0)
       journal.visit.notes.heard = {
         since,

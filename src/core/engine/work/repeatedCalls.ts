@@ -3,13 +3,13 @@ import { Effect } from "effect"
 import { AllBranchesFailed, CompensationFailed, QuorumNotReached, ToleranceExceeded } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, CallOptions, RetryOptions } from "../../graph/Spec.ts"
 import type { Run, Visit } from "../model.ts"
-import { calleeIdOf, first, type Generation, generationOfCallee } from "../keys/idempotencyKeys.ts"
+import { calleeIdOf, first, type WorkId, generationOfCallee } from "../keys/idempotencyKeys.ts"
 
 /**
  * Returns what happens in place of a call whose new callee would repeat final steps; `undefined` for any other call. That is left for a
  * guard, and for a visit that restarts. After a restart, a callee that has failed gives its failure once more.
  */
-export const refusedCall = (run: Run, callee: Callee, generation: Generation | undefined): AnyEffect | undefined => {
+export const refusedCall = (run: Run, callee: Callee, generation: WorkId | undefined): AnyEffect | undefined => {
   const { finalCalls } = run.keys
   const repeated = finalCalls?.repeatedBy(run.keys.calleeIdOf(generation))
   if (repeated === undefined) return undefined
@@ -20,7 +20,7 @@ export const refusedCall = (run: Run, callee: Callee, generation: Generation | u
 /** Returns the ids that earlier callees of the same work may have had, in this visit or in one that it repeats. */
 export const repeatedCallees = (
   { named, node, runtime: { journal, keys, seq } }: Visit,
-  generation: Generation = first
+  generation: WorkId = first
 ): CallOptions["repeats"] => {
   const isFirst = generation.state === 1 && generation.number === 1
   if (isFirst && journal?.earlier === undefined && keys.format.storesItems) return undefined

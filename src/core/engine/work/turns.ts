@@ -15,18 +15,18 @@ import type { Time, Turn } from "../signals/SignalQueue.ts"
 import { checkLimit, instantOf } from "../time.ts"
 
 /** A time with a function. */
-export interface Alarm extends Time {
+export interface Timer extends Time {
   /** Name of the time in the notes of a visit. */
   readonly name: string
   /** Number of calls of its function that have let the state continue. */
   calls: number
 }
 
-export interface Call {
+export interface TurnOptions {
   /** Name of the call in its idempotency key; `undefined` if it has the key of its visit. */
   readonly name: string | undefined
   /** Time of the call; `undefined` for a signal. */
-  readonly alarm: Alarm | undefined
+  readonly alarm: Timer | undefined
   /** Frame of the work that continues beside the function; `undefined` if the function is part of the work. */
   readonly beside: Frame | undefined
   /** Writes what the journal has to have before the call; `undefined` if there is nothing. */
@@ -39,7 +39,7 @@ export interface Call {
 }
 
 /** Calls a function in its turn. Returns its transition, or a `StayResult`. */
-export const callInTurn = (visit: Visit, turn: Turn, call: Call): AnyEffect => {
+export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffect => {
   const { runtime: run } = visit
   const { journal, keys, signals } = run
   const { signal } = turn
@@ -83,9 +83,9 @@ export const callInTurn = (visit: Visit, turn: Turn, call: Call): AnyEffect => {
     if (values instanceof Revocable) values.end()
     call.ended(exit)
     turn.isCalling = false
-    if (!isFinal) return void signals.taker.notify()
+    if (!isFinal) return void signals.queue.notify()
     signals.reply(turn)
-    return void signals.taker.finish(turn)
+    return void signals.queue.finish(turn)
   })
 }
 
@@ -110,7 +110,7 @@ const withoutReply = (turn: Turn, result: unknown): unknown => {
 }
 
 /** Sets a time again whose function has let its state continue. */
-export const setAgain = (alarm: Alarm, { reply }: StayResult, run: Run, clock: Clock.Clock): void => {
+export const setAgain = (alarm: Timer, { reply }: StayResult, run: Run, clock: Clock.Clock): void => {
   // The types allow nothing else here.
   const limit: Limit | undefined = reply === undefined ? reply : checkLimit("`stay.after`", reply as LimitInput, run)
   const at = limit === undefined ? Number.POSITIVE_INFINITY : instantOf(limit, clock.currentTimeMillisUnsafe())
@@ -119,7 +119,7 @@ export const setAgain = (alarm: Alarm, { reply }: StayResult, run: Run, clock: C
 }
 
 /** Returns a time as the notes of a visit have it. */
-export const storedAlarm = ({ at, calls }: Alarm): { readonly at: number | null; readonly calls: number } => ({
+export const storedAlarm = ({ at, calls }: Timer): { readonly at: number | null; readonly calls: number } => ({
   at: Number.isFinite(at) ? at : null,
   calls
 })

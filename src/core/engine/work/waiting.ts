@@ -14,7 +14,7 @@ import { begunAround, guardStartOf } from "../undo/frame.ts"
 import type { Happening, Receiver, Turn } from "../signals/SignalQueue.ts"
 import { callOfSignal, callOfTime, deadlineOfWait } from "../storedNames.ts"
 import { checkLimit, firstDeadlineIn, instantOf, noteFirstDeadline } from "../time.ts"
-import { type Alarm, callInTurn, hasStayed, setAgain, storedAlarm } from "./turns.ts"
+import { type Timer, callInTurn, hasStayed, setAgain, storedAlarm } from "./turns.ts"
 
 /** Parts of a wait that are the same for every visit. */
 interface Plan {
@@ -49,12 +49,12 @@ export const waitForSignal = (
 }
 
 /** One attempt of a wait. */
-class Wait implements Receiver<Alarm> {
+class Wait implements Receiver<Timer> {
   private readonly plan: Plan
   private readonly visit: Visit
   readonly clock: Clock.Clock
   readonly names: ReadonlySet<string>
-  readonly times: ReadonlyArray<Alarm>
+  readonly times: ReadonlyArray<Timer>
   /** Whether a restart of the visit would start the deadline again. */
   private isUnwritten = false
 
@@ -67,9 +67,10 @@ class Wait implements Receiver<Alarm> {
     this.noteDeadline()
   }
 
-  private alarmOf({ since, until }: WaitLimit): Alarm {
+  private alarmOf({ since, until }: WaitLimit): Timer {
     const { node, runtime: run } = this.visit
-    const { carried, waitNotes } = run.signals
+    const { metadata } = run
+    const { waitNotes } = run.signals
     const notes = run.journal?.visit.notes
     const { alarm } = waitNotes
     const begun = { name: deadlineOfWait, calls: alarm?.calls ?? 0, hasBegun: notes?.calling === deadlineOfWait }
@@ -77,7 +78,7 @@ class Wait implements Receiver<Alarm> {
     if (alarm !== undefined) return { ...begun, at: alarm.at ?? Number.POSITIVE_INFINITY }
     const known = notes?.limits.get(work)
     if (known !== undefined) return { ...begun, at: known }
-    const first = since === "first" ? firstDeadlineIn(carried, node.name) : undefined
+    const first = since === "first" ? firstDeadlineIn(metadata, node.name) : undefined
     if (first !== undefined) {
       notes?.noteLimit(deadlineOfWait, typeof until === "function" ? undefined : toLimit(until))
       return { ...begun, at: first }
@@ -94,19 +95,19 @@ class Wait implements Receiver<Alarm> {
     const { node, runtime: run } = this.visit
     this.isUnwritten = run.journal?.visit.notes.setDeadline(alarm.at) === true && Number.isFinite(alarm.at)
     if (this.plan.deadline?.since === "first" && (alarm.calls > 0 || Number.isFinite(alarm.at)))
-      noteFirstDeadline(run.signals.carried, node.name, alarm.at)
+      noteFirstDeadline(run.metadata, node.name, alarm.at)
   }
 
   run(): AnyEffect {
     const { journal, signals } = this.visit.runtime
     const waiting = Effect.suspend(() => {
-      signals.taker.enter(this)
+      signals.queue.enter(this)
       return this.next()
     })
     return Effect.onExitPrimitive(waiting, (exit) => {
       // The next attempt has a new deadline.
       if (Exit.isFailure(exit) || !(exit.value instanceof Parked)) journal?.visit.notes.limits.delete(work)
-      return void signals.taker.leave(this)
+      return void signals.queue.leave(this)
     })
   }
 
@@ -125,19 +126,19 @@ class Wait implements Receiver<Alarm> {
 
   private take(): AnyEffect {
     const { frame, runtime: run } = this.visit
-    const { taker } = run.signals
-    return taker.take(
+    const { queue } = run.signals
+    return queue.take(
       this,
       frame,
       (turn, happening) => this.call(turn, happening),
       () =>
-        run.journal === undefined || taker.hasCome(this)
-          ? Effect.flatMap(taker.whenDue(this), () => this.take())
+        run.journal === undefined || queue.hasCome(this)
+          ? Effect.flatMap(queue.whenDue(this), () => this.take())
           : Effect.succeed(new Parked(this.park))
     )
   }
 
-  private call(turn: Turn, happening: Happening<Alarm>): AnyEffect {
+  private call(turn: Turn, happening: Happening<Timer>): AnyEffect {
     const { plan, visit } = this
     const { attempt, frame, runtime: run } = visit
     const { hooks, signals } = run
@@ -166,8 +167,8 @@ class Wait implements Receiver<Alarm> {
           signals.waitNotes.alarm = storedAlarm(alarm)
           this.noteDeadline()
         }
-        const isAlone = !signals.taker.isListening && guardStartOf(frame) === undefined
-        parks = run.journal !== undefined && isAlone && !signals.taker.hasCome(this)
+        const isAlone = !signals.queue.isListening && guardStartOf(frame) === undefined
+        parks = run.journal !== undefined && isAlone && !signals.queue.hasCome(this)
         return parks
       },
       ended: (exit) => {

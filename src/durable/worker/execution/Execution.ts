@@ -167,7 +167,7 @@ export class Execution implements RunJournal {
       if (status === "running") this.cells.settle()
       const completed = status === "running" ? parts.writeCompleted() : undefined
       if (rested !== undefined) {
-        parts.over.forgetLast()
+        parts.undoProgress.forgetLast()
         return this.write({ ...rested, parts: completed })
       }
       const notes = this.visit.notesOfRestart
@@ -267,8 +267,8 @@ export class Execution implements RunJournal {
     })
   }
 
-  get writeCarried(): Effect.Effect<void> {
-    return Effect.suspend(() => this.write({ cells: this.cells.takeCarried() }))
+  get writeMetadata(): Effect.Effect<void> {
+    return Effect.suspend(() => this.write({ cells: this.cells.takeMetadata() }))
   }
 
   get writeNotes(): Effect.Effect<void> {
@@ -359,7 +359,7 @@ export class Execution implements RunJournal {
     const stored = calls === undefined ? ofWork : { ...calls.cells, ...ofWork }
     const finished = parts.finished.take()
     const isOver = next !== undefined || (standing !== undefined && standing.status !== "running")
-    const failed = isOver ? parts.over.takeFailed("all") : undefined
+    const failed = isOver ? parts.undoProgress.takeFailed("all") : undefined
     const written = {
       run: key,
       seq,

@@ -5,7 +5,7 @@
 import { Cause, Effect, Equal, Latch } from "effect"
 import type { NotesData } from "../../../core/engine/waits/checkpoint.ts"
 import { RestNotes } from "../../../core/engine/waits/RestNotes.ts"
-import { Rests } from "../../../core/engine/waits/WaitSet.ts"
+import { WaitSet } from "../../../core/engine/waits/WaitSet.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { isOfWork, ofRollback } from "../../../core/engine/storedNames.ts"
 import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
@@ -23,7 +23,7 @@ const untilWritten = 5_000
 const longestUndo = 86_400_000
 
 /** The execution that rests. */
-export interface Rester {
+export interface IdleOwner {
   readonly run: Run
   readonly loaded: LoadedRun
   readonly visit: CurrentVisit
@@ -36,19 +36,19 @@ export interface Rester {
 }
 
 /** Write with which a run parks. */
-export type Parked = Pick<Change, "standing" | "taken">
+export type ParkingWrite = Pick<Change, "standing" | "taken">
 
-export class Resting {
+export class IdleRun {
   private readonly host: Host
-  private readonly owner: Rester
+  private readonly owner: IdleOwner
   readonly visit: CurrentVisit
-  readonly rests: Rests = new Rests(() => this.changed())
+  readonly waitSet: WaitSet = new WaitSet(() => this.changed())
   readonly notes: RestNotes
   private isToWrite = false
   /** Waits for the write of where the run rests, which no later write may overtake; `undefined` unless that is under way. */
   writing: Effect.Effect<void> | undefined
 
-  constructor(host: Host, owner: Rester) {
+  constructor(host: Host, owner: IdleOwner) {
     const { failures, positions } = owner.visit.loaded
     const causes = Object.entries<string>(JSON.parse(failures ?? "{}"))
     this.host = host
@@ -62,17 +62,17 @@ export class Resting {
 
   get isResting(): boolean {
     const { isLeft, run } = this.owner
-    return !isLeft && this.rests.signals !== undefined && !run.turns.some(({ isCalling }) => isCalling)
+    return !isLeft && this.waitSet.signals !== undefined && !run.turns.some(({ isCalling }) => isCalling)
   }
 
   changed(): void {
-    const { host, rests } = this
-    if (rests.isEmpty) return
+    const { host, waitSet } = this
+    if (waitSet.isEmpty) return
     host.active.changed()
     if (this.isToWrite || !this.isResting) return
     this.isToWrite = true
     host.clear(this.owner.loaded.key)
-    const isOver = rests.when(() => rests.isEmpty)
+    const isOver = waitSet.when(() => waitSet.isEmpty)
     host.fork(
       Effect.flatMap(Effect.timeoutOption(isOver, untilWritten), () => {
         this.isToWrite = false
@@ -86,7 +86,7 @@ export class Resting {
     const { host, owner, visit } = this
     const { loaded, parts } = owner
     visit.loaded = this.notesNow()
-    const failed = parts.over.takeFailed("retried")
+    const failed = parts.undoProgress.takeFailed("retried")
     const settled = [...(failed.settled ?? []), parts.newKey()]
     const written = Latch.makeUnsafe()
     this.writing = written.await
@@ -118,9 +118,9 @@ export class Resting {
 
   /** Failures for the notes, as far as they fit. Those of single branches come last, because a restart can do without them. */
   private get failures(): string | undefined {
-    const { code, options, shift } = this.host
+    const { code, options, invocation } = this.host
     const { decode, encode } = code.codecs.cause
-    const undoing = [...this.rests.splits].flatMap(({ undoing }) =>
+    const undoing = [...this.waitSet.splits].flatMap(({ undoing }) =>
       undoing.map((name) => [name, Cause.interrupt()] as const)
     )
     const all = [...undoing, ...this.notes.failures.all].sort(
@@ -133,20 +133,20 @@ export class Resting {
       room -= name.length + text.length
       if (room < 0) break
       // A process that stays rather repeats work than gives a catch a failure that has lost its class.
-      if (shift !== undefined || isSameCause(cause, decode(text))) texts.push([name, text])
+      if (invocation !== undefined || isSameCause(cause, decode(text))) texts.push([name, text])
     }
     return texts.length === 0 ? undefined : JSON.stringify(Object.fromEntries(texts))
   }
 
   /** Returns the write with which the resting run parks. The caller then interrupts it. */
-  park(): Parked {
-    const { host, notes, owner, rests, visit } = this
+  park(): ParkingWrite {
+    const { host, notes, owner, waitSet, visit } = this
     const { continuing, inbox, loaded, parts, run, stop } = owner
     const isUndoing = continuing.status === "undoing"
-    const first = [...rests.waits].filter(({ comesFirst }) => comesFirst)
-    const waits = first.length > 0 ? first : [...rests.waits]
+    const first = [...waitSet.waits].filter(({ comesFirst }) => comesFirst)
+    const waits = first.length > 0 ? first : [...waitSet.waits]
     const callees = new Set(waits.flatMap(({ run }) => run ?? []))
-    const signals = first.length > 0 ? [] : [...(rests.signals ?? []), ...run.node.policySignals]
+    const signals = first.length > 0 ? [] : [...(waitSet.signals ?? []), ...run.node.policySignals]
     const limits =
       first.length > 0
         ? [notes.positions.all.get(ofRollback)?.until]
@@ -166,7 +166,8 @@ export class Resting {
     const waitsFor = [...new Set(signals), ...callees]
     const standing = statusRecord(isUndoing ? "undoing" : "waiting", host.now(), { ...kept, wakeAt, waitsFor })
     // The notes have the failure of work that is being undone as a whole.
-    if (first.length > 0 && rests.splits.size === 0 && host.shift !== undefined) parts.over.retried(undefined)
+    if (first.length > 0 && waitSet.splits.size === 0 && host.invocation !== undefined)
+      parts.undoProgress.retried(undefined)
     return { standing, taken }
   }
 }

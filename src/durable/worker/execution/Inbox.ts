@@ -200,7 +200,7 @@ export class Inbox implements JournalInbox {
     Object.assign(this.settled.cells, Object.fromEntries(texts))
     if (call === undefined) return
     this.settled.hasCall = true
-    Object.assign(this.settled.cells, cells.takeCarried(), ofOnce)
+    Object.assign(this.settled.cells, cells.takeMetadata(), ofOnce)
     // The first call for a time is progress, as a completed part is. A time that comes again and again must not hide a poison run.
     if (visit.notes.heard?.times[visit.calling ?? ""]?.calls === 0) parts.finished.countAsProgress(parts.newKey())
     visit.calling = undefined

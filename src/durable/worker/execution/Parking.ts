@@ -5,20 +5,20 @@ import { type Leave, type Park, Parked } from "../../../core/engine/waits/checkp
 import { type Frame, guardStartOf } from "../../../core/engine/undo/frame.ts"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { RestNotes } from "../../../core/engine/waits/RestNotes.ts"
-import type { Rests, Rest, Resting as RestingWork } from "../../../core/engine/waits/WaitSet.ts"
+import type { WaitSet, OpenWait, WaitingWork } from "../../../core/engine/waits/WaitSet.ts"
 import { sleepUntil } from "../../../core/engine/time.ts"
 import type { Address } from "../../../core/graph/Spec.ts"
 import type { Change, StatusRecord } from "../../journal/Journal.ts"
 import type { Host } from "../Host.ts"
 import { statusRecord } from "./nextStatus.ts"
-import { type Parked as Left, type Rester, Resting } from "./IdleRun.ts"
+import { type ParkingWrite, type IdleOwner, IdleRun } from "./IdleRun.ts"
 import { lastBegin } from "../Invocation.ts"
 
 /** Shortest wait of a schedule that is left to a journal, in milliseconds. A run waits in memory for shorter ones, if its worker lasts. */
 const shortest = 5_000
 
 /** The execution that waits. */
-interface Waiter extends Rester {
+interface Waiter extends IdleOwner {
   readonly address: Address
   write(change: Pick<Change, "standing" | "taken" | "parts">): Effect.Effect<void>
 }
@@ -29,61 +29,61 @@ export class Parking implements JournalWaits {
   /** Status to write if the process stops during a long wait. Such a wait stays in memory if a guard has to see its end. */
   held: StatusRecord | undefined
   /** Write with which the run parks, if it was left while it rested. */
-  rested: Left | undefined
+  rested: ParkingWrite | undefined
   /** `undefined` until a visit has branches or compensations. */
-  private ownResting: Resting | undefined
+  private ownIdle: IdleRun | undefined
 
   constructor(host: Host, owner: Waiter) {
     this.host = host
     this.owner = owner
   }
 
-  private get resting(): Resting {
-    const { host, owner, ownResting } = this
-    if (ownResting?.visit === owner.visit) return ownResting
-    if (ownResting === undefined) owner.run.signalsIfAny?.taker.watch(() => this.ownResting?.changed())
-    this.ownResting = new Resting(host, owner)
-    return this.ownResting
+  private get idle(): IdleRun {
+    const { host, owner, ownIdle } = this
+    if (ownIdle?.visit === owner.visit) return ownIdle
+    if (ownIdle === undefined) owner.run.signalsIfAny?.queue.watch(() => this.ownIdle?.changed())
+    this.ownIdle = new IdleRun(host, owner)
+    return this.ownIdle
   }
 
-  get rests(): Rests {
-    return this.resting.rests
+  get waitSet(): WaitSet {
+    return this.idle.waitSet
   }
 
   get notes(): RestNotes {
-    return this.resting.notes
+    return this.idle.notes
   }
 
   get writing(): Effect.Effect<void> | undefined {
-    return this.ownResting?.writing
+    return this.ownIdle?.writing
   }
 
   /** Whether the run rests, and its journal can wake it. */
   get isResting(): boolean {
-    return this.ownResting?.isResting === true && !this.rests.needsProcess
+    return this.ownIdle?.isResting === true && !this.waitSet.needsProcess
   }
 
   /** Interrupts the run, because the next owner continues it. A run that rests is parked. */
   suspend(): void {
-    if (this.ownResting?.isResting) this.rested = this.resting.park()
+    if (this.ownIdle?.isResting) this.rested = this.idle.park()
     this.owner.stop.leave("suspended")
   }
 
-  addressOf(work: RestingWork): Address {
-    const restFor = (run: string | undefined): Rest =>
+  addressOf(work: WaitingWork): Address {
+    const restFor = (run: string | undefined): OpenWait =>
       run === undefined ? { ...work, needsProcess: true } : { ...work, run }
-    return { ...this.owner.address, awaiting: (run, waiting) => this.rests.during(restFor(run), waiting) }
+    return { ...this.owner.address, awaiting: (run, waiting) => this.waitSet.during(restFor(run), waiting) }
   }
 
   retried(branch?: Named, layer = 0): void {
-    this.owner.parts.over.retried(branch)
+    this.owner.parts.undoProgress.retried(branch)
     if (branch === undefined) this.notes.retryState()
     else this.notes.retryBranch(branch.name, layer)
   }
 
   isLong(until: number, millis: number): boolean {
-    const { shift } = this.host
-    return millis >= shortest || (shift !== undefined && until >= lastBegin(shift))
+    const { invocation } = this.host
+    return millis >= shortest || (invocation !== undefined && until >= lastBegin(invocation))
   }
 
   park(park: Park): Effect.Effect<void> {
@@ -129,11 +129,11 @@ export class Parking implements JournalWaits {
   }
 
   longWaits(frame: Frame | undefined): Leave {
-    const { shift } = this.host
+    const { invocation } = this.host
     return (park, millis) => {
       if (!this.isLong(park.until!, millis)) return undefined
       if (guardStartOf(frame) === undefined) return Effect.fail(new Parked(park))
-      return shift === undefined ? this.hold(park) : this.giveUp(park)
+      return invocation === undefined ? this.hold(park) : this.giveUp(park)
     }
   }
 
@@ -153,7 +153,9 @@ export class Parking implements JournalWaits {
       const until = park.until!
       const sleep = sleepUntil(DateTime.makeUnsafe(until))
       const wait =
-        this.host.shift === undefined ? sleep : this.rests.during({ branch: undefined, comesFirst: true, until }, sleep)
+        this.host.invocation === undefined
+          ? sleep
+          : this.waitSet.during({ branch: undefined, comesFirst: true, until }, sleep)
       return Effect.map(this.host.whileIdle(this.owner.loaded.key, wait), () => {
         this.held = undefined
         this.owner.visit.notes.isDue(this.host.now())

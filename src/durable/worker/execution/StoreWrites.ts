@@ -69,7 +69,7 @@ export class StoreWrites {
       waiting.flatMap(({ result }): ReadonlyArray<unknown> => result[key] ?? []) as Happened[Key]
     const written = this.write({
       ...{ parts: all("parts"), settled: all("settled"), taken: all("taken") },
-      cells: { ...texts, ...cells.takeCarried() }
+      cells: { ...texts, ...cells.takeMetadata() }
     })
     if (problems.length === 0 || this.hasWarned) return written
     this.hasWarned = true

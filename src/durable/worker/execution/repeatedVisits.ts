@@ -11,7 +11,7 @@ import type { WorkflowCode } from "../WorkflowCode.ts"
 
 type Next = NonNullable<Change["next"]>
 
-/** Prepares the carried numbers of a run for a write. `next` is absent if the write has no transition. */
+/** Prepares the metadata of a run for a write. `next` is absent if the write has no transition. */
 export const noteRepeats = (
   code: WorkflowCode,
   run: Run,
@@ -21,7 +21,7 @@ export const noteRepeats = (
   earlier?.takeBack(run.seq + 1)
   if (next === undefined) return
   forgetUses(run, earlier)
-  if (isUnclaimedWait(code, run)) run.signals.carried.set(unclaimedWait, run.seq)
+  if (isUnclaimedWait(code, run)) run.metadata.set(unclaimedWait, run.seq)
   if (earlier !== undefined) repeatSame(code, earlier, run.seq + 1, next)
 }
 
@@ -35,12 +35,12 @@ export const repeatSame = (code: Texts, earlier: EarlierVisits, seq: number, nex
 
 /** Removes the uses of earlier visits, which the journal has with those. Those that decide `run.workKey` of a repeated visit stay. */
 const forgetUses = ({ journal, seq }: Run, earlier: EarlierVisits | undefined): void => {
-  const { carried } = journal!.cells
-  for (const name of carried.keys()) {
+  const { metadata } = journal!.cells
+  for (const name of metadata.keys()) {
     const use = readUse(name)
     if (use === undefined || use.seq === seq) continue
     const decidesKey = use.name === useName("input") || use.name.startsWith(useName("caught"))
-    if (!decidesKey || earlier?.workOf(use.seq) === undefined) carried.delete(name)
+    if (!decidesKey || earlier?.workOf(use.seq) === undefined) metadata.delete(name)
   }
 }
 

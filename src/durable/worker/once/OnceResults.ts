@@ -9,7 +9,7 @@ import { isRecordedSoFar, type NotedResult, type ResultsOfVisit } from "../../en
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { DraftBesideWork } from "../../encoding/unwrittenChanges.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
-import { carriedCell, onceCell, recordedTimes, recordedVisit } from "../../journal/names.ts"
+import { metadataCell, onceCell, recordedTimes, recordedVisit } from "../../journal/names.ts"
 import type { Changes, StoredResult } from "../../encoding/onceResult.ts"
 import type { Finality } from "../undo/Finality.ts"
 
@@ -66,11 +66,11 @@ export const noteUse = (): void => {
 const isRecorded = ({ finality, loaded, seq }: ExecutedRun): boolean =>
   isUsed &&
   finality.mayBeRepeated &&
-  (seq > loaded.visit.seq || isRecordedSoFar(loaded, JSON.parse(loaded.cells[carriedCell] ?? "{}")))
+  (seq > loaded.visit.seq || isRecordedSoFar(loaded, JSON.parse(loaded.cells[metadataCell] ?? "{}")))
 
 /** Marks the present visit as recorded, for the write of its transition. */
 export const markRecorded = (run: ExecutedRun): void => {
-  if (isRecorded(run)) run.cells.carried.set(recordedVisit, run.seq)
+  if (isRecorded(run)) run.cells.metadata.set(recordedVisit, run.seq)
 }
 
 const known = new WeakMap<ExecutedRun, OnceResults>()
@@ -165,7 +165,7 @@ export class OnceResults {
   withFunction(draft: Draft | undefined, isTime: boolean, codecs: Codecs): Readonly<Record<string, string>> {
     if (draft?.changed?.size) this.add(draft, codecs)
     const { run, seq } = this
-    if (isTime && isRecorded(run)) run.cells.carried.set(recordedTimes, seq)
+    if (isTime && isRecorded(run)) run.cells.metadata.set(recordedTimes, seq)
     if (!this.hasNews) return {}
     this.hasNews = false
     return { [onceCell]: this.text }

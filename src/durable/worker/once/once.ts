@@ -187,7 +187,7 @@ export const once = <Context extends object, Out = Unchecked>(
     const repeated = journal?.earlier?.workOf(seq)
     const earlier = workWithKey(repeated, key)
     const isRepeating = repeated !== undefined || (journal?.earlier?.rest.length ?? 0) > 0
-    const isBeside = turn !== undefined && running.signals.taker.isBeside(turn)
+    const isBeside = turn !== undefined && running.signals.queue.isBeside(turn)
     const slot = slotOf({ origin, seq }, isBeside, isRepeating)
     const repeater = repeaterOf(running)
     const visitOfRepeater = repeater.seq

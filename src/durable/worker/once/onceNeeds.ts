@@ -17,8 +17,8 @@ export const signalOfKey = (key: string, origin: string): number | undefined => 
 export const isCountedTime = (key: string, notes: string | undefined): boolean => {
   const { alarm, heard } = readNotes(notes)
   return Object.entries({ ...heard?.times, ...(alarm && { [deadlineOfWait]: alarm }) }).some(([name, { calls }]) => {
-    const [, ...rests] = key.split(timerOf("", name))
-    const match = rests.length === 0 ? null : /^(?:\.(\d+))?(?:\/\d+)?$/.exec(rests.at(-1)!)
+    const [, ...waitSet] = key.split(timerOf("", name))
+    const match = waitSet.length === 0 ? null : /^(?:\.(\d+))?(?:\/\d+)?$/.exec(waitSet.at(-1)!)
     return match !== null && Number(match[1] ?? 1) <= calls
   })
 }

@@ -5,7 +5,7 @@ import type { Undecided } from "../../../core/engine/waits/checkpoint.ts"
 import type { EarlierWork } from "../../encoding/earlierVisits.ts"
 import { type NotedResult, type OnceRecord, recordOf, withUndecided } from "../../encoding/onceRecords.ts"
 import type { Journal } from "../../journal/Journal.ts"
-import { carriedCell, earlierCell } from "../../journal/names.ts"
+import { metadataCell, earlierCell } from "../../journal/names.ts"
 import type { Execution } from "../execution/Execution.ts"
 
 /** Returns the earlier work that has had a key, the latest first. It is empty if the key is a new one. */
@@ -49,7 +49,7 @@ const readRecord = (
     const run = yield* journal.find(workflow, id)
     if (run === undefined) return { hasGaps: true }
     const after = run.visit.seq === seq ? run.cells : yield* journal.cellsAt(run.key, seq + 1)
-    const record = recordOf(run, seq, after, JSON.parse(after[carriedCell] ?? "{}"))
+    const record = recordOf(run, seq, after, JSON.parse(after[metadataCell] ?? "{}"))
     if (isTime || !record.hasGaps) return record
     // A visit in which the run has ended has no transition, so the row of its work is not deleted.
     const hasEndedThere = after[earlierCell] !== (yield* journal.cellsAt(run.key, seq))[earlierCell]

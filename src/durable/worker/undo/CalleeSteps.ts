@@ -3,7 +3,7 @@
  * work. A process that restarts the visit undoes the steps that no callee completes again.
  */
 import { Effect, Semaphore } from "effect"
-import type { CompletedStep, Run, StepKeeper } from "../../../core/engine/model.ts"
+import type { CompletedStep, Run, UndoLog } from "../../../core/engine/model.ts"
 import { calleeIdOf, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import { keyOfUndo } from "../../../core/engine/storedNames.ts"
 import { type CalleeStep, writeCalleeStep } from "../../encoding/calleeSteps.ts"
@@ -72,7 +72,7 @@ export class CalleeSteps {
     return this.incomplete.size === 0
   }
 
-  keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): StepKeeper {
+  keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): UndoLog {
     const { stop } = this.caller
     return {
       // The caller is a durable run.
@@ -94,14 +94,14 @@ export class CalleeSteps {
     const { caller } = this
     const { generation, undo } = step
     const workKey = run.keys.keyAt(seq, generation)
-    if (caller.cells.carried.has(finalStep(caller.seq, workKey))) return false
+    if (caller.cells.metadata.has(finalStep(caller.seq, workKey))) return false
     const ofWork = undo.kind === "run" ? run.keys.calleeIdOf(generation) : workKey
     // The name of a part of this kind ends as the id of a callee does, which shows its branch.
     const name = calleeIdOf(`${undo.kind} ${ofWork}`, caller.seq, { state: 1, number: 1, branch })
     const key = this.parts.takeOver(name)
     this.kept.set(step, { run, path, workKey, work: run.keys.keptWork(seq, generation), name, key })
     // A write counts as progress. Work that is only repeated must not hide a poison run.
-    if (key === undefined && !caller.cells.carried.has(finishedStep(caller.seq, name))) this.store(step)
+    if (key === undefined && !caller.cells.metadata.has(finishedStep(caller.seq, name))) this.store(step)
     return true
   }
 
@@ -112,7 +112,7 @@ export class CalleeSteps {
     if (kept.key !== undefined) return kept.key
     kept.key = this.parts.newKey()
     this.unwritten.add(step)
-    this.caller.cells.carried.set(usedParts(this.caller.seq), kept.key.n + 1)
+    this.caller.cells.metadata.set(usedParts(this.caller.seq), kept.key.n + 1)
     return kept.key
   }
 
@@ -122,8 +122,8 @@ export class CalleeSteps {
     this.kept.delete(step)
     this.incomplete.delete(step)
     const { cells, seq } = this.caller
-    if (why === "final") cells.carried.set(finalStep(seq, kept.workKey), 1)
-    if (why === "over") cells.carried.set(finishedStep(seq, kept.name), 1)
+    if (why === "final") cells.metadata.set(finalStep(seq, kept.workKey), 1)
+    if (why === "over") cells.metadata.set(finishedStep(seq, kept.name), 1)
     if (!this.unwritten.delete(step) && kept.key !== undefined) this.dropped.push(kept.key)
   }
 
@@ -136,7 +136,7 @@ export class CalleeSteps {
       this.unwritten.clear()
       this.dropped = []
       this.writes++
-      const written = caller.write({ parts, settled, cells: caller.cells.takeCarried() })
+      const written = caller.write({ parts, settled, cells: caller.cells.takeMetadata() })
       return Effect.onExitPrimitive(written, () => void this.writes--)
     })
     return Effect.uninterruptible(this.oneAtATime(writing))

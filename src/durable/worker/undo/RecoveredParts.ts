@@ -3,7 +3,7 @@
  * visit continues with the parts that it needs again. It undoes the others.
  */
 import type { BegunStep, CompletedBranch, CompletedStep } from "../../../core/engine/model.ts"
-import { first, type Generation, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { first, type WorkId, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
 
 export class RecoveredParts {
@@ -16,7 +16,7 @@ export class RecoveredParts {
   /** Numbers of the steps that a callee in memory was about to undo. */
   readonly cutOff = new Set<number>()
 
-  addDone(branch: Part, generation: Generation): void {
+  addDone(branch: Part, generation: WorkId): void {
     this.done.set(nameOfGeneration(generation), branch)
   }
 
@@ -28,13 +28,13 @@ export class RecoveredParts {
     return this.done.size + this.begun.size === 0
   }
 
-  beginGeneration(generation: Generation | undefined): void {
+  beginGeneration(generation: WorkId | undefined): void {
     // Most visits have no recovered parts, and it takes time to build the name of an item.
     if (!this.isEmpty) this.again.add(nameOfGeneration(generation))
   }
 
   /** Removes and returns the completed part of a branch's generation. A later attempt of the branch executes it again. */
-  takeDone(generation: Generation | undefined): Part | undefined {
+  takeDone(generation: WorkId | undefined): Part | undefined {
     if (this.done.size === 0) return undefined
     const name = nameOfGeneration(generation)
     const part = this.done.get(name)
@@ -42,7 +42,7 @@ export class RecoveredParts {
     return part
   }
 
-  hasDone(generation: Generation | undefined): boolean {
+  hasDone(generation: WorkId | undefined): boolean {
     return this.done.size > 0 && this.done.has(nameOfGeneration(generation))
   }
 
@@ -103,7 +103,7 @@ const isOfCallee = ({ undo }: CompletedStep): boolean => undo.kind === "run" && 
 
 const nameOf = ({ produced }: CompletedStep): string | undefined => (produced as CompletedBranch).named?.name
 
-const nameOfGeneration = ({ branch, call, number }: Generation = first): string =>
+const nameOfGeneration = ({ branch, call, number }: WorkId = first): string =>
   JSON.stringify([branch?.name, call, number])
 
 /** Returns a name that distinguishes steps: the id of a called run, or the kind and the generation of other work. */

@@ -1,7 +1,7 @@
 /** The part `over` of the present visit of a run: the work that was undone, or is about to be, and the generations that have ended. */
 import { Cause } from "effect"
 import type { Run } from "../../../core/engine/model.ts"
-import { type Generation, Generations, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { type WorkId, Generations, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { Change, Over, Part, PartKey } from "../../journal/Journal.ts"
 import type { Host } from "../Host.ts"
 
@@ -13,12 +13,12 @@ const none: ReadonlyArray<never> = []
 /** Generations that have ended because a callee has failed. */
 interface Failure {
   readonly branch: Named | undefined
-  readonly ended: ReadonlyArray<Generation>
+  readonly ended: ReadonlyArray<WorkId>
   /** Whether another attempt has followed. */
   isRetried: boolean
 }
 
-export class OverPart {
+export class UndoProgress {
   private readonly host: Host
   private readonly run: Run
   private readonly newKey: () => PartKey
@@ -44,7 +44,7 @@ export class OverPart {
   }
 
   /** Replaces the part. Returns the change to write. */
-  replace(now: Omit<Over, "lives">, ended: ReadonlyArray<Generation>): Written {
+  replace(now: Omit<Over, "lives">, ended: ReadonlyArray<WorkId>): Written {
     const { run, value: before } = this
     const generations = new Generations(before?.lives)
     for (const generation of ended) generations.end(generation)
@@ -60,7 +60,7 @@ export class OverPart {
     if (value !== undefined) this.value = { ...value, parts: value.parts.filter((part) => part !== n) }
   }
 
-  failed(branch: Named | undefined, ended: ReadonlyArray<Generation>): void {
+  failed(branch: Named | undefined, ended: ReadonlyArray<WorkId>): void {
     this.failures = [...this.failures, { branch, ended, isRetried: false }]
   }
 
@@ -87,7 +87,7 @@ export class OverPart {
   }
 }
 
-const readOver = (parts: ReadonlyArray<Part>): OverPart["value"] => {
+const readOver = (parts: ReadonlyArray<Part>): UndoProgress["value"] => {
   const part = parts.find(({ kind }) => kind === "over")
   if (part === undefined) return undefined
   const over: Over = JSON.parse(part.value)

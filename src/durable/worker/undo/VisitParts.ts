@@ -5,7 +5,7 @@
 
 import { Cause, Effect, Function, Option } from "effect"
 import type { BegunStep, CompletedBranch, CompletedStep, PartJournal, StoredVisit } from "../../../core/engine/model.ts"
-import { type Generation, isSameGeneration, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { type WorkId, isSameGeneration, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { undoLeft } from "../../../core/engine/undo/rollbackTriggers.ts"
@@ -14,13 +14,13 @@ import { undoneBefore } from "../../encoding/earlierVisits.ts"
 import { isDone } from "../../encoding/keptItems.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../../journal/Journal.ts"
-import { carriedCell, usedParts } from "../../journal/names.ts"
+import { metadataCell, usedParts } from "../../journal/names.ts"
 import { readGeneration } from "../../versions/completedParts.ts"
 import { CalleeSteps } from "./CalleeSteps.ts"
 import { FinishedWork } from "./FinishedWork.ts"
 import type { Host } from "../Host.ts"
 import { joined } from "../execution/joined.ts"
-import { OverPart } from "./UndoProgress.ts"
+import { UndoProgress } from "./UndoProgress.ts"
 import { RecoveredParts } from "./RecoveredParts.ts"
 import type { Stop } from "../execution/Stop.ts"
 import { stepsToUndo } from "./stepsToUndo.ts"
@@ -48,7 +48,7 @@ export class VisitParts implements PartJournal {
   private recovered: RecoveredParts | undefined
   /** Branches that earlier processes have completed in any attempt, by name. */
   private readonly earlier = new Map<string, Part>()
-  readonly over: OverPart
+  readonly undoProgress: UndoProgress
   /** Number of runs that the visit had called before its restart. */
   private calls = 0
   /** Steps in the last change for the journal, in case the journal does not write it. */
@@ -63,7 +63,7 @@ export class VisitParts implements PartJournal {
     this.host = host
     this.owner = owner
     this.count = count
-    this.over = new OverPart(host, owner.run, parts, () => this.newKey())
+    this.undoProgress = new UndoProgress(host, owner.run, parts, () => this.newKey())
   }
 
   /**
@@ -71,13 +71,13 @@ export class VisitParts implements PartJournal {
    * So the owner calls it after it has set them.
    */
   recover({ cells, parts, visit }: Pick<LoadedRun, "cells" | "parts" | "visit">): void {
-    if (cells[carriedCell] !== undefined)
-      this.count = Math.max(this.count, this.owner.cells.carried.get(usedParts(visit.seq)) ?? 0)
+    if (cells[metadataCell] !== undefined)
+      this.count = Math.max(this.count, this.owner.cells.metadata.get(usedParts(visit.seq)) ?? 0)
     for (const part of parts) this.recoverPart(part, visit)
   }
 
   private recoverPart(part: Part, visit: Visit): void {
-    const { host, over, owner } = this
+    const { host, owner, undoProgress } = this
     const { run } = owner
     const { notes } = owner.visit
     const { kind, n } = part
@@ -85,7 +85,7 @@ export class VisitParts implements PartJournal {
     this.count = Math.max(this.count, n + 1)
     const ofCallee = kind === "run" && !isCalledRun(part) ? readCalleeStep(part) : undefined
     if (ofCallee !== undefined) this.ofCallees.recover(ofCallee, readGeneration(part).branch)
-    if (kind === "over" || kind === "reply" || over.value?.parts.includes(n)) return
+    if (kind === "over" || kind === "reply" || undoProgress.value?.parts.includes(n)) return
     if (ofCallee?.work !== undefined && run.keys.calledVisits.hasEnded(ofCallee.work)) this.recovered.cutOff.add(n)
     else if (kind === "unfinished" || kind === "run" || kind === "target") {
       // If work around this part is discarded before the part starts again, this part is undone with it.
@@ -109,7 +109,7 @@ export class VisitParts implements PartJournal {
     this.count = 0
     this.recovered = undefined
     if (this.earlier.size > 0) this.earlier.clear()
-    this.over.clear()
+    this.undoProgress.clear()
     this.calls = 0
     this.calleeSteps = undefined
   }
@@ -126,7 +126,7 @@ export class VisitParts implements PartJournal {
     return before?.storedAs
   }
 
-  calleeIdOf(generation: Generation): string {
+  calleeIdOf(generation: WorkId): string {
     const { calls, owner, recovered } = this
     const { run, seq } = owner
     const earlier = { attempt: run.attempt, count: calls, sameWork: () => recovered?.calleeOf(generation.branch) }
@@ -138,11 +138,11 @@ export class VisitParts implements PartJournal {
     return state === undefined || this.owner.run.keys.generations.hasEnded({ state, number: state }) ? undefined : state
   }
 
-  beginGeneration(generation: Generation | undefined): void {
+  beginGeneration(generation: WorkId | undefined): void {
     this.recovered?.beginGeneration(generation)
   }
 
-  valueOf(generation: Generation | undefined): Option.Option<{ readonly value: unknown; readonly key: PartKey }> {
+  valueOf(generation: WorkId | undefined): Option.Option<{ readonly value: unknown; readonly key: PartKey }> {
     const done = this.recovered?.takeDone(generation)
     return done === undefined ? Option.none() : Option.some({ value: this.host.code.parts.valueOf(done), key: done })
   }
@@ -155,7 +155,7 @@ export class VisitParts implements PartJournal {
   keep(
     state: string,
     branch: CompletedBranch,
-    generation: Generation | undefined,
+    generation: WorkId | undefined,
     signal: Received | undefined
   ): Effect.Effect<PartKey> {
     return Effect.suspend(() => {
@@ -223,7 +223,7 @@ export class VisitParts implements PartJournal {
     return parts.length === 0 ? undefined : this.owner.write({ parts })
   }
 
-  restoreUnasked(branch: Named | undefined): void {
+  registerStoredBranches(branch: Named | undefined): void {
     const { host, owner, recovered } = this
     const { loaded, run } = owner
     // Only steps have a compensation.
@@ -278,7 +278,7 @@ export class VisitParts implements PartJournal {
 
   get undoRest(): Effect.Effect<void> | undefined {
     const { host, owner, recovered } = this
-    const over = this.over.value
+    const over = this.undoProgress.value
     if (!over?.parts.length && !recovered?.cutOff.size) return undefined
     const left = [...(over?.parts ?? none), ...(recovered?.cutOff ?? none)].map((n) => ({ seq: owner.seq, n }))
     return this.undo(left, over === undefined ? Cause.interrupt() : host.code.codecs.cause.decode(over.cause))
@@ -309,12 +309,12 @@ export class VisitParts implements PartJournal {
 
   undoing(
     steps: ReadonlyArray<CompletedStep>,
-    generations: ReadonlyArray<Generation>,
+    generations: ReadonlyArray<WorkId>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined {
     const { host, owner } = this
     const { seq } = owner
-    const over = this.over.value
+    const over = this.undoProgress.value
     const written = steps.flatMap((step) => this.writeStep(step))
     this.finished.release((step) => generations.some((ended) => isSameGeneration(ended, step.generation)))
     const keys = steps.flatMap(({ storedAs }) => storedAs ?? [])
@@ -329,7 +329,7 @@ export class VisitParts implements PartJournal {
       undone: undoneBefore(seq, steps, over),
       cause: host.code.codecs.cause.encode(cause)
     }
-    const replaced = this.over.replace(now, generations)
+    const replaced = this.undoProgress.replace(now, generations)
     return owner.write({ ...replaced, parts: joined(written, replaced.parts) })
   }
 
@@ -348,13 +348,13 @@ export class VisitParts implements PartJournal {
   }
 
   undone(step: CompletedStep): Effect.Effect<void> {
-    const { over, owner, recovered } = this
+    const { owner, recovered, undoProgress } = this
     recovered?.forget(step)
     // A step without a key was never written. So there is nothing to update in the journal.
     if (step.storedAs === undefined) return Effect.void
     const { n, seq } = step.storedAs
     owner.visit.notes.over.delete(n)
-    if (seq === owner.seq) over.undone(n)
+    if (seq === owner.seq) undoProgress.undone(n)
     // The step of a branch has the form of a branch.
     const branch = step.undo.kind === "branch" ? (step.produced as CompletedBranch).named : undefined
     return owner.write({ settled: [{ seq, n }] }, branch)
