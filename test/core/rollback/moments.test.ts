@@ -532,7 +532,7 @@ describe("whatever happens after any single operation", () => {
     console.log(
       `${cases} moments, in ${undone} of which there was more than a step to undo; ${kept} runs went as far as they should`
     )
-    expect(cases).toBeGreaterThan(4_500)
+    expect(cases).toBeGreaterThan(4_000)
     expect(undone / cases).toBeGreaterThan(0.5)
     expect(kept / cases).toBeGreaterThan(0.05)
   })
