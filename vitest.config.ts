@@ -11,18 +11,18 @@ const packaged = [
   "test/operate/cli/**/*.test.ts"
 ]
 
-/** Tests whose programs only `npm run test:long` installs. */
-const downloading =
-  process.env.SLUICE_LONG === "true"
-    ? []
-    : ["test/setups/runtimes.test.ts", "test/install/{cloudflare,frameworks}.test.ts"]
+/** Tests that need no build, and start no server, process, browser or compiler. The suffix `.slow` marks the others in these folders. */
+export const quick = [
+  "test/{core,guard,observe,promise,scheduler,support,testing}/**/!(*.slow|*.long).test.ts",
+  "test/durable/{client,encoding,journal,versions,worker}/**/!(*.slow|*.long).test.ts"
+]
 
-/** Whole suites that `npm run test:long` repeats in workerd. */
-const inWorkerd = process.env.SLUICE_LONG === "true" ? [] : ["test/durable/backends/cloudflare/{contract,laws}.test.ts"]
+/** Only `npm run test:long` has the files with the suffix `.long`. */
+const leftOut = process.env.SLUICE_LONG === "true" ? [] : ["test/**/*.long.test.ts"]
 
 /** Short files whose tests take long, most of it because they start other programs or wait for them. */
 const long =
-  /\/(torture|crashes|postgres-(dropped|failover|pooler)|proxy|browser|onboarding|explorer|laws|property)\.test\.ts$/
+  /\/(torture|crashes|postgres-(dropped|failover|pooler)|proxy|browser|onboarding|explorer|laws|property)(\.\w+)?\.test\.ts$/
 
 /** Begins with what takes long, so that none of it is left alone at the end. Those of the package come first: one of them installs it. */
 class LongestFirst extends BaseSequencer {
@@ -54,13 +54,14 @@ export default defineConfig({
     // Some tests wait for other programs, and leave their core to others.
     maxWorkers: availableParallelism() + 2,
     projects: [
+      { extends: true, test: { name: "quick", include: quick } },
       {
         extends: true,
-        test: { name: "library", include: ["test/**/*.test.ts"], exclude: [...packaged, ...downloading, ...inWorkerd] }
+        test: { name: "library", include: ["test/**/*.test.ts"], exclude: [...quick, ...packaged, ...leftOut] }
       },
       {
         extends: true,
-        test: { name: "package", include: packaged, exclude: downloading, globalSetup: "test/support/packed.ts" }
+        test: { name: "package", include: packaged, exclude: leftOut, globalSetup: "test/support/packed.ts" }
       }
     ],
     coverage: { provider: "v8", include: ["src/**/*.ts"], reporter: ["text", "json-summary"] }

@@ -20,6 +20,7 @@ import { live, program } from "../../examples/ad-exchange/program.ts"
 import { Devices, Geo, LookupFailed, Profiles, Sites, Tracking } from "../../examples/ad-exchange/services.ts"
 import { readSvg } from "../observe/diagram/read.ts"
 import { readTimeline } from "../observe/timeline/read.ts"
+import { long } from "../support/long.ts"
 
 const example = fileURLToPath(new URL("../../examples/ad-exchange/", import.meta.url))
 const samples = (await readdir(`${example}openrtb`)).toSorted().map((file) => `${example}openrtb/${file}`)
@@ -545,7 +546,7 @@ describe("the program", { timeout: patience }, () => {
       expect(timeline).toMatch(new RegExp(`    ${late} +/+ +[\\d.]+ m?s  interrupted\n`))
   })
 
-  it("writes two pictures of every run into the folder it is given", async () => {
+  long.it("writes two pictures of every run into the folder it is given", async () => {
     const folder = join(directory, "some", "pictures")
     const unsold = join(directory, "unsold.json")
     await writeFile(unsold, JSON.stringify({ id: "own", site, imp: [imp("1", { bidfloor: 1_000 })] }))
@@ -578,7 +579,7 @@ describe("the program", { timeout: patience }, () => {
     expect(out + err).not.toMatch(/^\s+at /m)
   })
 
-  it("is quiet when nobody reads on", async () => {
+  long.it("is quiet when nobody reads on", async () => {
     const child = spawn(process.execPath, argumentsOf([]), { stdio: ["ignore", "pipe", "pipe"] })
     let err = ""
     child.stderr.on("data", (chunk) => {

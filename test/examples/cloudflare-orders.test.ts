@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { execute } from "../support/children.ts"
+import { isLong } from "../support/long.ts"
 
 const root = join(import.meta.dirname, "../..")
 const read = (path: string) => readFileSync(join(root, path), "utf8")
@@ -13,7 +14,7 @@ it("has the configuration that the page shows", () => {
   )
 })
 
-if (process.env.SLUICE_LONG === "true")
+if (isLong)
   it("charges once, although workerd is killed during the charge", async () => {
     const output = await execute(process.execPath, ["examples/cloudflare-orders/main.ts"], { cwd: root })
     expect(read("examples/cloudflare-orders/README.md")).toContain(`\`\`\`text\n${output}\`\`\``)

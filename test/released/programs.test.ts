@@ -6,7 +6,7 @@ import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, assert, beforeAll, describe, it } from "@effect/vitest"
 import { execute, executeSync } from "../support/children.ts"
-import { isLong } from "../support/long.ts"
+import { isLong, long } from "../support/long.ts"
 import { compile, makeProject, newest } from "../types/project.ts"
 import { differences } from "./differences.ts"
 import { linkPackages, run } from "./run.ts"
@@ -42,7 +42,7 @@ describe.each(releases)("what was written against %s", (release) => {
     assert.strictEqual(await run(project), readFileSync(join(project, "output.txt"), "utf8"))
   })
 
-  it("runs the ad exchange", async () => {
+  long.it("runs the ad exchange", async () => {
     // How often it sells depends on the speed of the machine.
     const auctions = await execute(process.execPath, ["examples/ad-exchange/main.ts"], { cwd: project })
     assert.lengthOf(auctions.match(/'6\.3\.\d\w+\.json' *│ '(Filled|NoFill)'/g) ?? [], 6, auctions)

@@ -6,6 +6,7 @@ import { type ChildProcess, spawn } from "node:child_process"
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, assert, beforeAll, describe, it } from "@effect/vitest"
+import { long } from "../support/long.ts"
 import { compilerOptions, filesIn, here, installed, makeProject, problemsOf, transcript } from "./project.ts"
 
 const right = filesIn("right").map((name) => `right/${name}`)
@@ -135,11 +136,11 @@ describe("with the packed library", () => {
     return body.map(({ code, start, text }) => ({ file, line: start.line, code: `TS${code}`, text: text.split("\n") }))
   }
 
-  it.each(right)("reports nothing in %s", async (file) => {
+  long.it.each(right)("reports nothing in %s", async (file) => {
     assert.deepStrictEqual(await diagnosticsOf(file), [])
   })
 
-  it.each(wrong)("reports what is marked in %s, in the words of the compiler", async (file) => {
+  long.it.each(wrong)("reports what is marked in %s, in the words of the compiler", async (file) => {
     const diagnostics = await diagnosticsOf(file)
     assert.deepStrictEqual(problemsOf(file, diagnostics), [])
     assert.include(readFileSync(join(here, "messages.typescript-5.9.txt"), "utf8"), transcript([file], diagnostics))
@@ -158,7 +159,7 @@ describe("with the packed library", () => {
     assert.deepStrictEqual(await completions(source), ["Gather", "Rejected"])
   })
 
-  it.each(
+  long.it.each(
     inFiles([
       ["a signal", 'Purchase.wait("Review", { Approval: ({ to }) => to.| })', ["Cancelled", "Track"]],
       ["a limit", 'Purchase.wait("Review", {}).after("1 day", ({ to }) => to.|)', ["Cancelled", "Track"]],
@@ -208,7 +209,7 @@ describe("with the packed library", () => {
   })
 
   const undo = ["retry", "timeout", "unfinished", "uninterruptible"]
-  it.each(
+  long.it.each(
     inFiles([
       ["a handler", 'Shop.task("|")', ["Check", "Gather", "Pack", "Ship"]],
       ["the keys of implement", "Shop.implement({ | })", ["Check", "Gather", "Pack", "Ship"]],
@@ -257,7 +258,7 @@ describe("with the packed library", () => {
 
   const kit = 'import * as Testing from "sluice/testing"\nimport { Gather } from "./right/handlers.ts"\n'
 
-  it.each(
+  long.it.each(
     inFiles([
       [
         "the states of a test",
@@ -277,7 +278,7 @@ describe("with the packed library", () => {
 
   const waiting = 'Purchase.wait("Review", { Approval: ({ payload, to }) => to.Track(payload) })'
 
-  it.each(
+  long.it.each(
     inFiles([
       [
         "a report by its definition and its errors, and what its run needs",

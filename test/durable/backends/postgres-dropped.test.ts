@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import { vi } from "vitest"
 import { identifier } from "../../../src/durable/backends/postgres/names.ts"
+import { isLong, long } from "../../support/long.ts"
 import { newRun, standing, to } from "../journal/journal.ts"
 import { connect, forgetfulNetwork, holderOf, newSchema, openIn, serverOfTests, until } from "../postgres.ts"
 
@@ -25,7 +26,7 @@ describe("a process", () => {
     })
   )
 
-  it.live("connects again, whichever statement of a new session gets no answer", () =>
+  long.it.live("connects again, whichever statement of a new session gets no answer", () =>
     Effect.forEach(
       ["pg_try_advisory_lock", "idle_session_timeout", "LISTEN", "client_connection_check_interval", "pg_notify"],
       (statement) =>
@@ -68,7 +69,7 @@ describe("a process", () => {
       })
     )
 
-    it.live("can end if the network drops its connection just after the answer to that request", () =>
+    long.it.live("can end if the network drops its connection just after the answer to that request", () =>
       Effect.gen(function* () {
         const network = yield* forgetfulNetwork(server().url)
         const journal = yield* openIn(network.url, { schema: newSchema() })
@@ -82,7 +83,7 @@ describe("a process", () => {
       })
     )
 
-    it.live("can end while it waits for a run, and listens on a connection that nobody knows to be gone", () =>
+    long.it.live("can end while it waits for a run, and listens on a connection that nobody knows to be gone", () =>
       Effect.gen(function* () {
         const { url } = server()
         const schema = newSchema()
@@ -104,7 +105,7 @@ describe("a process", () => {
   })
 
   // This waits for half a minute.
-  if (process.env.SLUICE_LONG === "true") {
+  if (isLong) {
     it.live("goes on with its runs, which had asked for something on a connection that nobody knows to be gone", () =>
       Effect.gen(function* () {
         const { url } = server()
@@ -167,7 +168,7 @@ describe("an answer that is lost", () => {
     })
   )
 
-  it.live("for ten seconds is a failure, which says that what was asked for may be done", () =>
+  long.it.live("for ten seconds is a failure, which says that what was asked for may be done", () =>
     Effect.gen(function* () {
       // Ten seconds pass in one.
       const now = performance.now.bind(performance)

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber } from "effect"
 import * as Durable from "sluice/durable"
+import { isLong, long } from "../../support/long.ts"
 import { startAddress } from "../address.ts"
 import { newRun, standing } from "../journal/journal.ts"
 import { startPooler } from "../pooler.ts"
@@ -13,7 +14,6 @@ import {
   go,
   idsOf,
   insist,
-  isLong,
   outcome,
   outcomeOf,
   Parcel,
@@ -216,7 +216,7 @@ const backups = {
   "a copy of the files": (server) => server.backUp()
 } satisfies Record<string, (server: Server) => Promise<() => Promise<unknown>>>
 
-describe("after a backup is restored, all runs end with their own data and keys", () => {
+long.describe("after a backup is restored, all runs end with their own data and keys", () => {
   const all = [true, false].flatMap((isPooled) =>
     (["a copy of the files", "a dump"] as const).map((kind) => [kind, isPooled] as const)
   )

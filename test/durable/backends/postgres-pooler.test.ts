@@ -8,6 +8,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { identifier } from "../../../src/durable/backends/postgres/names.ts"
 import { kill, whileAlive } from "../../support/children.ts"
+import { isLong, long } from "../../support/long.ts"
 import { newRun, testJournal, to } from "../journal/journal.ts"
 import { startPooler } from "../pooler.ts"
 import { connect, newSchema, openIn, postgresJournal, serverOfTests, until } from "../postgres.ts"
@@ -17,7 +18,6 @@ import {
   client,
   go,
   idsOf,
-  isLong,
   outcome,
   outcomeOf,
   Parcel,
@@ -86,7 +86,7 @@ describe("behind a pooler", () => {
     })
   )
 
-  it.live("no step of a living worker begins twice, while the pooler replaces its connections", () =>
+  long.it.live("no step of a living worker begins twice, while the pooler replaces its connections", () =>
     Effect.gen(function* () {
       const hasty = yield* started(() => startPooler(server().url, { server_lifetime: 1 }))
       const options = { schema: newSchema(), lease: "4 seconds" } as const
@@ -108,7 +108,7 @@ describe("behind a pooler", () => {
     })
   )
 
-  it.live("a step hears the signals of other programs", () =>
+  long.it.live("a step hears the signals of other programs", () =>
     Effect.gen(function* () {
       const options = { schema: newSchema() }
       const partner = new Partner()
@@ -152,7 +152,7 @@ describe("behind a pooler", () => {
     })
   )
 
-  it.live.each(["pooled", "direct"] as const)("newer code continues a run that old code has blocked: %s", (old) =>
+  long.it.live.each(["pooled", "direct"] as const)("newer code continues a run that old code has blocked: %s", (old) =>
     Effect.gen(function* () {
       const options = { schema: newSchema() }
       const define = (Size: Schema.Codec<string>) =>
@@ -237,7 +237,7 @@ describe("the runs of a worker continue in another one", () => {
     })
   )
 
-  it.live.each(pairs)("after a shutdown, without a wait for the lease: from %s to %s", ([from, next]) =>
+  long.it.live.each(pairs)("after a shutdown, without a wait for the lease: from %s to %s", ([from, next]) =>
     Effect.gen(function* () {
       const options = { schema: newSchema(), lease: "1 hour" } as const
       const partner = new Partner()

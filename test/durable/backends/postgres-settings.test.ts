@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "@effect/vitest"
 import { Cause, DateTime, Effect, Fiber, Latch, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { isLong } from "../../support/long.ts"
 import { startPooler } from "../pooler.ts"
 import { connect, serverOfTests, until } from "../postgres.ts"
 import { startServer } from "../server.ts"
@@ -12,7 +13,6 @@ import {
   go,
   idsOf,
   insist,
-  isLong,
   outcome,
   outcomeOf,
   Parcel,

@@ -15,9 +15,10 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import { open, type Runs } from "sluice/promise"
 import type { DriverTransaction } from "sluice/types"
 import { execute } from "../../support/children.ts"
+import { isLong } from "../../support/long.ts"
 import { startPooler } from "../pooler.ts"
 import { newSchema, serverOfTests } from "../postgres.ts"
-import { isLong, program, query } from "./shop.ts"
+import { program, query } from "./shop.ts"
 
 class Sale extends Workflow.define("Sale")
   .signal("Pay", Schema.String)

@@ -8,8 +8,6 @@ import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { connect, until } from "../postgres.ts"
 
-export const isLong = process.env.SLUICE_LONG === "true"
-
 /** The payload begins as the id. Each state adds to it, so data of another run shows in the outcome. */
 export class Parcel extends Workflow.define("Parcel")
   .signal("Go", Schema.String)

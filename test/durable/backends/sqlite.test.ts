@@ -13,6 +13,7 @@ import { statements } from "../../../src/durable/backends/sqlite/rules/statement
 import { Journal, type LoadedRun, type RunFilter } from "../../../src/durable/journal/Journal.ts"
 import { executeSync } from "../../support/children.ts"
 import { copyRows } from "../../support/copies.ts"
+import { long } from "../../support/long.ts"
 import { newFile } from "../files.ts"
 import { newRun, to } from "../journal/journal.ts"
 import { begin } from "../processes.ts"
@@ -166,7 +167,7 @@ describe("another process", () => {
     })
   )
 
-  it.effect("takes the place of each further owner, too, while the first one is still stopped", () =>
+  long.it.effect("takes the place of each further owner, too, while the first one is still stopped", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const frozen = yield* begin({ filename, lease: "1 second" })
@@ -185,7 +186,7 @@ describe("another process", () => {
     })
   )
 
-  it.effect("takes the place of two owners that have stopped, which write nothing when they continue", () =>
+  long.it.effect("takes the place of two owners that have stopped, which write nothing when they continue", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const options = { filename, lease: "300 millis" } as const

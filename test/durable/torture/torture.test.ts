@@ -4,8 +4,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
 import { Effect } from "effect"
-import { afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest"
+import { afterEach, beforeAll, beforeEach, expect, it } from "vitest"
 import { executeSync } from "../../support/children.ts"
+import { long } from "../../support/long.ts"
 import { check } from "./check.ts"
 import { tortureCluster } from "./cluster.ts"
 import { readLedger } from "./ledger.ts"
@@ -27,15 +28,16 @@ it("go through kills at any moment and at every boundary", async ({ signal }) =>
   for await (const { faults } of torture(program, 8, parcels, signal)) expect(faults).toEqual([])
 })
 
-it("go on in other programs on the same server when theirs is killed, stopped, frozen or cut off", async ({
-  signal
-}) => {
-  // The check excuses repeated work only after a strike. So the load of the machine alone must not end a lease.
-  const reports = tortureCluster(program, 0, parcels, 2, { lease: 3000, signal })
-  for await (const { faults } of reports) expect(faults).toEqual([])
-})
+long.it(
+  "go on in other programs on the same server when theirs is killed, stopped, frozen or cut off",
+  async ({ signal }) => {
+    // The check excuses repeated work only after a strike. So the load of the machine alone must not end a lease.
+    const reports = tortureCluster(program, 0, parcels, 2, { lease: 3000, signal })
+    for await (const { faults } of reports) expect(faults).toEqual([])
+  }
+)
 
-describe("a program", () => {
+long.describe("a program", () => {
   let folder = ""
   const begun: Array<Program> = []
   beforeEach(() => {

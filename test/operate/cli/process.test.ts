@@ -6,6 +6,7 @@ import { existsSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { Diagram } from "sluice"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { isLong, long } from "../../support/long.ts"
 import { trip } from "../../support/travel-booking/trip.ts"
 import { ask, makePackedProject, own, packedCommand, recent, run, runHere, withoutReader } from "./project.ts"
 
@@ -49,14 +50,14 @@ describe.concurrent("the command", () => {
     ])
   })
 
-  it("knows the workflows of another copy of the package, and which definition is whose", async () => {
+  long.it("knows the workflows of another copy of the package, and which definition is whose", async () => {
     expect(await runHere(project, ["check", "other/checkout.mjs"], await packedCommand(project))).toMatchObject({
       code: 0,
       stdout: expect.stringContaining("implemented by checkout")
     })
   })
 
-  it("says which package is missing that draws SVG", async () => {
+  long.it("says which package is missing that draws SVG", async () => {
     const args = ["diagram", "checkout.mjs", "--out", "missing.svg"]
     expect(await runHere(project, args, await packedCommand(project))).toEqual(
       failure(
@@ -66,7 +67,7 @@ describe.concurrent("the command", () => {
     expect(existsSync(at("missing.svg"))).toBe(false)
   })
 
-  it("ends though a module would never be loaded", async () => {
+  long.it("ends though a module would never be loaded", async () => {
     const { code, stderr } = await run(own, project, "sluice", ["check", "never.mjs", "--timeout", "100 millis"])
     expect(code).toBe(1)
     expect(stderr).toContain(`'${at("never.mjs")}' did not load within 100ms`)
@@ -88,7 +89,7 @@ complete_line sluice check tw
 `
 
 /** The oldest Node that the package allows; in the long tests, a recent one, too. */
-const nodes = process.env.SLUICE_LONG === "true" ? [own, recent] : [own]
+const nodes = isLong ? [own, recent] : [own]
 
 describe.concurrent.each(nodes.map((node) => ({ node, release: ask(node, "process.version") })))(
   "on Node $release",
@@ -101,13 +102,13 @@ describe.concurrent.each(nodes.map((node) => ({ node, release: ask(node, "proces
       expect(stdout.match(/^\S.*$/gm)).toEqual(["default (definition 'Old'): 1 state, 1 exit, 1 edge"])
     })
 
-    it("writes all of what a pipe takes slowly, and ends though the module would go on", async () => {
+    long.it("writes all of what a pipe takes slowly, and ends though the module would go on", async () => {
       const { code, stdout } = await shell(node, "sluice diagram large.mjs --format json | (sleep 1; cat)")
       expect(code).toBe(0)
       expect(JSON.parse(stdout).places).toHaveLength(2_001)
     })
 
-    it("ends well when its reader has enough", async () => {
+    long.it("ends well when its reader has enough", async () => {
       expect(await shell(node, "sluice diagram large.mjs --format json | head -n 1")).toEqual({
         code: 0,
         stdout: "{\n",
@@ -115,7 +116,7 @@ describe.concurrent.each(nodes.map((node) => ({ node, release: ask(node, "proces
       })
     })
 
-    it.each([
+    long.it.each([
       [
         "trap.mjs",
         `WorkflowDefinitionError: Workflow 'Trap' has these problems:
@@ -131,7 +132,7 @@ describe.concurrent.each(nodes.map((node) => ({ node, release: ask(node, "proces
       expect(await sluice("check", file)).toEqual(failure(`'%/${file}' could not be loaded:\n  ${issue}`))
     })
 
-    it("does not take the end of the process for a success", async () => {
+    long.it("does not take the end of the process for a success", async () => {
       expect(await sluice("check", "ends.mjs")).toEqual({
         code: 1,
         stdout: "",
@@ -141,13 +142,13 @@ describe.concurrent.each(nodes.map((node) => ({ node, release: ask(node, "proces
   }
 )
 
-describe("a pipe without a reader", () => {
+long.describe("a pipe without a reader", () => {
   it.each(["check two.mjs", "--help"])("is no failure: %s", async (args) => {
     expect(await shell(recent, withoutReader(`sluice ${args}`))).toEqual({ code: 0, stdout: "", stderr: "" })
   })
 })
 
-describe.skipIf(!existsSync("/dev/full"))("a full disk", () => {
+long.describe.skipIf(!existsSync("/dev/full"))("a full disk", () => {
   const full = "could not be written: ENOSPC: no space left on device, write\n"
 
   it.each(["diagram checkout.mjs", "--help"])("is not taken for a success: %s", async (args) => {
@@ -182,7 +183,7 @@ describe.concurrent("TypeScript", () => {
     })
   })
 
-  it.each(unable)("is refused by one that does not, with what to do: $release", async ({ env, node, release }) => {
+  long.it.each(unable)("is refused by one that does not, with what to do: $release", async ({ env, node, release }) => {
     expect(await run(node, project, "sluice", ["check", "travel-booking/trip.ts"], env)).toEqual(
       failure(`'%/travel-booking/trip.ts' could not be loaded:
   TypeError: Unknown file extension ".ts" for %/travel-booking/trip.ts

@@ -10,6 +10,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { serverOfTests } from "../../durable/postgres.ts"
 import { executeSync, hasEnded, kill, whileAlive } from "../../support/children.ts"
+import { isLong, long } from "../../support/long.ts"
 import { installed } from "../../types/project.ts"
 import { lost, Order, ordersIn, stuck } from "../page/shop.ts"
 import { durableModules } from "./durable.ts"
@@ -47,7 +48,9 @@ const failure = (message: string, stdout = "") => ({
 /** A text with the same for every time in it. */
 const timeless = (text: string) => text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, "T")
 
-describe.each(["file", "server"] as const)("on a %s", (kind) => {
+const kinds = ["file", "server"] as const
+
+describe.each(isLong ? kinds : kinds.slice(0, 1))("on a %s", (kind) => {
   /** The arguments that say where the runs are, and how messages call that. */
   const place = () => {
     const { url } = server()
@@ -275,7 +278,7 @@ it("deletes a failed run with steps to undo only by its id", async () => {
   expect(await purge("l-1")).toEqual(success("1 run deleted\n"))
 })
 
-it("upgrades the tables when it is asked to, and not when it only looks", async () => {
+long.it("upgrades the tables when it is asked to, and not when it only looks", async () => {
   copyFileSync(join(import.meta.dirname, "../../durable/formats/format-1.db"), join(project, "old.db"))
   const old = (...args: ReadonlyArray<string>) => runHere(project, ["runs", ...args, "--db", "old.db"], command)
   expect((await old("list")).stdout).toContain("o-Charge")

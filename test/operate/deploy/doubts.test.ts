@@ -10,6 +10,7 @@ import { Order as DurableOrder } from "../../../examples/durable-orders/order.ts
 import { Onboarding } from "../../../examples/onboarding/onboarding.ts"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
 import { doubtsOf } from "../../../src/operate/deploy/compareSchemas.ts"
+import { isLong } from "../../support/long.ts"
 import { Order } from "../../support/order-saga/order.ts"
 import { Trip } from "../../support/travel-booking/trip.ts"
 
@@ -28,7 +29,7 @@ const others = [DurableOrder, Negotiation, Onboarding, Order, Trip]
 
 const schemas = Array.dedupe(
   // Those of OpenRTB are large, and take a minute.
-  [...(process.env.SLUICE_LONG === "true" ? [adExchange] : []), ...others].flatMap(({ graph }) =>
+  [...(isLong ? [adExchange] : []), ...others].flatMap(({ graph }) =>
     [...graph.places, ...graph.signals].flatMap(({ payload }) => (Schema.isSchema(payload) ? [payload] : []))
   )
 )

@@ -14,6 +14,7 @@ import * as platform from "../../../src/operate/cli/platform.ts"
 import { definitionsOf } from "../../../src/operate/cli/publishedFile.ts"
 import { compareWith } from "../../../src/operate/deploy/compareDefinition.ts"
 import { publishedOf, writeDefinitions } from "../../../src/operate/deploy/publishedDefinitions.ts"
+import { isLong } from "../../support/long.ts"
 import { define, untyped } from "../../support/loose.ts"
 import { makeShop, removeShops } from "./shop.ts"
 
@@ -191,7 +192,7 @@ const deploy = Effect.fnUntraced(function* (old: Model, next: Model, migrations:
   return { stranded, wrong }
 })
 
-const seeds = Array.range(1, process.env.SLUICE_LONG === "true" ? 40 : 6)
+const seeds = Array.range(1, isLong ? 40 : 6)
 
 it.effect.each(seeds)(
   "runs continue and roll back if a check says so, with seed %i",

@@ -1,5 +1,6 @@
 /** Durable Objects in workerd, as a Worker uses them. */
 import { describe, expect, it } from "vitest"
+import { isLong } from "../../../support/long.ts"
 import { startShop } from "./withShop.ts"
 
 const lamp = { item: "lamp" }
@@ -33,7 +34,7 @@ describe("a Durable Object", () => {
   })
 })
 
-if (process.env.SLUICE_LONG === "true")
+if (isLong)
   describe("a Durable Object, at length", () => {
     it("refuses starts and reads if its class has no SQLite, and says what to do", async () => {
       await using shop = await startShop({ sqlite: false })

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { hasEnded, kill } from "../../support/children.ts"
+import { isLong } from "../../support/long.ts"
 import { connect, serverOfTests } from "../postgres.ts"
 import type { Share } from "./limits/share.ts"
 
@@ -90,7 +91,7 @@ const byQueue = (rows: ReadonlyArray<Readonly<Record<string, unknown>>>) =>
   ["b-0", "b-1"].map((bank) => rows.flatMap(({ began, queue }) => (String(queue).includes(bank) ? Number(began) : [])))
 
 // One process at a time executes the runs of a file, so the server is the harder case.
-if (process.env.SLUICE_LONG === "true")
+if (isLong)
   it("holds in a file, whichever process is killed", ({ signal }) =>
     inFolder(async (folder) => {
       const file = join(folder, "runs.db")

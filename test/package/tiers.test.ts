@@ -1,0 +1,33 @@
+/** `npm run test:quick` needs nothing but the packages. */
+import { existsSync, globSync, readFileSync } from "node:fs"
+import { dirname, join, relative } from "node:path"
+import { expect, it } from "vitest"
+import { quick } from "../../vitest.config.ts"
+
+const root = join(import.meta.dirname, "../..")
+
+const starting =
+  /^(node:(child_process|http|net)|@effect\/(platform-node|sql-pg)|pg|playwright-core|rolldown|typescript\d*)(\/|$)/
+
+const importsOf = (file: string): ReadonlyArray<string> =>
+  Array.from(readFileSync(file, "utf8").matchAll(/^import (?!type )[^"]*"([^"]+)"$/gm), ([, name]) => name!)
+
+/** Whether a file, or a helper of it, imports a module that starts a server, a process, a browser or a compiler. */
+const startsSomething = (file: string): boolean => {
+  const reached = new Set([file])
+  for (const one of reached) {
+    for (const name of importsOf(one)) {
+      if (starting.test(name)) return true
+      const path = join(dirname(one), name)
+      if (name.startsWith(".") && !relative(root, path).startsWith("src") && existsSync(path)) reached.add(path)
+    }
+  }
+  return false
+}
+
+it("a file in a quick folder that starts something has the suffix `.slow.test.ts`", () => {
+  const files = globSync(quick, { cwd: root })
+  expect(files.length).toBeGreaterThan(100)
+  expect(files.filter((file) => startsSomething(join(root, file)))).toEqual([])
+  expect(startsSomething(join(root, "test/durable/backends/postgres.test.ts"))).toBe(true)
+})
