@@ -8,6 +8,8 @@ export interface Block {
   readonly line: number
   readonly info: string
   readonly code: ReadonlyArray<string>
+  /** Whether the block is within `<details>`. A fold has the other form of a page's program. */
+  readonly folded: boolean
 }
 
 /** The blocks of a text, in their order. */
@@ -16,7 +18,8 @@ export const blocksOf = (source: string, text: string): ReadonlyArray<Block> =>
     source,
     line: text.slice(0, index).split("\n").length + 1,
     info: groups!.info!.trim(),
-    code: groups!.code!.trimEnd().split("\n")
+    code: groups!.code!.trimEnd().split("\n"),
+    folded: text.lastIndexOf("\n<details", index) > text.lastIndexOf("\n</details>", index)
   }))
 
 /** The folder of the pages that `npm run reference` writes. */
@@ -50,7 +53,7 @@ const docComments = (text: string): string => {
 const hasImports = ({ code }: Block): boolean => code.some((text) => text.startsWith("import "))
 
 /** The name of the file that a block is: `// leave.ts` as its first line. */
-const nameOf = ({ code }: Block): string | undefined => /^\/\/ (\S+\.ts)$/.exec(code[0] ?? "")?.[1]
+export const nameOf = ({ code }: Block): string | undefined => /^\/\/ (\S+\.ts)$/.exec(code[0] ?? "")?.[1]
 
 /** Names in the braces of an import. */
 const namesIn = (text: string): ReadonlyArray<string> => /^import \{ (.*) \} from /.exec(text)?.[1]?.split(", ") ?? []
@@ -68,14 +71,17 @@ const importsFile = (text: string, name: string | undefined): boolean =>
 
 /**
  * The blocks that a block continues, the earliest first. A block without imports continues the last correct block before it that has some;
- * one that imports a file continues the block that is that file.
+ * one that imports files continues the last blocks that are these files. Only a fold sees the blocks of folds.
  */
 const contextOf = (block: Block, all: ReadonlyArray<Block>): ReadonlyArray<Block> => {
-  const before = all.filter(({ info, line, source }) => source === block.source && info === "ts" && line < block.line)
-  const context = hasImports(block)
-    ? before.find((other) => block.code.some((text) => importsFile(text, nameOf(other))))
-    : before.findLast(hasImports)
-  return context === undefined ? [] : [...contextOf(context, all), context]
+  const before = all.filter(
+    ({ folded, info, line, source }) =>
+      source === block.source && info === "ts" && line < block.line && (block.folded || !folded)
+  )
+  const direct = hasImports(block)
+    ? block.code.flatMap((text) => before.findLast((other) => importsFile(text, nameOf(other))) ?? [])
+    : before.filter(hasImports).slice(-1)
+  return [...new Set(direct.flatMap((other) => [...contextOf(other, all), other]))].sort((a, b) => a.line - b.line)
 }
 
 /** The text of a file for a block and those that it continues, in which each line has its own number. */

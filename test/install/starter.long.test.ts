@@ -1,0 +1,36 @@
+/** The first page of the guide, followed to the letter in an empty folder. Only the archive is not packed again. */
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { delimiter, dirname, join } from "node:path"
+import { afterAll, expect, inject, it } from "vitest"
+import { execute } from "../support/children.ts"
+import { programs } from "../support/guide.ts"
+import { type Command, commandsIn, transcriptOf, type } from "../support/terminal.ts"
+
+const { blocks } = programs.find(({ page }) => page === "docs/guide/start.md")!
+
+const folder = realpathSync(mkdtempSync(join(tmpdir(), "sluice-starter-")))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+/** The Node of the tests, without the other programs of the repository. */
+const others = process.env.PATH!.split(delimiter).filter((directory) => !directory.includes("node_modules"))
+const PATH = [dirname(process.execPath), ...others].join(delimiter)
+const env = { ...process.env, PATH, NO_COLOR: "1", npm_config_loglevel: "error" }
+const shell = (script: string, cwd: string) => execute("sh", ["-ec", script], { cwd, env })
+
+it("installs, continues after Ctrl-C, passes its test, and compiles until it is broken", async () => {
+  const [install, check] = blocks.filter(({ info }) => info === "sh").map(({ code }) => code.join("\n"))
+  await shell(install!.replace("$(npm pack --silent ../sluice)", inject("packed")), folder)
+  const shop = join(folder, "shop")
+
+  const commands = commandsIn(blocks)
+  const results: Array<Command> = []
+  for (const command of commands) results.push(await type(command, command.line, shop, env))
+  expect(transcriptOf(results)).toBe(transcriptOf(commands))
+
+  expect(await shell(check!, shop)).toMatch(/Tests +1 passed/)
+
+  const order = join(shop, "order.ts")
+  writeFileSync(order, readFileSync(order, "utf8").replace("to.Approve(payload)", 'to.Shipped("lamp")'))
+  expect(await shell("npx tsc || true", shop)).toContain("Property 'Shipped' does not exist")
+})
