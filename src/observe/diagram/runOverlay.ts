@@ -11,7 +11,7 @@ import {
   type Stretch,
   visitsOf
 } from "../history/History.ts"
-import { describeWait, formatMillis, nameCause, nameEnding, withSpacedUnits } from "../history/pictureTexts.ts"
+import { describeWait, formatMillis, nameCause, nameEnding, withFormattedTimes } from "../history/pictureTexts.ts"
 import { readHistory } from "../history/readHistory.ts"
 import { lines } from "./handlerTexts.ts"
 import type { NodeStatus, Picture, PictureEdge } from "./Picture.ts"
@@ -33,7 +33,10 @@ const overlay = (picture: Picture, runs: ReadonlyArray<RecordedRun>, now: number
   return {
     title: [picture.title, ...describeRuns(runs, now)].join(", "),
     nodes: picture.nodes.map((plain) => {
-      const node = { ...plain, lines: plain.lines.map((line, index) => (index === 0 ? line : withSpacedUnits(line))) }
+      const node = {
+        ...plain,
+        lines: plain.lines.map((line, index) => (index === 0 ? line : withFormattedTimes(line)))
+      }
       if (node.place === undefined) return taken.has(node.id) ? node : { ...node, status: "missed" }
       const { place } = node
       const there = runs.filter((run) => run.place === place)
@@ -132,7 +135,7 @@ const describeState = (
     ...(retries === 0 ? [] : [retries === 1 ? "1 retry" : `${retries} retries`]),
     ...named(caught.flatMap(nameCaught), "caught"),
     ...named(
-      visits.flatMap(({ endedBy }) => (endedBy === undefined ? [] : `ended ${withSpacedUnits(endedBy)}`)),
+      visits.flatMap(({ endedBy }) => (endedBy === undefined ? [] : `ended ${withFormattedTimes(endedBy)}`)),
       ""
     ),
     ...named(branches.filter(({ retries }) => retries > 0).map(nameBranch), "retried"),

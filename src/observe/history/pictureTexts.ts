@@ -17,11 +17,14 @@ export const formatMillis = (millis: number): string => {
   return minutes < 24 * 60 ? inTwo(minutes, 60, ["h", "min"]) : inTwo(Math.round(minutes / 60), 24, ["d", "h"])
 }
 
-/** Writes the times of policies in a text, such as `timeout 1m 30s`, with the units of `formatMillis`: `timeout 1 min 30 s`. */
-export const withSpacedUnits = (text: string): string =>
-  text.replace(/(?<=timeout|Timeout|within|at most|after|pause:)(?: \d+(?:ns|ms|[smhd])\b)+/g, (time) =>
-    time.replace(/(\d+)([a-z]+)/g, (_, amount: string, unit: string) => `${amount} ${unit === "m" ? "min" : unit}`)
-  )
+/** Writes the times of policies in a text as `formatMillis` does: `timeout 1s 500ms` becomes `timeout 1.5 s`. */
+export const withFormattedTimes = (text: string): string =>
+  text.replace(/(?<=timeout|Timeout|within|at most|after|pause:)(?: \d+(?:ns|ms|[smhd])\b)+/g, (time) => {
+    const parts = [...time.matchAll(/(\d+)([a-z]+)/g)].map(([, amount, unit]) => Number(amount) * millisOf[unit!]!)
+    return ` ${formatMillis(parts.reduce((sum, part) => sum + part))}`
+  })
+
+const millisOf: Readonly<Record<string, number>> = { ns: 1e-6, ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }
 
 const inTwo = (amount: number, size: number, [large, small]: readonly [string, string]): string => {
   const rest = amount % size

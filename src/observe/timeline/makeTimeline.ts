@@ -12,7 +12,7 @@ import {
   type RecordedVisit,
   type Stretch
 } from "../history/History.ts"
-import { describeWait, explainCause, nameCause, nameEnding } from "../history/pictureTexts.ts"
+import { describeWait, explainCause, nameCause, nameEnding, withFormattedTimes } from "../history/pictureTexts.ts"
 import { fold } from "./fold.ts"
 import { type Lane, type Mark, rowsOf, type SpanKind, type Timeline } from "./Lane.ts"
 import { kindOf, type Now, spansOfAttempt, spansOfVisit } from "./spans.ts"
@@ -84,7 +84,10 @@ const laneOfVisit = (visit: RecordedVisit, now: Now): Lane => {
   const isCaught = target !== undefined && endedBy === undefined && last !== undefined && nameEnding(last) !== undefined
   const areListed = attempts.length > 1 || isCaught
   const ending = nameEnding(visit) ?? (target === undefined ? undefined : `→ ${target}`)
-  const outcome = [[ending, endedBy].filter(Predicate.isNotUndefined).join(" "), describeWait(waits.at(-1)) ?? ""]
+  const outcome = [
+    [ending, endedBy && withFormattedTimes(endedBy)].filter(Predicate.isNotUndefined).join(" "),
+    describeWait(waits.at(-1)) ?? ""
+  ]
   const ender = signals.findLast(({ name }) => endedBy === `on ${name}`)
   const others = signals.filter((signal) => signal !== ender)
   return {
