@@ -24,8 +24,9 @@ export type { HttpOptions } from "./middleware.ts"
  * Makes the endpoints of a workflow from its definition alone, as a group of an `HttpApi`. `layer` serves them.
  *
  * `endpoints` lists what clients may do: `start`, `list`, `get`, `history`, `events`, `cancel`, `retry`, and `signals` or single signals
- * such as `signalApproval`. Default: all of them, and `layer` logs a warning. Give `retry` only to operators: it continues a run in any
- * state with any payload.
+ * such as `signalApproval`. Default: all of them. `layer` then logs a warning, once in a process, unless a middleware of the group has a
+ * `security` scheme, or an error with the status 401 or 403. Give `retry` only to operators: it continues a run in any state with any
+ * payload.
  *
  * With `showData: false`, responses and events contain no input, payload, progress or store of a run. Default: `true`.
  *
@@ -93,13 +94,13 @@ export const layer = <
   const served = api as object as HttpApi.HttpApi<ApiId, HttpGroup<AnyDefinition>>
   const { annotations, endpoints } = served.groups[name]!
   const exposure = Context.get(annotations, Exposure)
-  const routes: ReadonlyArray<{ readonly method: string; readonly path: string }> = Object.values(endpoints)
+  const routes: ReadonlyArray<Pick<HttpApiEndpoint.Top, "method" | "middlewares" | "path">> = Object.values(endpoints)
   const parts = Layer.mergeAll(
     handlersOf(served, name, definition as object as Served, exposure),
     // The API may have put a prefix before the path of the group.
     routes[0] === undefined ? Layer.empty : explainErrors(routes[0].path.replace(/\/:id(\/[^/]+){0,2}$/, "")),
     rejectWrongMethods(routes),
-    Layer.effectDiscard(warnIfOpen(name, exposure))
+    Layer.effectDiscard(warnIfOpen(definition.graph, name, exposure, routes))
   )
   const all: object = Layer.provide(parts, gate(options))
   // Handlers have the services that their Layer is made with.

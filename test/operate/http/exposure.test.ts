@@ -2,11 +2,21 @@
 import { assert, expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema, Stream } from "effect"
 import { HttpClient, HttpRouter } from "effect/http"
-import { HttpApi, HttpApiBuilder, HttpApiClient, OpenApi } from "effect/http-api"
+import {
+  HttpApi,
+  HttpApiBuilder,
+  HttpApiClient,
+  HttpApiError,
+  HttpApiMiddleware,
+  HttpApiSchema,
+  HttpApiSecurity,
+  OpenApi
+} from "effect/http-api"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
+import { open } from "sluice/promise"
 import { send, served } from "./shop.ts"
 
 class Payout extends Workflow.define("Payout")
@@ -131,3 +141,54 @@ it.effect.each([
     )
   })
 )
+
+/** Logger that collects the warnings about open groups. */
+const collecting = () => {
+  const warnings: Array<string> = []
+  const logger = Logger.make(({ message }) => String(message).includes("Any client") && warnings.push(String(message)))
+  return { warnings, logging: Logger.layer([logger]) }
+}
+
+class Bearer extends HttpApiMiddleware.Service<Bearer>()("Bearer", { security: { token: HttpApiSecurity.bearer } }) {}
+class Session extends HttpApiMiddleware.Service<Session>()("Session", { error: HttpApiError.Unauthorized }) {}
+class Role extends HttpApiMiddleware.Service<Role>()("Role", {
+  error: Schema.String.pipe(HttpApiSchema.status(403))
+}) {}
+class Limit extends HttpApiMiddleware.Service<Limit>()("Limit", {
+  error: Schema.String.pipe(HttpApiSchema.status(429))
+}) {}
+const middleware = Layer.mergeAll(
+  Layer.succeed(Bearer, { token: (endpoint) => endpoint }),
+  Layer.succeed(Session, (endpoint) => endpoint),
+  Layer.succeed(Role, (endpoint) => endpoint),
+  Layer.succeed(Limit, (endpoint) => endpoint)
+)
+
+it.effect("only a group without a login has the warning", () =>
+  Effect.gen(function* () {
+    const group = <const Name extends string>(name: Name) => Http.group(Payout, { name })
+    const api = HttpApi.make("Market")
+      .add(group("WholeApi"))
+      .middleware(Bearer)
+      .add(group("Bearer").middleware(Bearer), group("Session").middleware(Session))
+      .add(group("Role").middleware(Role), group("Limit").middleware(Limit))
+    const { logging, warnings } = collecting()
+    for (const name of ["WholeApi", "Bearer", "Session", "Role", "Limit"] as const) {
+      const layer = Layer.provide(Http.layer(api, Payout, { name }), [payouts, HttpRouter.layer, middleware])
+      yield* Effect.provide(Layer.build(layer), logging)
+    }
+    expect(warnings).toEqual([expect.stringContaining("'Limit'")])
+  })
+)
+
+it("a handler that is made for each request, as in a Worker, warns once", async () => {
+  class Tip extends Workflow.define("Tip").state("Pay", Schema.Void, ["Paid"]).exit("Paid").start("Pay") {}
+  const { logging, warnings } = collecting()
+  for (const shop of ["north", "south", "north"]) {
+    const tips = await open.client(Tip, { journal: MemoryJournal.layer, provide: [logging] })
+    const response = await tips.handler({ api: `/${shop}` })(new Request(`http://localhost/${shop}`))
+    await tips.close()
+    expect(response.status).toBe(200)
+  }
+  expect(warnings).toHaveLength(1)
+})
