@@ -36,15 +36,27 @@ export const compare = Command.make(
     const deciding = served.flatMap(({ specs, ...deployed }) => (specs === undefined ? [] : [{ ...deployed, specs }]))
     if (deciding.length === 0) return yield* refusal.nothingDecides(source.file)
     const journal = yield* place.open
+    const leftOut: Array<string> = []
     for (const deployed of deciding) {
+      const { name } = deployed.graph
       const decisions = yield* refusing(compareDecisions(journal, deployed, last))
-      yield* Console.log(report(deployed.graph.name, decisions, showsPayloads))
+      yield* Console.log(report(name, decisions, showsPayloads))
+      if (!hasCompared(decisions)) leftOut.push(`the decisions of '${visible(name)}': ${whyNot(decisions)}`)
     }
+    if (leftOut.length === deciding.length) return yield* refusal.notLookedAt(leftOut)
   }, userErrors)
 ).pipe(
   Command.withDescription("Repeats past decisions with the code of a module, and lists those that would differ"),
   Command.withExamples([{ command: "sluice runs compare src/orders.ts --db orders.db --last 1000" }])
 )
+
+const hasCompared = ({ asked, differences, random }: Decisions): boolean =>
+  differences.length > 0 || [...asked.keys()].some((state) => !random.has(state))
+
+const whyNot = ({ runs }: Decisions): string =>
+  runs === 0
+    ? "the journal has no ended run of it"
+    : "none could be compared. Keep a decision apart from the work, in a state that only chooses or in a join"
 
 const report = (workflow: string, decisions: Decisions, showsPayloads: boolean): string => {
   const { asked, differences, notAsked, notCalled, random, runs } = decisions
@@ -52,8 +64,9 @@ const report = (workflow: string, decisions: Decisions, showsPayloads: boolean):
   const sum = [...asked.values()].reduce((sum, number) => sum + number, 0)
   const open = [...notAsked.keys()].filter((state) => !asked.has(state))
   const but = notCalled.size === 0 ? "" : `, but ${count(notCalled.size, "state")} not looked at`
+  const verdict = hasCompared(decisions) ? `${different} would now take a different transition${but}` : "not looked at"
   return [
-    `${visible(workflow)}: ${count(runs, "run")}, ${different} would now take a different transition${but}`,
+    `${visible(workflow)}: ${count(runs, "run")}, ${verdict}`,
     ...waysOf(differences).flatMap((alike) => [
       `  ${wayOf(alike[0])}: ${alike.length}`,
       `    ${firstOf(alike, ({ runId }) => visible(runId)).join(", ")}`,

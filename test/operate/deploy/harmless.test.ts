@@ -98,6 +98,33 @@ it("calls no function that might act, and says so", async () => {
   expect(existsSync(calls)).toBe(false)
 })
 
+it("`runs compare` has not looked at a module if it has compared no decision", async () => {
+  const asyncOnly = `import { Schema } from "effect"
+import { Workflow } from "sluice"
+export class Order extends Workflow.define("Order").state("Pay", Schema.Void, ["Paid"]).exit("Paid").start("Pay") {}
+export const order = Order.implement({ Pay: async ({ to }) => to.Paid() })`
+  const shop = makeShop(asyncOnly)
+  const database = join(shop.file, "../orders.db")
+  const { Order, order } = await import(shop.file)
+  const live = Durable.layer(order as never).pipe(Layer.provide(SqliteJournal.layer({ filename: database })))
+  const execute = (effect: Effect.Effect<unknown>) => Effect.runPromise(Effect.provide(effect, live as never) as never)
+  const compare = ({ sluice } = shop) => sluice("runs", "compare", "order.ts", "--db", database)
+
+  await execute(Effect.void)
+  expect(await compare()).toMatchObject({ code: 3, stderr: expect.stringContaining("no ended run") })
+  await execute(Order.run())
+  expect(await compare()).toMatchObject({
+    code: 3,
+    stdout: expect.stringContaining("Order: 1 run, not looked at\n"),
+    stderr: expect.stringContaining("the decisions of 'Order': none could be compared")
+  })
+  const withEffect = shop.change(
+    `import { Effect } from "effect"\n${asyncOnly.replace("async ({ to }) => to.Paid()", "({ to }) => Effect.sync(() => to.Paid())")}`
+  )
+  expect(await compare(withEffect)).toMatchObject({ code: 3 })
+  expect(await compare(shop.change(asyncOnly.replace("async ", "")))).toMatchObject({ code: 0, stderr: "" })
+})
+
 it("sees the imports of a module that Node itself has loaded", () => {
   const { file } = makeShop("")
   const all = Object.entries({ ...acting, ...deciding }).map(([name, source]) => `${name}: ${source}`)
