@@ -9,12 +9,12 @@ import { forEachPage } from "../../durable/journal/forEachPage.ts"
 import { serves, servingOf } from "../../durable/versions/Rehearsal.ts"
 import { compareDecisions } from "../deploy/compareDecisions.ts"
 import { compareWith, type Deployed } from "../deploy/compareDefinition.ts"
-import { classNameOf, identifierOf, type Published } from "../deploy/publishedDefinitions.ts"
+import { classNameOf, identifierOf, isReadable, type Published, publishedOf } from "../deploy/publishedDefinitions.ts"
 import { hasProblems, type Reported, writeMarkdown, writeReport } from "../deploy/report.ts"
 import type { Place } from "./journal.ts"
 import type { Source } from "./loadModule.ts"
 import type { Exports, Found } from "./moduleExports.ts"
-import { definitionsToPublish, isSameDefinition } from "./publish.ts"
+import { definitionsToPublish, isSameDefinition, sameVersion } from "./publish.ts"
 import { publishedAt, publishedIn, publishedPath } from "./publishedFile.ts"
 import { servedBy } from "./servedWorkflows.ts"
 import { refusal, refusing } from "./userErrors.ts"
@@ -48,8 +48,13 @@ export const checkAgainst = Effect.fnUntraced(function* (
     }
     for (const definition of definitions ?? []) {
       const { name, version } = definition.graph
-      const report = yield* reportOn(definition, from, served, exports.found, place)
       const title = `${visible(name)}, version ${version} of ${visible(from)}`
+      if (!isReadable(definition)) {
+        leftOut.push(`${title}: ${noSchema}`)
+        texts.push(`Not looked at: ${title}: ${noSchema}`)
+        continue
+      }
+      const report = yield* reportOn(definition, definitions ?? [], from, served, exports.found, place)
       if (report === undefined) {
         gone.push(name)
         texts.push(`${title}: ${noWorkflow}`)
@@ -78,12 +83,15 @@ const notShown = "Git cannot show its published file. Fetch the revision with it
 
 const notPublished = "it has no published definitions of this module. `sluice publish` writes them"
 
+const noSchema = "a field has no schema there. `sluice publish` writes the file anew"
+
 const noWorkflow =
   "its runs could not continue: the module exports no workflow of this name. Keep the workflow until its runs have ended"
 
 /** Returns the report on a definition, if the module has a workflow with the same name. */
 const reportOn = Effect.fnUntraced(function* (
   published: Published,
+  sameFile: ReadonlyArray<Published>,
   source: string,
   served: ReadonlyArray<Deployed>,
   found: ReadonlyArray<Found>,
@@ -93,6 +101,8 @@ const reportOn = Effect.fnUntraced(function* (
   const deployed = servingOf(served, name, version)
   if (deployed === undefined) return undefined
   const { graph } = deployed
+  const present = sameVersion(sameFile, graph)
+  const isUnchanged = present !== undefined && isSameDefinition(present, publishedOf(graph, deployed.specs))
   const definition = found.find((one) => one.kind === "definition" && one.graph.entries === graph.entries)
   const asked = Option.isNone(place) ? {} : yield* askJournal(place.value, deployed)
   const from = published.className ?? classNameOf(published.graph)
@@ -106,7 +116,8 @@ const reportOn = Effect.fnUntraced(function* (
     compared: compareWith(
       published,
       deployed,
-      served.some((one) => calls(one, name))
+      served.some((one) => calls(one, name)),
+      isUnchanged
     ),
     isCovered: serves(deployed, version),
     isOldFormat: !published.format.isExact,

@@ -5,7 +5,7 @@ import { visible } from "../../core/base/visible.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Deployed } from "../deploy/compareDefinition.ts"
 import { firstFormat } from "../deploy/PublishedFormat.ts"
-import { type Published, publishedOf, writeDefinitions } from "../deploy/publishedDefinitions.ts"
+import { isReadable, type Published, publishedOf, writeDefinitions } from "../deploy/publishedDefinitions.ts"
 import { source } from "./loadModule.ts"
 import { findIn } from "./moduleExports.ts"
 import { definitionsOf, publishedIn, publishedPath } from "./publishedFile.ts"
@@ -29,8 +29,9 @@ export const publish = Command.make(
     const definitions = definitionsToPublish(served, earlier)
     if (definitions.length === 0) return yield* refusal.nothingToPublish(source.file)
     for (const definition of definitions) {
+      if (!isReadable(definition)) return yield* refusal.publishedUnreadable(file, definition.graph)
       const before = sameVersion(earlier, definition.graph)
-      if (before !== undefined && !isSameDefinition(before, definition))
+      if (before !== undefined && isReadable(before) && !isSameDefinition(before, definition))
         yield* Console.error(warnOf(definition.graph, file))
     }
     const text = writeDefinitions(definitions, isTypeScript(file))
@@ -73,7 +74,8 @@ const unrecorded: Pick<Published, "compensated" | "signalled" | "initialized"> =
   initialized: []
 }
 
-const sameVersion = (definitions: ReadonlyArray<Published>, { name, version }: Graph): Published | undefined =>
+/** Returns the definition with the name and the version of a graph. */
+export const sameVersion = (definitions: ReadonlyArray<Published>, { name, version }: Graph): Published | undefined =>
   definitions.find(({ graph }) => graph.name === name && graph.version === version)
 
 /** Returns whether a definition has the content of a published one, as far as the format of that one shows it. */
@@ -91,7 +93,7 @@ export const isSameDefinition = (published: Published, other: Published): boolea
       ],
       true
     )
-  return write(published) === write(other)
+  return isReadable(published) && write(published) === write(other)
 }
 
 const isTypeScript = (file: string): boolean => /\.[cm]?ts$/.test(file)

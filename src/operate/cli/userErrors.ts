@@ -108,6 +108,13 @@ export const refusal = {
     Object.assign(refuse(withReasons("No problem was found, but this was not looked at", leftOut)), {
       [Runtime.errorExitCode]: incomplete
     }),
+  publishedUnreadable: (
+    file: string,
+    { name, version }: { readonly name: string; readonly version: number }
+  ): UserError =>
+    refuse(
+      `Version ${version} of '${visible(name)}' in '${visible(file)}' has a field without a schema: correct it there, such as \`Schema.Error\` to \`Schema.ErrorInstance()\``
+    ),
   notPublishable: (file: string, { message }: UserError): UserError =>
     refuse(`'${visible(file)}' was not written, because \`sluice check\` could not load it. ${message}`),
   revisionNotFound: (revision: string): UserError =>

@@ -58,37 +58,50 @@ type Verdict =
   | { readonly _tag: "Breaks"; readonly found: Problem }
   | { readonly _tag: "LeftOut" | "Warning"; readonly found: Remark }
 
-/** Compares a published definition with the code that will continue its runs. `isCalled` says whether other workflows await its exits. */
-export const compareWith = (published: Published, deployed: Deployed, isCalled = false): Compared => {
+/**
+ * Compares a published definition with the code that will continue its runs. `isCalled` says whether other workflows await its exits.
+ * `isUnchanged` says whether the same file has the present definition, as far as its format shows. What the format leaves out is then
+ * assumed to be unchanged, too: otherwise an upgrade of this package alone would fail the check.
+ */
+export const compareWith = (
+  published: Published,
+  deployed: Deployed,
+  isCalled = false,
+  isUnchanged = false
+): Compared => {
   const verdicts = new MadeUpRuns(published, deployed).pieces.flatMap((piece) => {
-    const verdict = judge(piece, published, deployed)
+    const verdict = judge(piece, published, deployed, isUnchanged)
     if (piece.at.kind === "exit" && !isCalled) return ofUnawaited(piece, verdict)
     return verdict._tag === "Breaks" ? [verdict] : [verdict, ...warningsOf(piece)]
   })
-  const remarks = (tag: "LeftOut" | "Warning") => verdicts.flatMap((one) => (one._tag === tag ? one.found : []))
+  const all = [...verdicts, ...(published.format.isExact ? [] : unrecordedWork(deployed.graph, isUnchanged))]
+  const remarks = (tag: "LeftOut" | "Warning") => all.flatMap((one) => (one._tag === tag ? one.found : []))
   const number = (tag: Verdict["_tag"]) => verdicts.filter(({ _tag }) => _tag === tag).length
   return {
     problems: verdicts.flatMap((verdict) => (verdict._tag === "Breaks" ? verdict.found : [])),
-    leftOut: [...remarks("LeftOut"), ...(published.format.isExact ? [] : unrecordedWork(deployed.graph))],
+    leftOut: remarks("LeftOut"),
     warnings: [...remarks("Warning"), ...lostInitialValues(published, deployed.graph)],
     known: number("Known"),
     tried: number("Tried") + number("Breaks")
   }
 }
 
-const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deployed): Verdict => {
+const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deployed, isUnchanged: boolean): Verdict => {
   const { at, before, isConverted, isTaken, isUndone, now } = piece
   const leftOut = (problem: string): Verdict => ({ _tag: "LeftOut", found: { ...at, problem } })
   if (isUndone && deployed.specs === undefined) return leftOut("its compensation: export the result of `implement`")
   if (isTaken && deployed.specs === undefined) return leftOut("its signal: export the result of `implement`")
-  const { hasOwn, text } = describeSchema(before, format)
-  const isSame = now !== undefined && describeSchema(now, format).text === text
+  const [had, has] = [describeSchema(before, format), now && describeSchema(now, format)]
+  const isSame = has?.text === had.text
+  const { hasOwn } = isSame ? has : had
   const doubts = isSame || now === undefined ? [] : doubtsOf(storedForm(astOf(before)), storedForm(astOf(now)))
   const fits = now !== undefined && doubts.length === 0
   const isUnrecorded =
     !format.isExact &&
     now !== undefined &&
     describeSchema(now, firstFormat).text !== describeSchema(now, presentFormat).text
+  const hidden = unrecorded(at, "codecs and `oneOf`", isUnchanged)
+  if (isUnrecorded && isUnchanged && graph.version === deployed.graph.version) return hidden
   const isDirect = graph.version === deployed.graph.version && !isUndone
   if (fits && isDirect && !isUnrecorded) return { _tag: "Known" }
   const examples = examplesOf(before, [...doubts.map(({ narrowed }) => narrowed), astOf(before)])
@@ -110,7 +123,7 @@ const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deplo
     const lacksCompensation = error instanceof NoCompensation
     return { _tag: "Breaks", found: { ...at, example, lacksCompensation, problem: problemOf(piece, error) } }
   }
-  if (isUnrecorded) return leftOut("an earlier release has published the file, so it does not show codecs and `oneOf`")
+  if (isUnrecorded) return hidden
   if (examples.length === 0 || failures.length === examples.length) {
     const migrations = deployed.migrations.filter(({ from }) => from.version >= graph.version)
     // A migration reads the value of a step before its compensation is looked for. A version in between may have another schema.
@@ -187,12 +200,18 @@ const lostInitialValues = ({ initialized }: Published, { cells }: Graph): Readon
       problem: "it has no initial value any more, so runs that have not set it find it empty"
     }))
 
-/** Returns the states with branches. A file of format 1 does not show which of them had compensations. */
-const unrecordedWork = ({ places }: Graph): ReadonlyArray<Remark> =>
+/** Judges the states with branches. A file of format 1 does not show which of them had compensations. */
+const unrecordedWork = ({ places }: Graph, isUnchanged: boolean): ReadonlyArray<Verdict> =>
   places
     .filter(({ work }) => work?.kind === "split" || work?.kind === "forEach")
-    .map(({ name }) => ({
-      kind: "state",
-      name,
-      problem: "an earlier release has published the file, so it does not show the compensations of branches"
-    }))
+    .map(({ name }) => unrecorded({ kind: "state", name }, "the compensations of branches", isUnchanged))
+
+const unrecorded = (at: PartName, what: string, isUnchanged: boolean): Verdict => {
+  const problem = `an earlier release has published the file, so it does not show ${what}`
+  return isUnchanged
+    ? {
+        _tag: "Warning",
+        found: { ...at, problem: `${problem}. They are assumed to be unchanged, as all that it shows is` }
+      }
+    : { _tag: "LeftOut", found: { ...at, problem } }
+}

@@ -202,6 +202,7 @@ const flat = (checks: SchemaAST.Checks | undefined): ReadonlyArray<SchemaAST.Fil
 interface Limit {
   readonly id: string
   readonly payload: Readonly<Record<string, unknown>> | null
+  readonly schemas?: ReadonlyArray<AST>
 }
 
 const limitOf = ({ annotations }: { readonly annotations?: unknown }): Limit | undefined =>
@@ -218,6 +219,7 @@ const implies = (one: SchemaAST.Filter<never>, other: SchemaAST.Filter<never>): 
   if (had === undefined || has === undefined) return false
   if (has.id === "effect/schema/isFinite" && had.id === "effect/schema/isInt") return true
   if (had.id !== has.id) return false
+  if (has.schemas?.some((now, n) => doubtsOf(had.schemas![n]!, now).length > 0)) return false
   return Object.entries(has.payload ?? {}).every(([name, value]) => {
     const before = had.payload?.[name]
     if (typeof before !== "number" || typeof value !== "number") return JSON.stringify(before) === JSON.stringify(value)

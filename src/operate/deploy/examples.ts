@@ -10,8 +10,14 @@ const sample = { count: 60, seed: 1 }
 export const examplesOf = (schema: PayloadSchema, forms: ReadonlyArray<SchemaAST.AST>): ReadonlyArray<string> => {
   const { decode, encode } = textCodec(schema)
   const rewrite = (json: unknown): string => encode(decode(JSON.stringify(json)))
+  // Some codecs write texts that they cannot read, such as dates before the year 0. They say nothing about a change.
+  const writeReadable = (value: unknown): string => {
+    const text = encode(value)
+    decode(text)
+    return text
+  }
   // The structure of a Standard Schema is that of its input.
-  const write = sourceOf(schema) === undefined ? encode : rewrite
+  const write = sourceOf(schema) === undefined ? writeReadable : rewrite
   const texts = forms.flatMap((ast) => {
     const values = attempt(() =>
       Effect.runSync(Arbitrary.sampleEffect(Arbitrary.schema(Schema.make<Schema.Schema<unknown>>(ast)), sample))

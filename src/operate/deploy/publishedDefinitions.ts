@@ -126,6 +126,10 @@ export const writeDefinitions = (given: ReadonlyArray<Published>, isTyped: boole
   return `${introduction}\n\nimport { Schema } from "effect"\nimport { Workflow } from "sluice"\n\n${code}\n`
 }
 
+/** Whether all schemas of a definition from a file are schemas. Earlier releases wrote `Schema.Error` for `Schema.ErrorInstance()`. */
+export const isReadable = (published: Published): boolean =>
+  Result.isSuccess(Result.try(() => writeDefinitions([published], false)))
+
 const introduction =
   "// Definitions whose runs may be in progress. `npx --no sluice publish` writes this file, and `npx --no sluice check --against` reads it."
 

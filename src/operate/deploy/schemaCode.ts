@@ -9,6 +9,8 @@ import { copy, makeStoredForm } from "./storedForm.ts"
 export interface SchemaCode {
   readonly write: (schema: PayloadSchema, format: PublishedFormat) => string
   readonly constants: ReadonlyArray<string>
+  /** Whether the code accepts more than the schemas, because it lacks functions or values of the program. */
+  readonly hasOwn: boolean
 }
 
 const codecId = "sluice/codec/"
@@ -22,8 +24,8 @@ const withNamedCodecs = makeStoredForm((ast, codec) => {
 
 /** Returns the code of one schema, and whether it depends on functions of the program. */
 export const describeSchema = (schema: PayloadSchema, format: PublishedFormat): { text: string; hasOwn: boolean } => {
-  const { constants, write } = writeSchemas([{ schema, format }], false)
-  return { text: [...constants, write(schema, format)].join("\n"), hasOwn: constants.includes(ownCheck) }
+  const { constants, hasOwn, write } = writeSchemas([{ schema, format }], false)
+  return { text: [...constants, write(schema, format)].join("\n"), hasOwn }
 }
 
 /** Writes schemas as code. In JavaScript, it has no types. */
@@ -34,7 +36,7 @@ export const writeSchemas = (
   const formOf = (schema: PayloadSchema, format: PublishedFormat) =>
     format.isExact ? withNamedCodecs(astOf(schema)) : astOf(schema)
   const asts = [...new Set(schemas.map(({ format, schema }) => formOf(schema, format)))]
-  if (!Array.isReadonlyArrayNonEmpty(asts)) return { write: () => "", constants: [] }
+  if (!Array.isReadonlyArrayNonEmpty(asts)) return { write: () => "", constants: [], hasOwn: false }
   // Only a schema that contains itself gets a name. All others are inline, so that each state or exit has one line in the file.
   const { references, representations } = SchemaRepresentation.toRepresentations(asts, {
     referencePolicy: () => undefined
@@ -49,7 +51,8 @@ export const writeSchemas = (
   )
   return {
     write: (schema, format) => written.get(formOf(schema, format))!,
-    constants: [...(code.hasOwnCheck ? [ownCheck] : []), ...constants]
+    constants: [...(code.hasOwnCheck ? [ownCheck] : []), ...constants],
+    hasOwn: code.hasOwnCheck || code.isWidened
   }
 }
 
@@ -69,6 +72,7 @@ class Code {
   /** Type of a schema that contains itself. Migrations do not know the type of its values. */
   readonly type: string
   hasOwnCheck = false
+  isWidened = false
 
   /** Whether it writes what format 1 leaves out. */
   private readonly isExact: boolean
@@ -127,18 +131,32 @@ class Code {
         const struct = `Schema.Struct(${writeObject(fields)})`
         return records.length === 0 ? struct : `Schema.StructWithRest(${struct}, [${records.join(", ")}])`
       }
-      case "Declaration": {
-        const name = node.representation?.id.split("/").at(-1) ?? ""
-        if (!(name in Schema)) return "Schema.Unknown"
-        return node.typeParameters.length === 0
-          ? `Schema.${name}`
-          : `Schema.${name}(${node.typeParameters.map((type) => this.write(type)).join(", ")})`
-      }
+      case "Declaration":
+        return this.declaration(node)
       case "UniqueSymbol":
-        return "Schema.Symbol"
+        return this.widened("Schema.Symbol")
       default:
         return `Schema.${node._tag}`
     }
+  }
+
+  /** A declaration that cannot be made from its name and its parts, such as a key for an algorithm, stands for any value. */
+  private declaration({ representation, typeParameters }: SchemaRepresentation.Declaration): string {
+    const { id = "", payload = null } = representation ?? {}
+    const parts = () => typeParameters.map((type) => this.write(type))
+    const options = payload === null ? [] : [JSON.stringify(payload)]
+    if (id === "effect/schema/Error") return `Schema.ErrorInstance(${options.join()})`
+    if (id === "effect/schema/Graph") return `Schema.Graph(${[...options, ...parts()].join(", ")})`
+    const name = id.split("/").at(-1)!
+    if (Schema.isSchema(Reflect.get(Schema, name))) return `Schema.${name}`
+    return name in Schema && typeParameters.length > 0
+      ? `Schema.${name}(${parts().join(", ")})`
+      : this.widened("Schema.Unknown")
+  }
+
+  private widened(code: string): string {
+    this.isWidened = true
+    return code
   }
 
   private optional(type: Node, isOptional: boolean): string {
@@ -148,7 +166,9 @@ class Code {
   /** Returns the code of a check. A check without a name is a function of the program. */
   private check(check: SchemaRepresentation.Check): string | ReadonlyArray<string> {
     const name = check.representation?.id.split("/").at(-1) ?? ""
-    const payload = check.representation?.payload
+    const { payload, schemas = [] } = check.representation ?? {}
+    if (schemas.length > 0 && name in Schema)
+      return `Schema.${name}(${schemas.map((one) => this.write(one)).join(", ")})`
     const given = argumentsOf(name, payload) ?? (this.isExact ? limitsOf(name, payload) : undefined)
     if (given !== undefined && name in Schema) return `Schema.${name}(${given})`
     if (check._tag === "FilterGroup") return check.checks.flatMap((one) => this.check(one))

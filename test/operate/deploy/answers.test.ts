@@ -195,12 +195,41 @@ describe("a published file", () => {
     expect(plain).toMatchObject({ code: 0, stdout: expect.stringContaining("published without its codecs") })
     const shop = await earlier("it: Schema.URLFromString")
     const same = await check(shop.change(holding("it: Schema.URLFromString")))
-    expect(same).toMatchObject({
+    expect(same).toMatchObject({ code: 0, stdout: expect.stringContaining("warning: at Hold: an earlier release") })
+    const wider = holding("it: Schema.URLFromString, more: Schema.optionalKey(Schema.Int)")
+    const changed = shop.change(wider)
+    await changed.sluice("publish", "order.ts")
+    expect(await check(changed.change(wider))).toMatchObject({
       code: 3,
       stdout: expect.stringContaining("not looked at: at Hold: an earlier release")
     })
     const broken = await check(shop.change(holding("it: Schema.URLFromString, more: Schema.Int")))
     expect(broken).toMatchObject({ code: 1, stdout: expect.stringContaining("could not continue") })
+  })
+
+  const toFirstFormat = (shop: Shop) => {
+    const text = readFileSync(publishedOf(shop), "utf8")
+    writeFileSync(publishedOf(shop), text.replace(/\n\/\/ (Branches and unfinished|Format)[\s\S]*/, ""))
+    shop.commit()
+  }
+
+  it("of an earlier release holds for branches while the workflow is unchanged, also for its earlier versions", async () => {
+    const first = await published(trip)
+    toFirstFormat(first)
+    const assumed = { code: 0, stdout: expect.stringMatching(/warning: at Book: .* assumed to be unchanged/) }
+    expect(await check(first.change(trip))).toMatchObject(assumed)
+
+    const next = `${trip.replace('define("Trip")', 'define("Trip", { version: 2 })')}
+import { Trip1 } from "./order.published.ts"
+export const fromV1 = Durable.migrate(Trip1, Trip)`
+    const second = first.change(next)
+    await second.sluice("publish", "order.ts")
+    expect(await check(second.change(next))).toMatchObject({
+      code: 3,
+      stdout: expect.stringContaining("not looked at: at Book: an earlier release")
+    })
+    toFirstFormat(second)
+    expect(await check(second.change(next))).toMatchObject(assumed)
   })
 
   it("that the revision lacks is not looked at", async () => {
