@@ -13,6 +13,7 @@ import { Clock, Duration, Effect, Function, Layer, RcRef, Redacted, type Scope, 
 import { InvalidOptions } from "../../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../../core/base/numbersAndTimes.ts"
+import type { Problem } from "../../../core/types/Problem.ts"
 import { type Codecs, codecProblems, encoded } from "../../journal/encodedJournal.ts"
 import {
   type Change,
@@ -497,10 +498,14 @@ const pairs = (served: Served): readonly [ReadonlyArray<string>, ReadonlyArray<n
  * const live = Durable.layer(greeting).pipe(Layer.provide(PostgresJournal.layer()), Layer.provide(server))
  * ```
  */
-export function layer(
-  options: PostgresOptions & { readonly url: string | undefined }
+export function layer<E = unknown>(
+  options: UnlessLayer<E, PostgresOptions & { readonly url: string | undefined }>,
+  // For a Layer, this signature lacks an argument. The compiler then reports only the other one, and no list of overloads.
+  ...none: unknown extends E ? [] : [never]
 ): Layer.Layer<Journal, JournalUnavailable>
-export function layer(options?: PostgresOptions): Layer.Layer<Journal, JournalUnavailable, PgClient>
+export function layer<E = unknown>(
+  options?: UnlessLayer<E, PostgresOptions>
+): Layer.Layer<Journal, JournalUnavailable, PgClient>
 export function layer(
   options: PostgresOptions & { readonly url?: unknown } = {}
 ): Layer.Layer<Journal, JournalUnavailable, PgClient> {
@@ -520,6 +525,13 @@ export function layer(
   )
   return Layer.provide(withClient(options), client)
 }
+
+/** `Options`, or a problem if the argument is a Layer. The compiler infers `E` only from a Layer; the last branch is only for that. */
+type UnlessLayer<E, Options> = unknown extends E
+  ? Options
+  : [E] extends [unknown]
+    ? Problem<"this takes options, not a Layer: write PostgresJournal.layer().pipe(Layer.provide(client))">
+    : Layer.Layer<never, E, unknown>
 
 const withClient = ({
   codec,
