@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { format } from "node:util"
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import manifest from "../../package.json" with { type: "json" }
-import { draw, load, paste, pictureIn, programs, root } from "../support/guide.ts"
+import { draw, load, type Program, paste, pictureIn, programs, root } from "../support/guide.ts"
 import { isLong } from "../support/long.ts"
 import { type Command, commandsIn, transcriptOf, type } from "../support/terminal.ts"
 
@@ -35,17 +35,19 @@ const inThisProcess = async (folder: string): Promise<ReadonlyArray<Command>> =>
 beforeEach(() => void vi.spyOn(console, "log").mockImplementation(() => {}))
 afterEach(() => vi.mocked(console.log).mockRestore())
 
-describe.each(programs)("$page with $form", async (program) => {
+/** Whether a program is killed and started again. That takes several processes, so only the long tests run its second form. */
+const restarts = ({ blocks }: Program) => commandsIn(blocks).length > 1
+const selected = programs.filter((program) => isLong || !(program.folded && restarts(program)))
+
+describe.each(selected)("$page with $form", async (program) => {
   const folder = paste(program)
   afterAll(() => rmSync(folder, { recursive: true }))
 
   const commands = commandsIn(program.blocks)
-  // A program that is killed and restarted needs several processes. Its second form gets them only in the long tests.
-  const restarts = commands.length > 1
-  if (program.files.has("main.ts") && (isLong || !(restarts && program.folded))) {
+  if (program.files.has("main.ts")) {
     it("prints what the page shows", async () => {
       expect(commands).not.toEqual([])
-      const results = await (restarts || isLong ? inProcesses(commands, folder) : inThisProcess(folder))
+      const results = await (isLong || restarts(program) ? inProcesses(commands, folder) : inThisProcess(folder))
       expect(transcriptOf(results)).toBe(transcriptOf(commands))
     })
   }
