@@ -57,7 +57,7 @@ export const joinRecords = (earlier: OnceRecord, later: OnceRecord): OnceRecord 
 
 /** Returns the notes of a run that is blocked until an operator decides. */
 export const withUndecided = (notes: string | undefined, undecided: Undecided): string =>
-  JSON.stringify({ ...readNotes(notes ?? "{}"), undecided } satisfies NotesData)
+  JSON.stringify({ ...readNotes(notes), undecided } satisfies NotesData)
 
 /** Returns the function for which a run is blocked; `undefined` if it is not blocked for one. */
 export const undecidedOf = ({ notes, status }: Pick<LoadedRun, "notes" | "status">): Undecided | undefined =>
