@@ -797,35 +797,23 @@ ALTER TABLE sluice.sluice_todo ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
     CACHE 1
 )
 --
-INSERT INTO public.sluice_once VALUES ('b-Timer/euw3rayd beside', 'b-Timer/euw3rayd/1/after/0', '', 'null', NULL, '{}')
+INSERT INTO public.sluice_once VALUES ('b-Timer/eacoattd beside', 'b-Timer/eacoattd/1/after/0', '', 'null', NULL, '{}')
 --
-INSERT INTO public.sluice_once VALUES ('b-Timer/euw3rayd', 'b-Timer/euw3rayd/1/after/0', '', 'null', NULL, '{}')
+INSERT INTO public.sluice_once VALUES ('b-Timer/eacoattd', 'b-Timer/eacoattd/1/after/0', '', 'null', NULL, '{}')
 --
-INSERT INTO public.sluice_once VALUES ('b-Beside/nvz6uvza', 'b-Beside/nvz6uvza/1', 'Done', '0', NULL, '{}')
+INSERT INTO public.sluice_once VALUES ('b-Work/ymbjcu9w', 'b-Work/ymbjcu9w/1', 'Done', '0', NULL, '{}')
 --
-INSERT INTO public.sluice_once VALUES ('b-Again/7s6jcsry 4', 'b-Again/7s6jcsry/2', 'Done', '0', NULL, '{}')
+INSERT INTO public.sluice_once VALUES ('b-Beside/qa3bvqki', 'b-Beside/qa3bvqki/1', 'Done', '0', NULL, '{}')
 --
-INSERT INTO public.sluice_once VALUES ('b-Work/j5d063b9', 'b-Work/j5d063b9/1', 'Done', '0', NULL, '{}')
+INSERT INTO public.sluice_once VALUES ('b-Again/ufy1cihd 4', 'b-Again/ufy1cihd/2', 'Done', '0', NULL, '{}')
 --
-INSERT INTO public.sluice_once VALUES ('b-Again/7s6jcsry/2 kept', 'b-Again/7s6jcsry/2', 'Done', '0', NULL, '{}')
+INSERT INTO public.sluice_once VALUES ('b-Again/ufy1cihd/2 kept', 'b-Again/ufy1cihd/2', 'Done', '0', NULL, '{}')
 --
-INSERT INTO public.sluice_once VALUES ('sha256:4230be9d88a862d5b81a4d998c1f910c1fd6a86cac329d41168fedc2a2130e4c', 'b-longggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggg/q877y5he/1', 'Done', '0', NULL, '{}')
+INSERT INTO public.sluice_once VALUES ('sha256:ddac750257a2531a1a04defd162cefdb52db8c424db7e9cc712e83caba1c281e', 'b-longggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggg/mxtowd4w/1', 'Done', '0', NULL, '{}')
 --
-INSERT INTO public.sluice_once VALUES ('b-Beside/nvz6uvza beside', 'b-Beside/nvz6uvza/signal/15', '', 'null', NULL, '{"tips":"1"}')
+INSERT INTO public.sluice_once VALUES ('b-Beside/qa3bvqki beside', 'b-Beside/qa3bvqki/signal/15', '', 'null', NULL, '{"tips":"1"}')
 --
-INSERT INTO public.sluice_once VALUES ('b-PutBack/d52ctlcf', 'b-PutBack/d52ctlcf/2', 'Done', '0', NULL, '{}')
---
-INSERT INTO sluice.sluice_cell VALUES (5, '', 0, '{"keys/recorded":0}')
---
-INSERT INTO sluice.sluice_cell VALUES (6, '', 0, '{"keys/recorded":0}')
---
-INSERT INTO sluice.sluice_cell VALUES (5, '', 1, '{"keys/recorded":1,"store/first/sum":1,"store/last/sum":1}')
---
-INSERT INTO sluice.sluice_cell VALUES (5, 'sum', 1, '3')
---
-INSERT INTO sluice.sluice_cell VALUES (6, '', 1, '{"keys/recorded":1,"store/first/sum":1,"store/last/sum":1}')
---
-INSERT INTO sluice.sluice_cell VALUES (6, 'sum', 1, '3')
+INSERT INTO public.sluice_once VALUES ('b-PutBack/jfdmd6zh', 'b-PutBack/jfdmd6zh/2', 'Done', '0', NULL, '{}')
 --
 INSERT INTO sluice.sluice_cell VALUES (1, '', 0, '{"keys/recorded":0}')
 --
@@ -835,12 +823,6 @@ INSERT INTO sluice.sluice_cell VALUES (3, '', 0, '{"keys/recorded":0}')
 --
 INSERT INTO sluice.sluice_cell VALUES (4, '', 0, '{"keys/recorded":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (5, '', 2, '{"keys/recorded":2,"store/first/sum":1,"store/last/sum":1}')
---
-INSERT INTO sluice.sluice_cell VALUES (6, '', 2, '{"keys/recorded":2,"store/first/sum":1,"store/last/sum":1,"store/work/sum":2}')
---
-INSERT INTO sluice.sluice_cell VALUES (6, 'sum', 2, '10')
---
 INSERT INTO sluice.sluice_cell VALUES (1, '', 1, '{"keys/recorded":1}')
 --
 INSERT INTO sluice.sluice_cell VALUES (2, '', 1, '{"keys/recorded":1}')
@@ -848,6 +830,14 @@ INSERT INTO sluice.sluice_cell VALUES (2, '', 1, '{"keys/recorded":1}')
 INSERT INTO sluice.sluice_cell VALUES (3, '', 1, '{"keys/recorded":1}')
 --
 INSERT INTO sluice.sluice_cell VALUES (4, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (5, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (6, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (7, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (8, '', 0, '{"keys/recorded":0}')
 --
 INSERT INTO sluice.sluice_cell VALUES (1, '', 2, '{"keys/recorded":2,"keys/use/2/input":3423654755906336}')
 --
@@ -857,6 +847,18 @@ INSERT INTO sluice.sluice_cell VALUES (3, '', 2, '{"keys/recorded":2,"keys/use/2
 --
 INSERT INTO sluice.sluice_cell VALUES (4, '', 2, '{"keys/recorded":2,"keys/use/2/input":3423654755906336}')
 --
+INSERT INTO sluice.sluice_cell VALUES (5, '', 1, '{"keys/recorded":1,"store/first/sum":1,"store/last/sum":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (5, 'sum', 1, '3')
+--
+INSERT INTO sluice.sluice_cell VALUES (6, '', 1, '{"keys/recorded":1,"store/first/sum":1,"store/last/sum":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (6, 'sum', 1, '3')
+--
+INSERT INTO sluice.sluice_cell VALUES (7, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (8, '', 1, '{"keys/recorded":1}')
+--
 INSERT INTO sluice.sluice_cell VALUES (1, '', 3, '{"keys/recorded":3,"keys/use/3/input":3287927768383329}')
 --
 INSERT INTO sluice.sluice_cell VALUES (2, '', 3, '{"keys/recorded":3,"keys/use/3/input":3287927768383329}')
@@ -864,6 +866,12 @@ INSERT INTO sluice.sluice_cell VALUES (2, '', 3, '{"keys/recorded":3,"keys/use/3
 INSERT INTO sluice.sluice_cell VALUES (3, '', 3, '{"keys/recorded":3,"keys/use/3/input":3287927768383329}')
 --
 INSERT INTO sluice.sluice_cell VALUES (4, '', 3, '{"keys/recorded":3,"keys/use/3/input":3287927768383329}')
+--
+INSERT INTO sluice.sluice_cell VALUES (5, '', 2, '{"keys/recorded":2,"store/first/sum":1,"store/last/sum":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (6, '', 2, '{"keys/recorded":2,"store/first/sum":1,"store/last/sum":1,"store/work/sum":2}')
+--
+INSERT INTO sluice.sluice_cell VALUES (6, 'sum', 2, '10')
 --
 INSERT INTO sluice.sluice_cell VALUES (1, '', 4, '{"keys/recorded":4,"keys/use/4/catch":1}')
 --
@@ -881,93 +889,51 @@ INSERT INTO sluice.sluice_cell VALUES (3, '', 5, '{"keys/recorded":5,"keys/use/5
 --
 INSERT INTO sluice.sluice_cell VALUES (4, '', 5, '{"keys/recorded":5,"keys/use/5/catch":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (1, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-failed/se4zk67m/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-failed/se4zk67m/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
+INSERT INTO sluice.sluice_cell VALUES (1, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-failed/adsbjzf2/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-failed/adsbjzf2/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (2, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-early/dspka8eq/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-early/dspka8eq/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
+INSERT INTO sluice.sluice_cell VALUES (2, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-early/kamse4qi/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-early/kamse4qi/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (3, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-late/8w9ciwjk/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-late/8w9ciwjk/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
+INSERT INTO sluice.sluice_cell VALUES (3, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-late/8w13wdd0/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-late/8w13wdd0/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (4, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-rewound/cb04e1ny/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-rewound/cb04e1ny/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
+INSERT INTO sluice.sluice_cell VALUES (4, '', 6, '{"keys/recorded":6,"keys/use/6/call.same":1637343003630089,"keys/use/6/callee [\"visit\",\"r-rewound/9pmppuk3/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"keys/use/6/call.other":2494725078984787,"keys/use/6/callee [\"visit\",\"r-rewound/9pmppuk3/6/1.other\",\"Order/new1m0ndaq/0\"]":0}')
 --
 INSERT INTO sluice.sluice_cell VALUES (1, '', 7, '{"keys/recorded":7,"keys/unclaimed":7}')
 --
 INSERT INTO sluice.sluice_cell VALUES (2, '', 7, '{"keys/recorded":7,"keys/unclaimed":7}')
 --
-INSERT INTO sluice.sluice_cell VALUES (4, '', 7, '{"keys/recorded":7,"keys/unclaimed":7}')
---
 INSERT INTO sluice.sluice_cell VALUES (3, '', 7, '{"keys/recorded":7,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 7, '{"keys/recorded":7,"keys/unclaimed":7}')
 --
 INSERT INTO sluice.sluice_cell VALUES (1, '', 8, '{"keys/recorded":8,"keys/unclaimed":7}')
 --
-INSERT INTO sluice.sluice_cell VALUES (1, 'once results', 8, '{"seq":8,"results":{"r-failed/se4zk67m/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-failed/se4zk67m/8"}}')
+INSERT INTO sluice.sluice_cell VALUES (1, 'once results', 8, '{"seq":8,"results":{"r-failed/adsbjzf2/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-failed/adsbjzf2/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (1, '', 9, '{"keys/recorded":9,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, '', 8, '{"keys/recorded":8,"keys/unclaimed":7}')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, 'once results', 8, '{"seq":8,"results":{"r-early/kamse4qi/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-early/kamse4qi/8"}}')
 --
 INSERT INTO sluice.sluice_cell VALUES (4, '', 8, '{"keys/recorded":8,"keys/unclaimed":7}')
 --
-INSERT INTO sluice.sluice_cell VALUES (4, 'once results', 8, '{"seq":8,"results":{"r-rewound/cb04e1ny/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-rewound/cb04e1ny/8"}}')
+INSERT INTO sluice.sluice_cell VALUES (4, 'once results', 8, '{"seq":8,"results":{"r-rewound/9pmppuk3/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-rewound/9pmppuk3/8"}}')
 --
 INSERT INTO sluice.sluice_cell VALUES (3, '', 8, '{"keys/recorded":8,"keys/unclaimed":7}')
 --
-INSERT INTO sluice.sluice_cell VALUES (3, 'once results', 8, '{"seq":8,"results":{"r-late/8w9ciwjk/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-late/8w9ciwjk/8"}}')
+INSERT INTO sluice.sluice_cell VALUES (3, 'once results', 8, '{"seq":8,"results":{"r-late/8w13wdd0/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-late/8w13wdd0/8"}}')
 --
-INSERT INTO sluice.sluice_cell VALUES (1, '', 9, '{"keys/recorded":9,"keys/unclaimed":7}')
+INSERT INTO sluice.sluice_cell VALUES (2, '', 9, '{"keys/recorded":9,"keys/unclaimed":7}')
 --
 INSERT INTO sluice.sluice_cell VALUES (4, '', 9, '{"keys/recorded":9,"keys/unclaimed":7}')
 --
 INSERT INTO sluice.sluice_cell VALUES (3, '', 9, '{"keys/recorded":9,"keys/unclaimed":7}')
 --
-INSERT INTO sluice.sluice_cell VALUES (2, '', 8, '{"keys/recorded":8,"keys/unclaimed":7}')
---
-INSERT INTO sluice.sluice_cell VALUES (2, 'once results', 8, '{"seq":8,"results":{"r-early/dspka8eq/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-early/dspka8eq/8"}}')
---
-INSERT INTO sluice.sluice_cell VALUES (2, '', 9, '{"keys/recorded":9,"keys/unclaimed":7}')
---
 INSERT INTO sluice.sluice_cell VALUES (2, '', 10, '{"keys/recorded":10,"keys/11/0":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (2, 'once results', 10, '{"seq":8,"results":{"r-early/dspka8eq/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-early/dspka8eq/8"}}')
+INSERT INTO sluice.sluice_cell VALUES (2, 'once results', 10, '{"seq":8,"results":{"r-early/kamse4qi/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-early/kamse4qi/8"}}')
 --
-INSERT INTO sluice.sluice_cell VALUES (3, 'once results', 19, '{"seq":19,"results":{"r-late/8w9ciwjk/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-late/8w9ciwjk/8"}}')
---
-INSERT INTO sluice.sluice_cell VALUES (4, '', 12, '{"keys/recorded":12,"keys/11/0":2,"keys/closed":1}')
---
-INSERT INTO sluice.sluice_cell VALUES (4, 'once results', 12, '{"seq":8,"results":{"r-rewound/cb04e1ny/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-rewound/cb04e1ny/8"}}')
---
-INSERT INTO sluice.sluice_cell VALUES (7, '', 0, '{"keys/recorded":0}')
---
-INSERT INTO sluice.sluice_cell VALUES (8, '', 0, '{"keys/recorded":0}')
---
-INSERT INTO sluice.sluice_cell VALUES (9, '', 0, '{"keys/recorded":0}')
---
-INSERT INTO sluice.sluice_cell VALUES (10, '', 0, '{"keys/recorded":0}')
---
-INSERT INTO sluice.sluice_cell VALUES (11, '', 0, '{"keys/recorded":0}')
---
-INSERT INTO sluice.sluice_cell VALUES (9, '', 1, '{"keys/recorded":1,"First/after/1814400000":1800116231012,"First":1800202631078}')
---
-INSERT INTO sluice.sluice_cell VALUES (10, '', 1, '{"keys/recorded":0,"keys/times":1}')
---
-INSERT INTO sluice.sluice_cell VALUES (9, '', 2, '{"keys/recorded":2,"First/after/1814400000":1800116231012,"First":1800202631078}')
---
-INSERT INTO sluice.sluice_cell VALUES (8, '', 1, '{"keys/recorded":0,"signal/7":2}')
---
-INSERT INTO sluice.sluice_cell VALUES (12, '', 0, '{"store/first/balance":0,"store/last/balance":0}')
---
-INSERT INTO sluice.sluice_cell VALUES (12, 'event Added', 0, '2')
---
-INSERT INTO sluice.sluice_cell VALUES (12, 'migrated store', 0, '{"version":2,"seq":0,"keys":["balance"],"cells":{"balance":"2"}}')
---
-INSERT INTO sluice.sluice_cell VALUES (2, 'earlier visits', 10, '{"origin":"r-early/dspka8eq","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-early/dspka8eq/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-early/dspka8eq/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":8,"once":{"results":{"r-early/dspka8eq/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/dspka8eq","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
---
-INSERT INTO sluice.sluice_cell VALUES (3, '', 10, '{"keys/recorded":10,"keys/11/0":1}')
---
-INSERT INTO sluice.sluice_cell VALUES (3, 'once results', 10, '{"seq":8,"results":{"r-late/8w9ciwjk/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-late/8w9ciwjk/8"}}')
---
-INSERT INTO sluice.sluice_cell VALUES (3, 'earlier visits', 10, '{"origin":"r-late/8w9ciwjk","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-late/8w9ciwjk/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-late/8w9ciwjk/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":8,"once":{"results":{"r-late/8w9ciwjk/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w9ciwjk","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
---
-INSERT INTO sluice.sluice_cell VALUES (4, '', 10, '{"keys/recorded":10,"keys/11/0":1}')
---
-INSERT INTO sluice.sluice_cell VALUES (4, 'once results', 10, '{"seq":8,"results":{"r-rewound/cb04e1ny/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-rewound/cb04e1ny/8"}}')
---
-INSERT INTO sluice.sluice_cell VALUES (4, 'earlier visits', 10, '{"origin":"r-rewound/cb04e1ny","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-rewound/cb04e1ny/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-rewound/cb04e1ny/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":8,"once":{"results":{"r-rewound/cb04e1ny/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
+INSERT INTO sluice.sluice_cell VALUES (8, '', 2, '{"keys/recorded":2,"keys/3/0":1}')
 --
 INSERT INTO sluice.sluice_cell VALUES (2, '', 11, '{"keys/recorded":11,"keys/11/0":2}')
 --
@@ -975,9 +941,11 @@ INSERT INTO sluice.sluice_cell VALUES (3, '', 11, '{"keys/recorded":11,"keys/11/
 --
 INSERT INTO sluice.sluice_cell VALUES (4, '', 11, '{"keys/recorded":11,"keys/11/0":2}')
 --
-INSERT INTO sluice.sluice_cell VALUES (3, '', 12, '{"keys/recorded":12,"keys/11/0":3}')
---
 INSERT INTO sluice.sluice_cell VALUES (3, '', 13, '{"keys/recorded":13,"keys/11/0":4,"keys/use/13/input":3423654755906336}')
+--
+INSERT INTO sluice.sluice_cell VALUES (7, '', 3, '{"keys/recorded":3,"keys/3/0":2}')
+--
+INSERT INTO sluice.sluice_cell VALUES (8, '', 3, '{"keys/recorded":3,"keys/3/0":2}')
 --
 INSERT INTO sluice.sluice_cell VALUES (3, '', 14, '{"keys/recorded":14,"keys/11/0":5,"keys/use/13/input":3423654755906336,"keys/use/14/input":3287927768383329}')
 --
@@ -985,45 +953,71 @@ INSERT INTO sluice.sluice_cell VALUES (3, '', 15, '{"keys/recorded":15,"keys/11/
 --
 INSERT INTO sluice.sluice_cell VALUES (3, '', 16, '{"keys/recorded":16,"keys/11/0":7,"keys/use/13/input":3423654755906336,"keys/use/14/input":3287927768383329,"keys/use/15/caught":1,"keys/use/16/catch":1,"keys/use/16/caught":1}')
 --
+INSERT INTO sluice.sluice_cell VALUES (14, '', 0, '{"store/first/balance":0,"store/last/balance":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (14, 'event Added', 0, '2')
+--
+INSERT INTO sluice.sluice_cell VALUES (2, 'earlier visits', 10, '{"origin":"r-early/kamse4qi","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/kamse4qi","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/kamse4qi","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/kamse4qi","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/kamse4qi","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/kamse4qi","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/kamse4qi","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/kamse4qi","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-early/kamse4qi/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-early/kamse4qi/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/kamse4qi","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/kamse4qi","seq":8,"once":{"results":{"r-early/kamse4qi/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/kamse4qi","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-early","origin":"r-early/kamse4qi","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 10, '{"keys/recorded":10,"keys/11/0":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, 'once results', 10, '{"seq":8,"results":{"r-late/8w13wdd0/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-late/8w13wdd0/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, 'earlier visits', 10, '{"origin":"r-late/8w13wdd0","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w13wdd0","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w13wdd0","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w13wdd0","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w13wdd0","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w13wdd0","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w13wdd0","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w13wdd0","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-late/8w13wdd0/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-late/8w13wdd0/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w13wdd0","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w13wdd0","seq":8,"once":{"results":{"r-late/8w13wdd0/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w13wdd0","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-late","origin":"r-late/8w13wdd0","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 10, '{"keys/recorded":10,"keys/11/0":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, 'once results', 10, '{"seq":8,"results":{"r-rewound/9pmppuk3/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-rewound/9pmppuk3/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, 'earlier visits', 10, '{"origin":"r-rewound/9pmppuk3","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-rewound/9pmppuk3/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-rewound/9pmppuk3/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":8,"once":{"results":{"r-rewound/9pmppuk3/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
+--
+INSERT INTO sluice.sluice_cell VALUES (7, '', 2, '{"keys/recorded":2,"keys/3/0":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (7, 'earlier visits', 2, '{"origin":"c-Whole/8jxpy4ey","visits":[{"place":"Hold","payload":"\"Whole\"","version":1,"work":{"id":"c-Whole","origin":"c-Whole/8jxpy4ey","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"\"Whole\"","version":1,"work":{"id":"c-Whole","origin":"c-Whole/8jxpy4ey","seq":1,"once":{}}},{"place":"Whole","payload":"null","version":1,"work":{"id":"c-Whole","origin":"c-Whole/8jxpy4ey","seq":2,"once":{},"lives":{"":[1]},"compensated":["","times"]}}]}')
+--
+INSERT INTO sluice.sluice_cell VALUES (8, 'earlier visits', 2, '{"origin":"c-Items/mv8q6grp","visits":[{"place":"Hold","payload":"\"Items\"","version":1,"work":{"id":"c-Items","origin":"c-Items/mv8q6grp","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"\"Items\"","version":1,"work":{"id":"c-Items","origin":"c-Items/mv8q6grp","seq":1,"once":{}}},{"place":"Items","payload":"null","version":1,"work":{"id":"c-Items","origin":"c-Items/mv8q6grp","seq":2,"once":{},"uses":{"input":419878516352008},"lives":{".box":[1]},"compensated":["branches"]}}]}')
+--
+INSERT INTO sluice.sluice_cell VALUES (3, '', 12, '{"keys/recorded":12,"keys/11/0":3}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 12, '{"keys/recorded":12,"keys/11/0":2,"keys/closed":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, 'once results', 12, '{"seq":8,"results":{"r-rewound/9pmppuk3/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-rewound/9pmppuk3/8"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (4, '', 13, '{"keys/recorded":13,"keys/11/0":2,"keys/closed":1}')
+--
 INSERT INTO sluice.sluice_cell VALUES (3, '', 17, '{"keys/recorded":17,"keys/11/0":8,"keys/use/13/input":3423654755906336,"keys/use/14/input":3287927768383329,"keys/use/15/caught":1,"keys/use/16/caught":1,"keys/use/17/call.same":1637343003630089,"keys/use/17/call.other":2494725078984787}')
 --
 INSERT INTO sluice.sluice_cell VALUES (3, '', 18, '{"keys/recorded":18,"keys/11/0":9,"keys/use/13/input":3423654755906336,"keys/use/14/input":3287927768383329,"keys/use/15/caught":1,"keys/use/16/caught":1,"keys/unclaimed":18}')
 --
 INSERT INTO sluice.sluice_cell VALUES (3, '', 19, '{"keys/recorded":19,"keys/11/0":10,"keys/use/13/input":3423654755906336,"keys/use/14/input":3287927768383329,"keys/use/15/caught":1,"keys/use/16/caught":1,"keys/unclaimed":18}')
 --
-INSERT INTO sluice.sluice_cell VALUES (4, 'earlier visits', 12, '{"origin":"r-rewound/cb04e1ny","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-rewound/cb04e1ny/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-rewound/cb04e1ny/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":8,"once":{"results":{"r-rewound/cb04e1ny/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/cb04e1ny","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
+INSERT INTO sluice.sluice_cell VALUES (3, 'once results', 19, '{"seq":19,"results":{"r-late/8w13wdd0/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}},"replaceable":{"work":"r-late/8w13wdd0/8"}}')
 --
-INSERT INTO sluice.sluice_cell VALUES (4, '', 13, '{"keys/recorded":13,"keys/11/0":2,"keys/closed":1}')
+INSERT INTO sluice.sluice_cell VALUES (9, '', 0, '{"keys/recorded":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (11, 'action 1798301831481 cancel', 1, '"Ada"')
+INSERT INTO sluice.sluice_cell VALUES (10, '', 0, '{"keys/recorded":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (25, '', 0, '{"keys/recorded":0}')
+INSERT INTO sluice.sluice_cell VALUES (11, '', 0, '{"keys/recorded":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (26, '', 0, '{"keys/recorded":0}')
+INSERT INTO sluice.sluice_cell VALUES (12, '', 0, '{"keys/recorded":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (27, '', 0, '{"keys/recorded":0}')
+INSERT INTO sluice.sluice_cell VALUES (13, '', 0, '{"keys/recorded":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (28, '', 0, '{"keys/recorded":0}')
+INSERT INTO sluice.sluice_cell VALUES (10, '', 1, '{"keys/recorded":0,"signal/7":2}')
 --
-INSERT INTO sluice.sluice_cell VALUES (29, '', 0, '{"keys/recorded":0}')
+INSERT INTO sluice.sluice_cell VALUES (4, 'earlier visits', 12, '{"origin":"r-rewound/9pmppuk3","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":0,"undone":[""],"once":{}}},{"place":"Open","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":1,"once":{}}},{"place":"Quote","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":2,"once":{},"uses":{"input":3423654755906336}}},{"place":"Price","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":3,"once":{},"uses":{"input":3287927768383329}}},{"place":"Excuse","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":4,"once":{},"uses":{"catch":1}}},{"place":"Check","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":5,"once":{},"uses":{"catch":1}}},{"place":"Parts","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":6,"once":{},"uses":{"call.same":1637343003630089,"callee [\"visit\",\"r-rewound/9pmppuk3/6/1.same\",\"Order/gpa054tg0w/0\"]":0,"call.other":2494725078984787,"callee [\"visit\",\"r-rewound/9pmppuk3/6/1.other\",\"Order/new1m0ndaq/0\"]":0}}},{"place":"Object","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":7,"once":{}}},{"place":"Book","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":8,"once":{"results":{"r-rewound/9pmppuk3/8":{"stored":{"target":"Close","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":true}}}}},{"place":"Close","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":9,"once":{}}},{"place":"Ship","payload":"null","version":1,"work":{"id":"r-rewound","origin":"r-rewound/9pmppuk3","seq":10,"once":{},"lives":{},"compensated":[]}}]}')
 --
-INSERT INTO sluice.sluice_cell VALUES (30, '', 0, '{"keys/recorded":0}')
+INSERT INTO sluice.sluice_cell VALUES (13, 'action 1798303052559 cancel', 1, '"Ada"')
 --
-INSERT INTO sluice.sluice_cell VALUES (31, '', 0, '{"keys/recorded":0}')
+INSERT INTO sluice.sluice_cell VALUES (11, '', 1, '{"keys/recorded":1,"First/after/1814400000":1800117451594,"First":1800203851867}')
 --
-INSERT INTO sluice.sluice_cell VALUES (31, 'final visit', 0, '[31,1]')
+INSERT INTO sluice.sluice_cell VALUES (12, '', 1, '{"keys/recorded":0,"keys/times":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (34, '', 0, '{"keys/recorded":0}')
+INSERT INTO sluice.sluice_cell VALUES (11, '', 2, '{"keys/recorded":2,"First/after/1814400000":1800117451594,"First":1800203851867}')
 --
-INSERT INTO sluice.sluice_cell VALUES (35, '', 0, '{"keys/recorded":0}')
+INSERT INTO sluice.sluice_cell VALUES (14, 'migrated store', 0, '{"version":2,"seq":0,"keys":["balance"],"cells":{"balance":"2"}}')
 --
-INSERT INTO sluice.sluice_cell VALUES (35, '', 1, '{"keys/recorded":1}')
---
-INSERT INTO sluice.sluice_cell VALUES (13, 'signals set aside', 0, '"b8037b2e-eee7-4baf-9570-70358dd343f1"')
---
-INSERT INTO sluice.sluice_cell VALUES (15, '', 0, '{"keys/recorded":0}')
---
-INSERT INTO sluice.sluice_cell VALUES (16, '', 0, '{"keys/recorded":0}')
+INSERT INTO sluice.sluice_cell VALUES (15, 'signals set aside', 0, '"b95faddf-477e-4f89-9a9d-124ecc10f031"')
 --
 INSERT INTO sluice.sluice_cell VALUES (17, '', 0, '{"keys/recorded":0}')
 --
@@ -1041,21 +1035,57 @@ INSERT INTO sluice.sluice_cell VALUES (23, '', 0, '{"keys/recorded":0}')
 --
 INSERT INTO sluice.sluice_cell VALUES (24, '', 0, '{"keys/recorded":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (22, '', 1, '{"keys/recorded":1}')
+INSERT INTO sluice.sluice_cell VALUES (25, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (26, '', 0, '{"keys/recorded":0}')
 --
 INSERT INTO sluice.sluice_cell VALUES (24, '', 1, '{"keys/recorded":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (42, '', 1, '{"keys/recorded":1}')
+INSERT INTO sluice.sluice_cell VALUES (26, '', 1, '{"keys/recorded":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (42, 'once results', 1, '{"seq":1,"results":{},"replaceable":{"work":"b-PutBack/d52ctlcf/1"}}')
+INSERT INTO sluice.sluice_cell VALUES (24, '', 2, '{"keys/recorded":2}')
 --
-INSERT INTO sluice.sluice_cell VALUES (25, '', 1, '{"keys/recorded":0,"keys/use/1/call":2845246434559992,"keys/use/1/callee [\"visit\",\"p-Repeated/qxe6wg11/1/1\",\"Deposit/6zk0zfk2i7/0\"]":1,"keys/use/1/step count":3,"keys/use/1/callee [\"visit\",\"p-Repeated/qxe6wg11/1/1\",\"Mail/6zk0zfk2i7/0\"]":2,"keys/use/1/callee [\"visit\",\"p-Repeated/qxe6wg11/1/1\",\"Object/6zk0zfk2i7/0\"]":3,"keys/use/1/callee [\"holder\",\"p-Repeated/qxe6wg11/1/1\",3,1]":0,"keys/use/1/callee [\"visit\",\"p-Repeated/qxe6wg11/1/1\",\"Pay/6zk0zfk2i7/0\"]":4,"keys/use/1/step over unfinished p-Repeated/qxe6wg11/1/1/4/1/1":1,"keys/use/1/callee [\"ended\",\"p-Repeated/qxe6wg11/1/1\",1,{\"state\":1,\"number\":1}]":1,"keys/use/1/callee [\"ended\",\"p-Repeated/qxe6wg11/1/1\",4,{\"state\":1,\"number\":1}]":1}')
+INSERT INTO sluice.sluice_cell VALUES (26, '', 2, '{"keys/recorded":2}')
 --
-INSERT INTO sluice.sluice_cell VALUES (31, '', 1, '{"keys/recorded":1}')
+INSERT INTO sluice.sluice_cell VALUES (27, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (28, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (29, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (30, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (44, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (40, '', 1, '{"keys/recorded":0,"keys/use/1/call":1833804031933591,"keys/use/1/callee [\"visit\",\"p-Settled/vrardrqd/1/1\",\"Settle/atv1te5c34/0\"]":1,"keys/use/1/step count":3,"keys/use/1/step final p-Settled/vrardrqd/1/1/1":1,"keys/use/1/callee [\"visit\",\"p-Settled/vrardrqd/1/1\",\"Mail/9fo1jy1rko/0\"]":3,"keys/use/1/callee [\"visit\",\"p-Settled/vrardrqd/1/1\",\"Object/9fo1jy1rko/0\"]":4,"keys/use/1/callee [\"holder\",\"p-Settled/vrardrqd/1/1\",4,1]":0,"keys/use/1/callee [\"visit\",\"p-Settled/vrardrqd/1/1\",\"Pay/9fo1jy1rko/0\"]":5,"keys/use/1/step over unfinished p-Settled/vrardrqd/1/1/5/1/1":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (31, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (32, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (33, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (33, 'final visit', 0, '[33,1]')
+--
+INSERT INTO sluice.sluice_cell VALUES (27, '', 1, '{"keys/recorded":0,"keys/use/1/call":2845246434559992,"keys/use/1/callee [\"visit\",\"p-Repeated/sxbe12d4/1/1\",\"Deposit/6zk0zfk2i7/0\"]":1,"keys/use/1/step count":3,"keys/use/1/callee [\"visit\",\"p-Repeated/sxbe12d4/1/1\",\"Mail/6zk0zfk2i7/0\"]":2,"keys/use/1/callee [\"visit\",\"p-Repeated/sxbe12d4/1/1\",\"Object/6zk0zfk2i7/0\"]":3,"keys/use/1/callee [\"holder\",\"p-Repeated/sxbe12d4/1/1\",3,1]":0,"keys/use/1/callee [\"visit\",\"p-Repeated/sxbe12d4/1/1\",\"Pay/6zk0zfk2i7/0\"]":4,"keys/use/1/step over unfinished p-Repeated/sxbe12d4/1/1/4/1/1":1,"keys/use/1/callee [\"ended\",\"p-Repeated/sxbe12d4/1/1\",1,{\"state\":1,\"number\":1}]":1,"keys/use/1/callee [\"ended\",\"p-Repeated/sxbe12d4/1/1\",4,{\"state\":1,\"number\":1}]":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (33, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (30, 'final call p-Final/d6iagekw/1/1', 1, '30')
 --
 INSERT INTO sluice.sluice_cell VALUES (36, '', 0, '{"keys/recorded":0}')
 --
 INSERT INTO sluice.sluice_cell VALUES (37, '', 0, '{"keys/recorded":0}')
+--
+INSERT INTO sluice.sluice_cell VALUES (37, '', 1, '{"keys/recorded":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (36, '', 1, '{"keys/recorded":0,"keys/times":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (36, 'once results', 1, '{"seq":1,"results":{"b-Timer/eacoattd/1/after/0":{"stored":{"target":"","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":false}},"replaceable":{"beside":"b-Timer/eacoattd/1/after/0"}}')
+--
+INSERT INTO sluice.sluice_cell VALUES (37, '', 2, '{"keys/recorded":2,"keys/3/0":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (37, 'earlier visits', 2, '{"origin":"b-Again/ufy1cihd","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"b-Again","origin":"b-Again/ufy1cihd","seq":1,"undone":[""],"once":{}}},{"place":"Again","payload":"null","version":1,"work":{"id":"b-Again","origin":"b-Again/ufy1cihd","seq":2,"once":{},"lives":{},"compensated":[]}}]}')
 --
 INSERT INTO sluice.sluice_cell VALUES (38, '', 0, '{"keys/recorded":0}')
 --
@@ -1067,73 +1097,63 @@ INSERT INTO sluice.sluice_cell VALUES (41, '', 0, '{"keys/recorded":0}')
 --
 INSERT INTO sluice.sluice_cell VALUES (42, '', 0, '{"keys/recorded":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (35, '', 3, '{"keys/recorded":3,"keys/3/0":2}')
+INSERT INTO sluice.sluice_cell VALUES (43, '', 0, '{"keys/recorded":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (38, 'final call p-Settled/fr7j76p5/1/1', 1, '38')
+INSERT INTO sluice.sluice_cell VALUES (44, '', 0, '{"keys/recorded":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (38, '', 1, '{"keys/recorded":0,"keys/use/1/call":1833804031933591,"keys/use/1/callee [\"visit\",\"p-Settled/fr7j76p5/1/1\",\"Settle/atv1te5c34/0\"]":1,"keys/use/1/step count":3,"keys/use/1/step final p-Settled/fr7j76p5/1/1/1":1,"keys/use/1/callee [\"visit\",\"p-Settled/fr7j76p5/1/1\",\"Mail/9fo1jy1rko/0\"]":3,"keys/use/1/callee [\"visit\",\"p-Settled/fr7j76p5/1/1\",\"Object/9fo1jy1rko/0\"]":4,"keys/use/1/callee [\"holder\",\"p-Settled/fr7j76p5/1/1\",4,1]":0,"keys/use/1/callee [\"visit\",\"p-Settled/fr7j76p5/1/1\",\"Pay/9fo1jy1rko/0\"]":5,"keys/use/1/step over unfinished p-Settled/fr7j76p5/1/1/5/1/1":1}')
+INSERT INTO sluice.sluice_cell VALUES (37, '', 3, '{"keys/recorded":3,"keys/3/0":2}')
 --
-INSERT INTO sluice.sluice_cell VALUES (36, '', 1, '{"keys/recorded":0,"keys/use/1/call":2086056461044561,"keys/use/1/callee [\"visit\",\"p-Steps/mppzigk9/1/1\",\"Deposit/yn91n1sspj/0\"]":1,"keys/use/1/step count":3,"keys/use/1/callee [\"visit\",\"p-Steps/mppzigk9/1/1\",\"Mail/yn91n1sspj/0\"]":2,"keys/use/1/callee [\"visit\",\"p-Steps/mppzigk9/1/1\",\"Object/yn91n1sspj/0\"]":3,"keys/use/1/callee [\"holder\",\"p-Steps/mppzigk9/1/1\",3,1]":0,"keys/use/1/callee [\"visit\",\"p-Steps/mppzigk9/1/1\",\"Pay/yn91n1sspj/0\"]":4,"keys/use/1/step over unfinished p-Steps/mppzigk9/1/1/4/1/1":1}')
+INSERT INTO sluice.sluice_cell VALUES (40, 'final call p-Settled/vrardrqd/1/1', 1, '40')
 --
-INSERT INTO sluice.sluice_cell VALUES (37, '', 1, '{"keys/recorded":0,"keys/use/1/call":2086056461044561,"keys/use/1/callee [\"visit\",\"p-cancelled/r6zj6a2p/1/1\",\"Deposit/yn91n1sspj/0\"]":1,"keys/use/1/step count":3,"keys/use/1/callee [\"visit\",\"p-cancelled/r6zj6a2p/1/1\",\"Mail/yn91n1sspj/0\"]":2,"keys/use/1/callee [\"visit\",\"p-cancelled/r6zj6a2p/1/1\",\"Object/yn91n1sspj/0\"]":3,"keys/use/1/callee [\"holder\",\"p-cancelled/r6zj6a2p/1/1\",3,1]":0,"keys/use/1/callee [\"visit\",\"p-cancelled/r6zj6a2p/1/1\",\"Pay/yn91n1sspj/0\"]":4,"keys/use/1/step over unfinished p-cancelled/r6zj6a2p/1/1/4/1/1":1}')
+INSERT INTO sluice.sluice_cell VALUES (44, 'once results', 1, '{"seq":1,"results":{},"replaceable":{"work":"b-PutBack/jfdmd6zh/1"}}')
 --
-INSERT INTO sluice.sluice_cell VALUES (22, '', 2, '{"keys/recorded":2}')
+INSERT INTO sluice.sluice_cell VALUES (38, '', 1, '{"keys/recorded":0,"keys/use/1/call":2086056461044561,"keys/use/1/callee [\"visit\",\"p-Steps/0y2pnskk/1/1\",\"Deposit/yn91n1sspj/0\"]":1,"keys/use/1/step count":3,"keys/use/1/callee [\"visit\",\"p-Steps/0y2pnskk/1/1\",\"Mail/yn91n1sspj/0\"]":2,"keys/use/1/callee [\"visit\",\"p-Steps/0y2pnskk/1/1\",\"Object/yn91n1sspj/0\"]":3,"keys/use/1/callee [\"holder\",\"p-Steps/0y2pnskk/1/1\",3,1]":0,"keys/use/1/callee [\"visit\",\"p-Steps/0y2pnskk/1/1\",\"Pay/yn91n1sspj/0\"]":4,"keys/use/1/step over unfinished p-Steps/0y2pnskk/1/1/4/1/1":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (24, '', 2, '{"keys/recorded":2}')
+INSERT INTO sluice.sluice_cell VALUES (39, '', 1, '{"keys/recorded":0,"keys/use/1/call":2086056461044561,"keys/use/1/callee [\"visit\",\"p-cancelled/mc1e7zvs/1/1\",\"Deposit/yn91n1sspj/0\"]":1,"keys/use/1/step count":3,"keys/use/1/callee [\"visit\",\"p-cancelled/mc1e7zvs/1/1\",\"Mail/yn91n1sspj/0\"]":2,"keys/use/1/callee [\"visit\",\"p-cancelled/mc1e7zvs/1/1\",\"Object/yn91n1sspj/0\"]":3,"keys/use/1/callee [\"holder\",\"p-cancelled/mc1e7zvs/1/1\",3,1]":0,"keys/use/1/callee [\"visit\",\"p-cancelled/mc1e7zvs/1/1\",\"Pay/yn91n1sspj/0\"]":4,"keys/use/1/step over unfinished p-cancelled/mc1e7zvs/1/1/4/1/1":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (28, 'final call p-Final/g3r5tuxo/1/1', 1, '28')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 5, '026eb0f0-09c8-49c4-bc08-0b4ab76e558e', 'signal', 'Add', '3', 1798303037266, true)
 --
-INSERT INTO sluice.sluice_cell VALUES (34, '', 1, '{"keys/recorded":0,"keys/times":1}')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 6, 'f5181d5f-35f0-489e-9bad-83ebd623c1dc', 'signal', 'Add', '3', 1798303037299, true)
 --
-INSERT INTO sluice.sluice_cell VALUES (34, 'once results', 1, '{"seq":1,"results":{"b-Timer/euw3rayd/1/after/0":{"stored":{"target":"","payload":"null","later":null,"cells":"{}"},"before":{},"isWork":false}},"replaceable":{"beside":"b-Timer/euw3rayd/1/after/0"}}')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (7, 10, 'c1880338-bae6-4fe3-ba5d-34de9099e70a', 'signal', 'Note', '"second"', 1798303050480, false)
 --
-INSERT INTO sluice.sluice_cell VALUES (35, '', 2, '{"keys/recorded":2,"keys/3/0":1}')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 9, '9fb151a2-2aa3-49af-b3d7-b23725a4460d', 'signal', 'Note', '"first"', 1798303050343, true)
 --
-INSERT INTO sluice.sluice_cell VALUES (35, 'earlier visits', 2, '{"origin":"b-Again/7s6jcsry","visits":[{"place":"Hold","payload":"null","version":1,"work":{"id":"b-Again","origin":"b-Again/7s6jcsry","seq":1,"undone":[""],"once":{}}},{"place":"Again","payload":"null","version":1,"work":{"id":"b-Again","origin":"b-Again/7s6jcsry","seq":2,"once":{},"lives":{},"compensated":[]}}]}')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 13, '9f064f8a-b246-4fbd-8aef-68bd3ae46032', 'signal', 'Note', '"first"', 1798303050384, true)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 5, 'eba1cf06-71bc-46fd-9bee-b13142e8e450', 'signal', 'Add', '3', 1798301825492, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 10, 'd7dc50e6-18a1-42be-88b8-84b076de13cf', 'signal', 'Note', '"first"', 1798303050394, true)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 6, '62d4f7f6-b48f-4624-8b3e-76889bc31d04', 'signal', 'Add', '3', 1798301825533, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (6, 11, '06d39807-30f4-456b-a748-1e6263cb54f5', 'signal', 'Note', '"first"', 1798303050420, true)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (7, 8, 'b442ee10-8baf-432b-afc9-bad43f50f3f7', 'signal', 'Note', '"second"', 1798301830614, false)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (8, 13, '1de0b34b-ebdf-4024-96bb-685c66e7cc05', 'cancel', '', '"Ada"', 1798303052559, true)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 7, '1cce438b-ba4d-4c42-8302-f667bc5b7d8c', 'signal', 'Note', '"first"', 1798301830580, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (9, 14, 'f9d642c6-af29-4e01-b01b-2ab619a37c9c', 'signal', 'Add', '2', 1798303054128, true)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 11, 'a5094a39-4b64-4f3e-9076-855fc6a4d5ba', 'signal', 'Note', '"first"', 1798301830599, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (10, 15, '92138301-f0a9-4558-aa96-1a6ed9ab4f80', 'signal', 'Close', '"now"', 1798303054196, true)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 8, '57af71d2-10c3-4d32-84bc-b846e11c0e73', 'signal', 'Note', '"first"', 1798301830601, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (11, 23, 'stop', 'signal', 'Stop', 'null', 1798303057433, false)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (6, 9, 'c2547d7d-e0b7-40fb-98d0-d30062427c80', 'signal', 'Note', '"first"', 1798301830610, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (12, 28, NULL, 'ended', 'p-Continued/2scamdt9/1/1', 'null', 1798303059610, false)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (8, 11, '2ad905b4-2ec4-4b6d-89b8-adb5e1afa5f4', 'cancel', '', '"Ada"', 1798301831481, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (13, 29, NULL, 'ended', 'p-Branch/umxpclo9/1/1.transfer', 'null', 1798303059618, false)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (9, 12, '9525dd10-90d3-4d0c-980b-973f00d8750c', 'signal', 'Add', '2', 1798301832277, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (14, 30, NULL, 'ended', 'p-Final/d6iagekw/1/1', 'null', 1798303059652, true)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (10, 13, '58047fa6-c3dc-4bcf-ab4e-ec7124180085', 'signal', 'Close', '"now"', 1798301832340, true)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (15, 43, '23a0c0a2-0611-42f3-a76e-af0a471dba84', 'signal', 'Tip', 'null', 1798303062913, false)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (11, 21, 'stop', 'signal', 'Stop', 'null', 1798301833623, false)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (16, 44, '6d8cebd7-afa9-47e1-bc75-f5310dfc1573', 'signal', 'Tip', 'null', 1798303062939, false)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (12, 26, NULL, 'ended', 'p-Continued/ohrpir4p/1/1', 'null', 1798301834529, false)
+INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-26 16:37:15.739894+00', 'sluice')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (13, 27, NULL, 'ended', 'p-Branch/o5m932ae/1/1.transfer', 'null', 1798301834530, false)
+INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-26 16:37:15.739894+00', 'sluice')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (14, 28, NULL, 'ended', 'p-Final/g3r5tuxo/1/1', 'null', 1798301834562, true)
+INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-26 16:37:15.739894+00', 'sluice')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (15, 41, '130763ee-716d-4e4a-aee8-bb87e6a1b31b', 'signal', 'Tip', 'null', 1798301836206, false)
+INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-26 16:37:15.739894+00', 'sluice')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (16, 42, 'ebfaf318-b1fd-4126-af77-5429dd791676', 'signal', 'Tip', 'null', 1798301836217, false)
+INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-26 16:37:15.739894+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-26 16:17:05.245103+00', 'sluice')
---
-INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-26 16:17:05.245103+00', 'sluice')
---
-INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-26 16:17:05.245103+00', 'sluice')
---
-INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-26 16:17:05.245103+00', 'sluice')
---
-INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-26 16:17:05.245103+00', 'sluice')
---
-INSERT INTO sluice.sluice_migration VALUES (6, '2026-12-26 16:17:05.245103+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (6, '2026-12-26 16:37:15.739894+00', 'sluice')
 --
 INSERT INTO sluice.sluice_note VALUES ('oldest format that may write', '1')
 --
@@ -1141,13 +1161,19 @@ INSERT INTO sluice.sluice_note VALUES ('payload limit of Repair', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Tally', '1048576')
 --
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Tally', '{"name":"Tally","version":1,"start":"Hold","places":{"Hold":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Count"],"redacted":false},"Count":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Round"],"redacted":false},"Round":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Ship"],"redacted":false},"Ship":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":[],"redacted":false}},"signals":{"Add":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}}},"cells":{"sum":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Tally', '{"Hold":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Count\"],\"unfinished\":false}]}","Count":"{\"kind\":\"wait\",\"signals\":[\"Add\"],\"policies\":[]}","Round":"{\"kind\":\"task\",\"policies\":[]}","Ship":"{\"kind\":\"task\",\"policies\":[]}"}')
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Parcel', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Repair', '{"name":"Repair","version":1,"start":"Hold","places":{"Hold":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Open"],"redacted":false},"Open":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Quote"],"redacted":false},"Quote":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Price"],"redacted":false},"Price":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Excuse"],"redacted":false},"Excuse":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Check":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Parts"],"redacted":false},"Parts":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Object"],"redacted":false},"Object":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Book"],"redacted":false},"Book":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Close"],"redacted":false},"Close":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Ship"],"redacted":false},"Ship":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":[],"redacted":false}},"signals":{"Objection":{"schema":{"definitions":{},"schema":{"type":"null"}}}},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
 --
 INSERT INTO sluice.sluice_note VALUES ('handlers of Repair', '{"Hold":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Open\"],\"unfinished\":false}]}","Open":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Quote":"{\"kind\":\"split\",\"branches\":[\"quote\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[],\"policies\":[]}","Price":"{\"kind\":\"split\",\"branches\":[\"price\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[],\"policies\":[]}","Excuse":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\"}]}","Check":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\"}]}","Parts":"{\"kind\":\"split\",\"branches\":[\"same\",\"other\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[],\"branchCallees\":{\"same\":\"Part\",\"other\":\"Part\"},\"policies\":[]}","Object":"{\"kind\":\"wait\",\"signals\":[\"Objection\"],\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":0},\"policies\":[]}","Book":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Close":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Ship":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Tally', '{"name":"Tally","version":1,"start":"Hold","places":{"Hold":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Count"],"redacted":false},"Count":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Round"],"redacted":false},"Round":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Ship"],"redacted":false},"Ship":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":[],"redacted":false}},"signals":{"Add":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}}},"cells":{"sum":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Parcel', '{"name":"Parcel","version":1,"start":"Hold","places":{"Hold":{"schema":{"definitions":{},"schema":{"type":"string","enum":["Whole","Items"]}},"targets":["Open"],"redacted":false},"Open":{"schema":{"definitions":{},"schema":{"type":"string","enum":["Whole","Items"]}},"targets":["Items","Whole"],"redacted":false},"Whole":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Items":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"null"}},"signal":null}}},"Done":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Tally', '{"Hold":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Count\"],\"unfinished\":false}]}","Count":"{\"kind\":\"wait\",\"signals\":[\"Add\"],\"policies\":[]}","Round":"{\"kind\":\"task\",\"policies\":[]}","Ship":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Parcel', '{"Hold":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Open\"],\"unfinished\":false}]}","Open":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Whole":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Done\"],\"unfinished\":true}]}","Items":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":true,\"journaled\":true,\"policies\":[]}"}')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Wait', '1048576')
 --
@@ -1159,17 +1185,21 @@ INSERT INTO sluice.sluice_note VALUES ('payload limit of Account', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Account', '{"name":"Account","version":1,"start":"Open","places":{"Open":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":[],"redacted":false}},"signals":{"Add":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}},"Close":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}},"Gone":{"schema":{"definitions":{},"schema":{"type":"null"}}}},"cells":{"balance":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}},"tags":{},"failure":null}')
 --
-INSERT INTO sluice.sluice_note VALUES ('removed signals of Account', '{"signals":"Gone","first":1798301832452,"last":1798301832452}')
---
-INSERT INTO sluice.sluice_note VALUES ('version 2 of Account', '{"name":"Account","version":2,"start":"Open","places":{"Open":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":[],"redacted":false}},"signals":{"Add":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}},"Close":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}}},"cells":{"balance":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Added":{"redacted":false}},"tags":{},"failure":{"definitions":{},"schema":{"type":"string"}}}')
+INSERT INTO sluice.sluice_note VALUES ('removed signals of Account', '{"signals":"Gone","first":1798303054566,"last":1798303054566}')
 --
 INSERT INTO sluice.sluice_note VALUES ('handlers of Account', '{"Open":"{\"kind\":\"wait\",\"signals\":[\"Add\",\"Close\"],\"policies\":[]}"}')
 --
+INSERT INTO sluice.sluice_note VALUES ('last signals set aside', '15 0.3814076395105952')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Transfer', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Booking', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 2 of Account', '{"name":"Account","version":2,"start":"Open","places":{"Open":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":[],"redacted":false}},"signals":{"Add":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}},"Close":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}}}},"cells":{"balance":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Added":{"redacted":false}},"tags":{},"failure":{"definitions":{},"schema":{"type":"string"}}}')
+--
 INSERT INTO sluice.sluice_note VALUES ('signals set aside of Account', 'true')
 --
-INSERT INTO sluice.sluice_note VALUES ('last signals set aside', '13 0.6694818424021796')
---
-INSERT INTO sluice.sluice_note VALUES ('entry rounds of scheduler Jobs', '{"origin":1798301832743,"paused":true,"tripped":false,"failures":0,"delay":0,"backoffUntil":0,"last":1798301832743,"ended":[],"of":"{\"_tag\":\"manual\"}"}')
+INSERT INTO sluice.sluice_note VALUES ('entry rounds of scheduler Jobs', '{"origin":1798303055178,"paused":true,"tripped":false,"failures":0,"delay":0,"backoffUntil":0,"last":1798303055178,"ended":[],"of":"{\"_tag\":\"manual\"}"}')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Round', '4096')
 --
@@ -1177,13 +1207,11 @@ INSERT INTO sluice.sluice_note VALUES ('limits of Round', '{"tags":["team"],"con
 --
 INSERT INTO sluice.sluice_note VALUES ('queues of Round', 'present')
 --
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Parent', '1048576')
---
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Round', '{"name":"Round","version":1,"start":"Turn","places":{"Turn":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":["Done","Turn"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{"team":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
 --
 INSERT INTO sluice.sluice_note VALUES ('handlers of Round', '{"Turn":"{\"kind\":\"task\",\"policies\":[]}"}')
 --
-INSERT INTO sluice.sluice_note VALUES ('old visits of Round', '[[14,6,1798301843149]]')
+INSERT INTO sluice.sluice_note VALUES ('old visits of Round', '[[16,6,1798303066166]]')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Rest', '1048576')
 --
@@ -1191,39 +1219,41 @@ INSERT INTO sluice.sluice_note VALUES ('version 1 of Rest', '{"name":"Rest","ver
 --
 INSERT INTO sluice.sluice_note VALUES ('handlers of Rest', '{"Plan":"{\"kind\":\"task\",\"policies\":[]}","Branches":"{\"kind\":\"split\",\"branches\":[\"again\",\"expired\",\"failed\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"allSettled\"},\"compensated\":[],\"journaled\":[],\"branchPolicies\":{\"again\":[{\"kind\":\"retry\"},{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}}],\"expired\":[{\"kind\":\"retry\"},{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000}}]},\"policies\":[]}","Loser":"{\"kind\":\"split\",\"branches\":[\"slow\",\"fast\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"any\"},\"compensated\":[\"slow\"],\"journaled\":[\"slow\",\"fast\"],\"policies\":[{\"kind\":\"catch\",\"tags\":[\"AllBranchesFailed\"]}]}","Late":"{\"kind\":\"split\",\"branches\":[\"late\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"allSettled\",\"within\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000}},\"compensated\":[\"late\"],\"journaled\":[\"late\"],\"branchPolicies\":{\"late\":[{\"kind\":\"retry\"}]},\"policies\":[]}","State":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Done\"],\"unfinished\":true},{\"kind\":\"catch\"}]}","Guard":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Done\"],\"unfinished\":true},{\"kind\":\"guard\"}]}","BranchGuard":"{\"kind\":\"split\",\"branches\":[\"hedged\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[\"hedged\"],\"journaled\":[\"hedged\"],\"branchPolicies\":{\"hedged\":[{\"kind\":\"guard\"}]},\"policies\":[]}","Overtaken":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Done\"],\"unfinished\":true},{\"kind\":\"on\",\"signals\":[\"Stop\"]}],\"hears\":[\"Stop\"]}","Rollback":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Second\"],\"unfinished\":false}]}","Second":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Fail\"],\"unfinished\":false}]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Layers":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}},{\"kind\":\"timeout\",\"duration\":\"computed\"},{\"kind\":\"retry\"},{\"kind\":\"catch\"}]}"}')
 --
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Transfer', '1048576')
---
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Transfer', '{"name":"Transfer","version":1,"start":"Send","places":{"Send":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Confirm","Sent"],"redacted":false},"Sent":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Confirm"],"redacted":false,"final":true},"Confirm":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Transfer', '{"Send":"{\"kind\":\"task\",\"policies\":[]}","Sent":"{\"kind\":\"task\",\"policies\":[]}","Confirm":"{\"kind\":\"task\",\"policies\":[]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Booking', '1048576')
---
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Booking', '{"name":"Booking","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string","enum":["Work","Beside","Timer","Hold","PutBack"]}},"targets":["Beside","Hold","PutBack","Timer","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Beside":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Timer":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Hold":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Again"],"redacted":false},"Again":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"PutBack":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Work"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":[],"redacted":false}},"signals":{"Tip":{"schema":{"definitions":{},"schema":{"type":"null"}}}},"cells":{"tips":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Booking', '{"Plan":"{\"kind\":\"task\",\"policies\":[]}","Work":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"guard\"},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Beside":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"guard\"},{\"kind\":\"on\",\"signals\":[\"Tip\"]},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}],\"hears\":[\"Tip\"]}","Timer":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":0}},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Hold":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Again\"],\"unfinished\":false}]}","Again":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"guard\"},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","PutBack":"{\"kind\":\"wait\",\"signals\":[\"Tip\"],\"policies\":[{\"kind\":\"catch\"}]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('payload limit of List', '1048576')
---
-INSERT INTO sluice.sluice_note VALUES ('version 1 of List', '{"name":"List","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Effect","Zod","ShortEffect","ShortZod"]},"form":{"type":"string","enum":["declared","reordered","extra"]}},"required":["form","way"],"additionalProperties":true}},"targets":["Effect","ShortEffect","ShortZod","Zod"],"redacted":false},"Effect":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"due":{"type":"string"}},"required":["due","sku"],"additionalProperties":true}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Zod":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"due":{"type":"string","format":"date-time"}},"required":["due","sku"]}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"ShortEffect":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"n":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["n","sku"],"additionalProperties":true}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"ShortZod":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"n":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["n","sku"]}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":{"definitions":{},"schema":{"type":"string"}}}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of List', '{"Plan":"{\"kind\":\"task\",\"policies\":[]}","Effect":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Zod":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","ShortEffect":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","ShortZod":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}"}')
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Parent', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Parent', '{"name":"Parent","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string","enum":["Steps","Settled","Repeated","Continued","Branch","Final"]}},"targets":["Branch","Continued","Final","Repeated","Settled","Steps"],"redacted":false},"Steps":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Settled":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Repeated":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Continued":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Branch":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Final":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
 --
 INSERT INTO sluice.sluice_note VALUES ('handlers of Parent', '{"Plan":"{\"kind\":\"task\",\"policies\":[]}","Steps":"{\"kind\":\"call\",\"callee\":\"Errand\",\"policies\":[]}","Settled":"{\"kind\":\"call\",\"callee\":\"Errand\",\"policies\":[]}","Repeated":"{\"kind\":\"call\",\"callee\":\"Errand\",\"policies\":[{\"kind\":\"retry\"}]}","Continued":"{\"kind\":\"call\",\"callee\":\"Transfer\",\"policies\":[{\"kind\":\"retry\"}]}","Branch":"{\"kind\":\"split\",\"branches\":[\"transfer\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[],\"branchCallees\":{\"transfer\":\"Transfer\"},\"branchPolicies\":{\"transfer\":[{\"kind\":\"retry\"}]},\"policies\":[]}","Final":"{\"kind\":\"call\",\"callee\":\"Transfer\",\"policies\":[]}"}')
 --
+INSERT INTO sluice.sluice_note VALUES ('version 1 of List', '{"name":"List","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Effect","Zod","ShortEffect","ShortZod"]},"form":{"type":"string","enum":["declared","reordered","extra"]}},"required":["form","way"],"additionalProperties":true}},"targets":["Effect","ShortEffect","ShortZod","Zod"],"redacted":false},"Effect":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"due":{"type":"string"}},"required":["due","sku"],"additionalProperties":true}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Zod":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"due":{"type":"string","format":"date-time"}},"required":["due","sku"]}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"ShortEffect":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"n":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["n","sku"],"additionalProperties":true}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"ShortZod":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"object","properties":{"sku":{"type":"string"},"n":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["n","sku"]}}},"targets":["Done"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":{"definitions":{},"schema":{"type":"string"}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Transfer', '{"name":"Transfer","version":1,"start":"Send","places":{"Send":{"schema":{"definitions":{},"schema":{"type":"boolean"}},"targets":["Confirm","Sent"],"redacted":false},"Sent":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Confirm"],"redacted":false,"final":true},"Confirm":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Transfer', '{"Send":"{\"kind\":\"task\",\"policies\":[]}","Sent":"{\"kind\":\"task\",\"policies\":[]}","Confirm":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of List', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of List', '{"Plan":"{\"kind\":\"task\",\"policies\":[]}","Effect":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Zod":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","ShortEffect":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","ShortZod":"{\"kind\":\"forEach\",\"concurrency\":1,\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Booking', '{"name":"Booking","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string","enum":["Work","Beside","Timer","Hold","PutBack"]}},"targets":["Beside","Hold","PutBack","Timer","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Beside":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Timer":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"Hold":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Again"],"redacted":false},"Again":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Done"],"redacted":false},"PutBack":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Work"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"targets":[],"redacted":false}},"signals":{"Tip":{"schema":{"definitions":{},"schema":{"type":"null"}}}},"cells":{"tips":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Booking', '{"Plan":"{\"kind\":\"task\",\"policies\":[]}","Work":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"guard\"},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Beside":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"guard\"},{\"kind\":\"on\",\"signals\":[\"Tip\"]},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}],\"hears\":[\"Tip\"]}","Timer":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":0}},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Hold":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Again\"],\"unfinished\":false}]}","Again":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"guard\"},{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","PutBack":"{\"kind\":\"wait\",\"signals\":[\"Tip\"],\"policies\":[{\"kind\":\"catch\"}]}"}')
+--
 INSERT INTO sluice.sluice_part VALUES (5, 3, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (6, 3, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
 --
+INSERT INTO sluice.sluice_part VALUES (7, 2, 2, 'Whole', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{"":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (8, 2, 2, 'Items', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{".box":[1]}}', false, NULL)
+--
 INSERT INTO sluice.sluice_part VALUES (1, 10, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (2, 10, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (4, 10, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (3, 10, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (2, 10, 0, 'Ship', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"ship is down\"}]","lives":{}}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (2, 11, 0, 'Hold', 'target', 'Open', 'null', true, NULL)
 --
@@ -1231,573 +1261,601 @@ INSERT INTO sluice.sluice_part VALUES (3, 11, 0, 'Hold', 'target', 'Open', 'null
 --
 INSERT INTO sluice.sluice_part VALUES (4, 11, 0, 'Hold', 'target', 'Open', 'null', true, NULL)
 --
+INSERT INTO sluice.sluice_part VALUES (7, 3, 0, 'Hold', 'target', 'Open', '"Whole"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (8, 3, 0, 'Hold', 'target', 'Open', '"Items"', true, NULL)
+--
 INSERT INTO sluice.sluice_part VALUES (4, 13, 0, 'Hold', 'target', 'Open', 'null', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (7, 1, 0, 'Stayed', 'unfinished', '', 'null', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (9, 1, 0, 'Stayed', 'unfinished', '', 'null', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (8, 1, 3, 'PutBack', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"/signal/7":[1],"":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (10, 1, 3, 'PutBack', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"/signal/7":[1],"":[1]}}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (11, 1, 1, 'Stayed', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{"":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Stayed', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{"":[1]}}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 2130706432, 10, '', 'aside', 'Close', '"now"', false, '{"kind":"signal","at":1798301832340,"seq":0,"isSecret":false}')
+INSERT INTO sluice.sluice_part VALUES (15, 2130706432, 10, '', 'aside', 'Close', '"now"', false, '{"kind":"signal","at":1798303054196,"seq":0,"isSecret":false}')
 --
-INSERT INTO sluice.sluice_part VALUES (13, 2130706433, 10, '', 'aside', 'Close', 'Expected number', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (15, 2130706433, 10, '', 'aside', 'Close', 'Expected number', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (16, 1, 0, 'Loser', 'unfinished', 'slow', '"slow"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (18, 1, 0, 'Loser', 'unfinished', 'slow', '"slow"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (18, 1, 0, 'State', 'unfinished', '', 'null', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (20, 1, 0, 'State', 'unfinished', '', 'null', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (19, 1, 0, 'Guard', 'unfinished', '', 'null', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (21, 1, 0, 'Guard', 'unfinished', '', 'null', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (20, 1, 0, 'BranchGuard', 'unfinished', 'hedged', '"hedged"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (22, 1, 0, 'BranchGuard', 'unfinished', 'hedged', '"hedged"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (21, 1, 0, 'Overtaken', 'unfinished', '', 'null', true, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (22, 1, 0, 'Rollback', 'target', 'Second', 'null', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (23, 1, 0, 'Overtaken', 'unfinished', '', 'null', true, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (24, 1, 0, 'Rollback', 'target', 'Second', 'null', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (16, 1, 1, 'Loser', 'branch', 'fast', 'null', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (26, 1, 0, 'Rollback', 'target', 'Second', 'null', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (17, 1, 0, 'Late', 'unfinished', 'late', '"late"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (18, 1, 1, 'Loser', 'branch', 'fast', 'null', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (18, 1, 1, 'State', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (19, 1, 0, 'Late', 'unfinished', 'late', '"late"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (22, 2, 0, 'Second', 'target', 'Fail', 'null', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (20, 1, 1, 'State', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1]}}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (24, 2, 0, 'Second', 'target', 'Fail', 'null', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (16, 1, 2, 'Loser', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":2588}]","lives":{".slow":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (26, 2, 0, 'Second', 'target', 'Fail', 'null', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (19, 1, 2, 'Guard', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{"":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (18, 1, 2, 'Loser', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":3101}]","lives":{".slow":[1]}}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (17, 1, 1, 'Late', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{".late":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (21, 1, 2, 'Guard', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{"":[1]}}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (21, 1, 1, 'Overtaken', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{"":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (22, 1, 2, 'BranchGuard', 'branch', 'hedged', 'null', true, '1.2')
 --
-INSERT INTO sluice.sluice_part VALUES (20, 1, 2, 'BranchGuard', 'branch', 'hedged', 'null', true, '1.2')
+INSERT INTO sluice.sluice_part VALUES (19, 1, 1, 'Late', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{".late":[1]}}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (22, 3, 0, 'Fail', 'over', '', '{"parts":[],"from":1,"undone":{"1":[""],"2":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"failed\"}]","lives":{}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (23, 1, 1, 'Overtaken', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{"":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (22, 1, 3, 'BranchGuard', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{".hedged":[1]}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (26, 3, 0, 'Fail', 'over', '', '{"parts":[],"from":1,"undone":{"1":[""],"2":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"failed\"}]","lives":{}}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (24, 3, 0, 'Fail', 'over', '', '{"parts":[],"from":1,"undone":{"1":[""],"2":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"failed\"}]","lives":{}}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (20, 1, 3, 'BranchGuard', 'over', '', '{"parts":[0],"from":1,"cause":"[{\"_tag\":\"Interrupt\",\"fiberId\":null}]","lives":{".hedged":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (21, 1, 3, 'Guard', 'target', 'Done', '"hedge"', true, '2')
 --
-INSERT INTO sluice.sluice_part VALUES (19, 1, 3, 'Guard', 'target', 'Done', '"hedge"', true, '2')
+INSERT INTO sluice.sluice_part VALUES (27, 1, 3, 'Repeated', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1],"/continued":[1]}}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (25, 1, 3, 'Repeated', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1],"/continued":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (28, 1, 2, 'Continued', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1],"/continued":[1]}}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (26, 1, 2, 'Continued', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1],"/continued":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (30, 1, 2, 'Final', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1],"/continued":[1]}}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (28, 1, 2, 'Final', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{"":[1],"/continued":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (29, 1, 2, 'Branch', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{".transfer":[1],"/continued.transfer":[1]}}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (27, 1, 2, 'Branch', 'over', '', '{"parts":[],"from":1,"cause":"[{\"_tag\":\"Fail\",\"error\":\"refused\"}]","lives":{".transfer":[1],"/continued.transfer":[1]}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (37, 2, 0, 'Again', 'over', '', '{"parts":[],"from":1,"undone":{"1":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"open is down\"}]","lives":{}}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (35, 2, 0, 'Again', 'over', '', '{"parts":[],"from":1,"undone":{"1":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"open is down\"}]","lives":{}}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (37, 3, 0, 'Hold', 'target', 'Again', 'null', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (35, 3, 0, 'Hold', 'target', 'Again', 'null', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (38, 1, 0, 'Steps', 'run', 'target p-Steps/0y2pnskk/1/1/1/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-Steps/0y2pnskk/1/1/1\",\"work\":{\"origin\":\"p-Steps/0y2pnskk/1/1\",\"seq\":1,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Deposit\",\"target\":\"Mail\",\"id\":\"p-Steps/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
 --
-INSERT INTO sluice.sluice_part VALUES (36, 1, 0, 'Steps', 'run', 'target p-Steps/mppzigk9/1/1/1/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-Steps/mppzigk9/1/1/1\",\"work\":{\"origin\":\"p-Steps/mppzigk9/1/1\",\"seq\":1,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Deposit\",\"target\":\"Mail\",\"id\":\"p-Steps/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
+INSERT INTO sluice.sluice_part VALUES (39, 1, 0, 'Steps', 'run', 'target p-cancelled/mc1e7zvs/1/1/1/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-cancelled/mc1e7zvs/1/1/1\",\"work\":{\"origin\":\"p-cancelled/mc1e7zvs/1/1\",\"seq\":1,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Deposit\",\"target\":\"Mail\",\"id\":\"p-cancelled/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
 --
-INSERT INTO sluice.sluice_part VALUES (37, 1, 0, 'Steps', 'run', 'target p-cancelled/r6zj6a2p/1/1/1/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-cancelled/r6zj6a2p/1/1/1\",\"work\":{\"origin\":\"p-cancelled/r6zj6a2p/1/1\",\"seq\":1,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Deposit\",\"target\":\"Mail\",\"id\":\"p-cancelled/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
+INSERT INTO sluice.sluice_part VALUES (45, 1, 0, 'Effect', 'item', '1xdw43w0218tjl', '{"index":0,"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (43, 1, 0, 'Effect', 'item', '1xdw43w0218tjl', '{"index":0,"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (46, 1, 0, 'Effect', 'item', '0cs5e6o1s425kn', '{"index":0,"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (44, 1, 0, 'Effect', 'item', '0cs5e6o1s425kn', '{"index":0,"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (47, 1, 0, 'Effect', 'item', '11sv8801hklajh', '{"index":0,"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (45, 1, 0, 'Effect', 'item', '11sv8801hklajh', '{"index":0,"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (48, 1, 0, 'Zod', 'item', '1xdw43w0218tjl', '{"index":0,"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (46, 1, 0, 'Zod', 'item', '1xdw43w0218tjl', '{"index":0,"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (49, 1, 0, 'Zod', 'item', '0cs5e6o1s425kn', '{"index":0,"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (47, 1, 0, 'Zod', 'item', '0cs5e6o1s425kn', '{"index":0,"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (50, 1, 0, 'Zod', 'item', '11sv8801hklajh', '{"index":0,"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (48, 1, 0, 'Zod', 'item', '11sv8801hklajh', '{"index":0,"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (51, 1, 0, 'ShortEffect', 'item', '{"sku":"a","n":1}', '{"index":0,"item":{"sku":"a","n":1},"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (49, 1, 0, 'ShortEffect', 'item', '{"sku":"a","n":1}', '{"index":0,"item":{"sku":"a","n":1},"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (52, 1, 0, 'ShortEffect', 'item', '{"n":1,"sku":"a"}', '{"index":0,"item":{"n":1,"sku":"a"},"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (50, 1, 0, 'ShortEffect', 'item', '{"n":1,"sku":"a"}', '{"index":0,"item":{"n":1,"sku":"a"},"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (53, 1, 0, 'ShortEffect', 'item', '{"sku":"a","n":1,"note":"x"}', '{"index":0,"item":{"sku":"a","n":1,"note":"x"},"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (51, 1, 0, 'ShortEffect', 'item', '{"sku":"a","n":1,"note":"x"}', '{"index":0,"item":{"sku":"a","n":1,"note":"x"},"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (54, 1, 0, 'ShortZod', 'item', '{"sku":"a","n":1}', '{"index":0,"item":{"sku":"a","n":1},"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (52, 1, 0, 'ShortZod', 'item', '{"sku":"a","n":1}', '{"index":0,"item":{"sku":"a","n":1},"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (55, 1, 0, 'ShortZod', 'item', '{"n":1,"sku":"a"}', '{"index":0,"item":{"n":1,"sku":"a"},"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (53, 1, 0, 'ShortZod', 'item', '{"n":1,"sku":"a"}', '{"index":0,"item":{"n":1,"sku":"a"},"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (56, 1, 0, 'ShortZod', 'item', '{"sku":"a","n":1,"note":"x"}', '{"index":0,"item":{"sku":"a","n":1,"note":"x"},"value":"\"a\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (54, 1, 0, 'ShortZod', 'item', '{"sku":"a","n":1,"note":"x"}', '{"index":0,"item":{"sku":"a","n":1,"note":"x"},"value":"\"a\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (40, 1, 2, 'Settled', 'run', 'target p-Settled/vrardrqd/1/1/5/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-Settled/vrardrqd/1/1/5\",\"work\":{\"origin\":\"p-Settled/vrardrqd/1/1\",\"seq\":5,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Pay\",\"target\":\"End\",\"id\":\"p-Settled/Settled\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"settle\\\"\"},\"store\":{}}"', true, 'memory')
 --
-INSERT INTO sluice.sluice_part VALUES (38, 1, 2, 'Settled', 'run', 'target p-Settled/fr7j76p5/1/1/5/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-Settled/fr7j76p5/1/1/5\",\"work\":{\"origin\":\"p-Settled/fr7j76p5/1/1\",\"seq\":5,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Pay\",\"target\":\"End\",\"id\":\"p-Settled/Settled\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"settle\\\"\"},\"store\":{}}"', true, 'memory')
+INSERT INTO sluice.sluice_part VALUES (38, 1, 2, 'Steps', 'run', 'target p-Steps/0y2pnskk/1/1/4/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-Steps/0y2pnskk/1/1/4\",\"work\":{\"origin\":\"p-Steps/0y2pnskk/1/1\",\"seq\":4,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Pay\",\"target\":\"End\",\"id\":\"p-Steps/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
 --
-INSERT INTO sluice.sluice_part VALUES (36, 1, 2, 'Steps', 'run', 'target p-Steps/mppzigk9/1/1/4/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-Steps/mppzigk9/1/1/4\",\"work\":{\"origin\":\"p-Steps/mppzigk9/1/1\",\"seq\":4,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Pay\",\"target\":\"End\",\"id\":\"p-Steps/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
+INSERT INTO sluice.sluice_part VALUES (39, 1, 2, 'Steps', 'run', 'target p-cancelled/mc1e7zvs/1/1/4/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-cancelled/mc1e7zvs/1/1/4\",\"work\":{\"origin\":\"p-cancelled/mc1e7zvs/1/1\",\"seq\":4,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Pay\",\"target\":\"End\",\"id\":\"p-cancelled/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
 --
-INSERT INTO sluice.sluice_part VALUES (37, 1, 2, 'Steps', 'run', 'target p-cancelled/r6zj6a2p/1/1/4/1/1', '"{\"path\":[\"Errand\"],\"workKey\":\"p-cancelled/r6zj6a2p/1/1/4\",\"work\":{\"origin\":\"p-cancelled/r6zj6a2p/1/1\",\"seq\":4,\"generation\":{\"state\":1,\"number\":1}},\"kind\":\"target\",\"state\":\"Pay\",\"target\":\"End\",\"id\":\"p-cancelled/Steps\",\"label\":{},\"texts\":{\"payload\":\"\\\"hang\\\"\",\"value\":\"\",\"item\":\"\",\"input\":\"\\\"hang\\\"\"},\"store\":{}}"', true, 'memory')
+INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (12, 18, 100, '2026-12-26 16:36:35.892038+00', 2, false)
 --
-INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (12, 14, 100, '2026-12-26 16:16:44.478762+00', 2, false)
+INSERT INTO sluice.sluice_receipt VALUES (12, 8, '8e2edef5-45fc-42b0-934a-85060b18ada3')
 --
-INSERT INTO sluice.sluice_receipt VALUES (12, 7, '2fdea210-07cd-4300-8ab1-4e8bafc9cb26')
+INSERT INTO sluice.sluice_receipt VALUES (12, 9, '8e2edef5-45fc-42b0-934a-85060b18ada3')
 --
-INSERT INTO sluice.sluice_receipt VALUES (12, 8, '2fdea210-07cd-4300-8ab1-4e8bafc9cb26')
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Rest', 's-Branches', 1, '"Branches"', 1798303056234, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303057841, 1799167057273, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"timeout 2 again":{"until":1800895057259},"retry 1 again":{"count":1,"since":1798303057272,"until":1800031057272},"timeout 2 expired":{"until":1799167057273},"retry 1 expired":{"count":1,"since":1798303057273,"until":1800031057273}},"failures":"{\"work 0 failed\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', NULL, NULL, 1, 'Branches', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 148', 's-Branches/uilcpf1i', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Repair', 'r-early', 1, 'null', 1798301825451, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301829703, 1800029829701, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800029829701},"tries":{"1":{"count":1,"since":1798301829701,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 12, 'Open', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 69', 'r-early/dspka8eq', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Repair', 'r-failed', 1, 'null', 1798303037049, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798303044517, NULL, '{}', NULL, '[{"_tag":"Fail","error":"ship is down"}]', NULL, 10, 'Ship', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 67', 'r-failed/adsbjzf2', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Tally', 't-signal', 1, 'false', 1798301825478, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798301827358, NULL, '{}', NULL, '[{"_tag":"Fail","error":"ship is down"}]', NULL, 3, 'Ship', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 29', 't-signal/160avlr7', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Tally', 't-signal', 1, 'false', 1798303037253, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798303041926, NULL, '{}', NULL, '[{"_tag":"Fail","error":"ship is down"}]', NULL, 3, 'Ship', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 50', 't-signal/0y7yzvbo', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Tally', 't-work', 1, 'true', 1798301825513, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798301827359, NULL, '{}', NULL, '[{"_tag":"Fail","error":"ship is down"}]', NULL, 3, 'Ship', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 30', 't-work/tno43q8g', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Tally', 't-work', 1, 'true', 1798303037290, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798303041927, NULL, '{}', NULL, '[{"_tag":"Fail","error":"ship is down"}]', NULL, 3, 'Ship', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 51', 't-work/ihjxmgn1', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Repair', 'r-failed', 1, 'null', 1798301825410, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798301828502, NULL, '{}', NULL, '[{"_tag":"Fail","error":"ship is down"}]', NULL, 10, 'Ship', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 59', 'r-failed/se4zk67m', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Wait', 'w-Timers', 1, '"Timers"', 1798303050306, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303052425, 1800031052396, '{Note}', '{"attempt":0,"begun":1,"parts":2,"over":{},"limits":{"0":1800031052396},"tries":{},"heard":{"since":1798303051594,"times":{"computed":{"at":1800117452206,"calls":1},"computed-2":{"at":1800203852318,"calls":1}}},"alarm":{"at":1800031052396,"calls":1},"durations":["computed","computed-2","wait"],"hasRefused":true,"keyHolder":"time","firstCall":{"life":1,"hasStayed":true}}', NULL, NULL, 1, 'Timers', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 115', 'w-Timers/8fdk34f8', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Repair', 'r-late', 1, 'null', 1798301825459, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301829892, 1800029829892, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800029829892},"tries":{"1":{"count":1,"since":1798301829892,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 20, 'Close', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 80', 'r-late/8w9ciwjk', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Repair', 'r-early', 1, 'null', 1798303037165, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303048107, 1800031048106, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800031048106},"tries":{"1":{"count":1,"since":1798303048106,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 12, 'Open', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 79', 'r-early/kamse4qi', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Repair', 'r-rewound', 1, 'null', 1798301825469, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301830393, 1800029830393, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800029830393},"tries":{"1":{"count":1,"since":1798301830393,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 14, 'Open', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 83', 'r-rewound/cb04e1ny', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Repair', 'r-rewound', 1, 'null', 1798303037243, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303049902, 1800031049902, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800031049902},"tries":{"1":{"count":1,"since":1798303049902,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 14, 'Open', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 97', 'r-rewound/9pmppuk3', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Wait', 'w-Timers', 1, '"Timers"', 1798301830568, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301831345, 1800029831313, '{Note}', '{"attempt":0,"begun":1,"parts":2,"over":{},"limits":{"0":1800029831313},"tries":{},"heard":{"since":1798301831012,"times":{"computed":{"at":1800116231158,"calls":1},"computed-2":{"at":1800202631213,"calls":1}}},"alarm":{"at":1800029831313,"calls":1},"durations":["computed","computed-2","wait"],"hasRefused":true,"keyHolder":"time","firstCall":{"life":1,"hasStayed":true}}', NULL, NULL, 1, 'Timers', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 101', 'w-Timers/5kloi33d', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Parcel', 'c-Whole', 1, '"Whole"', 1798303037310, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303048425, 1800031048425, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800031048425},"tries":{"1":{"count":1,"since":1798303048425,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 4, 'Open', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 86', 'c-Whole/8jxpy4ey', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Wait', 'w-PutBack', 1, '"PutBack"', 1798301830548, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301831356, 1800029831356, '{}', '{"attempt":1,"begun":1,"parts":4,"over":{},"limits":{"-1":1800029831356},"tries":{"2":{"count":1,"since":1798301831356,"failed":0}},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":5,"hasStayed":true},"layers":{"retry":2}}', NULL, NULL, 1, 'PutBack', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 102', 'w-PutBack/mnzcwfxx', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Parcel', 'c-Items', 1, '"Items"', 1798303037337, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303048464, 1800031048425, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800031048425},"tries":{"1":{"count":1,"since":1798303048425,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 4, 'Open', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 87', 'c-Items/mv8q6grp', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Wait', 'w-Stayed', 1, '"Stayed"', 1798301830505, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301831138, NULL, '{Note}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":3,"hasStayed":true}}', NULL, NULL, 1, 'Stayed', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 91', 'w-Stayed/h79ntmu1', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Wait', 'w-PutBack', 1, '"PutBack"', 1798303050288, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303052428, 1800031052427, '{}', '{"attempt":1,"begun":1,"parts":4,"over":{},"limits":{"-1":1800031052427},"tries":{"2":{"count":1,"since":1798303052427,"failed":0}},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":5,"hasStayed":true},"layers":{"retry":2}}', NULL, NULL, 1, 'PutBack', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 116', 'w-PutBack/oi3dol7n', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Wait', 'w-cancelled', 1, '"Stayed"', 1798301830576, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'cancelled', 1798301831845, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":4,"hasStayed":true}}', '[{"_tag":"Interrupt","fiberId":null}]', NULL, 1, 'Stayed', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 104', 'w-cancelled/zymbpgp4', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Repair', 'r-late', 1, 'null', 1798303037207, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303048741, 1800031048740, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800031048740},"tries":{"1":{"count":1,"since":1798303048740,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 20, 'Close', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 94', 'r-late/8w13wdd0', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Wait', 'w-First', 1, '"First"', 1798301830561, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301831175, 1800029831175, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800029831175},"tries":{}}', NULL, NULL, 3, 'First', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 96', 'w-First/qpr6q28m', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Wait', 'w-First', 1, '"First"', 1798303050300, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303052247, 1800031052247, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800031052247},"tries":{}}', NULL, NULL, 3, 'First', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 110', 'w-First/uw2tyf0p', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Account', 'a-migrated', 1, 'null', 1798301831917, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301832615, NULL, '{Add,Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":9,"hasStayed":true},"began":1798301832205}', NULL, NULL, 0, 'Open', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 106', 'a-migrated/u9e86zwl', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Wait', 'w-cancelled', 1, '"Stayed"', 1798303050334, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'cancelled', 1798303053190, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":4,"hasStayed":true}}', '[{"_tag":"Interrupt","fiberId":null}]', NULL, 1, 'Stayed', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 118', 'w-cancelled/0dwcb4gv', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (47, 'List', 'l-Zod-reordered', 1, '{"way":"Zod","form":"reordered"}', 1798301835386, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835386, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 189', 'l-Zod-reordered/m7o9sa3s', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Wait', 'w-Stayed', 1, '"Stayed"', 1798303050167, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303052180, NULL, '{Note}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":3,"hasStayed":true}}', NULL, NULL, 1, 'Stayed', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 105', 'w-Stayed/p9gme166', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (48, 'List', 'l-Zod-extra', 1, '{"way":"Zod","form":"extra"}', 1798301835393, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835393, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 190', 'l-Zod-extra/ei5ut9y2', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Account', 'a-migrated', 1, 'null', 1798303053279, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303054823, NULL, '{Add,Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":9,"hasStayed":true},"began":1798303053936}', NULL, NULL, 0, 'Open', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 120', 'a-migrated/odzxkszj', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (49, 'List', 'l-ShortEffect-declared', 1, '{"way":"ShortEffect","form":"declared"}', 1798301835405, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835405, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 191', 'l-ShortEffect-declared/bm7wzpn1', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Account', 'a-aside', 2, 'null', 1798303054185, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303054874, NULL, '{Add,Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"began":1798303054860}', NULL, NULL, 0, 'Open', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 122', 'a-aside/lqm7gbz2', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (50, 'List', 'l-ShortEffect-reordered', 1, '{"way":"ShortEffect","form":"reordered"}', 1798301835419, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835419, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 192', 'l-ShortEffect-reordered/l0jd4muz', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Round', 'a-rounds', 1, '0', 1798303055296, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798303055950, 1800031055950, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800031055950},"tries":{}}', NULL, NULL, 6, 'Turn', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 129', 'a-rounds/23bd3bwb', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (51, 'List', 'l-ShortEffect-extra', 1, '{"way":"ShortEffect","form":"extra"}', 1798301835436, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835436, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 193', 'l-ShortEffect-extra/zl9fr9ma', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Rest', 's-Loser', 1, '"Loser"', 1798303056264, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303057843, 1800031057673, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"undo s-Loser/ygxl5esw/1/undo/0":{"count":1,"since":1798303057673,"until":1800031057673}},"failures":"{\"loser slow\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":3101}]\"}"}', NULL, NULL, 1, 'Loser', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 149', 's-Loser/ygxl5esw', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (52, 'List', 'l-ShortZod-declared', 1, '{"way":"ShortZod","form":"declared"}', 1798301835443, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835443, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 194', 'l-ShortZod-declared/p8g7nfp2', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Rest', 's-Late', 1, '"Late"', 1798303056275, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303057900, 1800031057726, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1799167057305},"tries":{},"positions":{"undo s-Late/s1qy9v0p/1/undo/0":{"count":1,"since":1798303057726,"until":1800031057726}},"failures":"{\"late late\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\",\"work 0 late\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', NULL, NULL, 1, 'Late', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 150', 's-Late/s1qy9v0p', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (53, 'List', 'l-ShortZod-reordered', 1, '{"way":"ShortZod","form":"reordered"}', 1798301835452, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835452, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 195', 'l-ShortZod-reordered/dpr4eq2v', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Rest', 's-State', 1, '"State"', 1798303056295, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303057934, 1800031057594, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"undo s-State/vinqpqrr/1/undo/0":{"count":1,"since":1798303057594,"until":1800031057594}},"failures":"{\"state 0\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', NULL, NULL, 1, 'State', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 151', 's-State/vinqpqrr', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (54, 'List', 'l-ShortZod-extra', 1, '{"way":"ShortZod","form":"extra"}', 1798301835455, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835455, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 196', 'l-ShortZod-extra/hixsyjy5', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Rest', 's-Layers', 1, '"Layers"', 1798303056353, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303057364, 1800031057364, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"2":1800895057364,"3":1801759057364,"-1":1800031057364},"tries":{"1":{"count":1,"since":1798303057364,"failed":0}},"layers":{"retry":4,"timeout":3,"timeout 2592000000":2,"retry #2":1}}', NULL, NULL, 1, 'Layers', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 142', 's-Layers/6ysja1dj', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Account', 'a-aside', 2, 'null', 1798301832326, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301832638, NULL, '{Add,Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"began":1798301832627}', NULL, NULL, 0, 'Open', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 108', 'a-aside/38xsmtyp', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Rest', 's-Guard', 1, '"Guard"', 1798303056301, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303057935, 1800031057702, '{}', '{"attempt":1,"begun":2,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"start 0 0 guard":{"since":1798303057306,"until":1798303057514},"undo s-Guard/9km7usye/1/undo/0":{"count":1,"since":1798303057702,"until":1800031057702}},"failures":"{\"start 0 0 guard\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":3107}]\",\"guard\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\"}"}', NULL, NULL, 1, 'Guard', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 152', 's-Guard/9km7usye', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Rest', 's-Branches', 1, '"Branches"', 1798301833167, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833714, 1799165833559, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"timeout 2 again":{"until":1800893833546},"retry 1 again":{"count":1,"since":1798301833547,"until":1800029833547},"timeout 2 expired":{"until":1799165833559},"retry 1 expired":{"count":1,"since":1798301833569,"until":1800029833569}},"failures":"{\"work 0 failed\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', NULL, NULL, 1, 'Branches', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 134', 's-Branches/1eaalvop', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Rest', 's-BranchGuard', 1, '"BranchGuard"', 1798303056314, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303057942, 1800031057798, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"start 0 2 guard hedged":{"since":1798303057307,"until":1798303057703},"undo s-BranchGuard/e0o01eom/1/undo/0":{"count":1,"since":1798303057798,"until":1800031057798}},"failures":"{\"late hedged\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\",\"start 0 2 guard hedged\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":3146}]\",\"guard hedged\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\"}"}', NULL, NULL, 1, 'BranchGuard', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 153', 's-BranchGuard/e0o01eom', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Round', 'a-rounds', 1, '0', 1798301832800, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798301833122, 1800029833122, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800029833122},"tries":{}}', NULL, NULL, 6, 'Turn', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 115', 'a-rounds/o66u06h2', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Rest', 's-Overtaken', 1, '"Overtaken"', 1798303056336, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303057963, 1800031057791, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"undo s-Overtaken/bwtprlle/1/undo/0":{"count":1,"since":1798303057791,"until":1800031057791}},"failures":"{\"overtaken\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\"}"}', NULL, NULL, 1, 'Overtaken', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 154', 's-Overtaken/bwtprlle', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Rest', 's-Loser', 1, '"Loser"', 1798301833171, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833725, 1800029833681, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"undo s-Loser/26echuwf/1/undo/0":{"count":1,"since":1798301833681,"until":1800029833681}},"failures":"{\"loser slow\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":2588}]\"}"}', NULL, NULL, 1, 'Loser', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 135', 's-Loser/26echuwf', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Rest', 's-Rollback', 1, '"Rollback"', 1798303056341, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798303057987, 1798389457987, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"positions":{"undo s-Rollback/b26qkqv8/1/undo/0":{"count":1,"since":1798303057819,"until":1800031057819}},"failures":"{\"undo s-Rollback/b26qkqv8/2/undo/0\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', '[{"_tag":"Fail","error":"failed"}]', NULL, 3, 'Fail', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 155', 's-Rollback/b26qkqv8', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Rest', 's-Late', 1, '"Late"', 1798301833178, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833726, 1800029833682, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1799165833576},"tries":{},"positions":{"undo s-Late/vk496ude/1/undo/0":{"count":1,"since":1798301833682,"until":1800029833682}},"failures":"{\"late late\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\",\"work 0 late\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', NULL, NULL, 1, 'Late', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 136', 's-Late/vk496ude', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (26, 'Rest', 's-limited', 1, '"Rollback"', 1798303056377, NULL, 864000000, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798303058060, 1798389458060, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"positions":{"undo":{"until":1799167057746},"undo s-limited/wjpgpmmu/1/undo/0":{"count":1,"since":1798303057819,"until":1800031057819}},"failures":"{\"undo s-limited/wjpgpmmu/2/undo/0\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', '[{"_tag":"Fail","error":"failed"}]', NULL, 3, 'Fail', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 156', 's-limited/wjpgpmmu', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Rest', 's-State', 1, '"State"', 1798301833188, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833727, 1800029833665, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"undo s-State/1asrsv6d/1/undo/0":{"count":1,"since":1798301833665,"until":1800029833665}},"failures":"{\"state 0\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', NULL, NULL, 1, 'State', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 137', 's-State/1asrsv6d', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (30, 'Parent', 'p-Final', 1, '"Final"', 1798303058346, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798303060208, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 1, 'Final', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 180', 'p-Final/d6iagekw', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (34, 'Booking', 'b-Timer', 1, '"Timer"', 1798301834884, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301835192, 1800029835192, '{}', '{"attempt":1,"begun":1,"parts":1,"over":{},"limits":{"-1":1800029835192},"tries":{"1":{"count":1,"since":1798301835192,"failed":0}},"heard":{"since":1798301835111,"times":{"0":{"at":null,"calls":1}}},"layers":{"retry":1}}', NULL, NULL, 1, 'Timer', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 175', 'b-Timer/euw3rayd', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (27, 'Parent', 'p-Repeated', 1, '"Repeated"', 1798303058234, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303059766, 1800031059765, '{}', '{"attempt":1,"begun":1,"parts":4,"over":{},"limits":{"-1":1800031059765},"tries":{"1":{"count":1,"since":1798303059765,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Repeated', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 176', 'p-Repeated/sxbe12d4', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Rest', 's-Guard', 1, '"Guard"', 1798301833192, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833732, 1800029833682, '{}', '{"attempt":1,"begun":2,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"start 0 0 guard":{"since":1798301833578,"until":1798301833658},"undo s-Guard/hynmczmu/1/undo/0":{"count":1,"since":1798301833682,"until":1800029833682}},"failures":"{\"start 0 0 guard\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":2594}]\",\"guard\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\"}"}', NULL, NULL, 1, 'Guard', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 138', 's-Guard/hynmczmu', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (28, 'Parent', 'p-Continued', 1, '"Continued"', 1798303058281, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303060141, 1800031060141, '{}', '{"attempt":1,"begun":1,"parts":2,"over":{},"limits":{"-1":1800031060141},"tries":{"1":{"count":1,"since":1798303060141,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Continued', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 178', 'p-Continued/2scamdt9', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Rest', 's-Layers', 1, '"Layers"', 1798301833211, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833594, 1800029833593, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"2":1800893833593,"3":1801757833593,"-1":1800029833593},"tries":{"1":{"count":1,"since":1798301833593,"failed":0}},"layers":{"retry":4,"timeout":3,"timeout 2592000000":2,"retry #2":1}}', NULL, NULL, 1, 'Layers', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 128', 's-Layers/s8pv5w2c', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (29, 'Parent', 'p-Branch', 1, '"Branch"', 1798303058328, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303060212, 1800031059953, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"retry 1 transfer":{"count":1,"since":1798303059953,"until":1800031059953}}}', NULL, NULL, 1, 'Branch', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 181', 'p-Branch/umxpclo9', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Rest', 's-BranchGuard', 1, '"BranchGuard"', 1798301833196, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833734, 1800029833713, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"start 0 2 guard hedged":{"since":1798301833579,"until":1798301833699},"undo s-BranchGuard/14e53gtf/1/undo/0":{"count":1,"since":1798301833713,"until":1800029833713}},"failures":"{\"late hedged\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\",\"start 0 2 guard hedged\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":2631}]\",\"guard hedged\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\"}"}', NULL, NULL, 1, 'BranchGuard', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 139', 's-BranchGuard/14e53gtf', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (38, 'Parent', 'p-Steps', 1, '"Steps"', 1798303060968, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303060968, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 218', 'p-Steps/0y2pnskk', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Rest', 's-Overtaken', 1, '"Overtaken"', 1798301833202, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301833734, 1800029833698, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"undo s-Overtaken/i6wqdclw/1/undo/0":{"count":1,"since":1798301833698,"until":1800029833698}},"failures":"{\"overtaken\":\"[{\\\"_tag\\\":\\\"Interrupt\\\",\\\"fiberId\\\":null}]\"}"}', NULL, NULL, 1, 'Overtaken', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 140', 's-Overtaken/i6wqdclw', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (31, 'Transfer', 'p-Continued/2scamdt9/1/1', 1, 'false', 1798303059310, NULL, NULL, 28, '{}', NULL, false, false, 3, NULL, 'failed', 1798303059610, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 1, 'Confirm', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 171', 'p-Continued/2scamdt9/1/1', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Rest', 's-Rollback', 1, '"Rollback"', 1798301833209, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798301833735, 1798388233735, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"positions":{"undo s-Rollback/5vgpqgzu/1/undo/0":{"count":1,"since":1798301833708,"until":1800029833708}},"failures":"{\"undo s-Rollback/5vgpqgzu/2/undo/0\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', '[{"_tag":"Fail","error":"failed"}]', NULL, 3, 'Fail', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 141', 's-Rollback/5vgpqgzu', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (32, 'Transfer', 'p-Branch/umxpclo9/1/1.transfer', 1, 'false', 1798303059311, NULL, NULL, 29, '{}', NULL, false, false, 3, NULL, 'failed', 1798303059618, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 1, 'Confirm', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 172', 'p-Branch/umxpclo9/1/1.transfer', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (35, 'Booking', 'b-Again', 1, '"Hold"', 1798301834898, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835332, NULL, '{}', NULL, NULL, 12, 4, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 184', 'b-Again/7s6jcsry', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (33, 'Transfer', 'p-Final/d6iagekw/1/1', 1, 'true', 1798303059348, NULL, NULL, 30, '{}', NULL, false, false, 3, NULL, 'failed', 1798303059652, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 2, 'Confirm', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 174', 'p-Final/d6iagekw/1/1', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Rest', 's-limited', 1, '"Rollback"', 1798301833214, NULL, 864000000, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798301833765, 1798388233757, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"positions":{"undo":{"until":1799165833697},"undo s-limited/mk0tk3f3/1/undo/0":{"count":1,"since":1798301833709,"until":1800029833709}},"failures":"{\"undo s-limited/mk0tk3f3/2/undo/0\":\"[{\\\"_tag\\\":\\\"Fail\\\",\\\"error\\\":\\\"refused\\\"}]\"}"}', '[{"_tag":"Fail","error":"failed"}]', NULL, 3, 'Fail', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 142', 's-limited/mk0tk3f3', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (39, 'Parent', 'p-cancelled', 1, '"Steps"', 1798303060978, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303060978, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 219', 'p-cancelled/mc1e7zvs', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (26, 'Parent', 'p-Continued', 1, '"Continued"', 1798301833848, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301834793, 1800029834793, '{}', '{"attempt":1,"begun":1,"parts":2,"over":{},"limits":{"-1":1800029834793},"tries":{"1":{"count":1,"since":1798301834793,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Continued', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 164', 'p-Continued/ohrpir4p', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (41, 'Booking', 'b-Work', 1, '"Work"', 1798303061010, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061010, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 194', 'b-Work/ymbjcu9w', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (28, 'Parent', 'p-Final', 1, '"Final"', 1798301833868, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798301834827, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 1, 'Final', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 166', 'p-Final/g3r5tuxo', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (37, 'Booking', 'b-Again', 1, '"Hold"', 1798303060385, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061200, NULL, '{}', NULL, NULL, 12, 4, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 198', 'b-Again/ufy1cihd', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (27, 'Parent', 'p-Branch', 1, '"Branch"', 1798301833863, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301834842, 1800029834753, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{"retry 1 transfer":{"count":1,"since":1798301834753,"until":1800029834753}}}', NULL, NULL, 1, 'Branch', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 167', 'p-Branch/o5m932ae', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (55, 'List', 'l-ShortZod-reordered', 1, '{"way":"ShortZod","form":"reordered"}', 1798303061323, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061323, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 209', 'l-ShortZod-reordered/2kuf3maz', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Parent', 'p-Repeated', 1, '"Repeated"', 1798301833822, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798301834681, 1800029834680, '{}', '{"attempt":1,"begun":1,"parts":4,"over":{},"limits":{"-1":1800029834680},"tries":{"1":{"count":1,"since":1798301834680,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Repeated', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 162', 'p-Repeated/qxe6wg11', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (36, 'Booking', 'b-Timer', 1, '"Timer"', 1798303060346, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798303060909, 1800031060908, '{}', '{"attempt":1,"begun":1,"parts":1,"over":{},"limits":{"-1":1800031060908},"tries":{"1":{"count":1,"since":1798303060908,"failed":0}},"heard":{"since":1798303060658,"times":{"0":{"at":null,"calls":1}}},"layers":{"retry":1}}', NULL, NULL, 1, 'Timer', 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 189', 'b-Timer/eacoattd', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (29, 'Transfer', 'p-Continued/ohrpir4p/1/1', 1, 'false', 1798301834390, NULL, NULL, 26, '{}', NULL, false, false, 3, NULL, 'failed', 1798301834529, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 1, 'Confirm', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 157', 'p-Continued/ohrpir4p/1/1', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (56, 'List', 'l-ShortZod-extra', 1, '{"way":"ShortZod","form":"extra"}', 1798303061340, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061340, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 210', 'l-ShortZod-extra/ulmsvnvu', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (30, 'Transfer', 'p-Branch/o5m932ae/1/1.transfer', 1, 'false', 1798301834391, NULL, NULL, 27, '{}', NULL, false, false, 3, NULL, 'failed', 1798301834530, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 1, 'Confirm', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 158', 'p-Branch/o5m932ae/1/1.transfer', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (40, 'Parent', 'p-Settled', 1, '"Settled"', 1798303060989, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303060989, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 217', 'p-Settled/vrardrqd', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (31, 'Transfer', 'p-Final/g3r5tuxo/1/1', 1, 'true', 1798301834391, NULL, NULL, 28, '{}', NULL, false, false, 3, NULL, 'failed', 1798301834562, NULL, '{}', NULL, '[{"_tag":"Fail","error":"refused"}]', NULL, 2, 'Confirm', 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 160', 'p-Final/g3r5tuxo/1/1', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (42, 'Booking', 'b-longggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggg', 1, '"Work"', 1798303061025, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061025, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 195', 'b-longggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggg/mxtowd4w', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (39, 'Booking', 'b-Work', 1, '"Work"', 1798301835240, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835240, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 180', 'b-Work/j5d063b9', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (43, 'Booking', 'b-Beside', 1, '"Beside"', 1798303061047, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061047, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 196', 'b-Beside/qa3bvqki', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (40, 'Booking', 'b-longggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggg', 1, '"Work"', 1798301835251, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835251, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 181', 'b-longggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggggg/q877y5he', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (45, 'List', 'l-Effect-declared', 1, '{"way":"Effect","form":"declared"}', 1798303061213, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061213, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 199', 'l-Effect-declared/1ylkn8dg', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (41, 'Booking', 'b-Beside', 1, '"Beside"', 1798301835253, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835253, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 182', 'b-Beside/nvz6uvza', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (46, 'List', 'l-Effect-reordered', 1, '{"way":"Effect","form":"reordered"}', 1798303061240, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061240, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 200', 'l-Effect-reordered/l9awd0j0', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (43, 'List', 'l-Effect-declared', 1, '{"way":"Effect","form":"declared"}', 1798301835345, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835345, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 185', 'l-Effect-declared/i70kpriu', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (47, 'List', 'l-Effect-extra', 1, '{"way":"Effect","form":"extra"}', 1798303061251, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061251, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 201', 'l-Effect-extra/vc8wuxov', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (44, 'List', 'l-Effect-reordered', 1, '{"way":"Effect","form":"reordered"}', 1798301835359, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835359, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 186', 'l-Effect-reordered/u9xba4gp', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (48, 'List', 'l-Zod-declared', 1, '{"way":"Zod","form":"declared"}', 1798303061258, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061258, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 202', 'l-Zod-declared/bwgraqu0', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (45, 'List', 'l-Effect-extra', 1, '{"way":"Effect","form":"extra"}', 1798301835366, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835366, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 187', 'l-Effect-extra/e7xiauqa', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (49, 'List', 'l-Zod-reordered', 1, '{"way":"Zod","form":"reordered"}', 1798303061262, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061262, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 203', 'l-Zod-reordered/lh5xcc20', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (46, 'List', 'l-Zod-declared', 1, '{"way":"Zod","form":"declared"}', 1798301835378, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835378, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 188', 'l-Zod-declared/cvry7i75', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (50, 'List', 'l-Zod-extra', 1, '{"way":"Zod","form":"extra"}', 1798303061277, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061277, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 204', 'l-Zod-extra/tqf7ngmi', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (38, 'Parent', 'p-Settled', 1, '"Settled"', 1798301835233, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835233, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 203', 'p-Settled/fr7j76p5', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (51, 'List', 'l-ShortEffect-declared', 1, '{"way":"ShortEffect","form":"declared"}', 1798303061288, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061288, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 205', 'l-ShortEffect-declared/9vic2gca', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (36, 'Parent', 'p-Steps', 1, '"Steps"', 1798301835220, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835220, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 204', 'p-Steps/mppzigk9', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (52, 'List', 'l-ShortEffect-reordered', 1, '{"way":"ShortEffect","form":"reordered"}', 1798303061304, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061304, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 206', 'l-ShortEffect-reordered/cqab8dmn', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (37, 'Parent', 'p-cancelled', 1, '"Steps"', 1798301835228, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301835228, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 205', 'p-cancelled/r6zj6a2p', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (53, 'List', 'l-ShortEffect-extra', 1, '{"way":"ShortEffect","form":"extra"}', 1798303061307, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061307, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 207', 'l-ShortEffect-extra/686wo6on', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (42, 'Booking', 'b-PutBack', 1, '"PutBack"', 1798301835257, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798301836228, NULL, '{}', NULL, NULL, 12, 2, NULL, 0, '3b85258c-b3df-4576-8dfb-fe4880f3dcd2 206', 'b-PutBack/d52ctlcf', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (54, 'List', 'l-ShortZod-declared', 1, '{"way":"ShortZod","form":"declared"}', 1798303061319, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303061319, NULL, '{}', NULL, NULL, 12, 1, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 208', 'l-ShortZod-declared/im5iwoim', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 0, 'Hold', 'null', 1798301825410, 1)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (44, 'Booking', 'b-PutBack', 1, '"PutBack"', 1798303061061, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798303062956, NULL, '{}', NULL, NULL, 12, 2, NULL, 0, '38e66b05-ca5f-4e16-8cba-9848c919eb02 220', 'b-PutBack/jfdmd6zh', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 0, 'Hold', 'null', 1798301825451, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 0, 'Hold', 'null', 1798303037049, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 0, 'Hold', 'null', 1798301825459, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 0, 'Hold', 'null', 1798303037165, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 0, 'Hold', 'null', 1798301825469, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 0, 'Hold', 'null', 1798303037207, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 0, 'Hold', 'false', 1798301825478, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 0, 'Hold', 'null', 1798303037243, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 0, 'Hold', 'true', 1798301825513, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 0, 'Hold', 'false', 1798303037253, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 1, 'Count', 'false', 1798301826576, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 0, 'Hold', 'true', 1798303037290, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 1, 'Count', 'true', 1798301826594, 1)
+INSERT INTO sluice.sluice_step VALUES (7, 0, 'Hold', '"Whole"', 1798303037310, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 2, 'Round', 'false', 1798301826791, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 0, 'Hold', '"Items"', 1798303037337, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 2, 'Round', 'true', 1798301826816, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 1, 'Open', 'null', 1798303039219, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 1, 'Open', 'null', 1798301826855, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 1, 'Open', 'null', 1798303039340, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 1, 'Open', 'null', 1798301826870, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 1, 'Open', 'null', 1798303039341, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 1, 'Open', 'null', 1798301826888, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 1, 'Open', 'null', 1798303039342, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 1, 'Open', 'null', 1798301826889, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 2, 'Quote', 'null', 1798303039813, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 3, 'Ship', 'null', 1798301826984, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 2, 'Quote', 'null', 1798303039868, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 3, 'Ship', 'null', 1798301826986, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 2, 'Quote', 'null', 1798303039869, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 2, 'Quote', 'null', 1798301827013, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 2, 'Quote', 'null', 1798303039869, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 2, 'Quote', 'null', 1798301827015, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 1, 'Count', 'false', 1798303039983, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 2, 'Quote', 'null', 1798301827028, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 1, 'Count', 'true', 1798303040055, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 2, 'Quote', 'null', 1798301827029, 1)
+INSERT INTO sluice.sluice_step VALUES (7, 1, 'Open', '"Whole"', 1798303040094, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 3, 'Price', 'null', 1798301827122, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 1, 'Open', '"Items"', 1798303040103, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 3, 'Price', 'null', 1798301827128, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 3, 'Price', 'null', 1798303040344, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 3, 'Price', 'null', 1798301827132, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 3, 'Price', 'null', 1798303040346, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 3, 'Price', 'null', 1798301827139, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 3, 'Price', 'null', 1798303040347, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 4, 'Excuse', 'null', 1798301827259, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 3, 'Price', 'null', 1798303040373, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 4, 'Excuse', 'null', 1798301827266, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 2, 'Round', 'false', 1798303040465, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 4, 'Excuse', 'null', 1798301827267, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 2, 'Round', 'true', 1798303040500, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 4, 'Excuse', 'null', 1798301827275, 1)
+INSERT INTO sluice.sluice_step VALUES (7, 2, 'Whole', 'null', 1798303040509, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 5, 'Check', 'null', 1798301827332, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 2, 'Items', 'null', 1798303040510, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 5, 'Check', 'null', 1798301827333, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 4, 'Excuse', 'null', 1798303040530, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 5, 'Check', 'null', 1798301827333, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 4, 'Excuse', 'null', 1798303040531, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 5, 'Check', 'null', 1798301827333, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 4, 'Excuse', 'null', 1798303040544, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 6, 'Parts', 'null', 1798301827380, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 4, 'Excuse', 'null', 1798303040545, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 6, 'Parts', 'null', 1798301827381, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 3, 'Ship', 'null', 1798303040563, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 6, 'Parts', 'null', 1798301827393, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 3, 'Ship', 'null', 1798303040596, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 6, 'Parts', 'null', 1798301827393, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 5, 'Check', 'null', 1798303040703, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 7, 'Object', 'null', 1798301827473, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 5, 'Check', 'null', 1798303040717, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 7, 'Object', 'null', 1798301827481, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 5, 'Check', 'null', 1798303040718, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 7, 'Object', 'null', 1798301827483, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 5, 'Check', 'null', 1798303040718, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 7, 'Object', 'null', 1798301827489, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 6, 'Parts', 'null', 1798303040981, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 8, 'Book', 'null', 1798301827590, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 6, 'Parts', 'null', 1798303040981, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 8, 'Book', 'null', 1798301827590, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 6, 'Parts', 'null', 1798303040982, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 8, 'Book', 'null', 1798301827605, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 6, 'Parts', 'null', 1798303040982, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 8, 'Book', 'null', 1798301827647, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 7, 'Object', 'null', 1798303041188, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 9, 'Close', 'null', 1798301828228, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 7, 'Object', 'null', 1798303041191, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 9, 'Close', 'null', 1798301828229, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 7, 'Object', 'null', 1798303041234, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 9, 'Close', 'null', 1798301828258, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 7, 'Object', 'null', 1798303041269, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 10, 'Ship', 'null', 1798301828283, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 8, 'Book', 'null', 1798303041910, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 10, 'Ship', 'null', 1798301828283, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 8, 'Book', 'null', 1798303041911, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 10, 'Ship', 'null', 1798301828318, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 8, 'Book', 'null', 1798303041911, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 9, 'Close', 'null', 1798301828396, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 8, 'Book', 'null', 1798303042006, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 10, 'Ship', 'null', 1798301828443, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 9, 'Close', 'null', 1798303043817, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 11, 'Hold', 'null', 1798301828893, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 10, 'Ship', 'null', 1798303043924, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 11, 'Hold', 'null', 1798301829096, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 9, 'Close', 'null', 1798303044043, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 11, 'Hold', 'null', 1798301829236, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 9, 'Close', 'null', 1798303044185, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 12, 'Open', 'null', 1798301829670, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 9, 'Close', 'null', 1798303044186, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 12, 'Open', 'null', 1798301829671, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 10, 'Ship', 'null', 1798303044187, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 12, 'Open', 'null', 1798301829682, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 10, 'Ship', 'null', 1798303044322, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 13, 'Quote', 'null', 1798301829712, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 10, 'Ship', 'null', 1798303044322, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 14, 'Price', 'null', 1798301829729, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 11, 'Hold', 'null', 1798303045657, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 15, 'Excuse', 'null', 1798301829738, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 11, 'Hold', 'null', 1798303046060, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 16, 'Check', 'null', 1798301829757, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 11, 'Hold', 'null', 1798303046356, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 17, 'Parts', 'null', 1798301829763, 1)
+INSERT INTO sluice.sluice_step VALUES (7, 3, 'Hold', '"Whole"', 1798303046537, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 18, 'Object', 'null', 1798301829793, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 3, 'Hold', '"Items"', 1798303047036, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 19, 'Book', 'null', 1798301829824, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 12, 'Open', 'null', 1798303047959, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 20, 'Close', 'null', 1798301829873, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 12, 'Open', 'null', 1798303048000, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 13, 'Hold', 'null', 1798301830048, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 12, 'Open', 'null', 1798303048001, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 14, 'Open', 'null', 1798301830369, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 13, 'Quote', 'null', 1798303048146, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (7, 0, 'Plan', '"Stayed"', 1798301830505, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 14, 'Price', 'null', 1798303048276, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"PutBack"', 1798301830548, 1)
+INSERT INTO sluice.sluice_step VALUES (7, 4, 'Open', '"Whole"', 1798303048333, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"First"', 1798301830561, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 4, 'Open', '"Items"', 1798303048333, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Timers"', 1798301830568, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 15, 'Excuse', 'null', 1798303048401, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Stayed"', 1798301830576, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 16, 'Check', 'null', 1798303048464, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (7, 1, 'Stayed', 'null', 1798301831011, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 17, 'Parts', 'null', 1798303048512, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 1, 'PutBack', 'null', 1798301831012, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 18, 'Object', 'null', 1798303048535, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 1, 'First', 'null', 1798301831012, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 19, 'Book', 'null', 1798303048664, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 1, 'Timers', 'null', 1798301831012, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 20, 'Close', 'null', 1798303048731, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 1, 'Stayed', 'null', 1798301831013, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 13, 'Hold', 'null', 1798303049121, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 2, 'Away', 'null', 1798301831158, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 14, 'Open', 'null', 1798303049833, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 3, 'First', 'null', 1798301831175, 1)
+INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Stayed"', 1798303050167, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (12, 0, 'Open', 'null', 1798301831917, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"PutBack"', 1798303050288, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (13, 0, 'Open', 'null', 1798301832326, 2)
+INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"First"', 1798303050300, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 0, 'Turn', '0', 1798301832800, 1)
+INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Timers"', 1798303050306, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 1, 'Turn', '1', 1798301833079, 1)
+INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Stayed"', 1798303050334, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 2, 'Turn', '2', 1798301833093, 1)
+INSERT INTO sluice.sluice_step VALUES (9, 1, 'Stayed', 'null', 1798303051593, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 3, 'Turn', '3', 1798301833098, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 1, 'PutBack', 'null', 1798303051594, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 4, 'Turn', '4', 1798301833101, 1)
+INSERT INTO sluice.sluice_step VALUES (11, 1, 'First', 'null', 1798303051594, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 5, 'Turn', '5', 1798301833116, 1)
+INSERT INTO sluice.sluice_step VALUES (12, 1, 'Timers', 'null', 1798303051594, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 6, 'Turn', '6', 1798301833122, 1)
+INSERT INTO sluice.sluice_step VALUES (13, 1, 'Stayed', 'null', 1798303051636, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Branches"', 1798301833167, 1)
+INSERT INTO sluice.sluice_step VALUES (11, 2, 'Away', 'null', 1798303052205, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (16, 0, 'Plan', '"Loser"', 1798301833171, 1)
+INSERT INTO sluice.sluice_step VALUES (11, 3, 'First', 'null', 1798303052247, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 0, 'Plan', '"Late"', 1798301833178, 1)
+INSERT INTO sluice.sluice_step VALUES (14, 0, 'Open', 'null', 1798303053279, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (18, 0, 'Plan', '"State"', 1798301833188, 1)
+INSERT INTO sluice.sluice_step VALUES (15, 0, 'Open', 'null', 1798303054185, 2)
 --
-INSERT INTO sluice.sluice_step VALUES (19, 0, 'Plan', '"Guard"', 1798301833192, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 0, 'Turn', '0', 1798303055296, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 0, 'Plan', '"BranchGuard"', 1798301833196, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 1, 'Turn', '1', 1798303055868, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '"Overtaken"', 1798301833202, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 2, 'Turn', '2', 1798303055896, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '"Rollback"', 1798301833209, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 3, 'Turn', '3', 1798303055905, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '"Layers"', 1798301833211, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 4, 'Turn', '4', 1798303055928, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '"Rollback"', 1798301833214, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 5, 'Turn', '5', 1798303055939, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 1, 'Branches', 'null', 1798301833510, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 6, 'Turn', '6', 1798303055950, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (16, 1, 'Loser', 'null', 1798301833524, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 0, 'Plan', '"Branches"', 1798303056234, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 1, 'Late', 'null', 1798301833524, 1)
+INSERT INTO sluice.sluice_step VALUES (18, 0, 'Plan', '"Loser"', 1798303056264, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (18, 1, 'State', 'null', 1798301833524, 1)
+INSERT INTO sluice.sluice_step VALUES (19, 0, 'Plan', '"Late"', 1798303056275, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (19, 1, 'Guard', 'null', 1798301833525, 1)
+INSERT INTO sluice.sluice_step VALUES (20, 0, 'Plan', '"State"', 1798303056295, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 1, 'BranchGuard', 'null', 1798301833525, 1)
+INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '"Guard"', 1798303056301, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (21, 1, 'Overtaken', 'null', 1798301833525, 1)
+INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '"BranchGuard"', 1798303056314, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 1, 'Rollback', 'null', 1798301833525, 1)
+INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '"Overtaken"', 1798303056336, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (23, 1, 'Layers', 'null', 1798301833525, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '"Rollback"', 1798303056341, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 1, 'Rollback', 'null', 1798301833525, 1)
+INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '"Layers"', 1798303056353, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 2, 'Second', 'null', 1798301833592, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 0, 'Plan', '"Rollback"', 1798303056377, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 2, 'Second', 'null', 1798301833594, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 1, 'Branches', 'null', 1798303057170, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 3, 'Fail', 'null', 1798301833640, 1)
+INSERT INTO sluice.sluice_step VALUES (18, 1, 'Loser', 'null', 1798303057170, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 3, 'Fail', 'null', 1798301833641, 1)
+INSERT INTO sluice.sluice_step VALUES (19, 1, 'Late', 'null', 1798303057170, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '"Repeated"', 1798301833822, 1)
+INSERT INTO sluice.sluice_step VALUES (20, 1, 'State', 'null', 1798303057170, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 0, 'Plan', '"Continued"', 1798301833848, 1)
+INSERT INTO sluice.sluice_step VALUES (21, 1, 'Guard', 'null', 1798303057170, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (27, 0, 'Plan', '"Branch"', 1798301833863, 1)
+INSERT INTO sluice.sluice_step VALUES (22, 1, 'BranchGuard', 'null', 1798303057171, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (28, 0, 'Plan', '"Final"', 1798301833868, 1)
+INSERT INTO sluice.sluice_step VALUES (23, 1, 'Overtaken', 'null', 1798303057171, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (25, 1, 'Repeated', 'null', 1798301834271, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 3, 'Fail', 'null', 1798303057457, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 1, 'Continued', 'null', 1798301834272, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 1, 'Rollback', 'null', 1798303057171, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (27, 1, 'Branch', 'null', 1798301834272, 1)
+INSERT INTO sluice.sluice_step VALUES (25, 1, 'Layers', 'null', 1798303057171, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (28, 1, 'Final', 'null', 1798301834272, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 1, 'Rollback', 'null', 1798303057171, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (29, 0, 'Send', 'false', 1798301834390, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 2, 'Second', 'null', 1798303057347, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (30, 0, 'Send', 'false', 1798301834391, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 2, 'Second', 'null', 1798303057365, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (31, 0, 'Send', 'true', 1798301834391, 1)
+INSERT INTO sluice.sluice_step VALUES (36, 0, 'Plan', '"Timer"', 1798303060346, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (31, 2, 'Confirm', 'null', 1798301834516, 1)
+INSERT INTO sluice.sluice_step VALUES (37, 0, 'Plan', '"Hold"', 1798303060385, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (36, 1, 'Steps', 'null', 1798301835887, 1)
+INSERT INTO sluice.sluice_step VALUES (44, 2, 'Work', 'null', 1798303063010, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (37, 1, 'Steps', 'null', 1798301835887, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 3, 'Fail', 'null', 1798303057458, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (38, 1, 'Settled', 'null', 1798301835887, 1)
+INSERT INTO sluice.sluice_step VALUES (27, 0, 'Plan', '"Repeated"', 1798303058234, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (39, 1, 'Work', 'null', 1798301835887, 1)
+INSERT INTO sluice.sluice_step VALUES (28, 0, 'Plan', '"Continued"', 1798303058281, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (40, 1, 'Work', 'null', 1798301835890, 1)
+INSERT INTO sluice.sluice_step VALUES (29, 0, 'Plan', '"Branch"', 1798303058328, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (41, 1, 'Beside', 'null', 1798301835890, 1)
+INSERT INTO sluice.sluice_step VALUES (30, 0, 'Plan', '"Final"', 1798303058346, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (42, 1, 'PutBack', 'null', 1798301835890, 1)
+INSERT INTO sluice.sluice_step VALUES (27, 1, 'Repeated', 'null', 1798303059121, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (35, 4, 'Again', 'null', 1798301835891, 1)
+INSERT INTO sluice.sluice_step VALUES (28, 1, 'Continued', 'null', 1798303059121, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (43, 1, 'Effect', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835895, 1)
+INSERT INTO sluice.sluice_step VALUES (29, 1, 'Branch', 'null', 1798303059136, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (44, 1, 'Effect', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835895, 1)
+INSERT INTO sluice.sluice_step VALUES (30, 1, 'Final', 'null', 1798303059136, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (45, 1, 'Effect', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835895, 1)
+INSERT INTO sluice.sluice_step VALUES (31, 0, 'Send', 'false', 1798303059310, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (46, 1, 'Zod', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835900, 1)
+INSERT INTO sluice.sluice_step VALUES (32, 0, 'Send', 'false', 1798303059311, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (47, 1, 'Zod', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835936, 1)
+INSERT INTO sluice.sluice_step VALUES (33, 0, 'Send', 'true', 1798303059348, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (48, 1, 'Zod', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798301835940, 1)
+INSERT INTO sluice.sluice_step VALUES (31, 1, 'Confirm', 'null', 1798303059419, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (49, 1, 'ShortEffect', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835942, 1)
+INSERT INTO sluice.sluice_step VALUES (32, 1, 'Confirm', 'null', 1798303059440, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (50, 1, 'ShortEffect', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835943, 1)
+INSERT INTO sluice.sluice_step VALUES (33, 1, 'Sent', 'null', 1798303059462, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (51, 1, 'ShortEffect', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835952, 1)
+INSERT INTO sluice.sluice_step VALUES (33, 2, 'Confirm', 'null', 1798303059600, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (52, 1, 'ShortZod', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835952, 1)
+INSERT INTO sluice.sluice_step VALUES (36, 1, 'Timer', 'null', 1798303060658, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (53, 1, 'ShortZod', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835960, 1)
+INSERT INTO sluice.sluice_step VALUES (37, 1, 'Hold', 'null', 1798303060658, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (54, 1, 'ShortZod', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798301835961, 1)
+INSERT INTO sluice.sluice_step VALUES (37, 2, 'Again', 'null', 1798303060695, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (42, 2, 'Work', 'null', 1798301836285, 1)
+INSERT INTO sluice.sluice_step VALUES (38, 0, 'Plan', '"Steps"', 1798303060968, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (29, 1, 'Confirm', 'null', 1798301834429, 1)
+INSERT INTO sluice.sluice_step VALUES (39, 0, 'Plan', '"Steps"', 1798303060978, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (30, 1, 'Confirm', 'null', 1798301834429, 1)
+INSERT INTO sluice.sluice_step VALUES (40, 0, 'Plan', '"Settled"', 1798303060989, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (31, 1, 'Sent', 'null', 1798301834440, 1)
+INSERT INTO sluice.sluice_step VALUES (41, 0, 'Plan', '"Work"', 1798303061010, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (34, 1, 'Timer', 'null', 1798301835111, 1)
+INSERT INTO sluice.sluice_step VALUES (42, 0, 'Plan', '"Work"', 1798303061025, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (35, 1, 'Hold', 'null', 1798301835111, 1)
+INSERT INTO sluice.sluice_step VALUES (43, 0, 'Plan', '"Beside"', 1798303061047, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (35, 2, 'Again', 'null', 1798301835125, 1)
+INSERT INTO sluice.sluice_step VALUES (44, 0, 'Plan', '"PutBack"', 1798303061061, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (34, 0, 'Plan', '"Timer"', 1798301834884, 1)
+INSERT INTO sluice.sluice_step VALUES (37, 3, 'Hold', 'null', 1798303061200, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (35, 0, 'Plan', '"Hold"', 1798301834898, 1)
+INSERT INTO sluice.sluice_step VALUES (45, 0, 'Plan', '{"way":"Effect","form":"declared"}', 1798303061213, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (36, 0, 'Plan', '"Steps"', 1798301835220, 1)
+INSERT INTO sluice.sluice_step VALUES (46, 0, 'Plan', '{"way":"Effect","form":"reordered"}', 1798303061240, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (37, 0, 'Plan', '"Steps"', 1798301835228, 1)
+INSERT INTO sluice.sluice_step VALUES (47, 0, 'Plan', '{"way":"Effect","form":"extra"}', 1798303061251, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (38, 0, 'Plan', '"Settled"', 1798301835233, 1)
+INSERT INTO sluice.sluice_step VALUES (48, 0, 'Plan', '{"way":"Zod","form":"declared"}', 1798303061258, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (39, 0, 'Plan', '"Work"', 1798301835240, 1)
+INSERT INTO sluice.sluice_step VALUES (49, 0, 'Plan', '{"way":"Zod","form":"reordered"}', 1798303061262, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (40, 0, 'Plan', '"Work"', 1798301835251, 1)
+INSERT INTO sluice.sluice_step VALUES (50, 0, 'Plan', '{"way":"Zod","form":"extra"}', 1798303061277, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (41, 0, 'Plan', '"Beside"', 1798301835253, 1)
+INSERT INTO sluice.sluice_step VALUES (51, 0, 'Plan', '{"way":"ShortEffect","form":"declared"}', 1798303061288, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (42, 0, 'Plan', '"PutBack"', 1798301835257, 1)
+INSERT INTO sluice.sluice_step VALUES (52, 0, 'Plan', '{"way":"ShortEffect","form":"reordered"}', 1798303061304, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (35, 3, 'Hold', 'null', 1798301835332, 1)
+INSERT INTO sluice.sluice_step VALUES (53, 0, 'Plan', '{"way":"ShortEffect","form":"extra"}', 1798303061307, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (43, 0, 'Plan', '{"way":"Effect","form":"declared"}', 1798301835345, 1)
+INSERT INTO sluice.sluice_step VALUES (54, 0, 'Plan', '{"way":"ShortZod","form":"declared"}', 1798303061319, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (44, 0, 'Plan', '{"way":"Effect","form":"reordered"}', 1798301835359, 1)
+INSERT INTO sluice.sluice_step VALUES (55, 0, 'Plan', '{"way":"ShortZod","form":"reordered"}', 1798303061323, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (45, 0, 'Plan', '{"way":"Effect","form":"extra"}', 1798301835366, 1)
+INSERT INTO sluice.sluice_step VALUES (56, 0, 'Plan', '{"way":"ShortZod","form":"extra"}', 1798303061340, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (46, 0, 'Plan', '{"way":"Zod","form":"declared"}', 1798301835378, 1)
+INSERT INTO sluice.sluice_step VALUES (38, 1, 'Steps', 'null', 1798303062174, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (47, 0, 'Plan', '{"way":"Zod","form":"reordered"}', 1798301835386, 1)
+INSERT INTO sluice.sluice_step VALUES (39, 1, 'Steps', 'null', 1798303062174, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (48, 0, 'Plan', '{"way":"Zod","form":"extra"}', 1798301835393, 1)
+INSERT INTO sluice.sluice_step VALUES (40, 1, 'Settled', 'null', 1798303062174, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (49, 0, 'Plan', '{"way":"ShortEffect","form":"declared"}', 1798301835405, 1)
+INSERT INTO sluice.sluice_step VALUES (41, 1, 'Work', 'null', 1798303062174, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (50, 0, 'Plan', '{"way":"ShortEffect","form":"reordered"}', 1798301835419, 1)
+INSERT INTO sluice.sluice_step VALUES (42, 1, 'Work', 'null', 1798303062174, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (51, 0, 'Plan', '{"way":"ShortEffect","form":"extra"}', 1798301835436, 1)
+INSERT INTO sluice.sluice_step VALUES (43, 1, 'Beside', 'null', 1798303062174, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (52, 0, 'Plan', '{"way":"ShortZod","form":"declared"}', 1798301835443, 1)
+INSERT INTO sluice.sluice_step VALUES (44, 1, 'PutBack', 'null', 1798303062174, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (53, 0, 'Plan', '{"way":"ShortZod","form":"reordered"}', 1798301835452, 1)
+INSERT INTO sluice.sluice_step VALUES (37, 4, 'Again', 'null', 1798303062174, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (54, 0, 'Plan', '{"way":"ShortZod","form":"extra"}', 1798301835455, 1)
+INSERT INTO sluice.sluice_step VALUES (45, 1, 'Effect', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798303062175, 1)
 --
-INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 14)
+INSERT INTO sluice.sluice_step VALUES (46, 1, 'Effect', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798303062211, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (47, 1, 'Effect', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798303062212, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (48, 1, 'Zod', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798303062212, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (49, 1, 'Zod', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798303062270, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (50, 1, 'Zod', '[{"sku":"a","due":"1970-01-01T00:00:00.000Z"},{"sku":"b","due":"1970-01-01T00:00:00.000Z"}]', 1798303062271, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (51, 1, 'ShortEffect', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798303062297, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (52, 1, 'ShortEffect', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798303062297, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (53, 1, 'ShortEffect', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798303062297, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (54, 1, 'ShortZod', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798303062297, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (55, 1, 'ShortZod', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798303062313, 1)
+--
+INSERT INTO sluice.sluice_step VALUES (56, 1, 'ShortZod', '[{"sku":"a","n":1},{"sku":"b","n":1}]', 1798303062314, 1)
+--
+INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 16)
 --
 SELECT pg_catalog.setval('sluice.sluice_message_n_seq', 16, true)
 --
 SELECT pg_catalog.setval('sluice.sluice_process_n_seq', 12, true)
 --
-SELECT pg_catalog.setval('sluice.sluice_run_n_seq', 54, true)
+SELECT pg_catalog.setval('sluice.sluice_run_n_seq', 56, true)
 --
-SELECT pg_catalog.setval('sluice.sluice_server', -6920674192063974766, true)
+SELECT pg_catalog.setval('sluice.sluice_server', 4731760507831784260, true)
 --
 SELECT pg_catalog.setval('sluice.sluice_todo_n_seq', 10, true)
 --

@@ -5,6 +5,14 @@ import { DatabaseSync } from "node:sqlite"
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schedule } from "effect"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
+import {
+  actionCell,
+  actionCellPattern,
+  changeName,
+  isAboutStore,
+  lastAsideName,
+  queuesNote
+} from "../../../src/durable/journal/names.ts"
 import { newFile } from "../files.ts"
 import { serverOfTests } from "../postgres.ts"
 import { copyOf, inFile, inServer, type Stored } from "./copies.ts"
@@ -12,7 +20,7 @@ import { leave, resume } from "./names/runs.ts"
 import { service } from "./names/service.ts"
 import { journalAt } from "./place.ts"
 
-const stored: Stored = { name: "format-6-names", written: "2026-12-26T16:17:00Z" }
+const stored: Stored = { name: "format-6-names", written: "2026-12-26T16:37:00Z" }
 
 /** After this time, each wait of 20 days is over, and no timeout of 30 days is. */
 const age = "25 days"
@@ -70,12 +78,14 @@ const queries = {
   carried:
     "select owner.id, key from sluice_cell as cell join sluice_run as owner on run = owner.n, json_each(cell.value) where name = ''",
   part: "select owner.id, kind || ' ' || iif(kind = 'aside', name, name || ' ' || ifnull(life, '')) from sluice_part join sluice_run as owner on run = owner.n",
+  earlier: `select owner.id, fullkey || iif(type = 'text', ' ' || atom, '') from sluice_cell as cell
+    join sluice_run as owner on run = owner.n, json_tree(cell.value) where name = 'earlier visits'`,
   generation:
     "select owner.id, key from sluice_part as part join sluice_run as owner on run = owner.n, json_each(part.value, '$.lives') where kind = 'over'",
   notes:
     "select owner.id, fullkey || iif(type = 'text' and key <> 'failures', ' ' || atom, '') from sluice_run as owner, json_tree(notes)",
   failure: "select owner.id, key from sluice_run as owner, json_each(notes ->> 'failures')",
-  note: "select '', name from sluice_note",
+  note: "select '', name || iif(name like 'queues of %', ' ' || text, '') from sluice_note",
   once: "select '', run from sluice_once"
 }
 
@@ -113,3 +123,16 @@ it.live("the same runs store each of these names today", () =>
     expect(yield* missing).toEqual([])
   }).pipe(Effect.scoped)
 )
+
+it("the note that only a server has keeps its name", () => {
+  expect(readFileSync(join(import.meta.dirname, `${stored.name}.sql`), "utf8")).toContain(`('${lastAsideName}', `)
+})
+
+it("the note of queues whose move a crash has interrupted keeps its text", () => {
+  expect(queuesNote.stale).toBe("stale")
+})
+
+it("the patterns that these runs do not need match the stored names", () => {
+  expect(actionCell(1, "cancel")).toMatch(actionCellPattern)
+  for (const what of ["first", "last", "work"] as const) expect(isAboutStore(changeName("sum", what))).toBe(true)
+})

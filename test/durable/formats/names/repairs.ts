@@ -93,8 +93,41 @@ const tally = Tally.implement({
   Ship: (c) => Effect.andThen(request(c, "ship"), Effect.map(c.store.get("sum"), c.to.Done))
 })
 
-export const live = Layer.merge(Layer.provide(Durable.layer(repair), Workflow.layer(part)), Durable.layer(tally))
-export const client = Layer.merge(Durable.client(Repair), Durable.client(Tally))
+/** Its work was undone within the visit that has failed, so the retry notes which pieces have a compensation. */
+class Parcel extends Workflow.define("Parcel")
+  .failure(Schema.Union([Schema.String, CompensationFailed]))
+  .state("Hold", Schema.Literals(["Whole", "Items"]), ["Open"])
+  .state("Open", Schema.Literals(["Whole", "Items"]), ["Whole", "Items"])
+  .state("Whole", Schema.Void, ["Done"])
+  .state("Items", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Hold") {}
+
+const parcel = Parcel.implement({
+  Hold: Parcel.task("Hold", ({ payload, to }) => Effect.succeed(to.Open(payload))).compensate({
+    Open: () => Effect.void
+  }),
+  Open: Parcel.task("Open", (c) => Effect.as(request(c, "open"), c.to[c.payload]())).retry(later),
+  Whole: Parcel.task("Whole", (c) => Effect.as(request(c, "ship"), c.to.Done())).compensate(
+    { Done: () => Effect.void },
+    { unfinished: (c) => request(c, "cancel") }
+  ),
+  Items: Parcel.forEach(
+    "Items",
+    () => ["box"],
+    (c) => request(c, "pack")
+  )
+    .journal(Schema.Void)
+    .compensate((c) => request(c, "unpack"))
+    .join(Join.all, (c) => Effect.as(request(c, "ship"), c.to.Done()))
+})
+
+export const live = Layer.mergeAll(
+  Layer.provide(Durable.layer(repair), Workflow.layer(part)),
+  Durable.layer(tally),
+  Durable.layer(parcel)
+)
+export const client = Layer.mergeAll(Durable.client(Repair), Durable.client(Tally), Durable.client(Parcel))
 
 export const leave = Effect.gen(function* () {
   const ids = ["r-failed", "r-early", "r-late", "r-rewound"]
@@ -103,10 +136,12 @@ export const leave = Effect.gen(function* () {
     yield* Durable.start(Tally, id === "t-work", { id })
     yield* Durable.signal(Tally, id, { signal: "Add", payload: 3 })
   }
-  yield* setDown(...[...ids, "t-signal", "t-work"].map((id) => `${id} ship`))
+  for (const way of ["Whole", "Items"] as const) yield* Durable.start(Parcel, way, { id: `c-${way}` })
+  yield* setDown(...[...ids, "t-signal", "t-work", "c-Whole", "c-Items"].map((id) => `${id} ship`))
   yield* Durable.work(live)
   for (const id of ids.slice(1)) yield* Durable.retry(Repair, id)
-  yield* setDown("r-early open", "r-late close", "r-rewound open")
+  for (const id of ["c-Whole", "c-Items"]) yield* Durable.retry(Parcel, id)
+  yield* setDown("r-early open", "r-late close", "r-rewound open", "c-Whole open", "c-Items open")
   yield* Durable.work(live)
   yield* Durable.rewind(Repair, "r-rewound", { to: 11 })
   yield* Durable.work(live)
