@@ -183,37 +183,33 @@ describe.each(Object.entries(kinds))("in %s", (name, kind) => {
 
   // A storage writes all its runs with each change.
   if (name !== "a storage")
-    it.live(
-      "a full inbox of such signals is emptied, and no step reads them again",
-      () =>
-        Effect.gen(function* () {
-          const { beside, journal } = yield* setUp(kind)
-          for (let n = 0; n < maxSignals; n++) yield* sendJson(journal, "Pay", "ten")
-          const seen = { takes: 0, reads: 0 }
-          const counting = (own: Journal): Journal => ({
-            ...own,
-            take: (...given) =>
-              Effect.tap(own.take(...given), (runs) => Effect.sync(() => (seen.takes += runs.length))),
-            aside: {
-              ...own.aside!,
-              parts: (run) =>
-                Effect.tap(
-                  own.aside!.parts(run),
-                  Effect.sync(() => seen.reads++)
-                )
-            }
-          })
-          const paying = Effect.gen(function* () {
-            yield* hasAside(maxSignals)
-            const before = { ...seen }
-            for (const n of [1, 2, 3]) yield* Effect.andThen(pay(n), hasPaid(n))
-            expect(seen.reads).toBe(before.reads)
-            expect(seen.takes).toBeLessThanOrEqual(10)
-            return yield* close
-          })
-          expect(yield* beside(strict, paying, counting)).toEqual([1, 2, 3])
-        }),
-      60_000
+    it.live("a full inbox of such signals is emptied, and no step reads them again", () =>
+      Effect.gen(function* () {
+        const { beside, journal } = yield* setUp(kind)
+        for (let n = 0; n < maxSignals; n++) yield* sendJson(journal, "Pay", "ten")
+        const seen = { takes: 0, reads: 0 }
+        const counting = (own: Journal): Journal => ({
+          ...own,
+          take: (...given) => Effect.tap(own.take(...given), (runs) => Effect.sync(() => (seen.takes += runs.length))),
+          aside: {
+            ...own.aside!,
+            parts: (run) =>
+              Effect.tap(
+                own.aside!.parts(run),
+                Effect.sync(() => seen.reads++)
+              )
+          }
+        })
+        const paying = Effect.gen(function* () {
+          yield* hasAside(maxSignals)
+          const before = { ...seen }
+          for (const n of [1, 2, 3]) yield* Effect.andThen(pay(n), hasPaid(n))
+          expect(seen.reads).toBe(before.reads)
+          expect(seen.takes).toBeLessThanOrEqual(10)
+          return yield* close
+        })
+        expect(yield* beside(strict, paying, counting)).toEqual([1, 2, 3])
+      })
     )
 })
 
