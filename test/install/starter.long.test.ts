@@ -29,6 +29,8 @@ it("installs, continues after Ctrl-C, passes its test, and compiles until it is 
   expect(transcriptOf(results)).toBe(transcriptOf(commands))
 
   expect(await shell(check!, shop)).toMatch(/Tests +1 passed/)
+  // The declarations need neither the types of Node nor `skipLibCheck`.
+  await shell("npx tsc --ignoreConfig --strict --noEmit --allowImportingTsExtensions --module nodenext main.ts", shop)
 
   const order = join(shop, "order.ts")
   writeFileSync(order, readFileSync(order, "utf8").replace("to.Approve(payload)", 'to.Shipped("lamp")'))
