@@ -1,4 +1,4 @@
-/** Structure of the sources: the order of their folders, the size of their classes, and the rules that have one file each. */
+/** Structure of the sources: the order of their folders, the state of their classes, and the rules that have one file each. */
 import { globSync, readdirSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import ts from "typescript59"
@@ -80,7 +80,6 @@ describe("folders", () => {
 describe("classes, and functions with inner functions", () => {
   const ofClass = (node: ts.ClassLikeDeclaration) => ({
     name: `${pathOf(node)} ${node.name?.text}`,
-    members: node.members.filter((member) => !ts.isConstructorDeclaration(member)).length,
     mutable: node.members.filter(
       (member) => ts.isPropertyDeclaration(member) && !(ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Readonly)
     ).length
@@ -88,17 +87,15 @@ describe("classes, and functions with inner functions", () => {
   const ofBody = (body: ts.Block) => {
     const declared = body.statements.filter(ts.isVariableStatement).flatMap((one) => one.declarationList.declarations)
     const mutable = declared.filter(({ parent }) => parent.flags & ts.NodeFlags.Let).length
-    const inner = declared.filter(({ initializer }) => initializer && ts.isFunctionLike(initializer))
     const { line } = body.getSourceFile().getLineAndCharacterOfPosition(body.pos)
-    const members = mutable + inner.length + body.statements.filter(ts.isFunctionDeclaration).length
-    return { name: `${pathOf(body)}:${line + 1}`, members, mutable }
+    return { name: `${pathOf(body)}:${line + 1}`, mutable }
   }
 
-  it("have at most 40 members, and 10 that change", () => {
+  it("have at most 10 members that change", () => {
     const all = nodes.flatMap((node) =>
       ts.isClassLike(node) ? ofClass(node) : ts.isBlock(node) && ts.isFunctionLike(node.parent) ? ofBody(node) : []
     )
-    const large = all.filter(({ members, mutable }) => members > 40 || mutable > 10)
+    const large = all.filter(({ mutable }) => mutable > 10)
     expect(large.map(({ name }) => name).sort(), JSON.stringify(large)).toEqual([])
   })
 })

@@ -14,16 +14,16 @@ import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts
 import type { RuleName } from "../types/JoinRule.ts"
 import type { AnyStore } from "../types/Store.ts"
 import type { CalleeKeys, KeptWork } from "./keys/CalleeKeys.ts"
-import type { Checkpoint, Layers, Leave, NotesData, Park, Parked, WaitNotes } from "./waits/checkpoint.ts"
 import type { FinalCalls } from "./keys/FinalCalls.ts"
-import type { Frame, Undo } from "./undo/frame.ts"
-import type { WorkId, Generations, Named } from "./keys/idempotencyKeys.ts"
+import type { Generations, Named, WorkId } from "./keys/idempotencyKeys.ts"
 import type { KeyUse } from "./keys/keyUses.ts"
+import type { RunFormat } from "./keys/RunFormat.ts"
 import type { Mailbox, Received } from "./signals/mailbox.ts"
+import type { Happening, SignalQueue, Turn } from "./signals/SignalQueue.ts"
+import type { Frame, Undo } from "./undo/frame.ts"
+import type { Checkpoint, Layers, Leave, NotesData, Park, Parked, WaitNotes } from "./waits/checkpoint.ts"
 import type { RestNotes } from "./waits/RestNotes.ts"
 import type { WaitingWork, WaitSet } from "./waits/WaitSet.ts"
-import type { RunFormat } from "./keys/RunFormat.ts"
-import type { Happening, SignalQueue, Turn } from "./signals/SignalQueue.ts"
 
 export type { Undo }
 
@@ -265,6 +265,8 @@ export interface Keys {
   writeInput(input: unknown, frame: Frame | undefined): Effect.Effect<void> | undefined
   /** Returns the keys for a callee in memory; `undefined` if nothing can repeat the call. */
   keysOfCallee(input: unknown, generation: WorkId | undefined): CalleeKeys | undefined
+  /** Returns the ids that earlier callees of the same work may have had, the latest first; `undefined` if it has had none. */
+  earlierCallees(branch: Named | undefined, generation: WorkId | undefined): (() => Iterable<string>) | undefined
   /** Whether the function for a signal, or for the deadline, may have the key of its wait. In a repeated wait, only the same one may. */
   mayClaimKey(signal: number | undefined, generation: number): boolean
   /** Returns the idempotency key of a generation in a visit. */
@@ -374,14 +376,10 @@ export interface RunJournal {
   readonly cells: StoredCells
   readonly inbox: JournalInbox
   readonly parts: PartJournal
-  /** `undefined` unless a retry has gone behind visits of the run, or of its caller. */
-  readonly earlier: EarlierKeys | undefined
   /** Whether the run is left to another process. This process then undoes nothing more. */
   readonly isLeft: boolean
   /** Time until the deadline of the run, if it has one. */
   readonly timeLeft: Duration.Duration | undefined
-  /** Writes the metadata of the run. */
-  readonly writeMetadata: Effect.Effect<void>
   /** Writes the end of the visit and the next place of the run. Returns the transition, or a `Parked` if the run has to wait first. */
   writeTransition(transition: Transition): Effect.Effect<Transition | Parked>
   /**
@@ -389,12 +387,19 @@ export interface RunJournal {
    * process continues the run, or the run was terminated.
    */
   unwind(cause: Cause.Cause<unknown>): Effect.Effect<boolean>
+  /**
+   * Writes which steps are about to be undone, before the first compensation starts. It also writes which generations end with that, because no
+   * later work uses these generations. Returns `undefined` if everything is written already.
+   */
+  undoing(
+    steps: ReadonlyArray<CompletedStep>,
+    generations: ReadonlyArray<WorkId>,
+    cause: Cause.Cause<unknown>
+  ): Effect.Effect<void> | undefined
   readonly waits: JournalWaits
   readonly finality: {
     /** Forgets the steps before the present visit, if its state is final and the journal may still have some; otherwise `undefined`. */
     readonly beforeWork: Effect.Effect<void> | undefined
-    /** Lets the next write store that a callee has final steps, in place of the callees of an earlier visit. */
-    called(id: string, replaced: ReadonlyArray<string>): void
   }
   readonly stop: {
     /** Whether the run was interrupted so that another process can continue it. */
@@ -406,20 +411,6 @@ export interface RunJournal {
     /** Stores an emitted event whose definition keeps it. */
     emitted(state: string, event: string, payload: unknown): void
   }
-}
-
-/** Keys that work had before a retry went behind it. `seq` is the number of the visit that repeats the work. */
-export interface EarlierKeys {
-  /** Returns the key that a generation keeps; `undefined` if it has its own. */
-  keyAt(seq: number, generation: WorkId | undefined): string | undefined
-  /** Returns the origin that a callee in memory keeps, if any. `input` is the fingerprint of its input. */
-  originAt(seq: number, generation: WorkId | undefined, input: number): string | undefined
-  /** Returns the ids that the callee of the state, or of a branch, may have had, the latest first. */
-  calleesAt(seq: number, branch: Named | undefined): Iterable<string>
-  /** Returns what the earlier visits have used their keys for, the latest last. */
-  usesAt(seq: number): ReadonlyArray<readonly [name: string, value: number]>
-  /** Whether the function for a signal, or for the deadline, may have the key of its wait. In a repeated wait, only the same one may. */
-  mayClaimKey(seq: number, signal: number | undefined): boolean
 }
 
 /** Present visit of a durable run. */
@@ -536,35 +527,15 @@ export interface PartJournal {
   register(step: BegunStep): Effect.Effect<void>
   /** Notes that registered work has ended, finished or unfinished. Work that starts after that is a different piece of work. */
   ended(step: BegunStep, hasFinished: boolean): void
-  readonly undoProgress: {
-    /** Generations of the present visit, with those that had ended before the visit restarted; `undefined` while all generations are first ones. */
-    readonly generations: Generations | undefined
-    /**
-     * Notes the generations that have ended because a callee has failed. The journal writes that when the visit waits or ends. A process
-     * that restarts the visit before that receives the same failure.
-     */
-    failed(branch: Named | undefined, ended: ReadonlyArray<WorkId>): void
-  }
   readonly ofCallees: {
     /** Returns the keeper for the last workflow of a path of calls in memory, which begins in the state or in one of its branches. */
     keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): UndoLog
   }
   /**
-   * Writes which steps are about to be undone, before the first compensation starts. It also writes which generations end with that, because no
-   * later work uses these generations. Returns `undefined` if everything is written already.
-   */
-  undoing(
-    steps: ReadonlyArray<CompletedStep>,
-    generations: ReadonlyArray<WorkId>,
-    cause: Cause.Cause<unknown>
-  ): Effect.Effect<void> | undefined
-  /**
    * Returns the generation of the state under which a branch had begun before the visit restarted. Releases up to bd7158e gave each guarded
    * branch another one.
    */
   stateOf(branch: Named): number | undefined
-  /** Returns the id of the run that a generation calls. After a crash, this is the run that the generation had called before. */
-  calleeIdOf(generation: WorkId): string
   /** Undoes the remaining steps of an undo during which an earlier process has died; `undefined` if there are none. */
   readonly undoRest: Effect.Effect<void> | undefined
   /** Writes that a step has been undone. */

@@ -1,7 +1,6 @@
 /**
  * Which visits have changed a key of the store by the function for a signal. A run that goes back to an earlier visit repeats its
- * work, but not these functions: their signals are taken. So their changes have to stay. The visits are among the numbers that a run
- * carries.
+ * work, but not these functions: their signals are taken. So their changes have to stay. The visits are in the metadata of the run.
  */
 import { changeName } from "../journal/names.ts"
 

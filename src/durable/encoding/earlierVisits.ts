@@ -5,18 +5,19 @@
  * The retry stores the visits once, in the entry `earlierCell`. Which later visit repeats which is among the metadata of the run.
  */
 import { Record } from "effect"
-import type { CompletedStep, EarlierKeys } from "../../core/engine/model.ts"
 import {
   calleeIdOf,
   type EndedGenerations,
   first,
-  type WorkId,
   Generations,
-  type Named
+  isFirstGeneration,
+  type Named,
+  type WorkId
 } from "../../core/engine/keys/idempotencyKeys.ts"
 import { pieceOf, useName } from "../../core/engine/keys/keyUses.ts"
 import { formatOf } from "../../core/engine/keys/RunFormat.ts"
-import { useEntry, isCallOfSignal } from "../../core/engine/storedNames.ts"
+import type { CompletedStep } from "../../core/engine/model.ts"
+import { isCallOfSignal, useEntry } from "../../core/engine/storedNames.ts"
 import type { Over, RunRecord, Visit } from "../journal/Journal.ts"
 import { earlierCell, noMoreRepeats, pieces, repeatsName, repeatsPattern } from "../journal/names.ts"
 import type { OnceRecord } from "./onceRecords.ts"
@@ -97,7 +98,8 @@ interface Found {
   readonly generation: WorkId
 }
 
-export class EarlierVisits implements EarlierKeys {
+/** Keys that work had before a retry went behind it. `seq` is the number of the visit that repeats the work. */
+export class EarlierVisits {
   private readonly visits: ReadonlyArray<EarlierVisit>
   private readonly metadata: Map<string, number>
   /** Visits that repeat earlier ones, in the order of their numbers. */
@@ -154,6 +156,7 @@ export class EarlierVisits implements EarlierKeys {
     }
   }
 
+  /** Returns the key that a generation keeps; `undefined` if it has its own. */
   keyAt(seq: number, generation: WorkId = first): string | undefined {
     const isOfState = pieceOf(generation) === pieces.state
     const input = isOfState ? this.metadata.get(useEntry(seq, useName("input"))) : undefined
@@ -172,6 +175,7 @@ export class EarlierVisits implements EarlierKeys {
     return formatOf(origin).workKey(origin ?? id, at, found.generation)
   }
 
+  /** Returns the origin that a callee in memory keeps, if any. `input` is the fingerprint of its input. */
   originAt(seq: number, generation: WorkId | undefined, input: number): string | undefined {
     const piece = generation ?? first
     const fits = ({ work }: Found) => (work.uses?.[useName("call", piece)] ?? input) === input
@@ -179,14 +183,17 @@ export class EarlierVisits implements EarlierKeys {
     return found && calleeOf(found)
   }
 
+  /** Returns the ids that the callee of the state, or of a branch, may have had, the latest first. */
   calleesAt(seq: number, branch: Named | undefined): Iterable<string> {
     return this.calleesOf(this.workOf(seq), { ...first, branch })
   }
 
+  /** Returns what the earlier visits have used their keys for, the latest last. */
   usesAt(seq: number): ReadonlyArray<readonly [string, number]> {
     return usesOf(this.workOf(seq))
   }
 
+  /** Whether the function for a signal, or for the deadline, may have the key of its wait. In a repeated wait, only the same one may. */
   mayClaimKey(seq: number, signal: number | undefined): boolean {
     const work = this.workOf(seq)
     return work === undefined || signalOf(work) === signal
@@ -195,7 +202,7 @@ export class EarlierVisits implements EarlierKeys {
   /** Returns the work that a generation repeats. Later generations follow an undo, and the key for a signal has no visit in it. */
   private workFor(seq: number, generation: WorkId): EarlierWork | undefined {
     const { call } = generation
-    return isFirst(generation) && (call === undefined || !isCallOfSignal(call)) ? this.workOf(seq) : undefined
+    return isFirstGeneration(generation) && (call === undefined || !isCallOfSignal(call)) ? this.workOf(seq) : undefined
   }
 
   /** Finds the generation whose key a piece had in earlier work; `undefined` if the piece needs a new key. `fits` says whether a key had the same use. */
@@ -203,7 +210,7 @@ export class EarlierVisits implements EarlierKeys {
     if (work === undefined || this.isAmong(work.undone, piece)) return undefined
     if (work.signal === "taken" && piece.call === undefined) return undefined
     const generation = this.generationsOf(work).firstOf(this.lastOf(work, piece))
-    const before = isFirst(generation) ? this.find(work.before, piece, fits) : undefined
+    const before = isFirstGeneration(generation) ? this.find(work.before, piece, fits) : undefined
     return before ?? (fits({ work, generation }) ? { work, generation } : undefined)
   }
 
@@ -215,7 +222,7 @@ export class EarlierVisits implements EarlierKeys {
     yield calleeOf({ work, generation })
     for (generation of this.generationsOf(work).repeatedBy(last, this.isAmong(work.compensated, piece)))
       yield calleeOf({ work, generation })
-    if (isFirst(generation)) yield* this.calleesOf(work.before, piece)
+    if (isFirstGeneration(generation)) yield* this.calleesOf(work.before, piece)
   }
 
   private generationsOf(work: EarlierWork): Generations {
@@ -241,8 +248,6 @@ export class EarlierVisits implements EarlierKeys {
     return set.has(pieces.state) || (piece.branch !== undefined && set.has(pieces.branches))
   }
 }
-
-const isFirst = ({ number, state }: WorkId): boolean => state === 1 && number === 1
 
 const calleeOf = ({ generation, work: { id, origin = id, seq } }: Found): string => calleeIdOf(origin, seq, generation)
 

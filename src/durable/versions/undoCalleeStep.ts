@@ -1,11 +1,11 @@
 /** Undoes a step of a callee in memory whose process has died, with what the journal of its caller has of it. */
 import { type Cause, Effect } from "effect"
-import { calleesOf, findUndo } from "../../core/engine/undo/compensations.ts"
-import type { Machine, Undo } from "../../core/engine/model.ts"
-import { compensating } from "../../core/engine/undo/compensating.ts"
 import type { Named } from "../../core/engine/keys/idempotencyKeys.ts"
-import { type Retrying, undoRetry } from "../../core/engine/waits/resumed.ts"
+import type { Machine, Undo } from "../../core/engine/model.ts"
 import { runOf } from "../../core/engine/run/Run.ts"
+import { compensating } from "../../core/engine/undo/compensating.ts"
+import { calleesOf, findUndo } from "../../core/engine/undo/compensations.ts"
+import { type Retrying, undoRetry } from "../../core/engine/waits/resumed.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyEffect, Callee, Spec } from "../../core/graph/Spec.ts"
 import { makeStore, schemaOf } from "../../core/graph/Store.ts"
@@ -25,12 +25,13 @@ interface Undoing {
 /** Returns the compensation with which a state of the caller undoes the step. `specs` has the handlers of the caller. */
 export const undoOfCalleeStep = (state: string, step: CalleeStep, specs: Specs, branch: Named | undefined): Undo => {
   const undo = (context: Omit<Undoing, "retrying">): AnyEffect => {
-    const { journal, keys } = runOf(context)
+    const run = runOf(context)
+    const { journal, keys } = run
     // Only a durable run has such steps.
     const retrying = undoRetry(journal!, context.run.idempotencyKey, branch)
     if (step.work !== undefined) keys.calledVisits.end(step.work, step.kind === "run")
     return Effect.andThen(
-      keys.writeCalled() ?? Effect.void,
+      run.undoing([], [], context.cause) ?? Effect.void,
       undoWithin(specs, step.path, step, { ...context, retrying })
     )
   }

@@ -1,20 +1,33 @@
-/** Identity of a run and of each piece of its work. A run creates this object when it first needs its id or a key. */
+/**
+ * Rule 1: equal work keeps its key until it is undone. A charge in the third visit of the run `o-1` has the key `o-1/k3x9a0bc/2` in each
+ * attempt. After its refund, the next attempt has `o-1/k3x9a0bc/2.2`.
+ *
+ * These are the keys of a run in memory. `RepeatedCalleeKeys` and `DurableKeys` add what an earlier callee or process has done.
+ */
 import type { Cause, Effect } from "effect"
-import type { CompletedStep, Keys, Node, RunJournal, Signals } from "../model.ts"
-import { useEntry, isCallOfSignal, keyOfWaiting } from "../storedNames.ts"
-import { asData, CalledVisits, CalleeKeys, type MatchedVisit, type KeptWork } from "./CalleeKeys.ts"
+import type { CompletedStep, Keys, Node, Signals } from "../model.ts"
+import { isCallOfSignal, keyOfWaiting } from "../storedNames.ts"
+import { type Frame, guardStartOf } from "../undo/frame.ts"
+import { CalledVisits, CalleeKeys, type KeptWork } from "./CalleeKeys.ts"
 import { FinalCalls } from "./FinalCalls.ts"
-import { begunAround, type Frame, guardStartOf } from "../undo/frame.ts"
-import { calleeIdOf, first, type WorkId, Generations, keyOf, type Named, originOf } from "./idempotencyKeys.ts"
-import { fingerprintOf, type KeyUse, type UseKind, useName, usesIn } from "./keyUses.ts"
+import {
+  calleeIdOf,
+  first,
+  Generations,
+  isFirstGeneration,
+  keyOf,
+  type Named,
+  originOf,
+  type WorkId
+} from "./idempotencyKeys.ts"
+import type { KeyUse } from "./keyUses.ts"
 import { presentFormat, type RunFormat } from "./RunFormat.ts"
 import { makeRunId } from "./runId.ts"
 
 /** A run, as far as its keys need it. */
-interface Keyed {
+export interface Keyed {
   readonly seq: number
   readonly node: Node
-  readonly journal: RunJournal | undefined
   readonly signals: Pick<Signals, "waitNotes">
   readonly metadata: Map<string, number>
   undoing(
@@ -25,23 +38,19 @@ interface Keyed {
 }
 
 /** Identity that a run was given at its start. */
-interface GivenIdentity {
+export interface GivenIdentity {
   readonly id?: string | undefined
   readonly origin?: string | undefined
-  readonly calleeKeys?: CalleeKeys | undefined
-  readonly format?: RunFormat | undefined
   readonly madeFinal?: (() => void) | undefined
 }
 
 export class RunKeys implements Keys {
-  private readonly run: Keyed
+  protected readonly run: Keyed
   private readonly given: GivenIdentity | undefined
   private ownId: string | undefined
   private ownOrigin: string | undefined = undefined
   private ownGenerations: Generations | undefined = undefined
-  private called: CalledVisits | undefined = undefined
-  /** Names of the uses for which the work of the present visit has read a key. */
-  private read: Set<string> | undefined = undefined
+  protected called: CalledVisits | undefined = undefined
   finalCalls: FinalCalls | undefined = undefined
 
   constructor(run: Keyed, given: GivenIdentity | undefined) {
@@ -67,55 +76,54 @@ export class RunKeys implements Keys {
         ? given?.id === undefined
           ? this.id
           : originOf(this.id)
-        : (given.calleeKeys?.called.ownOriginOf(given.origin) ?? given.origin)
+        : this.originFrom(given.origin)
     return this.ownOrigin
   }
 
-  /** Present visit of a callee in memory that may repeat an earlier one. */
-  private get kept(): MatchedVisit | undefined {
-    return this.given?.calleeKeys?.at(this.run.seq)
+  protected originFrom(given: string): string {
+    return given
   }
 
   /** Text with which the keys of the work begin. A repeated callee in memory has that of the first one. */
   get workOrigin(): string {
-    return this.kept?.origin ?? this.origin
+    return this.origin
   }
 
   get seq(): number {
-    return this.kept?.seq ?? this.run.seq
+    return this.run.seq
   }
 
   get isWatched(): boolean {
-    const { journal, node } = this.run
-    return journal === undefined ? this.given?.calleeKeys !== undefined : node.catches
+    return false
+  }
+
+  get outlastsVisits(): boolean {
+    return false
   }
 
   get format(): RunFormat {
-    return this.given?.format ?? presentFormat
+    return presentFormat
   }
 
   get generations(): Generations {
-    this.ownGenerations ??=
-      this.kept?.generations ?? this.run.journal?.parts.undoProgress.generations ?? new Generations()
+    this.ownGenerations ??= this.earlierGenerations ?? new Generations()
     return this.ownGenerations
   }
 
+  /** Generations that an earlier callee or process has ended in the present visit. */
+  protected get earlierGenerations(): Generations | undefined {
+    return undefined
+  }
+
   /** Forgets the generations and the calls of the last visit. */
-  enter(seq: number, state: string, payload: unknown): void {
-    const callee = this.given?.calleeKeys
+  enter(_seq: number, _state: string, _payload: unknown): void {
     this.ownGenerations = undefined
     this.called = undefined
-    this.read = undefined
-    if (callee !== undefined) callee.present = { seq, state, payload, kept: undefined }
   }
 
   /** Whether nothing was undone in the present visit. Most visits are so, and need no `Generations`. */
-  private get isFirst(): boolean {
-    return (
-      this.ownGenerations === undefined &&
-      this.given?.calleeKeys === undefined &&
-      this.run.journal?.parts.undoProgress.generations === undefined
-    )
+  protected get isFirst(): boolean {
+    return this.ownGenerations === undefined
   }
 
   generationOf(named: Named | undefined, frame: Frame | undefined): WorkId | undefined {
@@ -134,7 +142,7 @@ export class RunKeys implements Keys {
   }
 
   /** Returns the generation whose key the work has. A branch with a compensation is stored, and undone, with the generation of its callee. */
-  private generationOfKey(named: Named | undefined, frame: Frame | undefined): WorkId | undefined {
+  protected generationOfKey(named: Named | undefined, frame: Frame | undefined): WorkId | undefined {
     const generation = this.generationOfCall(named, frame)
     if (generation === undefined || generation.number === 1) return generation
     return named !== undefined && this.run.node.hasCompensation(named)
@@ -143,114 +151,62 @@ export class RunKeys implements Keys {
   }
 
   keyOf(named: Named | undefined, frame: Frame | undefined): string {
-    const { journal, seq } = this.run
-    // Most work belongs to a state in memory, and nothing was undone there.
-    if (named === undefined && frame?.call === undefined && journal === undefined && this.isFirst)
-      return `${this.origin}/${seq}`
-    return this.keyAt(seq, this.generationOfKey(named, frame))
+    return this.keyAt(this.run.seq, this.generationOfKey(named, frame))
   }
 
-  keyFor(use: KeyUse, named: Named | undefined, frame: Frame | undefined): () => string {
-    const { journal, seq } = this.run
-    const callee = this.given?.calleeKeys
-    const visit = callee?.present
-    if (visit !== undefined && visit.kept === undefined && frame?.call === undefined) {
-      return () => {
-        const kept = callee!.find(visit)
-        return keyOf(kept.origin, kept.seq, kept.initial.firstOf(kept.initial.now(named, undefined)))
-      }
-    }
+  keyFor(_use: KeyUse, named: Named | undefined, frame: Frame | undefined): () => string {
+    const { seq } = this.run
     const generation = this.generationOfKey(named, frame)
-    return () => {
-      if (journal !== undefined) this.noteUse(use, seq, generation)
-      return this.keyAt(seq, generation)
-    }
-  }
-
-  /** Notes what a durable run has used a key for. A retry that goes back gives the key to the same use. */
-  private noteUse(use: KeyUse, seq: number, generation: WorkId = first): void {
-    const { journal } = this.run
-    const nameOf = (kind: UseKind) => useEntry(seq, useName(kind, generation))
-    const reading = `${nameOf("catch")}/${generation.number}`
-    if (use === "catch") {
-      // An earlier process may have executed the work.
-      const isRestarted = journal?.resumed !== undefined && journal.visit.past !== undefined && journal.visit.hasBegun
-      if (!isRestarted && !this.read?.has(reading)) this.run.metadata.set(nameOf("catch"), generation.number)
-      if (journal?.earlier !== undefined) this.run.metadata.set(nameOf("caught"), 1)
-      return
-    }
-    this.read ??= new Set()
-    this.read.add(reading)
-    this.run.metadata.delete(nameOf("catch"))
-    this.run.metadata.delete(nameOf("caught"))
-    if (use !== "work") this.run.metadata.set(nameOf("input"), fingerprintOf(use.input))
-  }
-
-  writeInput(input: unknown, frame: Frame | undefined): Effect.Effect<void> | undefined {
-    const { journal, seq } = this.run
-    if (journal?.earlier === undefined || begunAround(frame) === undefined) return undefined
-    this.noteUse({ input }, seq, this.generationOf(undefined, frame))
-    return journal.writeMetadata
-  }
-
-  keysOfCallee(input: unknown, generation: WorkId = first): CalleeKeys | undefined {
-    const { journal, node, seq } = this.run
-    if (journal === undefined && this.given?.calleeKeys === undefined && !node.repeats) return undefined
-    const oldest = generation.number === 1 ? generation : this.generations.firstOf(generation)
-    return new CalleeKeys(this.calledVisits, input, () => {
-      if (journal === undefined) return this.calleeIdOf(oldest)
-      const fingerprint = fingerprintOf(input)
-      this.run.metadata.set(useEntry(seq, useName("call", generation)), fingerprint)
-      return journal.earlier?.originAt(seq, oldest, fingerprint) ?? this.calleeIdOf(oldest)
-    })
-  }
-
-  /** What the callees in memory of the present visit have done, also in earlier processes. */
-  get calledVisits(): CalledVisits {
-    const { journal, seq } = this.run
-    this.called ??=
-      this.given?.calleeKeys?.called ??
-      new CalledVisits(
-        journal && [...(journal.earlier?.usesAt(seq) ?? []), ...usesIn(this.run.metadata, seq)],
-        journal && ((name, value) => this.run.metadata.set(useEntry(seq, name), value))
-      )
-    return this.called
-  }
-
-  keptWork(seq: number, generation: WorkId | undefined): KeptWork | undefined {
-    const kept = this.keptAt(seq, generation)
-    if (kept === undefined) return undefined
-    return {
-      origin: kept.origin,
-      seq: kept.seq,
-      generation: asData(generation ?? kept.initial.now(undefined, undefined))
-    }
-  }
-
-  /** Returns the write of what the callees in memory have undone; `undefined` if the journal has it. */
-  writeCalled(): Effect.Effect<void> | undefined {
-    const { called, run } = this
-    if (!called?.isUnwritten || run.journal === undefined) return undefined
-    called.isUnwritten = false
-    return run.journal.writeMetadata
+    return () => this.keyAt(seq, generation)
   }
 
   keyAt(seq: number, generation: WorkId | undefined): string {
-    const kept = this.keptAt(seq, generation)
-    if (kept !== undefined) return keyOf(kept.origin, kept.seq, generation ?? kept.initial.now(undefined, undefined))
-    return this.run.journal?.earlier?.keyAt(seq, generation) ?? this.format.workKey(this.origin, seq, generation)
+    return keyOf(this.origin, seq, generation)
   }
 
-  /** Returns the visit of a callee in memory whose keys a generation has. The function for a signal is never repeated. */
-  private keptAt(seq: number, generation: WorkId | undefined): MatchedVisit | undefined {
-    const call = generation?.call
-    return call !== undefined && isCallOfSignal(call) ? undefined : this.given?.calleeKeys?.at(seq)
+  writeInput(_input: unknown, _frame: Frame | undefined): Effect.Effect<void> | undefined {
+    return undefined
   }
 
-  mayClaimKey(signal: number | undefined, generation: number): boolean {
-    const { given, kept, run } = this
-    if (kept !== undefined) return given!.calleeKeys!.called.claimKey(kept, signal !== undefined, generation)
-    return generation > 1 || (run.journal?.earlier?.mayClaimKey(run.seq, signal) ?? true)
+  keysOfCallee(input: unknown, generation: WorkId = first): CalleeKeys | undefined {
+    if (!this.mayRepeatCalls) return undefined
+    const oldest = generation.number === 1 ? generation : this.generations.firstOf(generation)
+    return new CalleeKeys(this.calledVisits, input, this.originOfCallee(input, generation, oldest))
+  }
+
+  protected get mayRepeatCalls(): boolean {
+    return this.run.node.repeats
+  }
+
+  /** Returns the function that gives the origin of a callee in memory. `oldest` is the first generation that has made the same call. */
+  protected originOfCallee(_input: unknown, _generation: WorkId, oldest: WorkId): () => string {
+    return () => this.calleeIdOf(oldest)
+  }
+
+  /** What the callees in memory of the present visit have done. */
+  get calledVisits(): CalledVisits {
+    this.called ??= new CalledVisits()
+    return this.called
+  }
+
+  earlierCallees(named: Named | undefined, generation: WorkId = first): (() => Iterable<string>) | undefined {
+    return isFirstGeneration(generation) ? undefined : () => this.calleesBefore(named, generation)
+  }
+
+  /** Yields the ids of the earlier callees of the same work in the present visit. Returns whether the last one was its first callee. */
+  protected *calleesBefore(named: Named | undefined, generation: WorkId): Generator<string, boolean> {
+    let oldest = generation
+    for (oldest of this.generations.repeatedBy(generation, this.run.node.hasCompensation(named)))
+      yield this.calleeIdOf(oldest)
+    return isFirstGeneration(oldest)
+  }
+
+  keptWork(_seq: number, _generation: WorkId | undefined): KeptWork | undefined {
+    return undefined
+  }
+
+  mayClaimKey(_signal: number | undefined, _generation: number): boolean {
+    return true
   }
 
   keyOfUnfinished(seq: number, generation: WorkId = first): string {
@@ -261,28 +217,17 @@ export class RunKeys implements Keys {
   }
 
   calleeIdOf(generation: WorkId = first): string {
-    const { kept, run } = this
-    if (kept !== undefined) return calleeIdOf(kept.origin, kept.seq, generation)
-    return run.journal?.parts.calleeIdOf(generation) ?? calleeIdOf(this.origin, run.seq, generation)
+    return calleeIdOf(this.origin, this.run.seq, generation)
   }
 
-  get outlastsVisits(): boolean {
-    return this.given?.calleeKeys !== undefined
-  }
-
-  end(seq: number, generation: WorkId | undefined, isOfCallee: boolean): ReadonlyArray<WorkId> {
-    const kept = this.keptAt(seq, generation)
-    if (kept === undefined && seq !== this.run.seq) return []
-    const ending = generation ?? kept?.initial.now(undefined, undefined) ?? first
-    const { call, number } = ending
+  end(seq: number, generation: WorkId = first, isOfCallee: boolean): ReadonlyArray<WorkId> {
+    if (seq !== this.run.seq) return []
+    const { call, number } = generation
     if (call !== undefined && isCallOfSignal(call)) {
       this.run.metadata.set(call, number + 1)
       if (this.outlastsVisits) return []
     }
-    const generations = kept?.generations ?? this.generations
-    const ended = isOfCallee ? generations.endCall(ending) : generations.endWork(ending)
-    if (kept !== undefined) this.given!.calleeKeys!.called.ended(kept, ended)
-    return ended
+    return isOfCallee ? this.generations.endCall(generation) : this.generations.endWork(generation)
   }
 
   endGeneration(generation: WorkId | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
@@ -293,12 +238,13 @@ export class RunKeys implements Keys {
     this.finalCalls ??= new FinalCalls()
     const replaced = this.finalCalls.add(id)
     if (replaced === undefined) return
-    this.run.journal?.finality.called(id, replaced)
+    this.noteFinalCall(id, replaced)
     this.given?.madeFinal?.()
   }
 
+  protected noteFinalCall(_id: string, _replaced: ReadonlyArray<string>): void {}
+
   failGeneration(generation: WorkId | undefined): void {
-    const ended = this.end(this.run.seq, generation, true)
-    this.run.journal?.parts.undoProgress.failed(generation?.branch, ended)
+    this.end(this.run.seq, generation, true)
   }
 }

@@ -28,6 +28,8 @@ export interface WorkId {
 /** First generation of the work of a state. */
 export const first: WorkId = { state: 1, number: 1 }
 
+export const isFirstGeneration = ({ number, state }: WorkId): boolean => state === 1 && number === 1
+
 /** Whether two generations are the same one of the same piece of work. */
 export const isSameGeneration = (one: WorkId = first, other: WorkId = first): boolean =>
   one.number === other.number && one.call === other.call && one.branch?.name === other.branch?.name

@@ -10,19 +10,19 @@ import type { AnyStore } from "../../types/Store.ts"
 import { stopUnclaimed } from "../call/Awaiting.ts"
 import { innerStoreOf } from "../call/callStore.ts"
 import { StateVisit } from "../contexts.ts"
-import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, UndoLog, Visit } from "../model.ts"
-import { Observation, type Watch } from "../watch/Observation.ts"
 import type { CalleeKeys } from "../keys/CalleeKeys.ts"
-import { annotateFailure, pathLength } from "./failurePosition.ts"
-import { branchOf, type Frame } from "../undo/frame.ts"
 import type { WorkId } from "../keys/idempotencyKeys.ts"
-import type { OwnFiber, Restore } from "./ownFiber.ts"
-import type { RunFormat } from "../keys/RunFormat.ts"
+import { RepeatedCalleeKeys } from "../keys/RepeatedCalleeKeys.ts"
 import { RunKeys } from "../keys/RunKeys.ts"
+import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, UndoLog, Visit } from "../model.ts"
 import { RunSignals } from "../signals/RunSignals.ts"
+import type { Turn } from "../signals/SignalQueue.ts"
+import { branchOf, type Frame } from "../undo/frame.ts"
 import { Rollback } from "../undo/rollback.ts"
 import { discard } from "../undo/rollbackTriggers.ts"
-import type { Turn } from "../signals/SignalQueue.ts"
+import { Observation, type Watch } from "../watch/Observation.ts"
+import { annotateFailure, pathLength } from "./failurePosition.ts"
+import type { OwnFiber, Restore } from "./ownFiber.ts"
 
 /** Marks a single step without an input. */
 export const noInput = Symbol("no input")
@@ -33,8 +33,8 @@ export interface RunSettings extends Partial<CallOptions> {
   readonly keeper?: UndoLog | undefined
   /** Journal of a durable run. */
   readonly journal?: RunJournal
-  /** Storage format of the run. Default: the present format. */
-  readonly format?: RunFormat
+  /** Makes the keys of a durable run. */
+  readonly keysOf?: (run: Run) => RunKeys
 }
 
 const noTurns: ReadonlyArray<Turn> = []
@@ -84,7 +84,7 @@ export class Run implements AnyRun {
     this.settings = settings
     this.passed = [start]
     // Such keys have to see every visit.
-    if (settings?.calleeKeys !== undefined) this.ownKeys = new RunKeys(this, settings)
+    if (settings?.calleeKeys !== undefined) this.ownKeys = new RepeatedCalleeKeys(this, settings, settings.calleeKeys)
     this.hooks = watch === undefined ? undefined : new Observation(this, watch)
   }
 
@@ -93,7 +93,7 @@ export class Run implements AnyRun {
   }
 
   get keys(): RunKeys {
-    this.ownKeys ??= new RunKeys(this, this.settings)
+    this.ownKeys ??= this.settings?.keysOf?.(this) ?? new RunKeys(this, this.settings)
     return this.ownKeys
   }
 
@@ -121,10 +121,9 @@ export class Run implements AnyRun {
     generations: ReadonlyArray<WorkId>,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined {
-    if (this.journal === undefined) return this.settings?.undoing?.(cause)
-    const called = this.ownKeys?.writeCalled()
-    const own = this.journal.parts.undoing(steps, generations, cause)
-    return called && own ? Effect.andThen(called, own) : (called ?? own)
+    return this.journal === undefined
+      ? this.settings?.undoing?.(cause)
+      : this.journal.undoing(steps, generations, cause)
   }
 
   /** The number of the present visit, from 0. */

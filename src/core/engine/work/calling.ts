@@ -5,14 +5,14 @@ import { Cause, Effect, Exit } from "effect"
 import { CompensationFailed } from "../../base/Errors.ts"
 import type { AnyEffect, BranchCall, CallOptions, CallWork, CompletedSteps } from "../../graph/Spec.ts"
 import { IsCovered } from "../call/Awaiting.ts"
-import { allOrNothing, type CalledRun, type Choosing, registered, undoOfRun } from "../undo/compensations.ts"
 import { withResults } from "../contexts.ts"
 import type { BegunStep, Perform, Steps, Transition, Undo, Visit } from "../model.ts"
 import { invalidResult, isUsable, tagOf } from "../result.ts"
-import { Parked } from "../waits/checkpoint.ts"
-import { begunAround, guardStartOf } from "../undo/frame.ts"
 import { warnOfStepsInMemory } from "../run/durableCaller.ts"
-import { refusedCall, repeatedCallees } from "./repeatedCalls.ts"
+import { allOrNothing, type CalledRun, type Choosing, registered, undoOfRun } from "../undo/compensations.ts"
+import { begunAround, guardStartOf } from "../undo/frame.ts"
+import { Parked } from "../waits/checkpoint.ts"
+import { refusedCall } from "./repeatedCalls.ts"
 
 /** Makes the work of a call. In memory, signals find the callee by its id: the id of this run, and the name of the state. */
 export const callWorkflow = (state: string, { callee, cases, input }: CallWork, choosing: Choosing): Perform => {
@@ -65,7 +65,7 @@ const running = (
     madeFinal: () => run.keys.addFinalCall(originOf()),
     calleeKeys: run.keys.keysOfCallee(given, generation),
     keeper,
-    repeats: repeatedCallees(visit, generation),
+    repeats: run.keys.earlierCallees(named, generation),
     caller: { workflow: run.workflow, runId: run.id, state },
     callingRun: run,
     compensationTimeout: run.compensationTimeout,

@@ -1,9 +1,9 @@
 /** Calls that start a new run in place of an earlier one. They are refused if that run has final steps. */
 import { Effect } from "effect"
 import { AllBranchesFailed, CompensationFailed, QuorumNotReached, ToleranceExceeded } from "../../base/Errors.ts"
-import type { AnyEffect, Callee, CallOptions, RetryOptions } from "../../graph/Spec.ts"
+import type { AnyEffect, Callee, RetryOptions } from "../../graph/Spec.ts"
+import { generationOfCallee, type WorkId } from "../keys/idempotencyKeys.ts"
 import type { Run, Visit } from "../model.ts"
-import { calleeIdOf, first, type WorkId, generationOfCallee } from "../keys/idempotencyKeys.ts"
 
 /**
  * Returns what happens in place of a call whose new callee would repeat final steps; `undefined` for any other call. That is left for a
@@ -15,30 +15,6 @@ export const refusedCall = (run: Run, callee: Callee, generation: WorkId | undef
   if (repeated === undefined) return undefined
   const refused = Effect.die(refusalOf(run, repeated))
   return finalCalls!.recovered.delete(repeated) ? Effect.andThen(callee.failAgain(repeated), refused) : refused
-}
-
-/** Returns the ids that earlier callees of the same work may have had, in this visit or in one that it repeats. */
-export const repeatedCallees = (
-  { named, node, runtime: { journal, keys, seq } }: Visit,
-  generation: WorkId = first
-): CallOptions["repeats"] => {
-  const isFirst = generation.state === 1 && generation.number === 1
-  if (isFirst && journal?.earlier === undefined && keys.format.storesItems) return undefined
-  const hasCompensation = node.hasCompensation(named)
-  return function* () {
-    // Format 1 numbers its callees by attempts, and its generations say nothing of these.
-    if (!keys.format.storesItems && named === undefined) {
-      const { state } = generationOfCallee(keys.calleeIdOf(generation))
-      for (let n = state - 1; n > 0 && !hasCompensation; n--)
-        yield calleeIdOf(keys.origin, seq, { state: n, number: n })
-      if (state > 1 && hasCompensation) return
-    } else {
-      let oldest = generation
-      for (oldest of keys.generations.repeatedBy(generation, hasCompensation)) yield keys.calleeIdOf(oldest)
-      if (oldest.state > 1 || oldest.number > 1) return
-    }
-    yield* journal?.earlier?.calleesAt(seq, named) ?? []
-  }
 }
 
 /** Makes a retry end with the failure of its attempt, if the next attempt would repeat final steps, or steps that could not be undone. */

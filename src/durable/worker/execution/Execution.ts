@@ -4,12 +4,11 @@
 
 import { Cause, Duration, Effect, Exit, Function } from "effect"
 import { isEnded, type RunStatus } from "../../../core/base/status.ts"
+import type { Named, WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { CompletedStep, Node, RunJournal, Transition } from "../../../core/engine/model.ts"
-import { Parked } from "../../../core/engine/waits/checkpoint.ts"
-import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import { Run } from "../../../core/engine/run/Run.ts"
-import { formatOf } from "../../../core/engine/keys/RunFormat.ts"
 import { start, startUnwinding } from "../../../core/engine/run/start.ts"
+import { Parked } from "../../../core/engine/waits/checkpoint.ts"
 import type { Address } from "../../../core/graph/Spec.ts"
 import type { RunResumed } from "../../../core/types/Event.ts"
 import { type EarlierVisits, readEarlier } from "../../encoding/earlierVisits.ts"
@@ -21,20 +20,21 @@ import { StepsNotKept } from "../../journal/durableErrors.ts"
 import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
 import { isWorkedOn } from "../../journal/runStatus.ts"
 import type { ReadableRun } from "../../versions/Reader.ts"
-import { CurrentVisit } from "./CurrentVisit.ts"
-import { entersAtOnce, Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
 import type { Host } from "../Host.ts"
+import { markRecorded } from "../once/OnceResults.ts"
+import { entersAtOnce, Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
+import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
+import { VisitParts } from "../undo/VisitParts.ts"
+import { CurrentVisit } from "./CurrentVisit.ts"
+import { DurableKeys } from "./DurableKeys.ts"
 import { Inbox } from "./Inbox.ts"
 import { joined } from "./joined.ts"
 import { KeptEvents } from "./KeptEvents.ts"
 import { statusAfter, statusOfFailure, statusRecord } from "./nextStatus.ts"
-import { markRecorded } from "../once/OnceResults.ts"
 import { Parking } from "./Parking.ts"
 import { noteRepeats } from "./repeatedVisits.ts"
 import { Stop } from "./Stop.ts"
 import { StoreWrites } from "./StoreWrites.ts"
-import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
-import { VisitParts } from "../undo/VisitParts.ts"
 
 /** The part of a change that callers of `write` provide. The run adds the rest. */
 type Happened = Pick<Change, "next" | "standing" | "taken" | "parts" | "settled" | "cells"> & {
@@ -47,6 +47,7 @@ export class Execution implements RunJournal {
   readonly loaded: LoadedRun
   readonly resumed: RunResumed["reason"] | undefined
   readonly run: Run
+  private readonly keys: DurableKeys
   private readonly payload: unknown
   visit: CurrentVisit
   readonly cells: StoreBuffer
@@ -75,7 +76,7 @@ export class Execution implements RunJournal {
     { cells, hasMoreSignals, input, isNew, payload, run: loaded }: ReadableRun,
     migrated: Migrated | undefined
   ) {
-    const { compensationTimeout, deadline, id, origin, startedAt, visit } = loaded
+    const { compensationTimeout, deadline, id, startedAt, visit } = loaded
     const { codecs, machine } = host.code
     const node = machine.nodes.get(visit.place)!
     this.host = host
@@ -89,8 +90,9 @@ export class Execution implements RunJournal {
     this.earlier = readEarlier(loaded, cells)
     this.payload = payload
     const timeout = deadline === undefined ? undefined : Duration.millis(deadline - startedAt)
-    const settings = { id, origin: origin ?? id, format: formatOf(origin), timeout, compensationTimeout, journal: this }
+    const settings = { id, timeout, compensationTimeout, journal: this, keysOf: () => this.keys }
     this.run = new Run(machine, node, input, settings, host.watchOf(id))
+    this.keys = new DurableKeys(this.run, this)
     this.encoder = new RunEncoder(this.run, codecs, host.options.payloadLimit)
     this.waits = new Parking(host, this)
     this.events = new KeptEvents(host, this)
@@ -269,6 +271,16 @@ export class Execution implements RunJournal {
 
   get writeMetadata(): Effect.Effect<void> {
     return Effect.suspend(() => this.write({ cells: this.cells.takeMetadata() }))
+  }
+
+  undoing(
+    steps: ReadonlyArray<CompletedStep>,
+    generations: ReadonlyArray<WorkId>,
+    cause: Cause.Cause<unknown>
+  ): Effect.Effect<void> | undefined {
+    const called = this.keys.writeCalled()
+    const own = this.parts.undoing(steps, generations, cause)
+    return called && own ? Effect.andThen(called, own) : (called ?? own)
   }
 
   get writeNotes(): Effect.Effect<void> {

@@ -69,6 +69,7 @@ export class Finality {
     return this.since > 0 || this.owner.run.keys.finalCalls !== undefined
   }
 
+  /** Lets the next write store that a callee has final steps, in place of the callees of an earlier visit. */
   called(id: string, replaced: ReadonlyArray<string>): void {
     this.calls ??= new Map()
     for (const [name, value] of writeFinalCall(this.owner.key, id, replaced)) this.calls.set(name, value)

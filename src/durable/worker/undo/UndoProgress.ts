@@ -1,7 +1,7 @@
 /** The part `over` of the present visit of a run: the work that was undone, or is about to be, and the generations that have ended. */
 import { Cause } from "effect"
+import { Generations, type Named, type WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { Run } from "../../../core/engine/model.ts"
-import { type WorkId, Generations, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { Change, Over, Part, PartKey } from "../../journal/Journal.ts"
 import type { Host } from "../Host.ts"
 
@@ -39,6 +39,7 @@ export class UndoProgress {
     this.failures = none
   }
 
+  /** Generations that had ended before the visit restarted; `undefined` while all generations are first ones. */
   get generations(): Generations | undefined {
     return this.value && new Generations(this.value.lives)
   }
@@ -60,6 +61,10 @@ export class UndoProgress {
     if (value !== undefined) this.value = { ...value, parts: value.parts.filter((part) => part !== n) }
   }
 
+  /**
+   * Notes the generations that have ended because a callee has failed. The journal writes that when the visit waits or ends. A process
+   * that restarts the visit before that receives the same failure.
+   */
   failed(branch: Named | undefined, ended: ReadonlyArray<WorkId>): void {
     this.failures = [...this.failures, { branch, ended, isRetried: false }]
   }

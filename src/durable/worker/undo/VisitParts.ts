@@ -4,10 +4,10 @@
  */
 
 import { Cause, Effect, Function, Option } from "effect"
+import { isSameGeneration, type Named, type WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { BegunStep, CompletedBranch, CompletedStep, PartJournal, StoredVisit } from "../../../core/engine/model.ts"
-import { type WorkId, isSameGeneration, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
+import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import { undoLeft } from "../../../core/engine/undo/rollbackTriggers.ts"
 import { isCalledRun, readCalleeStep } from "../../encoding/calleeSteps.ts"
 import { undoneBefore } from "../../encoding/earlierVisits.ts"
@@ -16,14 +16,14 @@ import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../../journal/Journal.ts"
 import { metadataCell, usedParts } from "../../journal/names.ts"
 import { readGeneration } from "../../versions/completedParts.ts"
+import { joined } from "../execution/joined.ts"
+import type { Stop } from "../execution/Stop.ts"
+import type { Host } from "../Host.ts"
 import { CalleeSteps } from "./CalleeSteps.ts"
 import { FinishedWork } from "./FinishedWork.ts"
-import type { Host } from "../Host.ts"
-import { joined } from "../execution/joined.ts"
-import { UndoProgress } from "./UndoProgress.ts"
 import { RecoveredParts } from "./RecoveredParts.ts"
-import type { Stop } from "../execution/Stop.ts"
 import { stepsToUndo } from "./stepsToUndo.ts"
+import { UndoProgress } from "./UndoProgress.ts"
 
 /** The run to which the parts belong. */
 interface PartsRun {
@@ -126,6 +126,7 @@ export class VisitParts implements PartJournal {
     return before?.storedAs
   }
 
+  /** Returns the id of the run that a generation calls. After a crash, this is the run that the generation had called before. */
   calleeIdOf(generation: WorkId): string {
     const { calls, owner, recovered } = this
     const { run, seq } = owner

@@ -1,0 +1,113 @@
+/** Keys of a callee in memory whose call may be repeated. A visit that repeats one of an earlier callee has the keys of that one. */
+
+import { isCallOfSignal } from "../storedNames.ts"
+import type { Frame } from "../undo/frame.ts"
+import { asData, type CalledVisits, type CalleeKeys, type KeptWork, type MatchedVisit } from "./CalleeKeys.ts"
+import { calleeIdOf, first, type Generations, keyOf, type Named, type WorkId } from "./idempotencyKeys.ts"
+import type { KeyUse } from "./keyUses.ts"
+import { type GivenIdentity, type Keyed, RunKeys } from "./RunKeys.ts"
+
+export class RepeatedCalleeKeys extends RunKeys {
+  private readonly callee: CalleeKeys
+
+  constructor(run: Keyed, given: GivenIdentity, callee: CalleeKeys) {
+    super(run, given)
+    this.callee = callee
+  }
+
+  private get present(): MatchedVisit | undefined {
+    return this.callee.at(this.run.seq)
+  }
+
+  /** Returns the visit whose keys a generation has. The function for a signal is never repeated. */
+  private matchOf(seq: number, generation: WorkId | undefined): MatchedVisit | undefined {
+    const call = generation?.call
+    return call !== undefined && isCallOfSignal(call) ? undefined : this.callee.at(seq)
+  }
+
+  protected override originFrom(given: string): string {
+    return this.callee.called.ownOriginOf(given)
+  }
+
+  override get workOrigin(): string {
+    return this.present?.origin ?? this.origin
+  }
+
+  override get seq(): number {
+    return this.present?.seq ?? this.run.seq
+  }
+
+  override get isWatched(): boolean {
+    return true
+  }
+
+  override get outlastsVisits(): boolean {
+    return true
+  }
+
+  protected override get mayRepeatCalls(): boolean {
+    return true
+  }
+
+  protected override get isFirst(): boolean {
+    return false
+  }
+
+  protected override get earlierGenerations(): Generations | undefined {
+    return this.present?.generations
+  }
+
+  override get calledVisits(): CalledVisits {
+    return this.callee.called
+  }
+
+  override enter(seq: number, state: string, payload: unknown): void {
+    super.enter(seq, state, payload)
+    this.callee.present = { seq, state, payload, kept: undefined }
+  }
+
+  override keyFor(use: KeyUse, named: Named | undefined, frame: Frame | undefined): () => string {
+    const visit = this.callee.present
+    if (visit === undefined || visit.kept !== undefined || frame?.call !== undefined)
+      return super.keyFor(use, named, frame)
+    return () => {
+      const { initial, origin, seq } = this.callee.find(visit)
+      return keyOf(origin, seq, initial.firstOf(initial.now(named, undefined)))
+    }
+  }
+
+  override keyAt(seq: number, generation: WorkId | undefined): string {
+    const match = this.matchOf(seq, generation)
+    return match === undefined
+      ? super.keyAt(seq, generation)
+      : keyOf(match.origin, match.seq, orInitial(generation, match))
+  }
+
+  override keptWork(seq: number, generation: WorkId | undefined): KeptWork | undefined {
+    const match = this.matchOf(seq, generation)
+    return match && { origin: match.origin, seq: match.seq, generation: asData(orInitial(generation, match)) }
+  }
+
+  override mayClaimKey(signal: number | undefined, generation: number): boolean {
+    const { present } = this
+    return present === undefined || this.callee.called.claimKey(present, signal !== undefined, generation)
+  }
+
+  override calleeIdOf(generation: WorkId = first): string {
+    const { present } = this
+    return present === undefined ? super.calleeIdOf(generation) : calleeIdOf(present.origin, present.seq, generation)
+  }
+
+  override end(seq: number, generation: WorkId | undefined, isOfCallee: boolean): ReadonlyArray<WorkId> {
+    const match = this.matchOf(seq, generation)
+    if (match === undefined) return super.end(seq, generation, isOfCallee)
+    const ending = orInitial(generation, match)
+    const ended = isOfCallee ? match.generations.endCall(ending) : match.generations.endWork(ending)
+    this.callee.called.ended(match, ended)
+    return ended
+  }
+}
+
+/** Work without a generation belongs to the state itself, as the visit has begun it. */
+const orInitial = (generation: WorkId | undefined, { initial }: MatchedVisit): WorkId =>
+  generation ?? initial.now(undefined, undefined)
