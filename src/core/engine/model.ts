@@ -21,6 +21,7 @@ import type { RunFormat } from "./keys/RunFormat.ts"
 import type { Mailbox, Received } from "./signals/mailbox.ts"
 import type { Happening, SignalQueue, Turn } from "./signals/SignalQueue.ts"
 import type { Frame, Undo } from "./undo/frame.ts"
+import type { UndoLog } from "./undo/UndoLog.ts"
 import type { Checkpoint, Layers, Leave, NotesData, Park, Parked, WaitNotes } from "./waits/checkpoint.ts"
 import type { RestNotes } from "./waits/RestNotes.ts"
 import type { WaitingWork, WaitSet } from "./waits/WaitSet.ts"
@@ -221,24 +222,6 @@ export interface Steps extends CompletedSteps {
   keep(failure: CompensationFailed): void
 }
 
-/** Journal of a durable run, as a callee in memory sees it. It stores the steps of the callee, so that another process can undo them. */
-export interface UndoLog {
-  readonly journal: RunJournal
-  /** Whether an earlier process has left steps of the callee. */
-  readonly hasLeftSteps: boolean
-  /** Whether the callee undoes nothing: its caller is terminated, or the next process continues with the steps. */
-  readonly leavesSteps: () => boolean
-  /** Returns the keeper for a callee of the callee. */
-  within(callee: string): UndoLog
-  /** Adds a step of the visit `seq`. Returns `false` if the same work has become final before a restart. */
-  add(step: CompletedStep, run: Run, seq: number): boolean
-  drop(step: CompletedStep, why: "undone" | "over" | "final"): void
-  /** Returns the idempotency key of the compensation of a step. It has to be written before its use. */
-  keyOfUndo(step: CompletedStep): string
-  /** Writes the changes so far; `undefined` if the journal has them. */
-  write(): Effect.Effect<void> | undefined
-}
-
 /** Identity of a run and of each piece of its work. */
 export interface Keys {
   /** Text with which all idempotency keys of the run begin. It is unique among all runs, of any workflow and any time. */
@@ -337,8 +320,8 @@ export interface Run {
   attempt: number
   readonly hooks: Hooks | undefined
   readonly journal: RunJournal | undefined
-  /** `undefined` unless the run lives in memory within a durable run, and may have steps to undo. */
-  readonly keeper: UndoLog | undefined
+  /** `undefined` if no other process can undo the steps of the run. */
+  readonly undoLog: UndoLog | undefined
   /** Whether the run has an input. A single step may have none, and `givenInput` throws then. */
   readonly hasInput: boolean
   readonly givenInput: unknown
@@ -376,8 +359,6 @@ export interface RunJournal {
   readonly cells: StoredCells
   readonly inbox: JournalInbox
   readonly parts: PartJournal
-  /** Whether the run is left to another process. This process then undoes nothing more. */
-  readonly isLeft: boolean
   /** Time until the deadline of the run, if it has one. */
   readonly timeLeft: Duration.Duration | undefined
   /** Writes the end of the visit and the next place of the run. Returns the transition, or a `Parked` if the run has to wait first. */
@@ -397,15 +378,9 @@ export interface RunJournal {
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined
   readonly waits: JournalWaits
-  readonly finality: {
-    /** Forgets the steps before the present visit, if its state is final and the journal may still have some; otherwise `undefined`. */
-    readonly beforeWork: Effect.Effect<void> | undefined
-  }
   readonly stop: {
     /** Whether the run was interrupted so that another process can continue it. */
     readonly isSuspended: boolean
-    /** Executes a compensation as long as the run is not left to another process. */
-    whileKept(undo: AnyEffect): AnyEffect
   }
   readonly events: {
     /** Stores an emitted event whose definition keeps it. */
@@ -515,31 +490,10 @@ export interface PartJournal {
   /** Writes the completed steps of the visit before its transition, which has to wait. Returns `undefined` if there are none. */
   keepCompleted(): Effect.Effect<void> | undefined
   /**
-   * Does the same if an earlier process has left steps. They are undone with the first discarded work, so a step that was completed again
-   * has to replace its earlier record before that. Both have one key.
-   */
-  keepRepeated(): Effect.Effect<void> | undefined
-  /** Makes steps of the stored branches that have not started again since a restart, so that they are undone with discarded work. */
-  registerStoredBranches(branch: Named | undefined): void
-  /** Returns an unused key. It is for a step that is not written, because it is undone in its own visit. */
-  newKey(): StepKey
-  /** Writes that another run is about to be called, or that work is about to start that is undone unless it finishes. */
-  register(step: BegunStep): Effect.Effect<void>
-  /** Notes that registered work has ended, finished or unfinished. Work that starts after that is a different piece of work. */
-  ended(step: BegunStep, hasFinished: boolean): void
-  readonly ofCallees: {
-    /** Returns the keeper for the last workflow of a path of calls in memory, which begins in the state or in one of its branches. */
-    keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): UndoLog
-  }
-  /**
    * Returns the generation of the state under which a branch had begun before the visit restarted. Releases up to bd7158e gave each guarded
    * branch another one.
    */
   stateOf(branch: Named): number | undefined
-  /** Undoes the remaining steps of an undo during which an earlier process has died; `undefined` if there are none. */
-  readonly undoRest: Effect.Effect<void> | undefined
-  /** Writes that a step has been undone. */
-  undone(step: CompletedStep): Effect.Effect<void>
 }
 
 /** Decision of a join rule. */

@@ -150,7 +150,7 @@ export interface CallOptions extends RunOptions {
   /** For a run in memory: its keys, if the call can be repeated. Only the engine knows their form. */
   readonly calleeKeys: unknown
   /** For a run in memory within a durable run: what stores its steps. Only the engine knows its form. */
-  readonly keeper: unknown
+  readonly undoLog: unknown
   /** For a run in a journal: returns the ids that earlier callees of the same work may have had, the latest first. */
   readonly repeats: (() => Iterable<string>) | undefined
   /** Called before a run in memory starts to undo steps by itself. */

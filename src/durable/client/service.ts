@@ -11,9 +11,9 @@ import type { Service } from "../../core/builder/service.ts"
 import { serviceUser } from "../../core/builder/serviceUser.ts"
 import { isUnchanged } from "../../core/builder/snapshot.ts"
 import { type From, startingPoint } from "../../core/builder/startingPoint.ts"
-import type { UndoLog } from "../../core/engine/model.ts"
-import { pathLength } from "../../core/engine/run/failurePosition.ts"
 import { makeRunId } from "../../core/engine/keys/runId.ts"
+import { pathLength } from "../../core/engine/run/failurePosition.ts"
+import type { UndoLog } from "../../core/engine/undo/UndoLog.ts"
 import { EventLog } from "../../core/engine/watch/EventLog.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyEffect, Callee, CallOptions } from "../../core/graph/Spec.ts"
@@ -59,8 +59,8 @@ export const makeService = (client: Client, inMemory?: Service): DurableService 
       }),
     [CalleeKey]: {
       run: (input: unknown, options: CallOptions) =>
-        // The engine has made the keeper.
-        (options.keeper as UndoLog | undefined)?.hasLeftSteps
+        // The engine has made the log.
+        (options.undoLog as UndoLog | undefined)?.steps?.hasEarlier
           ? (former?.run(input, options) ?? Effect.die(new Error(withoutCode(client.graph.name))))
           : client.call(input, options),
       within: former?.within ?? Function.identity,

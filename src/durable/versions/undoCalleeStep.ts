@@ -5,7 +5,7 @@ import type { Machine, Undo } from "../../core/engine/model.ts"
 import { runOf } from "../../core/engine/run/Run.ts"
 import { compensating } from "../../core/engine/undo/compensating.ts"
 import { calleesOf, findUndo } from "../../core/engine/undo/compensations.ts"
-import { type Retrying, undoRetry } from "../../core/engine/waits/resumed.ts"
+import type { Retrying } from "../../core/engine/undo/UndoLog.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyEffect, Callee, Spec } from "../../core/graph/Spec.ts"
 import { makeStore, schemaOf } from "../../core/graph/Store.ts"
@@ -26,9 +26,9 @@ interface Undoing {
 export const undoOfCalleeStep = (state: string, step: CalleeStep, specs: Specs, branch: Named | undefined): Undo => {
   const undo = (context: Omit<Undoing, "retrying">): AnyEffect => {
     const run = runOf(context)
-    const { journal, keys } = run
+    const { keys, undoLog } = run
     // Only a durable run has such steps.
-    const retrying = undoRetry(journal!, context.run.idempotencyKey, branch)
+    const retrying = undoLog!.retrying(context.run.idempotencyKey, branch)
     if (step.work !== undefined) keys.calledVisits.end(step.work, step.kind === "run")
     return Effect.andThen(
       run.undoing([], [], context.cause) ?? Effect.void,

@@ -14,12 +14,13 @@ import type { CalleeKeys } from "../keys/CalleeKeys.ts"
 import type { WorkId } from "../keys/idempotencyKeys.ts"
 import { RepeatedCalleeKeys } from "../keys/RepeatedCalleeKeys.ts"
 import { RunKeys } from "../keys/RunKeys.ts"
-import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, UndoLog, Visit } from "../model.ts"
+import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, Visit } from "../model.ts"
 import { RunSignals } from "../signals/RunSignals.ts"
 import type { Turn } from "../signals/SignalQueue.ts"
 import { branchOf, type Frame } from "../undo/frame.ts"
 import { Rollback } from "../undo/rollback.ts"
 import { discard } from "../undo/rollbackTriggers.ts"
+import type { UndoLog } from "../undo/UndoLog.ts"
 import { Observation, type Watch } from "../watch/Observation.ts"
 import { annotateFailure, pathLength } from "./failurePosition.ts"
 import type { OwnFiber, Restore } from "./ownFiber.ts"
@@ -30,7 +31,7 @@ export const noInput = Symbol("no input")
 /** Options at the start of a run. They come from a program, from a calling run, or from the owner of a durable run. */
 export interface RunSettings extends Partial<CallOptions> {
   readonly calleeKeys?: CalleeKeys | undefined
-  readonly keeper?: UndoLog | undefined
+  readonly undoLog?: UndoLog | undefined
   /** Journal of a durable run. */
   readonly journal?: RunJournal
   /** Makes the keys of a durable run. */
@@ -143,8 +144,10 @@ export class Run implements AnyRun {
     return this.settings?.journal
   }
 
-  get keeper(): UndoLog | undefined {
-    return this.machine.compensates ? this.settings?.keeper : undefined
+  /** A callee that can have no steps needs no log. A durable run may have those of an earlier version. */
+  get undoLog(): UndoLog | undefined {
+    const log = this.settings?.undoLog
+    return log?.steps === undefined || this.machine.compensates ? log : undefined
   }
 
   get hasFiber(): boolean {
@@ -220,7 +223,7 @@ export class Run implements AnyRun {
     const stopped = stopUnclaimed(this, frame, kept)
     if (stopped !== undefined) return Effect.flatMap(stopped, () => this.discard(frame, cause, kept) ?? Effect.void)
     this.ownSignals?.queue.putBack(frame, kept)
-    this.journal?.parts.registerStoredBranches(branchOf(frame))
+    this.undoLog?.registerStoredBranches(branchOf(frame))
     return this.rollback === undefined ? undefined : discard(this, this.rollback, frame, this.annotate(cause), kept)
   }
 

@@ -5,10 +5,10 @@ import type { AnyEffect } from "../../graph/Spec.ts"
 import { stopUnclaimed } from "../call/Awaiting.ts"
 import { isExit } from "../effectInternals.ts"
 import { callerIdsOf } from "../keys/idempotencyKeys.ts"
-import { OwnFiber, type Restore } from "./ownFiber.ts"
-import type { Run } from "./Run.ts"
 import type { Rollback } from "../undo/rollback.ts"
 import { undoAtExit, undoFailed } from "../undo/rollbackTriggers.ts"
+import { OwnFiber, type Restore } from "./ownFiber.ts"
+import type { Run } from "./Run.ts"
 import { reportNotUndone, warnOfLeftSteps } from "./unhandledFailures.ts"
 
 /** Applies the timeout of a run, and ends the run at its exit. */
@@ -131,7 +131,7 @@ const unwound = (run: Run, rollback: Rollback | undefined, cause: Cause.Cause<un
   const why = rollback.failure?.cause ?? cause
   return Effect.flatMap(Effect.exit(undoFailed(run, rollback, why)), (undone) => {
     // These are the steps that the option `rollback` has let stay.
-    if (run.keeper?.leavesSteps() === false) rollback.forget("over")
+    if (run.undoLog?.steps?.areLeft() === false) rollback.forget("over")
     const all = Exit.isSuccess(undone) ? cause : Cause.combine(cause, run.annotate(undone.cause))
     return rollback.failure === undefined ? failed(run, all) : notUndone(run, rollback.failure, all)
   })

@@ -3,20 +3,20 @@
  * Effect that has to be awaited goes through the run loop of the fiber. The state loop is then the continuation of that Effect. Therefore
  * neither the stack nor the memory grows with the number of transitions.
  *
- * A run with hooks, a journal or a keeper executes one state at a time.
+ * A run with hooks or an undo log executes one state at a time.
  */
 import { Cause, Context, Duration, Effect, Exit, Scope } from "effect"
 import { InvalidTransition } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { isClosed, isExit, isUnused } from "../effectInternals.ts"
-import type { Edge, Node, RunJournal, Transition, Visit } from "../model.ts"
+import type { Edge, Node, Transition, Visit } from "../model.ts"
 import { ignoreRejection, tagOf, toEffect, toEffectThen } from "../result.ts"
 import { endOf, sleepUntil } from "../time.ts"
+import { endIfFailed } from "../undo/rollbackTriggers.ts"
 import { Parked } from "../waits/checkpoint.ts"
 import { withRunScope } from "./lifetime.ts"
 import { OwnWork } from "./ownFiber.ts"
 import type { Run } from "./Run.ts"
-import { endIfFailed } from "../undo/rollbackTriggers.ts"
 
 /** Number of transitions without a wait after which a run yields to other fibers, as Effect's own run loop does. */
 const transitionsBeforeYield = 2048
@@ -25,7 +25,7 @@ const isObject = (value: unknown): value is object => typeof value === "object" 
 
 /** Executes a run from a place to an exit, and returns the last transition. */
 export const advance = (run: Run, start: Node, entered: Transition): AnyEffect => {
-  const isFollowed = run.hooks !== undefined || run.journal !== undefined || run.keeper !== undefined
+  const isFollowed = run.hooks !== undefined || run.undoLog !== undefined
   let node = start
   let transition = entered
   let untilYield = transitionsBeforeYield
@@ -99,7 +99,7 @@ const advanceOnce = (run: Run, visit: Visit): AnyEffect => {
   // The visit may have started before, and parked in the journal.
   if (journal !== undefined) run.attempt = journal.visit.attempt
   hooks?.entered(visit.payload)
-  const rest = journal === undefined ? run.keeper?.write() : beforeWork(journal)
+  const rest = run.undoLog?.beforeWork()
   if (hooks === undefined && journal !== undefined && rest === undefined) {
     // A result that is available at once is written at once.
     const effect = toEffectThen(visit.node.watched(visit), (result) => leave(run, result))
@@ -113,13 +113,6 @@ const advanceOnce = (run: Run, visit: Visit): AnyEffect => {
     run,
     Effect.flatMap(hooks === undefined ? visited : hooks.visit(visited), (result) => write(run, result))
   )
-}
-
-/** Returns what a journal has left to do before the work of a visit starts; `undefined` if there is nothing. */
-const beforeWork = ({ finality, parts }: RunJournal): Effect.Effect<void> | undefined => {
-  const forgetting = finality.beforeWork
-  const rest = parts.undoRest
-  return forgetting && rest ? Effect.andThen(forgetting, rest) : (forgetting ?? rest)
 }
 
 /** Ends a visit with its result, and continues from there. */
@@ -139,7 +132,7 @@ const write = (run: Run, result: unknown): AnyEffect => {
   const { hooks, journal } = run
   if (journal === undefined) {
     // Only a transition gets here. Unless it is delayed, the next state writes the steps, or forgets them if it is final.
-    const written = (result as Transition).after && run.keeper?.write()
+    const written = (result as Transition).after && run.undoLog?.steps?.write()
     return written === undefined ? next(run, result) : Effect.flatMap(written, () => next(run, result))
   }
   if (result instanceof Parked) return Effect.as(journal.waits.park(result.park), result)

@@ -2,13 +2,13 @@
 import { Cause, Effect, Exit, Option } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { covered, isAwaited, type Late, withinUnfinished } from "../call/Awaiting.ts"
-import { allOrNothing, undoneUnless } from "../undo/compensations.ts"
 import { isExit } from "../effectInternals.ts"
 import type { StepKey, Visit } from "../model.ts"
 import { isUsable, tapEffect, toEffect } from "../result.ts"
+import { ofBranch } from "../storedNames.ts"
+import { allOrNothing, undoneUnless } from "../undo/compensations.ts"
 import { begunAround, type Frame } from "../undo/frame.ts"
 import { failedBefore } from "../waits/resumed.ts"
-import { ofBranch } from "../storedNames.ts"
 import { withinPolicies } from "./branchPolicies.ts"
 import type { Claims, Produced } from "./branchSignals.ts"
 import type { Branch } from "./items.ts"
@@ -178,9 +178,9 @@ export class BranchWork {
     const { journal } = run
     if (journal === undefined || !kind.isStored) {
       const receive = (value: unknown) => void (isUsable(value) && complete(value, undefined))
-      const { keeper } = run
+      const logged = run.undoLog?.steps
       const work = tapEffect(coveredBranch(branch, visit, this.beginning(branch, visit), receive), receive)
-      return keeper === undefined ? work : Effect.tap(work, () => keeper.write() ?? Effect.void)
+      return logged === undefined ? work : Effect.tap(work, () => logged.write() ?? Effect.void)
     }
     const known = journal.parts.valueOf(run.keys.generationOf(named, visit.frame))
     if (Option.isSome(known)) {

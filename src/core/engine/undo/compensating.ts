@@ -6,7 +6,7 @@ import { callUndo } from "../call/performing.ts"
 import type { Run, Undo, Undone } from "../model.ts"
 import { invalidResult, isUsable } from "../result.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
-import type { Retrying } from "../waits/resumed.ts"
+import type { Retrying } from "./UndoLog.ts"
 
 export const compensating = (
   { compensation, state }: Undo,

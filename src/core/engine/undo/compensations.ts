@@ -7,13 +7,13 @@ import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, S
 import type { AnyFunction } from "../../types/Result.ts"
 import { covered, isAwaited } from "../call/Awaiting.ts"
 import { performing } from "../call/performing.ts"
-import type { BegunStep, CompletedBranch, Perform, Run, Transition, Undo, Undos, Visit } from "../model.ts"
-import { tagOf, tapEffect, toEffect } from "../result.ts"
-import { Parked } from "../waits/checkpoint.ts"
-import type { UnfinishedWork } from "./frame.ts"
 import { generationOfCallee } from "../keys/idempotencyKeys.ts"
-import { resumedFailure } from "../waits/resumed.ts"
+import type { CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "../model.ts"
+import { tagOf, tapEffect, toEffect } from "../result.ts"
 import { runOf } from "../run/Run.ts"
+import { Parked } from "../waits/checkpoint.ts"
+import { resumedFailure } from "../waits/resumed.ts"
+import type { UnfinishedWork } from "./frame.ts"
 
 /** Turns a function that chooses the transition into the work of a state. */
 export type Choosing = (choose: AnyFunction) => Perform
@@ -158,7 +158,7 @@ export const undoneUnless = (
     let hasFinished = false
     const drop = () => {
       run.steps.finish(step)
-      run.journal?.parts.ended(step, true)
+      run.undoLog?.ended(step, true)
     }
     const finish = () => {
       if (hasFinished) return
@@ -176,7 +176,7 @@ export const undoneUnless = (
           Effect.suspend(() => {
             drop()
             step = run.steps.begin(undo, begun, frame, generation)
-            return registered(run, step) ?? Effect.void
+            return run.undoLog?.register(step) ?? Effect.void
           })
         )
     }
@@ -186,17 +186,13 @@ export const undoneUnless = (
         // Parked work has not ended: it continues later.
         if (Exit.isSuccess(exit) && exit.value instanceof Parked) return undefined
         if (Exit.isSuccess(exit) && isFinished(exit.value)) finish()
-        else if (!hasFinished) run.journal?.parts.ended(step, false)
+        else if (!hasFinished) run.undoLog?.ended(step, false)
         return undefined
       }
     )
-    const written = registered(run, step)
+    const written = run.undoLog?.register(step)
     return written === undefined ? all : Effect.andThen(written, all)
   })
-
-/** Returns the write of work that is about to start; `undefined` if no journal has to know of it. */
-export const registered = (run: Run, step: BegunStep): Effect.Effect<void> | undefined =>
-  run.journal?.parts.register(step) ?? run.keeper?.write()
 
 /**
  * Executes work that may fail after parts of it are completed. If it fails, these parts are undone. After an interruption, the code that

@@ -4,13 +4,13 @@ import { Cause, type Duration, Effect, Exit, Option } from "effect"
 import { CompensationFailed, CompensationTimeout } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, CompletedSteps } from "../../graph/Spec.ts"
 import { storeOf, withInput } from "../contexts.ts"
+import type { WorkId } from "../keys/idempotencyKeys.ts"
 import type { BegunStep, CompletedBranch, CompletedStep, Run, StepKey, Steps, Undo, Undone } from "../model.ts"
-import { keyOfUndo, ofRollback, ofUndo } from "../storedNames.ts"
+import { keyOfUndo } from "../storedNames.ts"
 import { compensating } from "./compensating.ts"
 import type { Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
-import type { WorkId } from "../keys/idempotencyKeys.ts"
-import { resumedLimit, retryWhileKept, undoRetry } from "../waits/resumed.ts"
+import type { Dropped } from "./UndoLog.ts"
 
 /** Run with completed steps. */
 interface Origin extends Run {
@@ -120,7 +120,7 @@ export class Rollback implements Steps {
   }
 
   private add(step: Completed): void {
-    if (this.origin.keeper?.add(step, this.origin, step.seq) !== false) this.push(step)
+    if (this.origin.undoLog?.steps?.add(step, this.origin, step.seq) !== false) this.push(step)
   }
 
   private push(step: ListedStep): void {
@@ -161,7 +161,7 @@ export class Rollback implements Steps {
     // The caller that finishes work has its step from `begin`.
     const begun = step as Started
     begun.isFinished = true
-    this.origin.keeper?.drop(step, "over")
+    this.origin.undoLog?.steps?.drop(step, "over")
     // A finished step with others after it stays in the list until the others are gone.
     for (; isFinished(this.last); this.size--) this.last = this.last?.before
   }
@@ -203,12 +203,12 @@ export class Rollback implements Steps {
   }
 
   /** Forgets the completed steps, so that they are never undone. */
-  forget(why: "over" | "final" = "final"): void {
-    const { keeper } = this.origin
-    if (keeper !== undefined)
+  forget(why: Dropped = "final"): void {
+    const logged = this.origin.undoLog?.steps
+    if (logged !== undefined)
       for (const step of this.after(0)) {
         if (step instanceof Adopted) step.rollback.forget(why)
-        else keeper.drop(step, why)
+        else logged.drop(step, why)
       }
     this.last = undefined
     this.size = 0
@@ -247,7 +247,8 @@ export class Rollback implements Steps {
     limit: Duration.Duration | undefined,
     exit?: string
   ): Effect.Effect<void> {
-    if (this.origin.keeper?.leavesSteps()) return Effect.void
+    const { undoLog } = this.origin
+    if (undoLog?.steps?.areLeft()) return Effect.void
     // Runs whose steps are being undone, the latest callee at the end.
     const open: Array<Undoing> = []
     let current: Undone | undefined
@@ -258,7 +259,8 @@ export class Rollback implements Steps {
     const undoNext = (undoing: Undoing): AnyEffect =>
       Effect.suspend(() => {
         const { of, steps } = undoing
-        const step = of.origin.journal?.isLeft ? undefined : steps.pop()
+        const log = of.origin.undoLog
+        const step = log?.isLeft ? undefined : steps.pop()
         if (step === undefined) return Effect.void
         const undoRest = () => undoNext(undoing)
         if (step instanceof Adopted) {
@@ -267,22 +269,15 @@ export class Rollback implements Steps {
         }
         const undone = of.describe(step)
         current = undone
-        const { journal, keeper } = of.origin
         const key = of.keyOf(step)
-        const failures = journal?.waits.notes.failures
-        const before = failures?.take(ofUndo(key))
-        const undo = before === undefined ? of.undo(step, key, undone, cause) : Effect.failCause(before)
-        return Effect.flatMap(Effect.exit(journal?.stop.whileKept(undo) ?? undo), (exit) => {
+        const undo = () => of.undo(step, key, undone, cause)
+        return Effect.flatMap(Effect.exit(log?.undo(key, undo) ?? undo()), (exit) => {
           current = undefined
           if (Exit.isSuccess(exit)) {
-            keeper?.drop(step, "undone")
-            journal?.waits.notes.forget(ofUndo(key))
-            const written = journal?.parts.undone(step) ?? keeper?.write()
+            const written = log?.undone(step, key)
             return written === undefined ? undoRest() : Effect.flatMap(written, undoRest)
           }
-          // The next owner of the run undoes the step again.
-          if (journal?.isLeft || (keeper?.journal.isLeft && Cause.hasInterruptsOnly(exit.cause))) return Effect.void
-          failures?.all.set(ofUndo(key), exit.cause)
+          if (log?.failed(key, exit.cause) === false) return Effect.void
           this.failures.push({ ...undone, cause: exit.cause })
           return undoRest()
         })
@@ -295,23 +290,17 @@ export class Rollback implements Steps {
         ? undoAll({ of: this, steps })
         : Effect.andThen(written, undoAll({ of: this, steps }))
     }) as Effect.Effect<void>
-    const { journal } = this.origin
-    const within = (left: Duration.Duration) => Effect.timeoutOption(all, left)
     const undone =
       limit === undefined
         ? all
-        : Effect.map(
-            journal === undefined ? within(limit) : resumedLimit(journal, ofRollback, limit, within),
-            (done) => {
-              journal?.waits.notes.forget(ofRollback)
-              if (Option.isSome(done)) return
-              if (current !== undefined) {
-                const late = new CompensationTimeout({ state: current.state, duration: limit })
-                this.failures.push({ ...current, cause: Cause.fail(late) })
-              }
-              this.leaveUntried(open)
+        : Effect.map(undoLog?.limit(limit, all) ?? Effect.timeoutOption(all, limit), (done) => {
+            if (Option.isSome(done)) return
+            if (current !== undefined) {
+              const late = new CompensationTimeout({ state: current.state, duration: limit })
+              this.failures.push({ ...current, cause: Cause.fail(late) })
             }
-          )
+            this.leaveUntried(open)
+          })
     return Effect.uninterruptible(Effect.map(undone, () => this.noteFailure(cause, exit)))
   }
 
@@ -394,11 +383,8 @@ export class Rollback implements Steps {
 
   /** Idempotency key of the compensation of a step. */
   private keyOf(completed: Completed): string {
-    const { journal, keeper, keys } = this.origin
-    if (keeper !== undefined) return keeper.keyOfUndo(completed)
-    const { seq, storedAs } = completed
-    const step = storedAs ?? journal?.parts.newKey() ?? { seq, n: this.count++ }
-    return keyOfUndo(keys.origin, step.seq, step.n)
+    const { keys, undoLog } = this.origin
+    return undoLog?.keyOfUndo(completed) ?? keyOfUndo(keys.origin, completed.seq, this.count++)
   }
 
   private undo(completed: Completed, key: string, step: Undone, cause: Cause.Cause<unknown>): AnyEffect {
@@ -418,12 +404,8 @@ export class Rollback implements Steps {
         ...(branch && { value: branch.value, ...branch.label }),
         ...(undo.kind === "unfinished" && { workKey })
       })
-    const { journal, keeper } = origin
-    const retrying = journal ? undoRetry(journal, key, generation?.branch) : keeper && retryWhileKept(keeper.journal)
-    const undone = compensating(undo, step, contextOf, origin, retrying)
-    const watched = origin.hooks?.compensation(step, undone) ?? undone
-    const written = keeper?.write()
-    return written === undefined ? watched : Effect.andThen(written, watched)
+    const undone = compensating(undo, step, contextOf, origin, origin.undoLog?.retrying(key, generation?.branch))
+    return origin.hooks?.compensation(step, undone) ?? undone
   }
 
   /** Makes the failed compensations so far the failure of the run, with the reason of the first one. */

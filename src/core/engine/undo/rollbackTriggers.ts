@@ -3,15 +3,16 @@
  * back, all steps are undone.
  */
 import { Cause, type Duration, Effect, Exit } from "effect"
-import type { CompletedStep, Machine, RunJournal } from "../model.ts"
+import type { CompletedStep, Machine } from "../model.ts"
 import type { Frame } from "./frame.ts"
 import type { Rollback } from "./rollback.ts"
+import type { UndoLog } from "./UndoLog.ts"
 
 /** Run with completed steps, as far as the decision to undo them needs it. */
 interface Unwound {
   readonly machine: Machine
   readonly state: string
-  readonly journal: RunJournal | undefined
+  readonly undoLog: UndoLog | undefined
   readonly compensationTimeout: Duration.Duration | undefined
 }
 
@@ -24,7 +25,7 @@ export const discard = (
   kept: Frame | undefined
 ): Effect.Effect<void> =>
   Effect.suspend(() => {
-    const written = run.journal?.parts.keepRepeated()
+    const written = run.undoLog?.writeRepeated()
     if (written !== undefined) return Effect.andThen(written, discard(run, rollback, frame, cause, kept))
     rollback.include(cause)
     // A failed compensation ends the run. The end of the run undoes the rest.

@@ -1,16 +1,14 @@
 /** Retries and timeouts of the branches and compensations of a durable run. After the run has rested, they continue where they were. */
 import { Cause, DateTime, Duration, Effect, Exit } from "effect"
-import type { AnyEffect, RetryOptions } from "../../graph/Spec.ts"
+import type { AnyEffect } from "../../graph/Spec.ts"
 import type { RunJournal, Visit } from "../model.ts"
-import { ofBranch, ofState, ofUndo } from "../storedNames.ts"
+import { ofBranch, ofState } from "../storedNames.ts"
 import { lastInstant, sleepUntil } from "../time.ts"
-import { work } from "./checkpoint.ts"
 import type { Frame } from "../undo/frame.ts"
-import type { Named } from "../keys/idempotencyKeys.ts"
-import type { WaitingWork } from "./WaitSet.ts"
+import type { Retrying } from "../undo/UndoLog.ts"
+import { work } from "./checkpoint.ts"
 import { continued, withConditions } from "./schedules.ts"
-
-export type Retrying = (attempts: AnyEffect, options: RetryOptions) => AnyEffect
+import type { WaitingWork } from "./WaitSet.ts"
 
 /** Returns the retry with a name in the notes. `again` is called before each wait. */
 export const resumedRetry =
@@ -38,24 +36,6 @@ export const resumedRetry =
       if (isLate) return waits.waitSet.during(resting, Effect.never)
       return until > clock.currentTimeMillisUnsafe() ? Effect.andThen(wait(until), retried) : retried
     })
-
-/** Returns the retry of the compensation with an idempotency key. */
-export const undoRetry = (journal: RunJournal, key: string, branch: Named | undefined): Retrying =>
-  resumedRetry(journal, ofUndo(key), { branch, comesFirst: true })
-
-/** Returns the retry of a compensation of a callee in memory. If its durable caller is left during a long wait, the next process goes on. */
-export const retryWhileKept =
-  ({ stop, waits }: RunJournal): Retrying =>
-  (attempts, options) =>
-    Effect.retry(
-      attempts,
-      continued(
-        withConditions(options),
-        () => undefined,
-        (_, until, millis) =>
-          waits.isLong(until, millis) ? stop.whileKept(sleepUntil(Duration.millis(millis))) : undefined
-      )
-    )
 
 /**
  * Executes work whose failure is followed by an undo. If the run has rested during that undo, the work is not executed again: it fails as

@@ -9,7 +9,7 @@ import { withResults } from "../contexts.ts"
 import type { BegunStep, Perform, Steps, Transition, Undo, Visit } from "../model.ts"
 import { invalidResult, isUsable, tagOf } from "../result.ts"
 import { warnOfStepsInMemory } from "../run/durableCaller.ts"
-import { allOrNothing, type CalledRun, type Choosing, registered, undoOfRun } from "../undo/compensations.ts"
+import { allOrNothing, type CalledRun, type Choosing, undoOfRun } from "../undo/compensations.ts"
 import { begunAround, guardStartOf } from "../undo/frame.ts"
 import { Parked } from "../waits/checkpoint.ts"
 import { refusedCall } from "./repeatedCalls.ts"
@@ -55,7 +55,7 @@ const running = (
   const originOf = () => (origin ??= run.keys.calleeIdOf(generation))
   let called: CalledRun | undefined
   let step: BegunStep | undefined
-  const keeper = run.journal?.parts.ofCallees.keeperOf([callee.name], named) ?? run.keeper?.within(callee.name)
+  const undoLog = run.undoLog?.ofCallee(callee.name, named)
   const calling = callee.run(given, {
     isLeft,
     id: `${run.id}/${name}`,
@@ -64,7 +64,7 @@ const running = (
     },
     madeFinal: () => run.keys.addFinalCall(originOf()),
     calleeKeys: run.keys.keysOfCallee(given, generation),
-    keeper,
+    undoLog,
     repeats: run.keys.earlierCallees(named, generation),
     caller: { workflow: run.workflow, runId: run.id, state },
     callingRun: run,
@@ -78,7 +78,7 @@ const running = (
       Effect.suspend(() => {
         called = { id, mayBeMissing: true }
         step = run.steps.begin(undo, { named: { name: id }, value: called, payload, label: {} }, frame, generation)
-        const written = registered(run, step) ?? Effect.void
+        const written = run.undoLog?.register(step) ?? Effect.void
         const warning = warnOfStepsInMemory(run)
         return warning === undefined ? written : Effect.andThen(warning, written)
       }),
@@ -90,13 +90,13 @@ const running = (
       if (called !== undefined) called.mayBeMissing = false
       if (step !== undefined && callee.finalExits.includes(tagOf(exit.value))) {
         run.steps.finish(step)
-        run.journal?.parts.ended(step, true)
+        run.undoLog?.ended(step, true)
       }
-      return keeper?.write()
+      return undoLog?.steps?.write()
     }
     keepFailures(run.steps, exit.cause)
     if (!Cause.hasInterrupts(exit.cause)) run.keys.failGeneration(generation)
-    return keeper?.write()
+    return undoLog?.steps?.write()
   })
 }
 

@@ -25,6 +25,7 @@ import { markRecorded } from "../once/OnceResults.ts"
 import { entersAtOnce, Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
 import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
 import { VisitParts } from "../undo/VisitParts.ts"
+import { VisitUndoLog } from "../undo/VisitUndoLog.ts"
 import { CurrentVisit } from "./CurrentVisit.ts"
 import { DurableKeys } from "./DurableKeys.ts"
 import { Inbox } from "./Inbox.ts"
@@ -90,7 +91,14 @@ export class Execution implements RunJournal {
     this.earlier = readEarlier(loaded, cells)
     this.payload = payload
     const timeout = deadline === undefined ? undefined : Duration.millis(deadline - startedAt)
-    const settings = { id, timeout, compensationTimeout, journal: this, keysOf: () => this.keys }
+    const settings = {
+      id,
+      timeout,
+      compensationTimeout,
+      journal: this,
+      undoLog: new VisitUndoLog(this),
+      keysOf: () => this.keys
+    }
     this.run = new Run(machine, node, input, settings, host.watchOf(id))
     this.keys = new DurableKeys(this.run, this)
     this.encoder = new RunEncoder(this.run, codecs, host.options.payloadLimit)
@@ -206,6 +214,7 @@ export class Execution implements RunJournal {
     return isEnded(this.status)
   }
 
+  /** Whether the run is left to another process. This process then undoes nothing more. */
   get isLeft(): boolean {
     return this.releasedUntil !== undefined || this.stop.isSuspended
   }

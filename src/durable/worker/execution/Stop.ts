@@ -40,6 +40,7 @@ export class Stop {
     this.leaving?.openUnsafe()
   }
 
+  /** Executes a compensation as long as the run is not left to another process. */
   whileKept(undo: AnyEffect): AnyEffect {
     this.leaving ??= Latch.makeUnsafe()
     return Effect.raceFirst(undo, Effect.andThen(this.leaving.await, Effect.interrupt))

@@ -3,9 +3,10 @@
  * work. A process that restarts the visit undoes the steps that no callee completes again.
  */
 import { Effect, Semaphore } from "effect"
-import type { CompletedStep, Run, UndoLog } from "../../../core/engine/model.ts"
 import { calleeIdOf, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import type { CompletedStep, Run } from "../../../core/engine/model.ts"
 import { keyOfUndo } from "../../../core/engine/storedNames.ts"
+import type { Dropped } from "../../../core/engine/undo/UndoLog.ts"
 import { type CalleeStep, writeCalleeStep } from "../../encoding/calleeSteps.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, Part, PartKey } from "../../journal/Journal.ts"
@@ -72,25 +73,23 @@ export class CalleeSteps {
     return this.incomplete.size === 0
   }
 
-  keeperOf(path: ReadonlyArray<string>, branch: Named | undefined): UndoLog {
-    const { stop } = this.caller
-    return {
-      // The caller is a durable run.
-      journal: this.caller.run.journal!,
-      hasLeftSteps: this.left.size > 0 && this.left.has(nameOfCall(path, branch)),
-      leavesSteps: () => stop.reason === "terminated" || (stop.isSuspended && this.areWhole()),
-      within: (callee) => this.keeperOf([...path, callee], branch),
-      add: (step, run, seq) => this.add(step, run, seq, path, branch),
-      drop: (step, why) => this.drop(step, why),
-      keyOfUndo: (step) => {
-        const { n, seq } = this.store(step)
-        return keyOfUndo(this.caller.run.keys.origin, seq, n)
-      },
-      write: () => this.write()
-    }
+  /** Whether an earlier process has left steps of the last workflow of a path of calls. */
+  hasEarlier(path: ReadonlyArray<string>, branch: Named | undefined): boolean {
+    return this.left.size > 0 && this.left.has(nameOfCall(path, branch))
   }
 
-  private add(step: CompletedStep, run: Run, seq: number, path: Kept["path"], branch: Named | undefined): boolean {
+  get areLeft(): boolean {
+    const { stop } = this.caller
+    return stop.reason === "terminated" || (stop.isSuspended && this.areWhole())
+  }
+
+  /** Returns the idempotency key of the compensation of a step. It has to be written before its use. */
+  keyOfUndo(step: CompletedStep): string {
+    const { n, seq } = this.store(step)
+    return keyOfUndo(this.caller.run.keys.origin, seq, n)
+  }
+
+  add(step: CompletedStep, run: Run, seq: number, path: Kept["path"], branch: Named | undefined): boolean {
     const { caller } = this
     const { generation, undo } = step
     const workKey = run.keys.keyAt(seq, generation)
@@ -116,7 +115,7 @@ export class CalleeSteps {
     return kept.key
   }
 
-  private drop(step: CompletedStep, why: "undone" | "over" | "final"): void {
+  drop(step: CompletedStep, why: Dropped | "undone"): void {
     const kept = this.kept.get(step)
     if (kept === undefined) return
     this.kept.delete(step)
@@ -127,7 +126,7 @@ export class CalleeSteps {
     if (!this.unwritten.delete(step) && kept.key !== undefined) this.dropped.push(kept.key)
   }
 
-  private write(): Effect.Effect<void> | undefined {
+  write(): Effect.Effect<void> | undefined {
     if (this.unwritten.size + this.dropped.length + this.writes === 0) return undefined
     const writing = Effect.suspend(() => {
       const { caller, dropped: settled } = this

@@ -171,6 +171,7 @@ export class VisitParts implements PartJournal {
     })
   }
 
+  /** Returns an unused key. */
   newKey(): PartKey {
     return { seq: this.owner.seq, n: this.count++ }
   }
@@ -234,7 +235,7 @@ export class VisitParts implements PartJournal {
     if (steps.length > 0) run.steps.restore(steps)
   }
 
-  keepRepeated(): Effect.Effect<void> | undefined {
+  writeRepeated(): Effect.Effect<void> | undefined {
     return this.recovered === undefined || this.recovered.isEmpty ? undefined : this.keepCompleted()
   }
 
@@ -277,6 +278,7 @@ export class VisitParts implements PartJournal {
     return left.length === 0 ? undefined : this.undo(left, Cause.interrupt())
   }
 
+  /** Undoes the remaining steps of an undo during which an earlier process has died; `undefined` if there are none. */
   get undoRest(): Effect.Effect<void> | undefined {
     const { host, owner, recovered } = this
     const over = this.undoProgress.value

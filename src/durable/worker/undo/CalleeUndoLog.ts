@@ -1,0 +1,98 @@
+/** Undo log of a callee in memory within a durable run. Its steps are parts of the caller's visit, and its retries last as long as the process. */
+import { Cause, Duration, Effect, type Option } from "effect"
+import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import type { CompletedStep, RunJournal } from "../../../core/engine/model.ts"
+import { sleepUntil } from "../../../core/engine/time.ts"
+import type { Retrying, UndoLog } from "../../../core/engine/undo/UndoLog.ts"
+import { continued, withConditions } from "../../../core/engine/waits/schedules.ts"
+import type { AnyEffect } from "../../../core/graph/Spec.ts"
+import type { Stop } from "../execution/Stop.ts"
+import type { CalleeSteps } from "./CalleeSteps.ts"
+
+/** The durable run that calls. */
+interface Caller extends Pick<RunJournal, "waits"> {
+  readonly stop: Stop
+  readonly isLeft: boolean
+}
+
+export class CalleeUndoLog implements UndoLog {
+  private readonly caller: Caller
+  private readonly all: CalleeSteps
+  private readonly path: ReadonlyArray<string>
+  private readonly branch: Named | undefined
+  readonly steps: UndoLog["steps"]
+  /** A callee that has begun to undo its steps finishes that. */
+  readonly isLeft = false
+
+  /** `path` has the workflows from the first callee to this one. It begins in the state of the caller, or in its `branch`. */
+  constructor(caller: Caller, all: CalleeSteps, path: ReadonlyArray<string>, branch: Named | undefined) {
+    this.caller = caller
+    this.all = all
+    this.path = path
+    this.branch = branch
+    this.steps = {
+      add: (step, run, seq) => all.add(step, run, seq, path, branch),
+      drop: (step, why) => all.drop(step, why),
+      write: () => all.write(),
+      areLeft: () => all.areLeft,
+      hasEarlier: all.hasEarlier(path, branch)
+    }
+  }
+
+  ofCallee(workflow: string): UndoLog {
+    return new CalleeUndoLog(this.caller, this.all, [...this.path, workflow], this.branch)
+  }
+
+  beforeWork(): Effect.Effect<void> | undefined {
+    return this.all.write()
+  }
+
+  register(): Effect.Effect<void> | undefined {
+    return this.all.write()
+  }
+
+  ended(): void {}
+
+  registerStoredBranches(): void {}
+
+  writeRepeated(): undefined {}
+
+  keyOfUndo(step: CompletedStep): string {
+    return this.all.keyOfUndo(step)
+  }
+
+  /** If the caller is left during a long wait, the next process continues. */
+  retrying(): Retrying {
+    const { stop, waits } = this.caller
+    const wait = (until: number, millis: number) =>
+      waits.isLong(until, millis) ? stop.whileKept(sleepUntil(Duration.millis(millis))) : undefined
+    return (attempts, options) =>
+      Effect.retry(
+        attempts,
+        continued(
+          withConditions(options),
+          () => undefined,
+          (_, until, millis) => wait(until, millis)
+        )
+      )
+  }
+
+  undo(_key: string, compensation: () => AnyEffect): AnyEffect {
+    const undo = compensation()
+    const written = this.all.write()
+    return written === undefined ? undo : Effect.andThen(written, undo)
+  }
+
+  undone(step: CompletedStep): Effect.Effect<void> | undefined {
+    this.all.drop(step, "undone")
+    return this.all.write()
+  }
+
+  failed(_key: string, cause: Cause.Cause<unknown>): boolean {
+    return !(this.caller.isLeft && Cause.hasInterruptsOnly(cause))
+  }
+
+  limit(duration: Duration.Duration, rollback: Effect.Effect<void>): Effect.Effect<Option.Option<void>> {
+    return Effect.timeoutOption(rollback, duration)
+  }
+}

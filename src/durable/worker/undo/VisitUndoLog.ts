@@ -1,0 +1,93 @@
+/** Undo log of a durable run: the parts of its visits, and the notes from which a parked rollback continues. */
+import { type Cause, type Duration, Effect, type Option } from "effect"
+import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import type { BegunStep, CompletedStep, Run, RunJournal } from "../../../core/engine/model.ts"
+import { keyOfUndo, ofRollback, ofUndo } from "../../../core/engine/storedNames.ts"
+import type { Retrying, UndoLog } from "../../../core/engine/undo/UndoLog.ts"
+import { resumedLimit, resumedRetry } from "../../../core/engine/waits/resumed.ts"
+import type { AnyEffect } from "../../../core/graph/Spec.ts"
+import type { Stop } from "../execution/Stop.ts"
+import { CalleeUndoLog } from "./CalleeUndoLog.ts"
+import type { Finality } from "./Finality.ts"
+import type { VisitParts } from "./VisitParts.ts"
+
+/** The execution whose steps these are. */
+interface LogOwner extends RunJournal {
+  readonly run: Run
+  readonly parts: VisitParts
+  readonly finality: Finality
+  readonly stop: Stop
+  readonly isLeft: boolean
+}
+
+export class VisitUndoLog implements UndoLog {
+  private readonly owner: LogOwner
+  readonly steps = undefined
+
+  constructor(owner: LogOwner) {
+    this.owner = owner
+  }
+
+  get isLeft(): boolean {
+    return this.owner.isLeft
+  }
+
+  ofCallee(workflow: string, branch: Named | undefined): UndoLog {
+    return new CalleeUndoLog(this.owner, this.owner.parts.ofCallees, [workflow], branch)
+  }
+
+  beforeWork(): Effect.Effect<void> | undefined {
+    const forgetting = this.owner.finality.beforeWork
+    const rest = this.owner.parts.undoRest
+    return forgetting && rest ? Effect.andThen(forgetting, rest) : (forgetting ?? rest)
+  }
+
+  register(step: BegunStep): Effect.Effect<void> {
+    return this.owner.parts.register(step)
+  }
+
+  ended(step: BegunStep, hasFinished: boolean): void {
+    this.owner.parts.ended(step, hasFinished)
+  }
+
+  registerStoredBranches(branch: Named | undefined): void {
+    this.owner.parts.registerStoredBranches(branch)
+  }
+
+  writeRepeated(): Effect.Effect<void> | undefined {
+    return this.owner.parts.writeRepeated()
+  }
+
+  keyOfUndo({ storedAs }: CompletedStep): string {
+    const { n, seq } = storedAs ?? this.owner.parts.newKey()
+    return keyOfUndo(this.owner.run.keys.origin, seq, n)
+  }
+
+  retrying(key: string, branch: Named | undefined): Retrying {
+    return resumedRetry(this.owner, ofUndo(key), { branch, comesFirst: true })
+  }
+
+  undo(key: string, compensation: () => AnyEffect): AnyEffect {
+    const before = this.owner.waits.notes.failures.take(ofUndo(key))
+    return this.owner.stop.whileKept(before === undefined ? compensation() : Effect.failCause(before))
+  }
+
+  undone(step: CompletedStep, key: string): Effect.Effect<void> {
+    this.owner.waits.notes.forget(ofUndo(key))
+    return this.owner.parts.undone(step)
+  }
+
+  failed(key: string, cause: Cause.Cause<unknown>): boolean {
+    if (this.isLeft) return false
+    this.owner.waits.notes.failures.all.set(ofUndo(key), cause)
+    return true
+  }
+
+  limit(duration: Duration.Duration, rollback: Effect.Effect<void>): Effect.Effect<Option.Option<void>> {
+    const limited = resumedLimit(this.owner, ofRollback, duration, (left) => Effect.timeoutOption(rollback, left))
+    return Effect.map(limited, (done) => {
+      this.owner.waits.notes.forget(ofRollback)
+      return done
+    })
+  }
+}
