@@ -100,12 +100,25 @@ describe("classes, and functions with inner functions", () => {
   })
 })
 
+describe("the engine", () => {
+  it("asks for the journal in no more lines than before", () => {
+    const lineOf = (node: ts.Node) =>
+      `${pathOf(node)}:${node.getSourceFile().getLineAndCharacterOfPosition(node.end).line}`
+    const asking = nodes.filter(
+      (node) => ts.isIdentifier(node) && /^(journal|keeper)$/.test(node.text) && pathOf(node).startsWith("core/engine/")
+    )
+    // A kind of run has its own keys, timing and undo log. This number may only fall.
+    expect(new Set(asking.map(lineOf)).size).toBeLessThanOrEqual(127)
+  })
+})
+
 describe("names", () => {
   it("are not those that the glossary has replaced", () => {
     const replaced = new Set(
       [
         "Driver Drivers DueRuns OwnedRun handOver Standing standingOf Life Lives Notes visitNotes endings",
-        "Ear hearing ears fleeting Fan lasting throwAway isKept mostSignals longestBacklog usualPriority"
+        "Ear hearing ears fleeting Fan lasting throwAway isKept mostSignals longestBacklog usualPriority",
+        "Generation Taker taker Rests Resting OverPart isCalm carried Shift StepKeeper KeptVisit restoreUnasked"
       ].flatMap((line) => line.split(" "))
     )
     expect(filesWith((node) => ts.isIdentifier(node) && replaced.has(node.text))).toEqual([])

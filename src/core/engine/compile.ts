@@ -8,16 +8,6 @@ import { type Graph, type GraphPlace, targetsOf } from "../graph/Graph.ts"
 import { isFleeting, namesOfTimes, withDeadline } from "../graph/heardSignals.ts"
 import type { PerRun, Policy, SharedPolicy, Spec, Work } from "../graph/Spec.ts"
 import type { AnyFunction } from "../types/Result.ts"
-import {
-  type Choosing,
-  calleesOf,
-  finisherOf,
-  finishing,
-  registering,
-  registeringLate,
-  undoOfWork,
-  undosOf
-} from "./undo/compensations.ts"
 import type { Edge, Machine, Node, Perform, Targets, Transition, Undos } from "./model.ts"
 import {
   type Around,
@@ -30,11 +20,21 @@ import {
   withPolicies,
   withShared
 } from "./policies.ts"
-import type { Layers } from "./waits/checkpoint.ts"
 import { Checks } from "./schemaChecks.ts"
 import { isPlain, joinItems, joinNamed } from "./split/plan.ts"
 import { computedTimer, equalLayers, equalTimers, retryLayer, timeoutLayer } from "./storedNames.ts"
 import { checkLimit, instantOf } from "./time.ts"
+import {
+  type Choosing,
+  calleesOf,
+  finisherOf,
+  finishing,
+  registering,
+  registeringLate,
+  undoOfWork,
+  undosOf
+} from "./undo/compensations.ts"
+import type { Layers } from "./waits/notes.ts"
 import { callWorkflow } from "./work/calling.ts"
 import { startsOf } from "./work/concurrentStarts.ts"
 import { type Heard, type HeardTime, listening } from "./work/listening.ts"

@@ -7,7 +7,7 @@ import type { Cause, Duration, Effect, Exit, Option } from "effect"
 import type { CompensationFailed } from "../base/Errors.ts"
 import type { Limit } from "../base/numbersAndTimes.ts"
 import type { Graph } from "../graph/Graph.ts"
-import type { Address, AnyEffect, Callee, CompletedSteps, Spec } from "../graph/Spec.ts"
+import type { Address, AnyEffect, Callee, CompletedSteps, RetryOptions, Spec } from "../graph/Spec.ts"
 import type { Draft, Values } from "../graph/storeChanges.ts"
 import type { RunInfo } from "../types/Context.ts"
 import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts"
@@ -21,8 +21,17 @@ import type { RunFormat } from "./keys/RunFormat.ts"
 import type { Mailbox, Received } from "./signals/mailbox.ts"
 import type { Happening, SignalQueue, Turn } from "./signals/SignalQueue.ts"
 import type { Frame, Undo } from "./undo/frame.ts"
-import type { UndoLog } from "./undo/UndoLog.ts"
-import type { Checkpoint, Layers, Leave, NotesData, Park, Parked, WaitNotes } from "./waits/checkpoint.ts"
+import type {
+  AnySchedule,
+  DescribeWait,
+  Layers,
+  NotesData,
+  Park,
+  Parked,
+  Tries,
+  VisitNotes,
+  WaitNotes
+} from "./waits/notes.ts"
 import type { RestNotes } from "./waits/RestNotes.ts"
 import type { WaitingWork, WaitSet } from "./waits/WaitSet.ts"
 
@@ -222,6 +231,101 @@ export interface Steps extends CompletedSteps {
   keep(failure: CompensationFailed): void
 }
 
+export type Retrying = (attempts: AnyEffect, options: RetryOptions) => AnyEffect
+
+/** Reason why a step needs no undo: its work has finished or may stay, or the run has passed a final place. */
+export type Dropped = "over" | "final"
+
+/** Record of the steps of a run that another process may have to undo. A method that writes returns `undefined` if there is nothing to write. */
+export interface UndoLog {
+  /** Present in a callee. Its log gets each step at once, whereas a durable run writes its steps with its transition. */
+  readonly steps:
+    | {
+        /** Adds a step of the visit `seq`. Returns `false` if the same work has become final before a restart. */
+        add(step: CompletedStep, run: Run, seq: number): boolean
+        drop(step: CompletedStep, why: Dropped): void
+        /** Writes the changes so far. */
+        write(): Effect.Effect<void> | undefined
+        /** Whether the callee undoes nothing: its caller is terminated, or the next process continues with the steps. */
+        areLeft(): boolean
+        /** Whether an earlier process has left steps of the callee. */
+        readonly hasEarlier: boolean
+      }
+    | undefined
+  /** Whether the run is left to another process in mid-undo. This process then starts no further compensation. */
+  readonly isLeft: boolean
+  /** Returns the log for a callee in memory of the state, or of one of its branches. */
+  ofCallee(workflow: string, branch: Named | undefined): UndoLog
+  /** Writes or undoes what is left to do before the work of a visit starts. */
+  beforeWork(): Effect.Effect<void> | undefined
+  /** Writes that another run is about to be called, or that work is about to start that is undone unless it finishes. */
+  register(step: BegunStep): Effect.Effect<void> | undefined
+  /** Notes that registered work has ended, finished or unfinished. Work that starts after that is a different piece of work. */
+  ended(step: BegunStep, hasFinished: boolean): void
+  /** Makes steps of the stored branches that have not started again since a restart, so that they are undone with discarded work. */
+  registerStoredBranches(branch: Named | undefined): void
+  /**
+   * Writes the completed steps if an earlier process has left some. Those are undone with the first discarded work, so a step that was
+   * completed again has to replace its earlier record before that. Both have one key.
+   */
+  writeRepeated(): Effect.Effect<void> | undefined
+  /** Returns the idempotency key of the compensation of a step. */
+  keyOfUndo(step: CompletedStep): string
+  /** Returns the retry of the compensation with an idempotency key. */
+  retrying(key: string, branch: Named | undefined): Retrying
+  /** Executes the compensation with an idempotency key, unless it has given up before a restart. */
+  undo(key: string, compensation: () => AnyEffect): AnyEffect
+  /** Writes that a step has been undone. */
+  undone(step: CompletedStep, key: string): Effect.Effect<void> | undefined
+  /** Notes that a compensation has failed. Returns `false` if it was only cut off, and the next owner of the run repeats it. */
+  failed(key: string, cause: Cause.Cause<unknown>): boolean
+  /** Executes a rollback within its time limit. The result is empty if the limit has passed. */
+  limit(duration: Duration.Duration, rollback: Effect.Effect<void>): Effect.Effect<Option.Option<void>>
+}
+
+/** Position of a policy. */
+export interface PolicyLayer {
+  /** Number of the policy in the notes of a visit. A layer surrounds all layers with lower numbers. */
+  readonly layer: number
+  /** Branch that has the policy; absent for the state. */
+  readonly branch?: Named
+}
+
+/** Retries, polls and timeouts of a run. A durable run continues them after a restart. */
+export interface Timing {
+  retry(visit: Visit, at: PolicyLayer, attempts: AnyEffect, options: RetryOptions): AnyEffect
+  /** Executes work within what is left of its timeout. If nothing is left after a restart, it calls `timedOut` instead. */
+  limit(
+    visit: Visit,
+    at: PolicyLayer,
+    duration: Duration.Duration,
+    work: (left: Duration.Duration) => AnyEffect,
+    timedOut: () => AnyEffect
+  ): AnyEffect
+  /** Repeats the function of a poll. */
+  repeat(visit: Visit, asking: AnyEffect, schedule: AnySchedule, describe: DescribeWait): AnyEffect
+  /** Calls of the function of a poll before the visit restarted; `undefined` if there were none. */
+  readonly polled: Tries | undefined
+  /** Returns the record of the starts that a guard makes; `undefined` if no restart can repeat them. */
+  startsOf(visit: Visit): GuardStarts | undefined
+}
+
+/** Starts of one guard in a durable run. */
+export interface GuardStarts {
+  /** Generation of the state under which the guarded branch had begun before the visit restarted. */
+  readonly state: number | undefined
+  /** Whether the run has parked while it undid the starts that had lost. No start loses again then. */
+  readonly hasChosen: boolean
+  /** Executes the next start, or lets it end as it has before the restart. */
+  next(start: AnyEffect): AnyEffect
+  /** Executes an undo of ended starts. The run stays in its process as long as it can. */
+  undoing(undo: Effect.Effect<void>): Effect.Effect<void>
+  /** Executes the undo of the starts that have lost. */
+  undoingLosers(undo: Effect.Effect<void>): Effect.Effect<void>
+  /** Executes the guard, and forgets its starts at its end. */
+  around(guard: AnyEffect): AnyEffect
+}
+
 /** Identity of a run and of each piece of its work. */
 export interface Keys {
   /** Text with which all idempotency keys of the run begin. It is unique among all runs, of any workflow and any time. */
@@ -307,6 +411,7 @@ export interface Run {
   /** The number of the present visit, from 0. */
   readonly seq: number
   readonly keys: Keys
+  readonly timing: Timing
   readonly signals: Signals
   /**
    * Numbers that last from visit to visit, by name. These are the deadlines that count from the first visit of a state, in milliseconds
@@ -392,7 +497,7 @@ export interface RunJournal {
 export interface StoredVisit {
   /** Number of attempts that had ended before the visit restarted. */
   readonly attempt: number
-  readonly notes: Checkpoint
+  readonly notes: VisitNotes
   /** Notes as the journal has them. */
   readonly loaded: NotesData
   /** Start of the work, past or future, in milliseconds since the epoch. */
@@ -452,22 +557,13 @@ export interface StoredCells extends Map<string, unknown> {
 export interface JournalWaits {
   /** Writes that the run waits. */
   park(park: Park): Effect.Effect<void>
-  /**
-   * Returns the function that leaves long waits within a frame to the journal. The function fails with `Parked`, unless a guard has to see
-   * the end of the wait.
-   */
-  longWaits(frame: Frame | undefined): Leave
   /** Waits in this process until the end of a wait. If the process stops meanwhile, the wait continues in the journal. */
   hold(park: Park): Effect.Effect<void>
-  /** Whether a wait is worth leaving to the journal. */
-  isLong(until: number, millis: number): boolean
   /** Waits of the branches and compensations of the present visit, and their notes. */
   readonly waitSet: WaitSet
   readonly notes: RestNotes
   /** Returns the address with which some work of the run waits for a callee. */
   addressOf(resting: WaitingWork): Address
-  /** Notes that another attempt follows: of the state, or of a layer of a branch. */
-  retried(branch?: Named, layer?: number): void
 }
 
 /** Part of the journal of a durable run for the work within its present visit. */
@@ -489,11 +585,6 @@ export interface PartJournal {
   ): Effect.Effect<StepKey>
   /** Writes the completed steps of the visit before its transition, which has to wait. Returns `undefined` if there are none. */
   keepCompleted(): Effect.Effect<void> | undefined
-  /**
-   * Returns the generation of the state under which a branch had begun before the visit restarted. Releases up to bd7158e gave each guarded
-   * branch another one.
-   */
-  stateOf(branch: Named): number | undefined
 }
 
 /** Decision of a join rule. */

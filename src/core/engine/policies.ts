@@ -1,10 +1,16 @@
 /** Policies around the work of a state, or of one of its branches: timeouts, retries, guards and catches, from the inside out. */
-import { Cause, Duration, Effect, Exit, Predicate, Schedule } from "effect"
+import { Cause, Duration, Effect, Exit, Predicate } from "effect"
 import { match } from "ts-pattern"
 import { CompensationFailed, JoinTimeout, StateTimeout } from "../base/Errors.ts"
 import type { LimitInput } from "../base/numbersAndTimes.ts"
-import type { AnyEffect, Policy, RetryOptions, SharedPolicy, Spec, Work } from "../graph/Spec.ts"
+import type { AnyEffect, Policy, SharedPolicy, Spec, Work } from "../graph/Spec.ts"
 import type { AnyFunction } from "../types/Result.ts"
+import { failed, StayResult } from "./contexts.ts"
+import { first, type GuardStart, type WorkId } from "./keys/idempotencyKeys.ts"
+import type { Perform, PolicyLayer, Undo, Undos, Visit } from "./model.ts"
+import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
+import { inOwnFiber, OwnWork } from "./run/ownFiber.ts"
+import { checkLimit, durationOf } from "./time.ts"
 import {
   allOrNothing,
   calleesOf,
@@ -14,17 +20,8 @@ import {
   undoOfWork,
   undosOf
 } from "./undo/compensations.ts"
-import { failed, StayResult } from "./contexts.ts"
-import type { Hooks, Perform, Undo, Undos, Visit } from "./model.ts"
-import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { begunAround, type Frame, guardStartOf } from "./undo/frame.ts"
-import { first, type WorkId, type GuardStart, type Named } from "./keys/idempotencyKeys.ts"
-import { inOwnFiber, OwnWork } from "./run/ownFiber.ts"
-import { failedBefore, noting, resumedLimit, resumedRetry } from "./waits/resumed.ts"
-import { ofBranch, ofGuard } from "./storedNames.ts"
-import { checkLimit, durationOf } from "./time.ts"
 import { inTurns, Started } from "./work/concurrentStarts.ts"
-import { EndedStarts } from "./work/endedStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
 
 /**
@@ -41,12 +38,8 @@ export const isSurrounding = (policy: Policy): policy is Exclude<Policy, Other> 
   policy._tag !== "compensate" && policy._tag !== "on" && policy._tag !== "after"
 
 /** Policy with the functions that differ between the policies of a state, the shared policies, and the policies of a branch. */
-export interface Placed {
+export interface Placed extends PolicyLayer {
   readonly policy: Surrounding
-  /** Number of the policy in the notes of a visit. A layer surrounds all layers with lower numbers. */
-  readonly layer: number
-  /** Branch that has the policy; absent for the state. */
-  readonly branch?: Named
   /** Returns the visit for the functions of the policy, except a catch. */
   readonly contextOf: (visit: Visit) => Visit
   /** Wraps the attempts of a retry. */
@@ -85,7 +78,7 @@ export const repeatable =
 /** Surrounds work with policies. Each policy sees only the layers inside it. */
 export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Around =>
   policies.reduce((inner, placed) => {
-    const { branch, contextOf, layer, policy, recover, retries } = placed
+    const { contextOf, policy, recover, retries } = placed
     return match(policy)
       .returnType<Around>()
       .with({ _tag: "timeout" }, ({ duration }) => {
@@ -98,25 +91,7 @@ export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Aro
       })
       .with({ _tag: "retry" }, ({ options: given }) => (visit) => {
         const options = visit.node.callees.length > 0 ? unlessFinal(visit, given) : given
-        const { hooks, journal } = visit.runtime
-        return retries(visit, inner(visit), (attempts) => {
-          if (journal === undefined)
-            return Effect.retry(attempts, hooks === undefined || branch ? options : reportingWaits(hooks, options))
-          const { visit: stored, waits } = journal
-          const again = () => waits.retried(branch, layer)
-          if (branch !== undefined)
-            return resumedRetry(
-              journal,
-              ofBranch(branch.name, "retry", layer),
-              { branch, comesFirst: false },
-              again
-            )(attempts, options)
-          const leave = waits.longWaits(visit.frame)
-          return stored.notes.retried(layer, options, attempts, visit.frame, (park, millis) => {
-            again()
-            return leave(park, millis)
-          })
-        })
+        return retries(visit, inner(visit), (attempts) => visit.runtime.timing.retry(visit, placed, attempts, options))
       })
       .with(
         { _tag: "guard" },
@@ -164,17 +139,6 @@ const caught =
     return catching(work, (error) => inOwnFiber(run, recover(error)))
   }
 
-/** Makes a retry report the start of its next attempt to the hooks of the run. */
-const reportingWaits = (hooks: Hooks, { schedule, ...options }: RetryOptions): RetryOptions =>
-  schedule === undefined
-    ? options
-    : {
-        ...options,
-        schedule: Schedule.tap(schedule, ({ duration, now }) =>
-          Effect.sync(() => hooks.retriesAt(now + Duration.toMillis(duration)))
-        )
-      }
-
 /**
  * Returns the function of a catch. A program may pass `Effect.die` itself. It has to die with the failure, not with the context of its
  * call.
@@ -188,15 +152,10 @@ const hasCase =
     Predicate.hasProperty(error, "_tag") && Predicate.isString(error._tag) && cases.has(error._tag)
 
 /** Fails if work takes longer than a duration. Before that, the work is interrupted, and its completed steps are undone. */
-const limited = (
-  inner: Around,
-  visit: Visit,
-  duration: Duration.Duration,
-  { branch, layer, timedOut }: Placed
-): AnyEffect =>
+const limited = (inner: Around, visit: Visit, duration: Duration.Duration, placed: Placed): AnyEffect =>
   Effect.suspend(() => {
     const { runtime: run } = visit
-    const { hooks, journal } = run
+    const { branch, layer, timedOut } = placed
     const orElse = () => {
       const cause = Cause.fail(timedOut(duration))
       const failed = Effect.failCause(cause)
@@ -204,23 +163,13 @@ const limited = (
       return undone === undefined ? failed : Effect.andThen(undone, failed)
     }
     const isLeftToSplit =
-      layer === 1 && !branch && visit.node.keepsTimeout && journal === undefined && hooks === undefined
+      layer === 1 && !branch && visit.node.keepsTimeout && run.journal === undefined && run.hooks === undefined
     const { call, from, outer } = run.frame(visit.frame)
     const frame: Frame = { outer, from, call, timeout: isLeftToSplit ? { duration, orElse } : undefined }
     if (isLeftToSplit) return inner(visit.within(frame))
     const within = (left: Duration.Duration) =>
       Effect.timeoutOrElse(inner(visit.within(frame)), { duration: left, orElse })
-    if (journal === undefined) return within(duration)
-    if (branch !== undefined)
-      return resumedLimit(journal, ofBranch(branch.name, "timeout", layer), duration, (left) =>
-        Duration.isZero(left) && !Duration.isZero(duration) ? orElse() : within(left)
-      )
-    return journal.visit.notes.limited(layer, duration, (left) => {
-      if (left !== undefined) return within(left)
-      // The attempt that reaches its timeout here was parked in the journal.
-      run.attempt = journal.visit.notes.begun
-      return orElse()
-    })
+    return run.timing.limit(visit, placed, duration, within, orElse)
   })
 
 /**
@@ -280,12 +229,9 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     // Starts that have succeeded. They keep their keys from other starts until the guard has chosen.
     const succeeded: Array<GuardStart> = []
     const { generations } = run.keys
-    const branch = visit.named && { state: run.journal?.parts.stateOf(visit.named) }
-    const ended = run.journal && new EndedStarts(run.journal, visit)
+    const ended = run.timing.startsOf(visit)
+    const branch = visit.named && { state: ended?.state }
     const undoing = (undo: Effect.Effect<void> | undefined) => (undo && ended?.undoing(undo)) ?? undo
-    // If the run has rested while it undid the starts that had lost, no start loses again.
-    const losers = () => ofGuard(visit.named?.name)
-    const hasChosen = run.journal !== undefined && failedBefore(run.journal, losers()) !== undefined
     const throwAwayCutOff = () => {
       const undone = cutOff.map(([frame, cause]) => undoing(run.discard(frame, cause)) ?? Effect.void)
       cutOff = []
@@ -310,7 +256,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       })
     })
     const start = Effect.suspend(() => (cutOff.length === 0 ? once : Effect.andThen(throwAwayCutOff(), once)))
-    const given: unknown = guard(inTurns(visit, starts, start, hasChosen))
+    const given: unknown = guard(inTurns(visit, starts, start, ended?.hasChosen === true))
     if (!Effect.isEffect(given)) throw invalidResult(run.workflow, node.name, "the guard", given)
     const settled = Effect.onExitPrimitive(given as AnyEffect, (exit) => {
       isOver = true
@@ -321,7 +267,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       // If the guard keeps another start, the first start was unfinished.
       const lost = kept !== undefined && isOther(kept) ? begun!.frame! : all
       const undone = run.discard(lost, Cause.interrupt(), kept)
-      return undone && run.journal ? noting(run.journal, losers(), Cause.interrupt(), undone) : undone
+      return (undone && ended?.undoingLosers(undone)) ?? undone
     })
     return Effect.map(ended?.around(settled) ?? settled, (result) =>
       result instanceof Started ? result.result : result

@@ -4,7 +4,7 @@
 import { Cause, DateTime, Effect, Predicate, Record } from "effect"
 import { causeLine } from "../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import { readNotes } from "../../core/engine/waits/checkpoint.ts"
+import { readNotes } from "../../core/engine/waits/notes.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { isCell } from "../../core/graph/Store.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"

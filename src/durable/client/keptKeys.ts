@@ -2,9 +2,9 @@
 import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
-import { readNotes } from "../../core/engine/waits/checkpoint.ts"
 import { Generations } from "../../core/engine/keys/idempotencyKeys.ts"
 import { pieceOf, usesIn } from "../../core/engine/keys/keyUses.ts"
+import { readNotes } from "../../core/engine/waits/notes.ts"
 import { type GraphWork, targetsOf } from "../../core/graph/Graph.ts"
 import {
   type EarlierVisit,
@@ -16,8 +16,8 @@ import {
 import { joinRecords, recordOf } from "../encoding/onceRecords.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
-import { metadataCell, handlersName, pieces, unclaimedWait } from "../journal/names.ts"
-import { metadataIn, type Entries } from "./earlierStore.ts"
+import { handlersName, metadataCell, pieces, unclaimedWait } from "../journal/names.ts"
+import { type Entries, metadataIn } from "./earlierStore.ts"
 import { type Starter, wasStartedWith } from "./repeatedStart.ts"
 
 /** Returns the earlier visits for a retry that goes back to the visit `from`. It fails if work might be repeated under another key. */

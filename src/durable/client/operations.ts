@@ -4,8 +4,8 @@ import { Cause, Clock, Effect, Record } from "effect"
 import { CompensationFailed, RunIdInUse, type RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus, runStatuses } from "../../core/base/status.ts"
-import { afterPause, Checkpoint, readNotes } from "../../core/engine/waits/checkpoint.ts"
 import { Generations, generationOfCallee, originOf, visitOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
+import { afterPause, beginning, readNotes } from "../../core/engine/waits/notes.ts"
 import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import { readEarlier } from "../encoding/earlierVisits.ts"
@@ -21,7 +21,7 @@ import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
 import { repeatSame } from "../worker/execution/repeatedVisits.ts"
 import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
-import { metadataIn, forAnotherRun, forSameRun, markOfLeft, valuesOfSignals } from "./earlierStore.ts"
+import { forAnotherRun, forSameRun, markOfLeft, metadataIn, valuesOfSignals } from "./earlierStore.ts"
 import { visitsOfRetry } from "./keptKeys.ts"
 
 type Failure = JournalUnavailable | RunNotFound
@@ -199,7 +199,7 @@ export const stepsLeft = (client: Client, id: string): Effect.Effect<ReadonlyArr
     const { place, seq } = client.views.present(run).visit
     const isFinal = client.graph.places.some(({ final, name }) => final && name === place)
     if (!isFinal || !beforeRollback.includes(run.status)) return steps
-    const isOnItsWay = run.notes !== undefined && new Checkpoint(readNotes(run.notes), new Map()).isPostponed
+    const isOnItsWay = readNotes(run.notes).limits[beginning] !== undefined
     return isOnItsWay ? steps : steps.filter((step) => step.seq === seq)
   })
 

@@ -1,10 +1,10 @@
 /**
  * Steps of callees in memory, as parts of the visit of their durable caller. Such a part has the kind `run`. Its value is a text, which
- * releases up to 73771e4 take for a workflow without runs, and so pass over.
+ * releases before e4a4cf55 take for a workflow without runs, and so pass over.
  */
 import { Result, Schema } from "effect"
-import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
 import type { KeptWork } from "../../core/engine/keys/CalleeKeys.ts"
+import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Work } from "../../core/graph/Spec.ts"
 import { schemaOf } from "../../core/graph/Store.ts"

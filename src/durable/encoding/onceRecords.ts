@@ -2,7 +2,7 @@
  * What the journal knows about `Durable.once` in a visit. A visit is recorded if each transaction that was committed in it has its
  * result in the entry `onceCell`, or keeps its row. Earlier releases have not ensured that, so their visits lack the mark.
  */
-import { type NotesData, readNotes, type Undecided } from "../../core/engine/waits/checkpoint.ts"
+import { type NotesData, readNotes, type Undecided } from "../../core/engine/waits/notes.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
 import { onceCell, recordedTimes, recordedVisit } from "../journal/names.ts"
 import type { Changes, StoredResult } from "./onceResult.ts"

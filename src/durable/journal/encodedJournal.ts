@@ -3,7 +3,7 @@
  */
 import { Array, Effect, Record } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import { readNotes } from "../../core/engine/waits/checkpoint.ts"
+import { readNotes } from "../../core/engine/waits/notes.ts"
 import type {
   Change,
   Journal,

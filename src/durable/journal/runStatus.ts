@@ -1,7 +1,7 @@
 /** Rules for the status of a run and for the time when it is due, shared by all journals. */
 
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
-import { beginningAt, noNotes, type NotesData, readNotes } from "../../core/engine/waits/checkpoint.ts"
+import { beginningAt, type NotesData, noNotes, readNotes } from "../../core/engine/waits/notes.ts"
 import type { Change, LoadedRun, Message, NewRun, StatusRecord } from "./Journal.ts"
 
 export const initialStatus = ({ startedAt, wakeAt }: NewRun): StatusRecord => {

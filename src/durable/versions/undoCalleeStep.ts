@@ -1,11 +1,10 @@
 /** Undoes a step of a callee in memory whose process has died, with what the journal of its caller has of it. */
 import { type Cause, Effect } from "effect"
 import type { Named } from "../../core/engine/keys/idempotencyKeys.ts"
-import type { Machine, Undo } from "../../core/engine/model.ts"
+import type { Machine, Retrying, Undo } from "../../core/engine/model.ts"
 import { runOf } from "../../core/engine/run/Run.ts"
 import { compensating } from "../../core/engine/undo/compensating.ts"
 import { calleesOf, findUndo } from "../../core/engine/undo/compensations.ts"
-import type { Retrying } from "../../core/engine/undo/UndoLog.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyEffect, Callee, Spec } from "../../core/graph/Spec.ts"
 import { makeStore, schemaOf } from "../../core/graph/Store.ts"

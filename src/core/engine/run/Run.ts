@@ -14,13 +14,23 @@ import type { CalleeKeys } from "../keys/CalleeKeys.ts"
 import type { WorkId } from "../keys/idempotencyKeys.ts"
 import { RepeatedCalleeKeys } from "../keys/RepeatedCalleeKeys.ts"
 import { RunKeys } from "../keys/RunKeys.ts"
-import type { Run as AnyRun, CompletedStep, Hooks, Machine, Node, RunJournal, Visit } from "../model.ts"
+import type {
+  Run as AnyRun,
+  CompletedStep,
+  Hooks,
+  Machine,
+  Node,
+  RunJournal,
+  Timing,
+  UndoLog,
+  Visit
+} from "../model.ts"
 import { RunSignals } from "../signals/RunSignals.ts"
 import type { Turn } from "../signals/SignalQueue.ts"
 import { branchOf, type Frame } from "../undo/frame.ts"
 import { Rollback } from "../undo/rollback.ts"
 import { discard } from "../undo/rollbackTriggers.ts"
-import type { UndoLog } from "../undo/UndoLog.ts"
+import { timingInMemory } from "../waits/timingInMemory.ts"
 import { Observation, type Watch } from "../watch/Observation.ts"
 import { annotateFailure, pathLength } from "./failurePosition.ts"
 import type { OwnFiber, Restore } from "./ownFiber.ts"
@@ -32,6 +42,7 @@ export const noInput = Symbol("no input")
 export interface RunSettings extends Partial<CallOptions> {
   readonly calleeKeys?: CalleeKeys | undefined
   readonly undoLog?: UndoLog | undefined
+  readonly timing?: Timing
   /** Journal of a durable run. */
   readonly journal?: RunJournal
   /** Makes the keys of a durable run. */
@@ -68,8 +79,6 @@ export class Run implements AnyRun {
   restore: Restore | undefined = undefined
   /** Fiber in which the states execute; `undefined` until the run has to wait. */
   ownFiber: OwnFiber | undefined = undefined
-  /** Metadata of the run; `undefined` until it is needed. */
-  metadataIfAny: Map<string, number> | undefined = undefined
   private readonly input: unknown
   private ownKeys: RunKeys | undefined = undefined
   private ownSignals: RunSignals | undefined = undefined
@@ -99,8 +108,7 @@ export class Run implements AnyRun {
   }
 
   get metadata(): Map<string, number> {
-    this.metadataIfAny ??= this.journal?.cells.metadata ?? new Map()
-    return this.metadataIfAny
+    return this.signals.metadata
   }
 
   get signals(): RunSignals {
@@ -148,6 +156,10 @@ export class Run implements AnyRun {
   get undoLog(): UndoLog | undefined {
     const log = this.settings?.undoLog
     return log?.steps === undefined || this.machine.compensates ? log : undefined
+  }
+
+  get timing(): Timing {
+    return this.settings?.timing ?? timingInMemory
   }
 
   get hasFiber(): boolean {

@@ -3,8 +3,8 @@
 import { Option } from "effect"
 import type { Keys, Machine, Node, RunJournal, Signals } from "../model.ts"
 import { callOfSignal } from "../storedNames.ts"
-import type { WaitNotes } from "../waits/checkpoint.ts"
 import type { Frame } from "../undo/frame.ts"
+import type { WaitNotes } from "../waits/notes.ts"
 import type { Mailbox, Received } from "./mailbox.ts"
 import { SignalQueue, type Turn } from "./SignalQueue.ts"
 
@@ -14,7 +14,6 @@ interface Recipient {
   readonly node: Node
   readonly seq: number
   readonly keys: Keys
-  readonly metadataIfAny: Map<string, number> | undefined
   readonly journal: RunJournal | undefined
 }
 
@@ -27,6 +26,7 @@ export class RunSignals implements Signals {
   private next: Node | undefined = undefined
   /** Whether the run has ended, and takes no signals. */
   private isDeaf = false
+  private ownMetadata: Map<string, number> | undefined = undefined
   /** Notes of the last wait of a run in memory, with the number of its visit. */
   private wait: (WaitNotes & { readonly seq: number }) | undefined = undefined
   /** Signals that the branches of the last visit have taken, with the number of that visit. */
@@ -34,6 +34,12 @@ export class RunSignals implements Signals {
 
   constructor(run: Recipient) {
     this.run = run
+  }
+
+  /** Metadata of the run. It is here because in memory only signals and times have any. */
+  get metadata(): Map<string, number> {
+    this.ownMetadata ??= this.run.journal?.cells.metadata ?? new Map()
+    return this.ownMetadata
   }
 
   /** Drops the signals that a state does not hear, as the run enters it. */
@@ -124,7 +130,7 @@ export class RunSignals implements Signals {
 
   reply({ reply, signal }: Turn): void {
     if (signal === undefined) return
-    this.run.metadataIfAny?.delete(callOfSignal(signal.number))
+    this.ownMetadata?.delete(callOfSignal(signal.number))
     signal.answer?.(reply)
   }
 

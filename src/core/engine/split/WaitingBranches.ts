@@ -1,7 +1,7 @@
 /** Branches that wait for signals, as a whole: when they are offered signals, and when their run parks in its journal. */
 import { Duration, Function } from "effect"
 import type { Visit } from "../model.ts"
-import { Parked } from "../waits/checkpoint.ts"
+import { Parked } from "../waits/notes.ts"
 import { Claims } from "./branchSignals.ts"
 import type { BranchWork } from "./branchWork.ts"
 import type { Fibers } from "./Fibers.ts"

@@ -5,9 +5,9 @@
 import { type Clock, DateTime, Duration, Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Visit } from "../model.ts"
-import { work } from "../waits/checkpoint.ts"
 import type { Receiver, Time } from "../signals/SignalQueue.ts"
 import { sleepUntil } from "../time.ts"
+import { work } from "../waits/notes.ts"
 import type { Claims } from "./branchSignals.ts"
 
 export class JoinDeadline implements Receiver {

@@ -3,10 +3,9 @@ import { type Context, Effect } from "effect"
 import { CompensationTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { callUndo } from "../call/performing.ts"
-import type { Run, Undo, Undone } from "../model.ts"
+import type { Retrying, Run, Undo, Undone } from "../model.ts"
 import { invalidResult, isUsable } from "../result.ts"
 import { annotateLogs } from "../watch/logAnnotations.ts"
-import type { Retrying } from "./UndoLog.ts"
 
 export const compensating = (
   { compensation, state }: Undo,

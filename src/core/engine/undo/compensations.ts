@@ -11,8 +11,8 @@ import { generationOfCallee } from "../keys/idempotencyKeys.ts"
 import type { CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "../model.ts"
 import { tagOf, tapEffect, toEffect } from "../result.ts"
 import { runOf } from "../run/Run.ts"
-import { Parked } from "../waits/checkpoint.ts"
-import { resumedFailure } from "../waits/resumed.ts"
+import { resumedFailure } from "../waits/failuresBefore.ts"
+import { Parked } from "../waits/notes.ts"
 import type { UnfinishedWork } from "./frame.ts"
 
 /** Turns a function that chooses the transition into the work of a state. */

@@ -1,16 +1,20 @@
-/** Rollback: runs the compensations of completed steps, the last step first, and collects their failures. */
+/**
+ * Rule 2: record before acting, and undo what is recorded, the last step first. If an order has reserved and charged, and its shipment
+ * fails, the charge is refunded, and then the reservation is released. The failures of these compensations are collected.
+ *
+ * A `Rollback` has the steps in memory. The `UndoLog` of a durable run has them, too, so another process can finish the rollback.
+ */
 
 import { Cause, type Duration, Effect, Exit, Option } from "effect"
 import { CompensationFailed, CompensationTimeout } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, CompletedSteps } from "../../graph/Spec.ts"
 import { storeOf, withInput } from "../contexts.ts"
 import type { WorkId } from "../keys/idempotencyKeys.ts"
-import type { BegunStep, CompletedBranch, CompletedStep, Run, StepKey, Steps, Undo, Undone } from "../model.ts"
+import type { BegunStep, CompletedBranch, CompletedStep, Dropped, Run, StepKey, Steps, Undo, Undone } from "../model.ts"
 import { keyOfUndo } from "../storedNames.ts"
 import { compensating } from "./compensating.ts"
 import type { Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
-import type { Dropped } from "./UndoLog.ts"
 
 /** Run with completed steps. */
 interface Origin extends Run {

@@ -3,10 +3,9 @@
  * back, all steps are undone.
  */
 import { Cause, type Duration, Effect, Exit } from "effect"
-import type { CompletedStep, Machine } from "../model.ts"
+import type { CompletedStep, Machine, UndoLog } from "../model.ts"
 import type { Frame } from "./frame.ts"
 import type { Rollback } from "./rollback.ts"
-import type { UndoLog } from "./UndoLog.ts"
 
 /** Run with completed steps, as far as the decision to undo them needs it. */
 interface Unwound {

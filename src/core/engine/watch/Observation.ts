@@ -17,7 +17,7 @@ import type {
   VisitPast,
   Wait
 } from "../model.ts"
-import { type Park, Parked } from "../waits/checkpoint.ts"
+import { type Park, Parked } from "../waits/notes.ts"
 import { attribute, errorTypeOf } from "./attributeNames.ts"
 import { hasObservers, type Observe, observersIn } from "./observers.ts"
 

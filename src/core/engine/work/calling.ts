@@ -11,7 +11,7 @@ import { invalidResult, isUsable, tagOf } from "../result.ts"
 import { warnOfStepsInMemory } from "../run/durableCaller.ts"
 import { allOrNothing, type CalledRun, type Choosing, undoOfRun } from "../undo/compensations.ts"
 import { begunAround, guardStartOf } from "../undo/frame.ts"
-import { Parked } from "../waits/checkpoint.ts"
+import { Parked } from "../waits/notes.ts"
 import { refusedCall } from "./repeatedCalls.ts"
 
 /** Makes the work of a call. In memory, signals find the callee by its id: the id of this run, and the name of the state. */

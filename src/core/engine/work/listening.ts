@@ -9,13 +9,13 @@ import { StayResult } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import type { Around } from "../policies.ts"
 import { valueFor } from "../result.ts"
-import { Parked, work } from "../waits/checkpoint.ts"
-import type { Frame } from "../undo/frame.ts"
-import { failedBefore, noting } from "../waits/resumed.ts"
 import type { Beside, Happening, Receiver, Time, Turn } from "../signals/SignalQueue.ts"
 import { callOfSignal, callOfTime, deadlineOfWait, ofOvertaken, timerOf } from "../storedNames.ts"
 import { checkLimit, firstDeadlineIn, instantOf, noteFirstDeadline, sleepUntil } from "../time.ts"
-import { type Timer, callInTurn, hasStayed, setAgain, storedAlarm } from "./turns.ts"
+import type { Frame } from "../undo/frame.ts"
+import { failedBefore, noting } from "../waits/failuresBefore.ts"
+import { Parked, work } from "../waits/notes.ts"
+import { callInTurn, hasStayed, setAgain, storedAlarm, type Timer } from "./turns.ts"
 
 /** A time that a state hears, and the function for it. */
 export interface HeardTime extends Pick<WaitLimit, "since"> {

@@ -2,11 +2,11 @@
 import { Cause, Duration, Effect, Schedule } from "effect"
 import { PollExhausted } from "../../base/Errors.ts"
 import type { PollWork } from "../../graph/Spec.ts"
-import type { Choosing } from "../undo/compensations.ts"
 import { giving, pending } from "../contexts.ts"
 import type { Perform } from "../model.ts"
 import { toEffect } from "../result.ts"
-import { Parked, work } from "../waits/checkpoint.ts"
+import type { Choosing } from "../undo/compensations.ts"
+import { Parked } from "../waits/notes.ts"
 
 /** Failure that ends a poll with its answer, so that its schedule does not continue. */
 class Answered {
@@ -23,7 +23,7 @@ export const pollForAnswer = (state: string, { ask, failures, schedule }: PollWo
   return (visit) =>
     Effect.suspend(() => {
       const { attempt, runtime: run } = visit
-      const before = run.journal?.visit.notes.tries.get(work)
+      const before = run.timing.polled
       let asked = before?.count ?? 0
       let failed = before?.failed ?? 0
       let tolerated: { readonly cause?: Cause.Cause<unknown> } = {}
@@ -54,15 +54,12 @@ export const pollForAnswer = (state: string, { ask, failures, schedule }: PollWo
                 run.hooks?.parked({ for: "answer", until: now + Duration.toMillis(duration), ...tolerated }, attempt)
               )
             )
-      const repeated =
-        run.journal === undefined
-          ? Effect.repeat(tolerant, reported)
-          : run.journal.visit.notes.repeated(
-              reported,
-              (until) => ({ for: "answer", until, failed, ...tolerated }),
-              tolerant,
-              run.journal.waits.longWaits(visit.frame)
-            )
+      const repeated = run.timing.repeat(visit, tolerant, reported, (until) => ({
+        for: "answer",
+        until,
+        failed,
+        ...tolerated
+      }))
       const answered = Effect.flatMap(repeated, (given) =>
         given instanceof Parked ? Effect.succeed(given) : Effect.fail(new PollExhausted({ state, asked, ...last }))
       )

@@ -2,14 +2,14 @@ import type { StoredVisit, VisitPast } from "../../../core/engine/model.ts"
 import {
   afterPause,
   callingNotes,
-  Checkpoint,
   type Layers,
-  noNotes,
   type NotesData,
+  noNotes,
   readNotes
-} from "../../../core/engine/waits/checkpoint.ts"
+} from "../../../core/engine/waits/notes.ts"
 import type { Migrated } from "../../encoding/migratedRun.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
+import { Checkpoint } from "./Checkpoint.ts"
 
 /** A run that was loaded in a visit. */
 interface Loaded {

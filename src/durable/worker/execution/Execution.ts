@@ -8,7 +8,7 @@ import type { Named, WorkId } from "../../../core/engine/keys/idempotencyKeys.ts
 import type { CompletedStep, Node, RunJournal, Transition } from "../../../core/engine/model.ts"
 import { Run } from "../../../core/engine/run/Run.ts"
 import { start, startUnwinding } from "../../../core/engine/run/start.ts"
-import { Parked } from "../../../core/engine/waits/checkpoint.ts"
+import { Parked } from "../../../core/engine/waits/notes.ts"
 import type { Address } from "../../../core/graph/Spec.ts"
 import type { RunResumed } from "../../../core/types/Event.ts"
 import { type EarlierVisits, readEarlier } from "../../encoding/earlierVisits.ts"
@@ -28,6 +28,7 @@ import { VisitParts } from "../undo/VisitParts.ts"
 import { VisitUndoLog } from "../undo/VisitUndoLog.ts"
 import { CurrentVisit } from "./CurrentVisit.ts"
 import { DurableKeys } from "./DurableKeys.ts"
+import { DurableTiming } from "./DurableTiming.ts"
 import { Inbox } from "./Inbox.ts"
 import { joined } from "./joined.ts"
 import { KeptEvents } from "./KeptEvents.ts"
@@ -96,6 +97,7 @@ export class Execution implements RunJournal {
       timeout,
       compensationTimeout,
       journal: this,
+      timing: new DurableTiming(this),
       undoLog: new VisitUndoLog(this),
       keysOf: () => this.keys
     }

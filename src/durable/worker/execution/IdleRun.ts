@@ -3,18 +3,18 @@
  * where it is. The next owner restarts the visit, and continues these waits.
  */
 import { Cause, Effect, Equal, Latch } from "effect"
-import type { NotesData } from "../../../core/engine/waits/checkpoint.ts"
-import { RestNotes } from "../../../core/engine/waits/RestNotes.ts"
-import { WaitSet } from "../../../core/engine/waits/WaitSet.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { isOfWork, ofRollback } from "../../../core/engine/storedNames.ts"
+import type { NotesData } from "../../../core/engine/waits/notes.ts"
+import { RestNotes } from "../../../core/engine/waits/RestNotes.ts"
+import { WaitSet } from "../../../core/engine/waits/WaitSet.ts"
 import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
-import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Host } from "../Host.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Inbox } from "./Inbox.ts"
 import { statusRecord } from "./nextStatus.ts"
 import type { Stop } from "./Stop.ts"
-import type { VisitParts } from "../undo/VisitParts.ts"
 
 /** Time for which a run rests in its process before that is written, in milliseconds. */
 const untilWritten = 5_000

@@ -1,18 +1,19 @@
 /** Waits of a durable run: it parks in its journal, pauses, or holds a long wait in this process. */
 import { DateTime, Effect } from "effect"
-import type { JournalWaits } from "../../../core/engine/model.ts"
-import { type Leave, type Park, Parked } from "../../../core/engine/waits/checkpoint.ts"
-import { type Frame, guardStartOf } from "../../../core/engine/undo/frame.ts"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { RestNotes } from "../../../core/engine/waits/RestNotes.ts"
-import type { WaitSet, OpenWait, WaitingWork } from "../../../core/engine/waits/WaitSet.ts"
+import type { JournalWaits } from "../../../core/engine/model.ts"
 import { sleepUntil } from "../../../core/engine/time.ts"
+import { type Frame, guardStartOf } from "../../../core/engine/undo/frame.ts"
+import { type Park, Parked } from "../../../core/engine/waits/notes.ts"
+import type { RestNotes } from "../../../core/engine/waits/RestNotes.ts"
+import type { OpenWait, WaitingWork, WaitSet } from "../../../core/engine/waits/WaitSet.ts"
 import type { Address } from "../../../core/graph/Spec.ts"
 import type { Change, StatusRecord } from "../../journal/Journal.ts"
 import type { Host } from "../Host.ts"
-import { statusRecord } from "./nextStatus.ts"
-import { type ParkingWrite, type IdleOwner, IdleRun } from "./IdleRun.ts"
 import { lastBegin } from "../Invocation.ts"
+import type { Leave } from "./Checkpoint.ts"
+import { type IdleOwner, IdleRun, type ParkingWrite } from "./IdleRun.ts"
+import { statusRecord } from "./nextStatus.ts"
 
 /** Shortest wait of a schedule that is left to a journal, in milliseconds. A run waits in memory for shorter ones, if its worker lasts. */
 const shortest = 5_000
@@ -75,12 +76,14 @@ export class Parking implements JournalWaits {
     return { ...this.owner.address, awaiting: (run, waiting) => this.waitSet.during(restFor(run), waiting) }
   }
 
+  /** Notes that another attempt follows: of the state, or of a layer of a branch. */
   retried(branch?: Named, layer = 0): void {
     this.owner.parts.undoProgress.retried(branch)
     if (branch === undefined) this.notes.retryState()
     else this.notes.retryBranch(branch.name, layer)
   }
 
+  /** Whether a wait is worth leaving to the journal. */
   isLong(until: number, millis: number): boolean {
     const { invocation } = this.host
     return millis >= shortest || (invocation !== undefined && until >= lastBegin(invocation))
@@ -128,6 +131,10 @@ export class Parking implements JournalWaits {
     return this.waiting({ notes: visit.notesOfWait, waitsFor })
   }
 
+  /**
+   * Returns the function that leaves long waits within a frame to the journal. The function fails with `Parked`, unless a guard has to see
+   * the end of the wait.
+   */
   longWaits(frame: Frame | undefined): Leave {
     const { invocation } = this.host
     return (park, millis) => {

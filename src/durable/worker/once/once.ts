@@ -4,21 +4,22 @@
 
 import { Clock, Effect, Random } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
-import { StayResult } from "../../../core/engine/contexts.ts"
-import type { RunJournal, Targets } from "../../../core/engine/model.ts"
 import { isPromise } from "../../../core/engine/call/Awaiting.ts"
 import { innerStoreOf } from "../../../core/engine/call/callStore.ts"
+import { StayResult } from "../../../core/engine/contexts.ts"
+import type { RunJournal, Targets } from "../../../core/engine/model.ts"
 import { ignoreRejection, tagOf, toEffect } from "../../../core/engine/result.ts"
-import { type Run, runOf } from "../../../core/engine/run/Run.ts"
 import { repeaterOf } from "../../../core/engine/run/durableCaller.ts"
+import { type Run, runOf } from "../../../core/engine/run/Run.ts"
 import { valuesOf } from "../../../core/graph/Store.ts"
 import type { RunInfo } from "../../../core/types/Context.ts"
 import type { IsUnchecked, Problem, Unchecked } from "../../../core/types/Problem.ts"
 import type { AnyEffect, Result } from "../../../core/types/Result.ts"
-import type { Fine } from "../../../core/types/Value.ts"
 import type { AnyStore } from "../../../core/types/Store.ts"
+import type { Fine } from "../../../core/types/Value.ts"
 import { codecsOf } from "../../encoding/codecs.ts"
 import type { NotedResult } from "../../encoding/onceRecords.ts"
+import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../../encoding/onceResult.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { keptNameOf } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
@@ -27,13 +28,12 @@ import type { Execution } from "../execution/Execution.ts"
 import { noteUse, OnceResults } from "./OnceResults.ts"
 import { isCountedTime, mayRepeat, needOf, type Progress, signalOfKey } from "./onceNeeds.ts"
 import { blockForDecision, earlierResult, workWithKey } from "./onceRepeated.ts"
-import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../../encoding/onceResult.ts"
 import {
   deleteEnded,
   deleteLater,
   onceTable,
-  readRows,
   type Row,
+  readRows,
   replaceRow,
   rowNameOf,
   slotOf,
@@ -220,7 +220,7 @@ export const once = <Context extends object, Out = Unchecked>(
       kept: string,
       stored: StoredResult
     ) {
-      // Releases up to a0f98d6 look for each result in the slot of the work.
+      // Releases before e4a4cf55 look for each result in the slot of the work.
       const copy = journal !== undefined && isBeside && !isRepeating ? [yield* rowNameOf(sql, origin)] : []
       const rows = yield* readRows(sql, [row, kept, ...copy])
       // The next transaction finds the row that another process has written meanwhile.

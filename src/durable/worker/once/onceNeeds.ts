@@ -1,9 +1,9 @@
 /** Decides whether a step may still be repeated, so that its row of `Durable.once` is needed. */
 import { Exit } from "effect"
-import { readNotes } from "../../../core/engine/waits/checkpoint.ts"
-import type { Run } from "../../../core/engine/run/Run.ts"
 import { repeaterOf } from "../../../core/engine/run/durableCaller.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
 import { deadlineOfWait, signalCalls, timerOf } from "../../../core/engine/storedNames.ts"
+import { readNotes } from "../../../core/engine/waits/notes.ts"
 import { isCallee } from "../../journal/runStatus.ts"
 import type { Execution } from "../execution/Execution.ts"
 

@@ -1,11 +1,11 @@
 /** Finds what `Durable.once` has done in the visits that a retry repeats. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import type { Undecided } from "../../../core/engine/waits/checkpoint.ts"
+import type { Undecided } from "../../../core/engine/waits/notes.ts"
 import type { EarlierWork } from "../../encoding/earlierVisits.ts"
 import { type NotedResult, type OnceRecord, recordOf, withUndecided } from "../../encoding/onceRecords.ts"
 import type { Journal } from "../../journal/Journal.ts"
-import { metadataCell, earlierCell } from "../../journal/names.ts"
+import { earlierCell, metadataCell } from "../../journal/names.ts"
 import type { Execution } from "../execution/Execution.ts"
 
 /** Returns the earlier work that has had a key, the latest first. It is empty if the key is a new one. */

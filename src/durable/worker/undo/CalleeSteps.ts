@@ -4,9 +4,8 @@
  */
 import { Effect, Semaphore } from "effect"
 import { calleeIdOf, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { CompletedStep, Run } from "../../../core/engine/model.ts"
+import type { CompletedStep, Dropped, Run } from "../../../core/engine/model.ts"
 import { keyOfUndo } from "../../../core/engine/storedNames.ts"
-import type { Dropped } from "../../../core/engine/undo/UndoLog.ts"
 import { type CalleeStep, writeCalleeStep } from "../../encoding/calleeSteps.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, Part, PartKey } from "../../journal/Journal.ts"

@@ -1,16 +1,17 @@
 /** Undo log of a callee in memory within a durable run. Its steps are parts of the caller's visit, and its retries last as long as the process. */
 import { Cause, Duration, Effect, type Option } from "effect"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { CompletedStep, RunJournal } from "../../../core/engine/model.ts"
+import type { CompletedStep, Retrying, UndoLog } from "../../../core/engine/model.ts"
 import { sleepUntil } from "../../../core/engine/time.ts"
-import type { Retrying, UndoLog } from "../../../core/engine/undo/UndoLog.ts"
-import { continued, withConditions } from "../../../core/engine/waits/schedules.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
+import type { Parking } from "../execution/Parking.ts"
 import type { Stop } from "../execution/Stop.ts"
+import { continued, withConditions } from "../execution/schedules.ts"
 import type { CalleeSteps } from "./CalleeSteps.ts"
 
 /** The durable run that calls. */
-interface Caller extends Pick<RunJournal, "waits"> {
+interface Caller {
+  readonly waits: Parking
   readonly stop: Stop
   readonly isLeft: boolean
 }

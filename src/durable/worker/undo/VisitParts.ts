@@ -5,7 +5,7 @@
 
 import { Cause, Effect, Function, Option } from "effect"
 import { isSameGeneration, type Named, type WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { BegunStep, CompletedBranch, CompletedStep, PartJournal, StoredVisit } from "../../../core/engine/model.ts"
+import type { BegunStep, CompletedBranch, CompletedStep, PartJournal } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import { undoLeft } from "../../../core/engine/undo/rollbackTriggers.ts"
@@ -16,6 +16,7 @@ import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../../journal/Journal.ts"
 import { metadataCell, usedParts } from "../../journal/names.ts"
 import { readGeneration } from "../../versions/completedParts.ts"
+import type { CurrentVisit } from "../execution/CurrentVisit.ts"
 import { joined } from "../execution/joined.ts"
 import type { Stop } from "../execution/Stop.ts"
 import type { Host } from "../Host.ts"
@@ -31,7 +32,7 @@ interface PartsRun {
   readonly loaded: LoadedRun
   readonly run: Run
   readonly seq: number
-  readonly visit: StoredVisit
+  readonly visit: CurrentVisit
   readonly cells: StoreBuffer
   readonly stop: Stop
   write(change: Pick<Change, "parts" | "settled" | "taken" | "cells">, branch?: Named): Effect.Effect<void>
@@ -134,6 +135,10 @@ export class VisitParts implements PartJournal {
     return run.keys.format.calleeId(run.keys.origin, seq, generation, earlier)
   }
 
+  /**
+   * Returns the generation of the state under which a branch had begun before the visit restarted. The release abf1488 gave each guarded
+   * branch another one.
+   */
   stateOf(branch: Named): number | undefined {
     const state = this.recovered?.stateOf(branch)
     return state === undefined || this.owner.run.keys.generations.hasEnded({ state, number: state }) ? undefined : state

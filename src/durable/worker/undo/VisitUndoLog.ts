@@ -1,18 +1,17 @@
 /** Undo log of a durable run: the parts of its visits, and the notes from which a parked rollback continues. */
 import { type Cause, type Duration, Effect, type Option } from "effect"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { BegunStep, CompletedStep, Run, RunJournal } from "../../../core/engine/model.ts"
+import type { BegunStep, CompletedStep, Retrying, Run, UndoLog } from "../../../core/engine/model.ts"
 import { keyOfUndo, ofRollback, ofUndo } from "../../../core/engine/storedNames.ts"
-import type { Retrying, UndoLog } from "../../../core/engine/undo/UndoLog.ts"
-import { resumedLimit, resumedRetry } from "../../../core/engine/waits/resumed.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
+import { resumedLimit, resumedRetry, type Timed } from "../execution/resumed.ts"
 import type { Stop } from "../execution/Stop.ts"
 import { CalleeUndoLog } from "./CalleeUndoLog.ts"
 import type { Finality } from "./Finality.ts"
 import type { VisitParts } from "./VisitParts.ts"
 
 /** The execution whose steps these are. */
-interface LogOwner extends RunJournal {
+interface LogOwner extends Timed {
   readonly run: Run
   readonly parts: VisitParts
   readonly finality: Finality

@@ -3,27 +3,30 @@
  * they end in the same way after the restart, without their work, and the guard gets as far as it was.
  */
 import { Cause, Effect, Exit } from "effect"
-import type { AnyEffect } from "../../graph/Spec.ts"
-import type { RunJournal, Visit } from "../model.ts"
-import type { Position } from "../waits/RestNotes.ts"
-import { depthOf, failedBefore } from "../waits/resumed.ts"
-import { ofStart } from "../storedNames.ts"
+import type { GuardStarts, RunJournal, Visit } from "../../../core/engine/model.ts"
+import { ofGuard, ofStart } from "../../../core/engine/storedNames.ts"
+import { depthOf, failedBefore, noting } from "../../../core/engine/waits/failuresBefore.ts"
+import type { Position } from "../../../core/engine/waits/RestNotes.ts"
+import type { AnyEffect } from "../../../core/graph/Spec.ts"
 
 /** Time that a guard gets beyond twice its earlier time to interrupt a start again, in milliseconds. After that, the start does its work. */
 const grace = 1000
 
-export class EndedStarts {
+export class EndedStarts implements GuardStarts {
   private readonly journal: RunJournal
   private readonly visit: Visit
+  readonly state: number | undefined
+  readonly hasChosen: boolean
   private count = 0
   private readonly ended = new Map<string, readonly [cause: Cause.Cause<unknown>, times: Position]>()
 
-  constructor(journal: RunJournal, visit: Visit) {
+  constructor(journal: RunJournal, visit: Visit, state: number | undefined) {
     this.journal = journal
     this.visit = visit
+    this.state = state
+    this.hasChosen = failedBefore(journal, ofGuard(visit.named?.name)) !== undefined
   }
 
-  /** Executes the next start, or lets it end as it has before the restart. */
   next(start: AnyEffect): AnyEffect {
     return Effect.clockWith((clock) => {
       const name = ofStart(this.visit.named?.name, depthOf(this.visit.frame), this.count++)
@@ -54,7 +57,6 @@ export class EndedStarts {
     positions.all.set(name, times)
   }
 
-  /** Executes an undo of ended starts. The run stays in its process as long as it can. */
   undoing(undo: Effect.Effect<void>): Effect.Effect<void> {
     return Effect.suspend(() => {
       for (const name of this.ended.keys()) this.note(name)
@@ -62,7 +64,10 @@ export class EndedStarts {
     })
   }
 
-  /** Executes the guard, and forgets its starts at its end. */
+  undoingLosers(undo: Effect.Effect<void>): Effect.Effect<void> {
+    return noting(this.journal, ofGuard(this.visit.named?.name), Cause.interrupt(), undo)
+  }
+
   around(guard: AnyEffect): AnyEffect {
     return Effect.onExitPrimitive(guard, () => {
       for (const name of this.ended.keys()) this.journal.waits.notes.forget(name)

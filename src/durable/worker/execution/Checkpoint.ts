@@ -1,51 +1,27 @@
-/**
- * Notes of a visit whose run is parked in a journal: deadlines, and numbers of attempts. When the run continues, the visit restarts, and
- * its notes show what has happened before.
- *
- * A run in memory has no notes: it waits in its fiber.
- */
-
+/** Notes of the present visit of a durable run. The retries, the poll and the timeouts of its state continue from them after a restart. */
 import { Duration, Effect, Function, Record } from "effect"
-import type { Limit } from "../../base/numbersAndTimes.ts"
-import type { AnyEffect, RetryOptions } from "../../graph/Spec.ts"
-import type { Waiting } from "../../types/Event.ts"
-import { deadlineOfWait, timeoutLayer } from "../storedNames.ts"
-import type { Frame } from "../undo/frame.ts"
-import { AbandonedAttempts } from "../undo/frame.ts"
-import type { FirstCall, KeyHolder } from "../keys/idempotencyKeys.ts"
-import type { Position } from "./RestNotes.ts"
-import { type AnySchedule, continued, type ScheduleProgress, withConditions } from "./schedules.ts"
-
-/** Reason why a run waits, and its deadline in milliseconds since the epoch. */
-export interface Park extends Pick<Waiting<string>, "for" | "signals" | "cause" | "until"> {
-  /** Id of the run whose end this run waits for. */
-  readonly run?: string
-  /** Present if branches wait. The values of the other branches still count when the run continues. */
-  readonly hasBranches?: true
-  /** Present if the run was woken only for a signal or a time that it hears, and continues its former wait. */
-  readonly isWoken?: true
-}
-
-/**
- * Result in place of a transition: the run waits in its journal, and its fiber ends. For the policies around the work, this result is a
- * success.
- */
-export class Parked {
-  readonly park: Park
-
-  constructor(park: Park) {
-    this.park = park
-  }
-}
-
-/** Attempts that follow a schedule. */
-export interface Tries extends ScheduleProgress {
-  /** Number of failures in a row, if failures are tolerated. */
-  readonly failed: number
-}
-
-/** Describes a wait until an instant, with the number of attempts in a row that had failed before it. */
-type Parking = (until: number) => Park & { readonly failed?: number }
+import type { Limit } from "../../../core/base/numbersAndTimes.ts"
+import type { FirstCall, KeyHolder } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { deadlineOfWait, timeoutLayer } from "../../../core/engine/storedNames.ts"
+import { AbandonedAttempts, type Frame } from "../../../core/engine/undo/frame.ts"
+import {
+  type AnySchedule,
+  beginning,
+  callingNotes,
+  type DescribeWait,
+  type HeardNotes,
+  type Layers,
+  type NotesData,
+  noNotes,
+  type Park,
+  Parked,
+  type StoredTimer,
+  type Tries,
+  type VisitNotes,
+  work
+} from "../../../core/engine/waits/notes.ts"
+import type { AnyEffect, RetryOptions } from "../../../core/graph/Spec.ts"
+import { continued, withConditions } from "./schedules.ts"
 
 /**
  * Leaves a long wait to the journal. If a guard has to see the end of the wait, the run waits in its fiber instead. Returns `undefined` if
@@ -53,123 +29,7 @@ type Parking = (until: number) => Park & { readonly failed?: number }
  */
 export type Leave = (park: Park, millis: number) => Effect.Effect<void, Parked> | undefined
 
-/** Layers of the timeouts and retries around the work of a state, by descriptive names. */
-export type Layers = ReadonlyMap<string, number>
-
-/** The notes of one visit, as data. */
-export interface NotesData {
-  /** Number of ended attempts. */
-  readonly attempt: number
-  /** Number of started attempts. The last one may be waiting. */
-  readonly begun: number
-  /** Start of the work, in milliseconds since the epoch, if it was later than the transition to the visit. */
-  readonly began?: number | undefined
-  /** Number of parts in the journal that belong to ended attempts of the visit. */
-  readonly parts: number
-  /** Those parts that are unfinished work and were not undone, each with the layer that has retried the work since. */
-  readonly over?: Readonly<Record<string, number>>
-  /**
-   * End of each time limit, in milliseconds since the epoch, by layer. The layers around the work are numbered from 1, the innermost first.
-   */
-  readonly limits: Readonly<Record<string, number>>
-  readonly tries: Readonly<Record<string, Tries>>
-  /** Layer of each policy when the notes were written. Notes without `layers` belong to the present policies. */
-  readonly layers?: Readonly<Record<string, number>>
-  /** Times that the visit hears during its work, if there are any. */
-  readonly heard?: HeardNotes | undefined
-  /** Present if the function for the deadline of a wait has let the wait continue. */
-  readonly alarm?: StoredTimer
-  /** Present if a function has the idempotency key of the visit. Earlier releases read and write this without `keyHolder`. */
-  readonly hasRefused?: true
-  readonly keyHolder?: KeyHolder
-  readonly firstCall?: FirstCall | undefined
-  /** Present if a wait may have called the function for its deadline, and the journal has no result of that call. */
-  readonly isExpiring?: true | undefined
-  /** The same for a time that the visit hears during its work: the name of that time. */
-  readonly calling?: string | undefined
-  /** Names of the times that are durations, and so do not count while the run is paused. */
-  readonly durations?: ReadonlyArray<string>
-  /** Time at which the run had ended before an operator retried it. Durations do not count from then until its work continues. */
-  readonly endedAt?: number | undefined
-  /** Retries and timeouts of branches and compensations, by name. Present if the run has rested in the visit. */
-  readonly positions?: Readonly<Record<string, Position>>
-  /** Failures that a restart does not repeat, as JSON: the text of each cause by name. */
-  readonly failures?: string | undefined
-  /** Present if the run has parked in its rollback, and has taken its cancellation. */
-  readonly isCancelled?: true | undefined
-  /** Present if the run was being undone when it was blocked, with the reason of the rollback. */
-  readonly undoing?: { readonly reason?: string | undefined }
-  /** Present if the run is blocked for a function of `Durable.once`. */
-  readonly undecided?: Undecided | undefined
-}
-
-/** Function of which only an operator can say whether it has written its SQL. */
-export interface Undecided {
-  readonly key: string
-  /** Whether the function executes beside the work of its state. */
-  readonly isBeside: boolean
-}
-
-/** Notes of the times that a visit hears during its work. */
-export interface HeardNotes {
-  /** Start of the work of the visit, in milliseconds since the epoch. */
-  readonly since: number
-  /** Times by name. */
-  readonly times: Readonly<Record<string, StoredTimer>>
-}
-
-/** A time that a visit hears. */
-export interface StoredTimer {
-  /** Instant at which the time comes, in milliseconds since the epoch; `null` if it does not come again. */
-  readonly at: number | null
-  /** Number of calls of its function. */
-  readonly calls: number
-}
-
-/** Data of a wait that lasts through all attempts of its visit. */
-export interface WaitNotes {
-  /** Next call of the function for the deadline, if that function has let the wait continue. */
-  alarm?: StoredTimer | undefined
-  keyHolder?: KeyHolder | undefined
-  firstCall?: FirstCall | undefined
-}
-
-/** The layer of the work itself. */
-export const work = 0
-
-/** Layer for the time at which a visit starts, or continues with its next attempt. */
-const beginning = -1
-
-/** Notes of a visit that has not started. */
-export const noNotes: NotesData = { attempt: 0, begun: 0, parts: 0, limits: {}, tries: {} }
-
-/** Reads the notes of a visit as a journal stores them. A run without notes has `noNotes`. */
-export const readNotes = (text: string | undefined): NotesData => (text === undefined ? noNotes : JSON.parse(text))
-
-/** Notes of a visit that starts at an instant, as a journal stores them. */
-export const beginningAt = (instant: number): string =>
-  JSON.stringify({ ...noNotes, limits: { [beginning]: instant } } satisfies NotesData)
-
-/** Returns the notes which say that the function for a time is being called; `undefined` for none. */
-export const callingNotes = (time: string | undefined): Pick<NotesData, "isExpiring" | "calling"> =>
-  time === deadlineOfWait ? { isExpiring: true, calling: undefined } : { isExpiring: undefined, calling: time }
-
-/** Returns notes whose times do not count a pause. A point in time stays, and so does a time that had come before the pause. */
-export const afterPause = (notes: NotesData, since: number, now: number): NotesData => {
-  const { alarm, durations = [], heard, limits } = notes
-  const later = <At extends number | null>(name: string, at: At): At | number =>
-    at !== null && at > since && durations.includes(name) ? at + now - since : at
-  const moved = (time: StoredTimer, name: string): StoredTimer => ({ ...time, at: later(name, time.at) })
-  return {
-    ...notes,
-    limits: Record.map(limits, (end, layer) => (Number(layer) === work ? later(deadlineOfWait, end) : end)),
-    ...(alarm && { alarm: moved(alarm, deadlineOfWait) }),
-    ...(heard && { heard: { ...heard, times: Record.map(heard.times, moved) } })
-  }
-}
-
-/** The notes of one visit. */
-export class Checkpoint implements WaitNotes {
+export class Checkpoint implements VisitNotes {
   attempt: number
   begun: number
   parts: number
@@ -180,7 +40,6 @@ export class Checkpoint implements WaitNotes {
   alarm: StoredTimer | undefined
   keyHolder: KeyHolder | undefined
   firstCall: FirstCall | undefined
-  /** Name of the time whose function an earlier process has called, until this process calls it again. */
   calling: string | undefined
   readonly durations: Set<string>
   /** Last deadline of the work, in milliseconds since the epoch. It stays when the work is interrupted, for a restart of the visit. */
@@ -272,7 +131,6 @@ export class Checkpoint implements WaitNotes {
     return { ...written, ...this.ofCalls, limits: { ...others, ...limits } }
   }
 
-  /** Notes the deadline of a wait or of a join. Returns whether a restart of the visit would have had none before. */
   setDeadline(until: number): boolean {
     const isFirst = this.deadline === undefined && !this.limits.has(work)
     this.deadline = until
@@ -280,7 +138,6 @@ export class Checkpoint implements WaitNotes {
     return isFirst
   }
 
-  /** Notes whether a time is a duration. */
   noteLimit(name: string, limit: Limit | undefined): void {
     if (Duration.isDuration(limit)) this.durations.add(name)
     else this.durations.delete(name)
@@ -291,7 +148,6 @@ export class Checkpoint implements WaitNotes {
     this.limits.set(beginning, until)
   }
 
-  /** Whether the visit is postponed, and has not continued since. */
   get isPostponed(): boolean {
     return this.limits.has(beginning)
   }
@@ -358,12 +214,12 @@ export class Checkpoint implements WaitNotes {
   }
 
   /** Repeats the function of a poll by a schedule. */
-  repeated(schedule: AnySchedule, park: Parking, asking: AnyEffect, leave: Leave): AnyEffect {
+  repeated(schedule: AnySchedule, park: DescribeWait, asking: AnyEffect, leave: Leave): AnyEffect {
     return this.leaving(work, Effect.repeat(asking, this.scheduled(work, schedule, park, leave)))
   }
 
   /** Returns a schedule that continues from its position before the restart. It leaves long waits to the journal. */
-  private scheduled(layer: number, schedule: AnySchedule, park: Parking, leave: Leave): AnySchedule {
+  private scheduled(layer: number, schedule: AnySchedule, park: DescribeWait, leave: Leave): AnySchedule {
     return continued(
       schedule,
       () => this.tries.get(layer),

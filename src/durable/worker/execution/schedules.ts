@@ -1,15 +1,7 @@
 /** Schedules that a durable run continues after a restart. */
 import { Duration, Effect, Schedule } from "effect"
-import type { AnyEffect, RetryOptions } from "../../graph/Spec.ts"
-
-export type AnySchedule = Schedule.Schedule<unknown, unknown, unknown, unknown>
-
-/** Steps of a schedule so far. */
-export interface ScheduleProgress {
-  readonly count: number
-  /** Time of the first step, in milliseconds since the epoch. */
-  readonly since: number
-}
+import type { AnySchedule, ScheduleProgress } from "../../../core/engine/waits/notes.ts"
+import type { AnyEffect, RetryOptions } from "../../../core/graph/Spec.ts"
 
 /** Takes the place of the wait after a step. Returns `undefined` to leave the wait to the schedule. */
 export type Stepped = (steps: ScheduleProgress, until: number, millis: number) => AnyEffect | undefined

@@ -1,0 +1,73 @@
+/**
+ * Retries, polls and timeouts of a durable run. They have two stored forms. Those of a state are in its `Checkpoint`, and park the run by
+ * themselves. Those of a branch are positions, because other work may continue beside them.
+ */
+import { Duration } from "effect"
+import type { GuardStarts, PolicyLayer, RunJournal, Timing, Visit } from "../../../core/engine/model.ts"
+import { ofBranch } from "../../../core/engine/storedNames.ts"
+import { type AnySchedule, type DescribeWait, work as ownWork, type Tries } from "../../../core/engine/waits/notes.ts"
+import type { AnyEffect, RetryOptions } from "../../../core/graph/Spec.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+import { EndedStarts } from "./EndedStarts.ts"
+import { resumedLimit, resumedRetry, type Timed } from "./resumed.ts"
+
+type TimingOwner = Timed & RunJournal & { readonly parts: VisitParts }
+
+export class DurableTiming implements Timing {
+  private readonly owner: TimingOwner
+
+  constructor(owner: TimingOwner) {
+    this.owner = owner
+  }
+
+  retry({ frame }: Visit, { branch, layer }: PolicyLayer, attempts: AnyEffect, options: RetryOptions): AnyEffect {
+    const { visit, waits } = this.owner
+    const again = () => waits.retried(branch, layer)
+    if (branch !== undefined) {
+      const retrying = resumedRetry(
+        this.owner,
+        ofBranch(branch.name, "retry", layer),
+        { branch, comesFirst: false },
+        again
+      )
+      return retrying(attempts, options)
+    }
+    const leave = waits.longWaits(frame)
+    return visit.notes.retried(layer, options, attempts, frame, (park, millis) => {
+      again()
+      return leave(park, millis)
+    })
+  }
+
+  limit(
+    { runtime: run }: Visit,
+    { branch, layer }: PolicyLayer,
+    duration: Duration.Duration,
+    work: (left: Duration.Duration) => AnyEffect,
+    timedOut: () => AnyEffect
+  ): AnyEffect {
+    if (branch !== undefined)
+      return resumedLimit(this.owner, ofBranch(branch.name, "timeout", layer), duration, (left) =>
+        Duration.isZero(left) && !Duration.isZero(duration) ? timedOut() : work(left)
+      )
+    const { notes } = this.owner.visit
+    return notes.limited(layer, duration, (left) => {
+      if (left !== undefined) return work(left)
+      // The attempt that reaches its timeout here was parked in the journal.
+      run.attempt = notes.begun
+      return timedOut()
+    })
+  }
+
+  repeat({ frame }: Visit, asking: AnyEffect, schedule: AnySchedule, describe: DescribeWait): AnyEffect {
+    return this.owner.visit.notes.repeated(schedule, describe, asking, this.owner.waits.longWaits(frame))
+  }
+
+  get polled(): Tries | undefined {
+    return this.owner.visit.notes.tries.get(ownWork)
+  }
+
+  startsOf(visit: Visit): GuardStarts {
+    return new EndedStarts(this.owner, visit, visit.named && this.owner.parts.stateOf(visit.named))
+  }
+}

@@ -1,0 +1,63 @@
+/** Retries and timeouts of the branches and compensations of a durable run. After the run has parked, they continue where they were. */
+import { DateTime, Duration, Effect } from "effect"
+import type { Retrying } from "../../../core/engine/model.ts"
+import { lastInstant, sleepUntil } from "../../../core/engine/time.ts"
+import { work } from "../../../core/engine/waits/notes.ts"
+import type { WaitingWork } from "../../../core/engine/waits/WaitSet.ts"
+import type { CurrentVisit } from "./CurrentVisit.ts"
+import type { Parking } from "./Parking.ts"
+import { continued, withConditions } from "./schedules.ts"
+
+/** An execution, as far as its retries and timeouts need it. */
+export interface Timed {
+  readonly visit: CurrentVisit
+  readonly waits: Parking
+}
+
+/** Returns the retry with a name in the notes. `again` is called before each wait. */
+export const resumedRetry =
+  ({ visit, waits }: Timed, name: string, resting: WaitingWork, again?: () => void): Retrying =>
+  (attempts, options) =>
+    Effect.clockWith((clock) => {
+      const { positions } = waits.notes
+      const { count = 0, since = Number.NaN, until } = positions.take(name) ?? {}
+      const wait = (until: number) =>
+        waits.waitSet.during({ ...resting, until }, sleepUntil(DateTime.makeUnsafe(until)))
+      const schedule = continued(
+        withConditions(options),
+        () => ({ count, since }),
+        (steps, end, millis) => {
+          const until = Math.min(end, lastInstant)
+          positions.all.set(name, { ...steps, until })
+          again?.()
+          return waits.isLong(until, millis) ? wait(until) : undefined
+        }
+      )
+      const retried = Effect.retry(attempts, schedule)
+      if (until === undefined) return retried
+      // The deadline of the join comes first, even if both have passed.
+      const isLate = !resting.comesFirst && until > (visit.notes.limits.get(work) ?? until)
+      if (isLate) return waits.waitSet.during(resting, Effect.never)
+      return until > clock.currentTimeMillisUnsafe() ? Effect.andThen(wait(until), retried) : retried
+    })
+
+/** Executes work within the rest of the time limit with a name in the notes. `left` is zero if the limit has passed. */
+export const resumedLimit = <A, E, R>(
+  { waits: { notes } }: Timed,
+  name: string,
+  duration: Duration.Duration,
+  work: (left: Duration.Duration) => Effect.Effect<A, E, R>
+): Effect.Effect<A, E, R> =>
+  Effect.clockWith((clock) => {
+    const now = clock.currentTimeMillisUnsafe()
+    const { limits, positions } = notes
+    const limit = positions.take(name) ?? { until: Math.min(now + Duration.toMillis(duration), lastInstant) }
+    positions.all.set(name, limit)
+    limits.add(limit)
+    return Effect.onExitPrimitive(work(Duration.millis(Math.max(0, limit.until - now))), () => {
+      limits.delete(limit)
+      // Work that has timed out does so again after a restart. Other work gets a new limit if it is repeated.
+      if (clock.currentTimeMillisUnsafe() < limit.until) positions.all.delete(name)
+      return undefined
+    })
+  })
