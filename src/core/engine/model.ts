@@ -129,8 +129,11 @@ export interface Node {
   readonly layers: Layers
 }
 
-/** How several starts of the same work by a guard run: side by side with one key or with their own keys, or one after the other. */
-export type Starts = "oneKey" | "ownKeys" | "inTurns" | "callsInTurns"
+/**
+ * How several starts of the same work by a guard run: side by side with one key or with their own keys, or one after the other. With
+ * `untilCalleeActs`, they run side by side with one key until the callee of one of them may act.
+ */
+export type Starts = "oneKey" | "ownKeys" | "inTurns" | "callsInTurns" | "untilCalleeActs"
 
 /** A compiled workflow. */
 export interface Machine {
@@ -350,8 +353,8 @@ export interface Keys {
   keyFor(use: KeyUse, branch: Named | undefined, frame: Frame | undefined): () => string
   /** Returns the write of the input of a join or an outcome, if `unfinished` needs it to know the key after a crash. */
   writeInput(input: unknown, frame: Frame | undefined): Effect.Effect<void> | undefined
-  /** Returns the keys for a callee in memory; `undefined` if nothing can repeat the call. */
-  keysOfCallee(input: unknown, generation: WorkId | undefined): CalleeKeys | undefined
+  /** Returns the keys for a callee in memory; `undefined` if nothing can repeat the call. `acts` is called when it reads a key. */
+  keysOfCallee(input: unknown, generation: WorkId | undefined, acts: () => void): CalleeKeys | undefined
   /** Returns the ids that earlier callees of the same work may have had, the latest first; `undefined` if it has had none. */
   earlierCallees(branch: Named | undefined, generation: WorkId | undefined): (() => Iterable<string>) | undefined
   /** Whether the function for a signal, or for the deadline, may have the key of its wait. In a repeated wait, only the same one may. */

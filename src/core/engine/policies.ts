@@ -21,7 +21,7 @@ import {
   undosOf
 } from "./undo/compensations.ts"
 import { begunAround, type Frame, guardStartOf } from "./undo/frame.ts"
-import { inTurns, Started } from "./work/concurrentStarts.ts"
+import { inTurns, type Start, Started } from "./work/concurrentStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
 
 /**
@@ -237,25 +237,27 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       cutOff = []
       return Effect.all(undone, { discard: true })
     }
-    const once = Effect.suspend(() => {
-      const start = common ?? generations.openStart(guardStartOf(visit.frame), branch)
-      if (starts === "oneKey") common = start
-      // An open start keeps its keys from other starts.
-      if (!node.compensates) generations.closeStart(start)
-      const frame = { ...run.frame(all), start }
-      // The compensation of unfinished work knows only one key, so a start with another key needs its own.
-      const work = isOther(frame) ? finished(inner, visit.within(frame), begun!.undo) : inner(visit.within(frame))
-      const started = Effect.map(ended?.next(work) ?? work, (result) => new Started(result, frame))
-      return Effect.onExitPrimitive(started, (exit) => {
-        if (isOver || Exit.isFailure(exit)) generations.closeStart(start)
-        else succeeded.push(start)
-        if (isOver) return run.discard(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
-        // The end of the guard shows why this start has ended. If the guard starts the work again, this start is undone first.
-        if (Exit.isFailure(exit)) cutOff = [...cutOff, [frame, exit.cause]]
-        return undefined
+    const once: Start = (takeTurn) =>
+      Effect.suspend(() => {
+        const start = common ?? generations.openStart(guardStartOf(visit.frame), branch)
+        if (starts === "oneKey" || starts === "untilCalleeActs") common = start
+        // An open start keeps its keys from other starts.
+        if (!node.compensates) generations.closeStart(start)
+        const frame = { ...run.frame(all), start, takeTurn }
+        // The compensation of unfinished work knows only one key, so a start with another key needs its own.
+        const work = isOther(frame) ? finished(inner, visit.within(frame), begun!.undo) : inner(visit.within(frame))
+        const started = Effect.map(ended?.next(work) ?? work, (result) => new Started(result, frame))
+        return Effect.onExitPrimitive(started, (exit) => {
+          if (isOver || Exit.isFailure(exit)) generations.closeStart(start)
+          else succeeded.push(start)
+          if (isOver) return run.discard(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
+          // The end of the guard shows why this start has ended. If the guard starts the work again, this start is undone first.
+          if (Exit.isFailure(exit)) cutOff = [...cutOff, [frame, exit.cause]]
+          return undefined
+        })
       })
-    })
-    const start = Effect.suspend(() => (cutOff.length === 0 ? once : Effect.andThen(throwAwayCutOff(), once)))
+    const start: Start = (takeTurn) =>
+      Effect.suspend(() => (cutOff.length === 0 ? once(takeTurn) : Effect.andThen(throwAwayCutOff(), once(takeTurn))))
     const given: unknown = guard(inTurns(visit, starts, start, ended?.hasChosen === true))
     if (!Effect.isEffect(given)) throw invalidResult(run.workflow, node.name, "the guard", given)
     const settled = Effect.onExitPrimitive(given as AnyEffect, (exit) => {

@@ -3,7 +3,7 @@
  * earlier one that had the same state and the same payload: their work keeps its keys, unless it was undone.
  */
 import { factKinds, factPrefix } from "../storedNames.ts"
-import { type WorkId, Generations, originOf } from "./idempotencyKeys.ts"
+import { Generations, originOf, type WorkId } from "./idempotencyKeys.ts"
 import { fingerprintOf } from "./keyUses.ts"
 
 /** Visit of a callee, as the keys of its work have it. */
@@ -138,6 +138,8 @@ export interface CalleeVisit {
 /** Keys of one callee. A visit is looked up when it first needs a key, so other visits cost neither time nor memory. */
 export class CalleeKeys {
   readonly called: CalledVisits
+  /** Tells the callers that the callee may act on an external service from now on. */
+  readonly acts: () => void
   private readonly input: unknown
   private readonly findOrigin: () => string
   private origin: string | undefined
@@ -147,7 +149,8 @@ export class CalleeKeys {
   /** Present visit; `undefined` before the first one. */
   present: CalleeVisit | undefined
 
-  constructor(called: CalledVisits, input: unknown, findOrigin: () => string) {
+  constructor(called: CalledVisits, input: unknown, findOrigin: () => string, acts: () => void) {
+    this.acts = acts
     this.called = called
     this.input = input
     this.findOrigin = findOrigin

@@ -67,6 +67,14 @@ export class RepeatedCalleeKeys extends RunKeys {
   }
 
   override keyFor(use: KeyUse, named: Named | undefined, frame: Frame | undefined): () => string {
+    const read = this.readerOf(use, named, frame)
+    return () => {
+      this.callee.acts()
+      return read()
+    }
+  }
+
+  private readerOf(use: KeyUse, named: Named | undefined, frame: Frame | undefined): () => string {
     const visit = this.callee.present
     if (visit === undefined || visit.kept !== undefined || frame?.call !== undefined)
       return super.keyFor(use, named, frame)
@@ -74,6 +82,13 @@ export class RepeatedCalleeKeys extends RunKeys {
       const { initial, origin, seq } = this.callee.find(visit)
       return keyOf(origin, seq, initial.firstOf(initial.now(named, undefined)))
     }
+  }
+
+  override keysOfCallee(input: unknown, generation: WorkId | undefined, acts: () => void): CalleeKeys | undefined {
+    return super.keysOfCallee(input, generation, () => {
+      this.callee.acts()
+      acts()
+    })
   }
 
   override keyAt(seq: number, generation: WorkId | undefined): string {

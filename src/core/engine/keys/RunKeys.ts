@@ -168,10 +168,10 @@ export class RunKeys implements Keys {
     return undefined
   }
 
-  keysOfCallee(input: unknown, generation: WorkId = first): CalleeKeys | undefined {
+  keysOfCallee(input: unknown, generation: WorkId = first, acts: () => void): CalleeKeys | undefined {
     if (!this.mayRepeatCalls) return undefined
     const oldest = generation.number === 1 ? generation : this.generations.firstOf(generation)
-    return new CalleeKeys(this.calledVisits, input, this.originOfCallee(input, generation, oldest))
+    return new CalleeKeys(this.calledVisits, input, this.originOfCallee(input, generation, oldest), acts)
   }
 
   protected get mayRepeatCalls(): boolean {

@@ -3,17 +3,24 @@
  */
 import { type Cause, Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
+import type { Machine } from "../model.ts"
+import { isFound, listed } from "../signals/signalDelivery.ts"
+import { warnOfStepsInMemory } from "./durableCaller.ts"
 import { bounded, undoable } from "./lifetime.ts"
 import { advance, step } from "./loop.ts"
 import type { Run } from "./Run.ts"
-import { isFound, listed } from "../signals/signalDelivery.ts"
-import { warnOfStepsInMemory } from "./durableCaller.ts"
 
 /** Executes a run from its present place, and surrounds it with everything that its workflow, caller and hooks need. */
 export const start = (run: Run, payload: unknown): AnyEffect => {
+  const calleeKeys = run.settings?.calleeKeys
+  if (calleeKeys !== undefined && actsWithoutKey(run.machine)) calleeKeys.acts()
   const warning = run.machine.hasCompensations && run.settings !== undefined ? warnOfStepsInMemory(run) : undefined
   return warning === undefined ? startWatched(run, payload) : Effect.flatMap(warning, () => startWatched(run, payload))
 }
+
+/** Whether a run may change something although it reads no key: it has steps to undo or final ones, or it takes signals. */
+const actsWithoutKey = ({ graph, hasCompensations }: Machine): boolean =>
+  hasCompensations || graph.signals.length > 0 || graph.places.some(({ final }) => final)
 
 const startWatched = (run: Run, payload: unknown): AnyEffect =>
   run.hooks === undefined

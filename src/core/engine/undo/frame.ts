@@ -3,7 +3,7 @@
 import type { Duration } from "effect"
 import type { AnyEffect, Compensation } from "../../graph/Spec.ts"
 import type { AnyStore } from "../../types/Store.ts"
-import type { WorkId, GuardStart, Named } from "../keys/idempotencyKeys.ts"
+import type { GuardStart, Named, WorkId } from "../keys/idempotencyKeys.ts"
 
 /** Compensation, with the step that it undoes: a transition to a target, a branch, a callee, or unfinished work. */
 export interface Undo {
@@ -38,6 +38,8 @@ export interface Frame {
   readonly branch?: Named
   /** Start of the work by a guard, if this frame is one. */
   readonly start?: GuardStart
+  /** Lets that start take the turn from the others, if they race until a callee acts. */
+  readonly takeTurn?: (() => void) | undefined
   /** Work of this frame, if it is undone unless it finishes. */
   readonly begun?: UnfinishedWork
   /** Timeout of the work of this frame, if that is a split which keeps the time itself. */
@@ -67,6 +69,11 @@ export const guardStartOf = (frame: Frame | undefined): GuardStart | undefined =
 /** Notes in all starts around a frame that a function has received its idempotency key. */
 export const noteGivenKey = (frame: Frame | undefined): void => {
   for (let start = guardStartOf(frame); start !== undefined; start = start.outer) start.hasGivenKey = true
+}
+
+/** Lets all starts around a frame take the turn, because a callee within the frame may act from now on. */
+export const takeTurns = (frame: Frame | undefined): void => {
+  for (let at = frame; at !== undefined; at = at.outer) at.takeTurn?.()
 }
 
 /** Returns the innermost work around a frame that is undone unless it finishes; `undefined` if there is none. */

@@ -10,7 +10,7 @@ import type { BegunStep, Perform, Steps, Transition, Undo, Visit } from "../mode
 import { invalidResult, isUsable, tagOf } from "../result.ts"
 import { warnOfStepsInMemory } from "../run/durableCaller.ts"
 import { allOrNothing, type CalledRun, type Choosing, undoOfRun } from "../undo/compensations.ts"
-import { begunAround, guardStartOf } from "../undo/frame.ts"
+import { begunAround, guardStartOf, takeTurns } from "../undo/frame.ts"
 import { Parked } from "../waits/notes.ts"
 import { refusedCall } from "./repeatedCalls.ts"
 
@@ -56,6 +56,7 @@ const running = (
   let called: CalledRun | undefined
   let step: BegunStep | undefined
   const undoLog = run.undoLog?.ofCallee(callee.name, named)
+  const calleeKeys = run.keys.keysOfCallee(given, generation, () => takeTurns(frame))
   const calling = callee.run(given, {
     isLeft,
     id: `${run.id}/${name}`,
@@ -63,7 +64,7 @@ const running = (
       return originOf()
     },
     madeFinal: () => run.keys.addFinalCall(originOf()),
-    calleeKeys: run.keys.keysOfCallee(given, generation),
+    calleeKeys,
     undoLog,
     repeats: run.keys.earlierCallees(named, generation),
     caller: { workflow: run.workflow, runId: run.id, state },
@@ -76,6 +77,8 @@ const running = (
     // call.
     adoptRun: (id) =>
       Effect.suspend(() => {
+        // Such a callee has keys of its own, and may read them in any process.
+        calleeKeys?.acts()
         called = { id, mayBeMissing: true }
         step = run.steps.begin(undo, { named: { name: id }, value: called, payload, label: {} }, frame, generation)
         const written = run.undoLog?.register(step) ?? Effect.void

@@ -1,11 +1,14 @@
 /**
  * Starts of the same work by a guard, at the same time. A partner must have the effect of only one of them. So they run side by side only
  * if they have one key, or if the start that loses is undone wherever it is interrupted. Otherwise they take turns.
+ *
+ * A callee may only read, such as a lookup. So its starts run side by side until one of them may act, for example because it reads its key.
+ * That start takes the turn, and the others are interrupted and wait for it.
  */
 import { Cause, Deferred, Effect, Exit } from "effect"
 import type { AnyEffect, Compensation, Spec } from "../../graph/Spec.ts"
-import { calleesOf } from "../undo/compensations.ts"
 import type { Node, Starts, Visit } from "../model.ts"
+import { calleesOf } from "../undo/compensations.ts"
 import type { Frame } from "../undo/frame.ts"
 import { repeatedByRetry } from "./repeatedCalls.ts"
 
@@ -22,7 +25,6 @@ export class Started {
 
 /** Returns how a guard may start the work of a branch, or without one, that of the whole state. */
 export const startsOf = ({ policies, work }: Spec, branch: string | undefined): Starts => {
-  if (calleesOf(work, branch).length > 0) return "callsInTurns"
   const names = work._tag !== "split" ? [] : branch === undefined ? Object.keys(work.branches) : [branch]
   const ofBranches: ReadonlyArray<Compensation | undefined> =
     work._tag === "split"
@@ -34,26 +36,36 @@ export const startsOf = ({ policies, work }: Spec, branch: string | undefined): 
   const ofState = own.find(({ unfinished }) => unfinished !== undefined) ?? own[0]
   // Each of these pieces has a key of its own, so the compensation of one does not undo another.
   const pieces = branch === undefined ? [ofState, ...ofBranches] : ofBranches
-  if (pieces.every((piece) => piece === undefined)) return "oneKey"
+  const calls = calleesOf(work, branch).length > 0
+  if (pieces.every((piece) => piece === undefined)) return calls ? "untilCalleeActs" : "oneKey"
+  if (calls) return "callsInTurns"
   return pieces.every((piece) => piece?.unfinished !== undefined) ? "ownKeys" : "inTurns"
 }
 
+/** Makes a start of the work. `takeTurn` is for starts that race until a callee acts. */
+export type Start = (takeTurn?: () => void) => AnyEffect
+
 type StartExit = Exit.Exit<unknown, unknown>
+
+/** End of the start that has the turn. */
+type Turn = Deferred.Deferred<StartExit>
 
 /**
  * Makes a start wait for the one in progress. It then has the result of that start, as a partner would repeat its answer for the same
  * key. It does the work itself after work without a key, and after a failure, unless that would repeat final steps. If `hasChosen`,
  * the starts have raced before a restart, and now take turns in any case.
  */
-export const inTurns = (visit: Visit, starts: Starts, start: AnyEffect, hasChosen: boolean): AnyEffect => {
-  if (starts === "oneKey" || (starts === "ownKeys" && !hasChosen)) return start
-  const calls = starts === "callsInTurns"
-  let present: Deferred.Deferred<StartExit> | undefined
+export const inTurns = (visit: Visit, starts: Starts, start: Start, hasChosen: boolean): AnyEffect => {
+  if (starts === "oneKey" || (starts === "ownKeys" && !hasChosen)) return start()
+  const calls = starts === "callsInTurns" || starts === "untilCalleeActs"
+  let present: Turn | undefined
+  /** Functions that end the racing starts, and let them wait for the one that has taken the turn. */
+  const racing = new Set<(taken: Turn) => void>()
   const isShared = (exit: StartExit) =>
     Exit.isSuccess(exit)
       ? calls || (exit.value instanceof Started && exit.value.frame.start?.hasGivenKey === true)
       : calls && !Cause.hasInterrupts(exit.cause) && repeatedByRetry(visit) !== undefined
-  const after = (earlier: Deferred.Deferred<StartExit>): AnyEffect =>
+  const after = (earlier: Turn): AnyEffect =>
     Effect.gen(function* () {
       if (starts !== "ownKeys") yield* warnOfTurns(visit, calls)
       const exit = yield* Deferred.await(earlier)
@@ -61,11 +73,29 @@ export const inTurns = (visit: Visit, starts: Starts, start: AnyEffect, hasChose
       yield* Effect.yieldNow
       return yield* isShared(exit) ? exit : next
     })
+  const race = (own: Turn): AnyEffect => {
+    const overtaken = Deferred.makeUnsafe<Turn>()
+    const giveWay = (taken: Turn) => void Deferred.doneUnsafe(overtaken, Exit.succeed(taken))
+    const takeTurn = () => {
+      // An async function may outlast its start.
+      if (present !== undefined || !racing.delete(giveWay)) return
+      present = own
+      for (const other of racing) other(own)
+    }
+    racing.add(giveWay)
+    const first = Effect.raceFirst(
+      Effect.map(Deferred.await(overtaken), after),
+      Effect.map(start(takeTurn), Effect.succeed)
+    )
+    return Effect.flatten(Effect.onExitPrimitive(first, () => void racing.delete(giveWay)))
+  }
   const next: AnyEffect = Effect.suspend(() => {
     const own = Deferred.makeUnsafe<StartExit>()
     const work = Effect.suspend(() => {
-      present ??= own
-      return present === own ? start : after(present)
+      if (present !== undefined) return after(present)
+      if (starts === "untilCalleeActs") return race(own)
+      present = own
+      return start()
     })
     return Effect.onExitPrimitive(work, (exit) => {
       if (present === own) present = undefined

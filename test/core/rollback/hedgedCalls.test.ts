@@ -1,0 +1,111 @@
+import { describe, expect, it } from "@effect/vitest"
+import { Clock, Effect, Layer, Logger, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { passing } from "../../support/processes.ts"
+
+class Lookup extends Workflow.define("Lookup")
+  .state("Ask", Schema.Void, ["Use"])
+  .state("Use", Schema.Int, ["Found"])
+  .exit("Found", Schema.Int)
+  .start("Ask") {}
+
+class Proxy extends Workflow.define("Proxy")
+  .state("Pass", Schema.Void, ["Found"])
+  .exit("Found", Schema.Int)
+  .start("Pass") {}
+
+class Search extends Workflow.define("Search")
+  .state("Find", Schema.Void, ["Done"])
+  .exit("Done", Schema.Int)
+  .start("Find") {}
+
+const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
+
+const proxy = Proxy.implement({
+  Pass: Proxy.call("Pass", Lookup, () => undefined, { Found: ({ result, to }) => to.Found(result) })
+})
+
+const branch = Search.split("Find", { found: Workflow.call(Lookup, () => undefined) })
+
+const searches = {
+  "a call": Search.call("Find", Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) }).guard(hedge),
+  "a call of a call": Search.call("Find", Proxy, () => undefined, { Found: ({ result, to }) => to.Done(result) }).guard(
+    hedge
+  ),
+  "a branch": branch
+    .policy({ found: (work) => work.guard(hedge) })
+    .join(Join.all, ({ results, to }) => to.Done(results.found.payload)),
+  "a split": branch.join(Join.all, ({ results, to }) => to.Done(results.found.payload)).guard(hedge)
+}
+
+interface Child {
+  /** Time of each request of `Ask`, in seconds. Its answer is the number of the request. */
+  readonly asks: ReadonlyArray<number>
+  /** Whether `Use` charges, which takes three seconds. */
+  readonly charges?: true
+  readonly isDurable?: true
+}
+
+const play = (around: keyof typeof searches, parent: "memory" | "journal", { asks, charges, isDurable }: Child) =>
+  Effect.gen(function* () {
+    const keys = new Set<string>()
+    const warnings: Array<string> = []
+    let asked = 0
+    const lookup = Lookup.implement({
+      Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(++asked)), asks[asked - 1]! * 1000),
+      Use: ({ payload, run, to }) =>
+        Effect.suspend(() => {
+          if (charges) keys.add(run.idempotencyKey)
+          return Effect.delay(Effect.succeed(to.Found(payload)), charges ? 3000 : 0)
+        })
+    })
+    const search = Search.implement({ Find: searches[around] as (typeof searches)["a call of a call"] })
+    const children = Layer.provideMerge(
+      Workflow.layer(proxy),
+      isDurable ? Durable.layer(lookup) : Workflow.layer(lookup)
+    )
+    const all = Layer.provide(parent === "memory" ? Workflow.layer(search) : Durable.layer(search), children)
+    const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+    const running = Effect.zip(Search.run(undefined), Clock.currentTimeMillis)
+    const ended = yield* passing(
+      running.pipe(Effect.provide(Layer.provide(all, MemoryJournal.layer)), Effect.provide(Logger.layer([logger])))
+    )
+    const [{ payload }, at] = ended!
+    return { answer: payload, seconds: Math.round(at / 1000), charges: keys.size, warnings: warnings.length }
+  })
+
+describe.each(Object.keys(searches) as Array<keyof typeof searches>)("a hedge around %s", (around) => {
+  describe.each(["memory", "journal"] as const)("of a parent in %s", (parent) => {
+    it.effect("overtakes a child that only reads", () =>
+      Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
+        expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
+      )
+    )
+
+    it.effect("charges once if the later child reads its key first", () =>
+      Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
+        expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
+      )
+    )
+
+    it.effect("charges once if the earlier child reads its key while the later one works", () =>
+      Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
+        expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
+      )
+    )
+
+    it.effect("charges once if both are ready at the same moment", () =>
+      Effect.map(play(around, parent, { asks: [2, 1], charges: true }), ({ charges }) => expect(charges).toBe(1))
+    )
+
+    // A durable parent refuses a child in memory that leaves it a durable run to undo.
+    if (around === "a call of a call" && parent === "journal") return
+    it.effect("starts no second durable child, and says so", () =>
+      Effect.map(play(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
+        expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 1 })
+      )
+    )
+  })
+})
