@@ -94,6 +94,15 @@ const tip = (payload: unknown) => {
 }
 
 export const stories: Record<string, (world: World) => Story> = {
+  "an order whose shipment fails": (world) => {
+    const { charge, refund } = bankOf(world)
+    const Pay = Order.task("Pay", (context) => Effect.as(charge(context, "goods"), context.to.Ship()))
+    return {
+      worker: Durable.layer(Order.implement({ ...orderAround(world), Pay: Pay.compensate({ Ship: refund }) })),
+      script: retriedOrder()
+    }
+  },
+
   "once, with a signal handler beside it": (world) => ({
     worker: Durable.layer(
       Order.implement({
