@@ -10,6 +10,7 @@ import { fingerprintName } from "../../../src/durable/journal/names.ts"
 import { NoCompensation } from "../../../src/durable/versions/completedParts.ts"
 import { until } from "../../durable/postgres.ts"
 import { executeSync } from "../../support/children.ts"
+import { isLong } from "../../support/long.ts"
 import { makeShop, orderModule, removeShops, type Shop } from "./shop.ts"
 
 afterAll(removeShops)
@@ -48,7 +49,7 @@ const change = async (before: string, now: string) => {
   return check(changed.change(now))
 }
 
-describe.each([1, 2])("a field in version %i", (version) => {
+describe.each(isLong ? [1, 2] : [2])("a field in version %i", (version) => {
   it.each([
     ["Schema.NullOr(Schema.String)", "Schema.String", 1],
     ["Schema.String", "Schema.DateTimeUtcFromString", 1],

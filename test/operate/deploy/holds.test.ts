@@ -192,7 +192,7 @@ const deploy = Effect.fnUntraced(function* (old: Model, next: Model, migrations:
   return { stranded, wrong }
 })
 
-const seeds = Array.range(1, isLong ? 40 : 6)
+const seeds = Array.range(1, isLong ? 40 : 2)
 
 it.effect.each(seeds)(
   "runs continue and roll back if a check says so, with seed %i",
