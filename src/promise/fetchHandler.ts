@@ -105,7 +105,7 @@ const handlerProblems = ({
           path === one.path ? `\`${one.name}\` and \`${name}\` have the same path: change one` : []
         )
     ),
-    ...(readOnly === true && page === undefined ? ["`readOnly` is for the page: limit `api` by `endpoints`"] : []),
+    ...(readOnly === true && page === undefined ? ["`readOnly` is for the dashboard: limit `api` by `endpoints`"] : []),
     ...(showData === false && api === undefined ? ["`showData` is for `api`: the page shows the data of runs"] : [])
   ]
 }

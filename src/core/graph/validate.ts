@@ -373,7 +373,7 @@ const branchWorkProblems = (what: string, work: unknown, { signals }: Graph): Re
   return [
     ...("cases" in work ? [`${what} has functions for the exits of its callee, which only a state can have`] : []),
     ...(work.callee === undefined ? [`the callee of ${what} is not a definition`] : []),
-    ...(Predicate.isFunction(work.input) ? [] : [`${what} has no function for the input of its callee`])
+    ...(Predicate.isFunction(work.input) ? [] : [`${what} has no function for the input of its child workflow`])
   ]
 }
 

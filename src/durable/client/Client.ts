@@ -530,7 +530,7 @@ export class Client {
   ): Effect.Effect<unknown, unknown> {
     const { start } = this.graph
     const awaitEnd = (earlier: LoadedRun) => {
-      const warning = `The callee '${id}' of workflow '${this.graph.name}' waits for the end of run '${earlier.id}', whose work it repeats. Cancel that run if it should not continue`
+      const warning = `The child run '${id}' of workflow '${this.graph.name}' waits for the end of run '${earlier.id}', whose work it repeats. Cancel that run if it should not continue`
       const ended = awaitingOf(this.journal, address, earlier)(this.journal.awaitEnd(earlier.key))
       const waiting =
         this.worker?.whileIdle(address?.journal === this.journal ? address.run : undefined, ended) ?? ended

@@ -76,7 +76,7 @@ export const retry = (
         workflow: run.workflow,
         runId: id,
         status: run.status,
-        needs: `\`retry\` would repeat the final steps of the callee '${repeated}' under new keys. Use \`from\` to continue in a state after the call, or \`visit: ${first}\` to repeat them`
+        needs: `\`retry\` would repeat the final steps of the child workflow '${repeated}' under new keys. Use \`from\` to continue in a state after the call, or \`visit: ${first}\` to repeat them`
       })
     if (first === run.visit.seq) return yield* retryHere(client, id, entry)
     // Some steps are undone, and others are not. The run can neither repeat all of them nor rely on all of them.

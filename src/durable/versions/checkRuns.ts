@@ -55,7 +55,7 @@ interface EndedCallee {
   readonly steps: ReadonlyArray<StepInVisit>
 }
 
-const encoded = "its data is encoded, and the command cannot decode it"
+const encoded = "its data is encoded, and the CLI cannot decode it"
 
 const exportHandlers = "export the result of `implement` from the module"
 
@@ -150,7 +150,7 @@ class RunsCheck {
     steps
   }: EndedCallee): { readonly problem: string; readonly isCertain: boolean } | undefined {
     const doubt = (reason: string, isCertain = false) => ({
-      problem: `its ended callee of '${run.workflow}': ${reason}`,
+      problem: `its ended child run of '${run.workflow}': ${reason}`,
       isCertain
     })
     const serving = servingOf(this.served, run.workflow, run.version)

@@ -75,7 +75,7 @@ export const describeWait = (wait: RecordedWait | undefined): string | undefined
 
 const describeTime = (millis: number | undefined): string =>
   Option.match(DateTime.make(millis ?? Number.NaN), {
-    onNone: () => "waits for a time",
+    onNone: () => "waits for a timer",
     onSome: (time) => `until ${DateTime.formatIso(time).replace(".000Z", "Z")}`
   })
 

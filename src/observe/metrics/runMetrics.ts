@@ -13,7 +13,7 @@ export const activeRuns = Metric.gauge("workflow.active_runs", { description: "R
 
 /** Duration of visits up to the choice of a transition, in seconds, by workflow and state. */
 export const stateDuration = Metric.histogram("workflow.state.duration", {
-  description: "Duration of visits to states",
+  description: "Duration of the steps in a state",
   attributes: { unit: "s" },
   boundaries: [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 60, 600, 3600, 86_400]
 })
@@ -33,7 +33,7 @@ export const branches = counter("workflow.branches", "Ended branches")
 export const branchRetries = counter("workflow.branch.retries", "Retries of single branches")
 
 /** Durable runs that continued after their process had died, by workflow. */
-export const recoveries = counter("workflow.recoveries", "Durable runs that continued after their process had died")
+export const recoveries = counter("workflow.recoveries", "Durable runs that continued after their process had crashed")
 
 /** Decided joins, by workflow, state, join rule (`strategy`) and status (`proceeded`, `failed`). */
 export const joins = counter("workflow.joins", "Decided joins")

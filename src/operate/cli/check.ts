@@ -87,7 +87,7 @@ const remarksOn = (one: Found, found: ReadonlyArray<Found>): ReadonlyArray<strin
     ...unused.map((name) => `no handler uses the signal '${visible(name)}'`),
     ...growingLoops(one.graph, graphs).map(
       (loop) =>
-        `the loop through ${loop.map((name) => `'${visible(name)}'`).join(", ")} collects compensations, and a failure undoes all its rounds: if a round is settled, mark a place with \`{ final: true }\``
+        `the loop through ${loop.map((name) => `'${visible(name)}'`).join(", ")} collects compensations, and a failure undoes all its rounds: if a round is settled, mark a state or exit with \`{ final: true }\``
     ),
     ...inMemory.map(
       ({ kind, name }) =>

@@ -37,7 +37,7 @@ const fileSystem = FileSystem.layerNoop({
     })
 })
 
-const unused = Effect.die("The command does not use this")
+const unused = Effect.die("The CLI does not use this")
 
 /** Services of an Effect CLI. */
 export const layer = Layer.mergeAll(

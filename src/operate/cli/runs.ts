@@ -245,7 +245,7 @@ const fork = Command.make(
   "fork",
   {
     run: id,
-    from: Flag.Int("from").pipe(Flag.withDescription("Number of the visit, as `show` lists it")),
+    from: Flag.Int("from").pipe(Flag.withDescription("Number of the step, as `show` lists it")),
     id: newId,
     place,
     workflow,
@@ -257,7 +257,7 @@ const fork = Command.make(
     yield* refusing(Effect.provideService(operations.fork(client, run, from, forkId), Operator, by))
     yield* Console.log(visible(forkId))
   }, userErrors)
-).pipe(Command.withDescription("Starts a new run from an earlier visit of another run, and writes its id"))
+).pipe(Command.withDescription("Starts a new run from an earlier step of another run, and writes its id"))
 
 const check = Command.make(
   "check",

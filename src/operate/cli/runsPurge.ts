@@ -28,7 +28,7 @@ const purgeSelected = ({ keep, ...selected }: Options): Effect.Effect<void, User
       if (isDry) return yield* writeLines([run])
       if ((yield* refusing(journal.remove([run.key]))) > 0) return yield* say(1)
       const { id: runId, status, workflow: name } = run
-      const needs = "`purge` needs a run that has ended, and whose caller is deleted"
+      const needs = "`purge` needs a run that has ended, and whose parent is deleted"
       return yield* refusing(Effect.fail(new RunNotReady({ workflow: name, runId, status, needs })))
     }
     const kept = Duration.toMillis(keep)

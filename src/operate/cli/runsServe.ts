@@ -17,7 +17,10 @@ export const serve = Command.make(
     ...source,
     file: Argument.optional(source.file),
     place,
-    port: Flag.Int("port").pipe(Flag.withDescription("Port of the page. Default: a free one"), Flag.withDefault(0)),
+    port: Flag.Int("port").pipe(
+      Flag.withDescription("Port of the dashboard. Default: a free one"),
+      Flag.withDefault(0)
+    ),
     by
   },
   Effect.fnUntraced(function* ({ by, file, place, port: wanted, timeout }) {
@@ -33,9 +36,7 @@ export const serve = Command.make(
     yield* Effect.never
   }, userErrors)
 ).pipe(
-  Command.withDescription(
-    "Serves a page with durable runs to the browsers of this machine, until you stop the command"
-  ),
+  Command.withDescription("Serves the dashboard of durable runs to the browsers of this machine, until you stop it"),
   Command.withExamples([{ command: "sluice runs serve src/orders.ts --db orders.db" }])
 )
 

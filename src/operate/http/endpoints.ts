@@ -72,7 +72,7 @@ const endpointsOf = (graph: Graph, { showData }: Exposure) => {
       query: requests.historyQuery,
       success: Schema.Array(listedVisit),
       error: notFound
-    }).annotate(OpenApi.Summary, "Lists the visits of a run, the oldest first"),
+    }).annotate(OpenApi.Summary, "Lists the steps of a run, the oldest first"),
 
     HttpApiEndpoint.get("visit", "/:id/history/:seq", {
       params: requests.bySeq,
@@ -80,7 +80,7 @@ const endpointsOf = (graph: Graph, { showData }: Exposure) => {
       error: [...notFound, problems.VisitNotFound]
     }).annotate(
       OpenApi.Summary,
-      showData ? "Reads a visit of a run with its payload, however large" : "Reads a visit of a run"
+      showData ? "Reads a step of a run with its payload, however large" : "Reads a step of a run"
     ),
 
     HttpApiEndpoint.get("events", "/:id/events", {
@@ -89,7 +89,7 @@ const endpointsOf = (graph: Graph, { showData }: Exposure) => {
       query: requests.eventsQuery,
       success: HttpApiSchema.StreamSse({ events: event }),
       error: notFound
-    }).annotate(OpenApi.Summary, "Streams the visits of a run as they begin, and its end"),
+    }).annotate(OpenApi.Summary, "Streams the steps of a run as they begin, and its end"),
 
     HttpApiEndpoint.post("cancel", "/:id/cancel", {
       params: requests.byId,

@@ -34,7 +34,7 @@ const asProblem = <E extends Error>(
 }
 
 export const RunNotFound = asProblem(Errors.RunNotFound, 404, "The run does not exist")
-export const VisitNotFound = asProblem(durable.VisitNotFound, 404, "The run has no visit of this number")
+export const VisitNotFound = asProblem(durable.VisitNotFound, 404, "The run has no step of this number")
 export const RunIdInUse = asProblem(Errors.RunIdInUse, 409, "A run with another input has this id")
 export const RunNotReady = asProblem(durable.RunNotReady, 409, "The status of the run does not allow this")
 export const NotWaiting = asProblem(Errors.NotWaiting, 409, "The run does not wait for this signal now")

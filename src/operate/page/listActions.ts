@@ -61,7 +61,7 @@ const actions: Readonly<Record<string, Action>> = {
   delete: {
     words: "Delete",
     explained:
-      "The runs are deleted for good. Runs that have steps to undo, count for a rate limit or have a caller are kept.",
+      "The runs are deleted for good. Runs that have steps to undo, count for a rate limit or have a parent are kept.",
     statuses: endedStatuses,
     listedSince: ({ since }) => since,
     steer: ({ journal }, runs) =>

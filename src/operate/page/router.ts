@@ -33,7 +33,7 @@ export const answer = (
   const site = { workflows, isReadOnly, canFork, path: whole.slice(0, whole.length - pathname.length) + path, token }
   if (hosts !== undefined && !hosts.includes(headers.host ?? "")) {
     const accepted = hosts.join(" and ")
-    return refuse(site, 403, `This page accepts requests only for ${accepted}: set the Host header in your proxy`)
+    return refuse(site, 403, `This dashboard accepts requests only for ${accepted}: set the Host header in your proxy`)
   }
   // If a browser does not say which site has sent a form, the token in the form proves it.
   if (token === undefined && isForged(request, [])) return refuseForeign(site)
@@ -44,7 +44,7 @@ export const answer = (
   return found.pipe(
     Effect.catchTags({
       RunNotFound: () => refuse(site, 404, "This run does not exist, or was deleted"),
-      VisitNotFound: () => refuse(site, 404, "The run has no visit of this number"),
+      VisitNotFound: () => refuse(site, 404, "The run has no step of this number"),
       RunNotReady: ({ message }) => refuse(site, 409, message),
       NotWaiting: ({ message }) => refuse(site, 409, message),
       RunIdInUse: () => refuse(site, 409, "Another run has this id: choose a different one"),
@@ -85,7 +85,7 @@ const refuse = (site: Site, status: number, why: string): Effect.Effect<Response
 
 const refuseLarge = (site: Site) => refuse(site, 413, "The form is larger than a payload may be")
 
-const refuseForeign = (site: Site) => refuse(site, 403, "This page accepts no forms from other sites")
+const refuseForeign = (site: Site) => refuse(site, 403, "This dashboard accepts no forms from other sites")
 
 const nothing = (site: Site) => refuse(site, 404, "This page does not exist")
 
@@ -155,7 +155,7 @@ const change = (
     const form = new URLSearchParams(yield* withinLimit(request.text))
     if (isForged(request, []) && !hasToken(site, form)) return yield* refuseForeign(site)
     if (workflow === undefined || id === undefined) return yield* changeList(site, query, form)
-    if (form.get("do") === "fork" && !site.canFork) return yield* refuse(site, 403, "This page does not fork runs")
+    if (form.get("do") === "fork" && !site.canFork) return yield* refuse(site, 403, "This dashboard does not fork runs")
     const done = yield* act(workflow, id, form)
     if (Result.isSuccess(done) && done.success.reply === undefined) {
       return HttpServerResponse.redirect(addressOf(site, [name, done.success.id]), { status: 303 })

@@ -211,8 +211,8 @@ export const forkForm = (seq: number): Html =>
   ask(
     "fork",
     "Fork",
-    html`<p>A new run starts from visit ${seq}, with the payload and the store of that time. This run does not change.</p>
-<p class="warning"><b>The work from this visit on is done again, under new idempotency keys.</b> Partners take it for new work: a payment that this run has made is made a second time.</p>
+    html`<p>A new run starts from step ${seq}, with the payload and the store of that time. This run does not change.</p>
+<p class="warning"><b>The work from this step on is done again, under new idempotency keys.</b> External services take it for new work: a payment that this run has made is made a second time.</p>
 <input type="hidden" name="from" value="${seq}">
 <label for="fork-${seq}-id">Id of the new run <span class="soft">optional</span></label><input id="fork-${seq}-id" name="id" autocomplete="off">`,
     { id: `fork-${seq}` }

@@ -75,7 +75,7 @@ ${drawForms(workflow, run, toUndo, yield* canContinueHere(workflow, run.id), ref
 <div class="picture" id="diagram" data-live tabindex="0" role="region" aria-label="The way of the run">${diagram}${drawGone(workflow, named)}</div></section>
 <section class="card" aria-labelledby="time-title"><h2 id="time-title">Over time</h2>
 <div class="picture" id="timeline" data-live tabindex="0" role="region" aria-label="The run in time">${drawTimeline(events, actions, now)}</div></section>
-<section class="card" id="visits" data-live aria-labelledby="visits-title"><h2 id="visits-title">Visits</h2>
+<section class="card" id="visits" data-live aria-labelledby="visits-title"><h2 id="visits-title">Steps</h2>
 ${from > 0 && html`<p class="soft">The last ${mostVisits} of ${run.seq + 1}.</p>`}
 ${drawVisits(site, workflow, run, named)}</section>
 </div>
@@ -210,8 +210,8 @@ const drawVisits = (site: Site, workflow: Shown, run: Run<AnyDefinition>, visits
       ...(site.canFork ? [forkForm(seq)] : [])
     ]
   })
-  const titles = ["Visit", "Place", "Duration", "Started", ...(site.canFork ? ["Fork"] : [])]
-  return table("visits", "Visits, the last one first", titles, rows.toReversed())
+  const titles = ["Step", "State", "Duration", "Started", ...(site.canFork ? ["Fork"] : [])]
+  return table("visits", "Steps, the last one first", titles, rows.toReversed())
 }
 
 /** Draws the payload of a visit: folded, without `Redacted` values, and shortened if it is long. */

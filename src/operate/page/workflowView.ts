@@ -40,7 +40,7 @@ const drawWorkflow = (site: Site, workflow: Shown): Asking<Html> =>
 <div class="picture" id="diagram" data-live tabindex="0" role="region" aria-label="Diagram with runs">${diagram}</div></section>
 <section class="card" id="states" data-live aria-labelledby="states-title"><h2 id="states-title">States</h2>
 ${drawStates(site, name, standing, summary)}
-<p class="soft">p50: half of the visits took no longer. p95: 95 % of the visits took no longer. Times and failures are from the newest 200 runs.</p></section>
+<p class="soft">p50: half of the steps took no longer. p95: 95 % of the steps took no longer. Times and failures are from the newest 200 runs.</p></section>
 ${drawVersions(summary)}
 ${drawBlocked(site, name, summary)}`
   })
@@ -65,7 +65,7 @@ const drawStates = (
   table(
     "states",
     "States and exits",
-    ["Place", "Runs", "p50", "p95", "Failed"],
+    ["State", "Runs", "p50", "p95", "Failed"],
     standing.map(({ place, runs }) => {
       const known = states.find(({ state }) => state === place.name)
       const address = addressOf(site, [], new URLSearchParams({ workflow, state: place.name }))

@@ -114,7 +114,7 @@ const warnOfTurns = ({ node, runtime: run }: Visit, calls: boolean): Effect.Effe
   if (warned.has(node)) return Effect.void
   warned.add(node)
   const advice = calls
-    ? "put the guard around the state of the callee that makes the request"
+    ? "put the guard around the state of the child workflow that makes the request"
     : "add `unfinished` to `.compensate`, for the guarded work and for each branch within it"
   return Effect.logWarning(
     `A guard starts the work of state '${node.name}' in workflow '${run.workflow}' twice at once. The start that loses could not be undone, so the later start waits for the earlier one. To let them race, ${advice}`

@@ -55,5 +55,5 @@ export const repeatedByRetry = ({ frame, named, runtime: { keys } }: Visit): str
 
 const refusalOf = ({ state, workflow }: Run, callee: string): Error =>
   new Error(
-    `State '${state}' of workflow '${workflow}' does not repeat its call: the callee '${callee}' has final steps, which a new run would execute again. Catch the failure, or retry only the work that has failed: within the callee, or in its own branch`
+    `State '${state}' of workflow '${workflow}' does not repeat its call: the child workflow '${callee}' has final steps, which a new run would execute again. Catch the failure, or retry only the work that has failed: within the child workflow, or in its own branch`
   )

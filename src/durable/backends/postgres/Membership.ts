@@ -169,7 +169,7 @@ export abstract class Membership {
     if (found === "behind" || isReplaced)
       this.listener.log(
         Effect.logWarning(
-          `The PostgreSQL server has lost writes of this process, by a failover or a restored backup. The process drops its ${count(stay.held.size, "run")}. All runs continue from what the server has, and repeat later steps under the same keys. Repeat the starts, signals and cancellations of that time, and compare what partners have done in it`
+          `The PostgreSQL server has lost writes of this process, by a failover or a restored backup. The process drops its ${count(stay.held.size, "run")}. All runs continue from what the server has, and repeat later steps under the same keys. Repeat the starts, signals and cancellations of that time, and compare what external services have done in it`
         )
       )
     if (found === "behind") this.outdated = stay.n
