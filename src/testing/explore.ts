@@ -218,11 +218,7 @@ export const explore = <D extends AnyDefinition, E, R, W extends object, S = nev
         if (hasPromise) throw new Error("`Testing.explore` cannot order Promises: use `Testing.crashes`, or Effects")
       }
       const watched = assemble(recordingSteps(made[PartsKey], { begin }))
-      const live = Layer.provide(Durable.layer(watched as never, { readBack: true }), outside) as Layer.Layer<
-        never,
-        never,
-        Journal
-      >
+      const live = Layer.provide(Durable.layer(watched as never), outside) as Layer.Layer<never, never, Journal>
       /** Runs an Effect in a process that only sends messages. */
       const sending = (use: (client: Client) => Effect.Effect<unknown, unknown>) =>
         Effect.flatMap(Journal, (journal) => use(new Client(definition, journal, () => ({})))) as Effect.Effect<

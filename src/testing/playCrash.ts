@@ -59,8 +59,7 @@ const patience = { atWork: Duration.seconds(1), waiting: Duration.millis(5) }
 
 /** Options of the durable layer. A test deletes no run, and a state receives its payload as it was read back from the journal. */
 const options = {
-  keep: { done: Duration.infinity, undone: Duration.infinity, cancelled: Duration.infinity },
-  readBack: true
+  keep: { done: Duration.infinity, undone: Duration.infinity, cancelled: Duration.infinity }
 }
 
 /** Calls of the journal at which a crash is tested. Other calls can be repeated without effect. */

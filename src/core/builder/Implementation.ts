@@ -5,12 +5,13 @@ import type { JournalUnavailable } from "../base/JournalUnavailable.ts"
 import { compile } from "../engine/compile.ts"
 import type { Node } from "../engine/model.ts"
 import { noInput, Run, type RunSettings } from "../engine/run/Run.ts"
-import { sendSignal } from "../engine/signals/signalDelivery.ts"
 import { start as startRun, startStep } from "../engine/run/start.ts"
+import { sendSignal } from "../engine/signals/signalDelivery.ts"
 import { checkDuration } from "../engine/time.ts"
 import { watchOf } from "../engine/watch/Observation.ts"
 import { withWork } from "../graph/fromHandlers.ts"
 import type { Graph } from "../graph/Graph.ts"
+import { ownValue } from "../graph/ownValue.ts"
 import type { AnyEffect, Callee, CallOptions, HandlerValue, SharedPolicy, Spec } from "../graph/Spec.ts"
 import { handlerProblems } from "../graph/validate.ts"
 import type { OnePlace, OneSignal } from "../types/OneName.ts"
@@ -224,6 +225,7 @@ export const assemble = (parts: WorkflowParts): AnyWorkflow => {
     throw new WorkflowDefinitionError({ workflow: definition.name, problems: [`'${name}' is not declared`] })
   }
   const start = nodeOf(definition.start)
+  const schemas = new Map(definition.places.map(({ name, payload }) => [nodeOf(name), payload]))
 
   const checked = ({ name: state }: Node, settings: RunSettings | undefined): RunSettings | undefined => {
     if (settings === undefined) return undefined
@@ -233,10 +235,13 @@ export const assemble = (parts: WorkflowParts): AnyWorkflow => {
     }
     return settings
   }
+  const ownPayload = (node: Node, payload: unknown) => ownValue(schemas.get(node), payload)
   const run = (node: Node, payload: unknown, input: unknown, settings: RunSettings | undefined) =>
-    warnIfAwaited(definition.name, (fiber) =>
-      startRun(new Run(machine, node, input, checked(node, settings), watchOf(fiber)), payload)
-    )
+    warnIfAwaited(definition.name, (fiber) => {
+      const own = ownPayload(start, input)
+      const run = new Run(machine, node, own, checked(node, settings), watchOf(fiber))
+      return startRun(run, payload === input ? own : ownPayload(node, payload))
+    })
 
   const workflow = {
     graph: withWork(definition, specs, shared),
@@ -251,7 +256,8 @@ export const assemble = (parts: WorkflowParts): AnyWorkflow => {
       warnIfAwaited(definition.name, () => {
         const [entry, payload] = startingPoint(definition, input, options)
         const node = nodeOf(entry)
-        return forkRun(machine, node, payload, input, checked(node, options))
+        const own = ownPayload(start, input)
+        return forkRun(machine, node, payload === input ? own : ownPayload(node, payload), own, checked(node, options))
       }),
     signal: (runId: string, signal: string, payload?: unknown, options?: SendOptions) =>
       warnIfAwaited(definition.name, () => sendSignal(machine, runId, signal, payload, options?.id)),

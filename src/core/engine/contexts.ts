@@ -10,11 +10,11 @@ import type { AnyEffect } from "../graph/Spec.ts"
 import type { Pending, RunInfo, Stay, StayFor } from "../types/Context.ts"
 import type { AnyStore } from "../types/Store.ts"
 import { noEvents } from "./call/Call.ts"
+import type { Named } from "./keys/idempotencyKeys.ts"
+import type { KeyUse } from "./keys/keyUses.ts"
 import type { Emit, Node, Perform, Run, Targets, Transition, Visit } from "./model.ts"
 import { toEffect } from "./result.ts"
 import { type Frame, noteGivenKey } from "./undo/frame.ts"
-import type { Named } from "./keys/idempotencyKeys.ts"
-import type { KeyUse } from "./keys/keyUses.ts"
 
 let neverAborted: AbortSignal | undefined
 
@@ -104,7 +104,9 @@ export class StateVisit implements Visit {
 
   nextAttempt(): Visit {
     const attempt = this.runtime.attempt + 1
-    return attempt === 1 ? this : new StateVisit(this.runtime, this.node, this.payload, attempt, this.frame)
+    return attempt === 1
+      ? this
+      : new StateVisit(this.runtime, this.node, this.runtime.payloadAgain(this.payload), attempt, this.frame)
   }
 
   within(frame: Frame): Visit {
@@ -124,7 +126,7 @@ export class GivenVisit extends StateVisit {
   private readonly more: object | undefined
 
   constructor(
-    { node, payload, runtime }: Visit,
+    { node, payload, runtime }: Pick<Visit, "node" | "payload" | "runtime">,
     attempt: number,
     frame: Frame | undefined,
     part?: Named,
@@ -239,8 +241,8 @@ export const giving = (visit: Visit, given: object, named = visit.named): GivenV
   new GivenVisit(visit, visit.attempt, visit.frame, named, given)
 
 /** Returns the visit for the function of a signal or a time, within the frame of its call. */
-export const inCall = (visit: Visit, frame: Frame): GivenVisit =>
-  new GivenVisit(visit, Math.max(1, visit.runtime.attempt), frame)
+export const inCall = ({ node, payload, runtime }: Visit, frame: Frame): GivenVisit =>
+  new GivenVisit({ node, runtime, payload: runtime.payloadAgain(payload) }, Math.max(1, runtime.attempt), frame)
 
 /** Returns the visit for a catch. Its attempt is the last one, or 1 if the failure came before the first attempt. */
 export const failed = (visit: Visit, error: unknown): GivenVisit =>

@@ -8,6 +8,7 @@ import type { CompensationFailed } from "../base/Errors.ts"
 import type { Limit } from "../base/numbersAndTimes.ts"
 import type { Graph } from "../graph/Graph.ts"
 import type { Address, AnyEffect, Callee, CompletedSteps, RetryOptions, Spec } from "../graph/Spec.ts"
+import type { CopyValue } from "../graph/Store.ts"
 import type { Draft, Values } from "../graph/storeChanges.ts"
 import type { RunInfo } from "../types/Context.ts"
 import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts"
@@ -16,6 +17,7 @@ import type { AnyStore } from "../types/Store.ts"
 import type { CalleeKeys, KeptWork } from "./keys/CalleeKeys.ts"
 import type { FinalCalls } from "./keys/FinalCalls.ts"
 import type { Generations, Named, WorkId } from "./keys/idempotencyKeys.ts"
+import type { ItemTexts } from "./keys/itemNames.ts"
 import type { KeyUse } from "./keys/keyUses.ts"
 import type { RunFormat } from "./keys/RunFormat.ts"
 import type { Mailbox, Received } from "./signals/mailbox.ts"
@@ -341,6 +343,8 @@ export interface Keys {
   readonly isWatched: boolean
   /** Whether a later run continues the generations of this one. */
   readonly outlastsVisits: boolean
+  /** Texts that have named the items of the present visit. */
+  readonly itemTexts: ItemTexts
   /** Generations of the work of the present visit. */
   readonly generations: Generations
   /** Returns the present generation of a branch, or of the work of the state. `undefined` means the first one of the work of the state. */
@@ -433,6 +437,8 @@ export interface Run {
   /** Whether the run has an input. A single step may have none, and `givenInput` throws then. */
   readonly hasInput: boolean
   readonly givenInput: unknown
+  /** Returns the payload of the present visit for a further attempt or handler. */
+  payloadAgain(payload: unknown): unknown
   readonly store: AnyStore
   /** Values of the store. */
   readonly values: Values
@@ -465,6 +471,7 @@ export interface RunJournal {
   readonly seq: number
   readonly visit: StoredVisit
   readonly cells: StoredCells
+  readonly values: StoredValues
   readonly inbox: JournalInbox
   readonly parts: PartJournal
   /** Time until the deadline of the run, if it has one. */
@@ -494,6 +501,13 @@ export interface RunJournal {
     /** Stores an emitted event whose definition keeps it. */
     emitted(state: string, event: string, payload: unknown): void
   }
+}
+
+/** Input and payload of a durable run, as they are read from its journal. */
+export interface StoredValues {
+  readonly input: unknown
+  /** Begins a further attempt or handler with values that no earlier one has changed, as after a restart. Returns the payload. */
+  readAgain(): unknown
 }
 
 /** Present visit of a durable run. */
@@ -548,6 +562,8 @@ export interface JournalInbox {
 
 /** Values of the store of a durable run, by key. Empty keys are absent. */
 export interface StoredCells extends Map<string, unknown> {
+  /** Copies a value that a handler reads or writes. So only the operations of the store change it, as only these are written. */
+  readonly copy: CopyValue
   /** Returns the values for a branch and its compensation. Their changes are written with their results. */
   ofBranch(branch: Named): Values
   /** Returns the values for a function beside the work. It sees the written ones: a crash makes the work change them again. */
@@ -579,13 +595,13 @@ export interface PartJournal {
   valueOf(generation: WorkId | undefined): Option.Option<{ readonly value: unknown; readonly key: StepKey }>
   /** Returns the value that a branch had in an earlier attempt of the visit, before the visit restarted. */
   earlierValueOf(branch: Named): Option.Option<unknown>
-  /** Writes the value of a branch, and the signal that the branch has taken for it. Returns the key of the step. */
+  /** Writes the value of a branch, and the signal that the branch has taken for it. Returns the value as it is read again, and the key of the step. */
   keep(
     state: string,
     branch: CompletedBranch,
     generation: WorkId | undefined,
     signal: Received | undefined
-  ): Effect.Effect<StepKey>
+  ): Effect.Effect<{ readonly value: unknown; readonly key: StepKey }>
   /** Writes the completed steps of the visit before its transition, which has to wait. Returns `undefined` if there are none. */
   keepCompleted(): Effect.Effect<void> | undefined
 }

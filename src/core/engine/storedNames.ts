@@ -2,7 +2,7 @@
  * Texts of the engine that a journal stores, or that external services receive in keys. None of them may change: a stored run would
  * repeat its work under other keys. Earlier releases ignore the names that they do not know, so these need no format.
  *
- * The same holds for the forms of keys (`keyOf` and `calleeIdOf`), for the names of items (`ItemNames`), and for `fingerprintOf`.
+ * The same holds for the forms of keys (`keyOf` and `calleeIdOf`), for the names of items (`ItemNames`), and for `identityOf`.
  * `durable/journal/names.ts` has the other stored names.
  */
 

@@ -1,6 +1,7 @@
-/** Store of a run in memory. */
+/** Store of a run. */
 
 import { Effect, Exit, Option } from "effect"
+import { copyOf } from "../base/copyOf.ts"
 import { StoreKeyMissing } from "../base/Errors.ts"
 import type { AnyStore, Cell, CellRecord, CellSchema } from "../types/Store.ts"
 import { operation } from "./Operation.ts"
@@ -38,8 +39,17 @@ export const mirrored = (store: AnyStore, other: AnyStore): AnyStore => ({
   clear: Effect.andThen(other.clear, store.clear)
 })
 
-/** Makes a store with the keys of a definition, over some values. */
-export const makeStore = (cells: CellRecord, values: Values = initialValues(cells)): AnyStore => {
+/** Returns a value of a key that shares nothing with the given one. */
+export type CopyValue = (key: string, value: unknown) => unknown
+
+const byReference: CopyValue = (_key, value) => value
+
+/** Makes a store with the keys of a definition, over some values. Each value passes `copy` on its way in and on its way out. */
+export const makeStore = (
+  cells: CellRecord,
+  values: Values = initialValues(cells),
+  copy: CopyValue = byReference
+): AnyStore => {
   const read = (key: string): Option.Option<unknown> => {
     values.log?.read(key)
     return valueIn(values, key)
@@ -50,27 +60,27 @@ export const makeStore = (cells: CellRecord, values: Values = initialValues(cell
   }
   const reset = (key: string): void => {
     const cell = cells[key]
-    replace(key, cell !== undefined && isCell(cell) ? Option.some(cell.initial) : Option.none())
+    replace(key, cell !== undefined && isCell(cell) ? Option.some(copy(key, copyOf(cell.initial))) : Option.none())
   }
   const modify = (key: string, f: (value: unknown) => readonly [unknown, unknown]) =>
     operation(() => {
       if (!values.has(key)) return Exit.fail(new StoreKeyMissing({ key }))
-      const [result, value] = f(values.get(key))
+      const [result, value] = f(copy(key, values.get(key)))
       values.log?.updated(
         key,
-        Option.map((other) => f(other)[1])
+        Option.map((other) => copy(key, f(copy(key, other))[1]))
       )
-      values.set(key, value)
+      values.set(key, copy(key, value))
       return Exit.succeed(result)
     })
   return {
     get: (key) =>
       operation(() => {
         values.log?.read(key)
-        return values.has(key) ? Exit.succeed(values.get(key)) : Exit.fail(new StoreKeyMissing({ key }))
+        return values.has(key) ? Exit.succeed(copy(key, values.get(key))) : Exit.fail(new StoreKeyMissing({ key }))
       }),
-    getOption: (key) => operation(() => Exit.succeed(read(key))),
-    set: (key, value) => operation(() => done(replace(key, Option.some(value)))),
+    getOption: (key) => operation(() => Exit.succeed(Option.map(read(key), (value) => copy(key, value)))),
+    set: (key, value) => operation(() => done(replace(key, Option.some(copy(key, value))))),
     update: (key, f) =>
       modify(key, (value) => {
         const next = f(value)
@@ -79,7 +89,9 @@ export const makeStore = (cells: CellRecord, values: Values = initialValues(cell
     modify,
     append: (key, ...items) =>
       operation(() => {
-        const longer = (list: unknown) => (Array.isArray(list) ? [...list, ...items] : items)
+        // The copy of a list is a list.
+        const own = copy(key, items) as ReadonlyArray<unknown>
+        const longer = (list: unknown) => (Array.isArray(list) ? [...list, ...own] : own)
         values.log?.updated(key, (list) => Option.some(longer(Option.getOrUndefined(list))))
         values.set(key, longer(values.get(key)))
         return Exit.void

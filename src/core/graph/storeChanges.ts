@@ -4,6 +4,7 @@
  */
 
 import { Option } from "effect"
+import { copyOf } from "../base/copyOf.ts"
 import type { CellRecord } from "../types/Store.ts"
 
 export type Value = Option.Option<unknown>
@@ -27,11 +28,11 @@ export interface Values {
   log?: Recorder | undefined
 }
 
-/** Returns the values with which the store of a run begins. */
+/** Returns the values with which the store of a run begins. They are copies, so that no two runs share them. */
 export const initialValues = (cells: CellRecord): Map<string, unknown> => {
   const values = new Map<string, unknown>()
   for (const [key, cell] of Object.entries(cells))
-    if ("_tag" in cell && cell._tag === "Cell") values.set(key, cell.initial)
+    if ("_tag" in cell && cell._tag === "Cell") values.set(key, copyOf(cell.initial))
   return values
 }
 

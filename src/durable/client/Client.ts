@@ -92,6 +92,11 @@ const page = 100
 /** Time until the first check for a reply from another process, in milliseconds. */
 const firstWait = 8
 
+type Cells = NewRun["cells"]
+
+const joinedCells = (...all: ReadonlyArray<Cells>): Cells =>
+  all.some((cells) => cells !== undefined) ? Object.assign({}, ...all) : undefined
+
 export class Client {
   readonly graph: Graph
   readonly journal: Journal
@@ -163,12 +168,13 @@ export class Client {
         trace: Option.isNone(span) ? undefined : writeSpan(span.value),
         latest,
         // A later start cannot replace a run with values in its store.
-        cells: latest ? undefined : cells === undefined ? action : { ...cells, ...action },
+        cells: latest ? undefined : joinedCells(this.codecs.initialTexts, cells, action),
         place: entry,
         payload: entry === start && payload === input ? inputText : this.codecs.payload(entry).encode(payload)
       }
+      const read = { payload: this.codecs.payload(entry).decode(run.payload) }
       const create = () =>
-        Effect.flatMap(this.create(run, at ?? startedAt, { input, payload }), (created) =>
+        Effect.flatMap(this.create(run, at ?? startedAt, read), (created) =>
           // The id of a callee belongs to its call. So it is the same run, whatever input the present code passes to it.
           created.isNew || created.replaced !== undefined || origin === id
             ? Effect.succeed(created)

@@ -1,9 +1,9 @@
 /** Decides whether a start repeats the start of a stored run with the same id. */
-import { Effect, Equal, Result } from "effect"
+import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Codecs, TextCodec } from "../encoding/codecs.ts"
-import { sortedJson } from "../encoding/sortedJson.ts"
+import { storedIdentityOf } from "../encoding/storedIdentity.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import type { Migrations } from "../versions/Migrations.ts"
 
@@ -43,14 +43,5 @@ export const wasStartedWith = (
   )
 }
 
-/**
- * Whether two texts have the same value. Maps and sets are stored as lists, so only the decoded values show whether the order of a list
- * matters. These values alone do not suffice: objects with private fields may seem equal.
- */
-const areEqual = ({ decode }: TextCodec, one: string, other: string): boolean => {
-  const [ones, others]: ReadonlyArray<unknown> = [JSON.parse(one), JSON.parse(other)]
-  return (
-    sortedJson(ones, false) === sortedJson(others, false) ||
-    (sortedJson(ones, true) === sortedJson(others, true) && Equal.equals(decode(one), decode(other)))
-  )
-}
+const areEqual = (codec: TextCodec, one: string, other: string): boolean =>
+  storedIdentityOf(codec, one) === storedIdentityOf(codec, other)

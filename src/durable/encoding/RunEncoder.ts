@@ -17,16 +17,22 @@ export class RunEncoder {
     this.limit = limit
   }
 
-  payload({ _tag: target, payload }: Transition): string {
-    let text: string
+  /** Returns the text of a payload, and the value that is read from it. */
+  payload({ _tag: target, payload }: Transition): { readonly text: string; readonly value: unknown } {
+    const stored = this.readBack(target, payload)
+    this.checkSize(stored.text, target, "payload")
+    return stored
+  }
+
+  private readBack(target: string, payload: unknown): { readonly text: string; readonly value: unknown } {
     try {
-      text = this.codecs.payload(target).encode(payload)
+      const codec = this.codecs.payload(target)
+      const text = codec.encode(payload)
+      return { text, value: codec.decode(text) }
     } catch (error) {
       const { id: runId, state, workflow } = this.run
       throw new PayloadNotStorable({ workflow, runId, state, target, issue: errorLine(error) })
     }
-    this.checkSize(text, target, "payload")
-    return text
   }
 
   value(name: string, value: unknown): string {

@@ -2,10 +2,10 @@
  * Codecs that write payloads, signals, store values and failures as texts, and read them, by the schemas of a definition.
  */
 
-import { type Cause, Schema } from "effect"
+import { type Cause, Record, Result, Schema } from "effect"
 import { errorLine } from "../../core/base/errorLine.ts"
 import { type Graph, type GraphTag, isLimited } from "../../core/graph/Graph.ts"
-import { schemaOf } from "../../core/graph/Store.ts"
+import { isCell, schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { eventCell } from "../journal/names.ts"
 import { queueOf } from "../journal/tagLimits.ts"
@@ -49,6 +49,8 @@ export class Codecs {
   /** Codecs of the cells, by name: store values and kept events. */
   readonly cell: (name: string) => TextCodec
   readonly tags: TagCodec
+  private readonly cells: Graph["cells"]
+  private initial: Readonly<Record<string, string>> | undefined
   private readonly failure: PayloadSchema | undefined
   private causes: TextCodec<Cause.Cause<unknown>> | undefined
 
@@ -60,8 +62,20 @@ export class Codecs {
       ...Object.entries(cells).map(([name, cell]) => ({ name, payload: schemaOf(cell) })),
       ...events.filter(({ keep }) => keep).map(({ name, payload }) => ({ name: eventCell(name), payload }))
     ])
+    this.cells = cells
     this.tags = new TagCodec(tags)
     this.failure = failure
+  }
+
+  /**
+   * Initial values of the store as texts; `undefined` if it has none. A value that its schema refuses, such as an empty text in place of an
+   * address, is left out.
+   */
+  get initialTexts(): Readonly<Record<string, string>> | undefined {
+    this.initial ??= Record.filterMap(this.cells, (cell, name) =>
+      isCell(cell) ? Result.try(() => this.cell(name).encode(cell.initial)) : Result.failVoid
+    )
+    return Record.isEmptyReadonlyRecord(this.initial) ? undefined : this.initial
   }
 
   get cause(): TextCodec<Cause.Cause<unknown>> {

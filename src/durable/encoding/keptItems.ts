@@ -1,6 +1,8 @@
 /**
  * Completed branches and items in a journal. An item is stored with its input, as the next process may receive another list of items.
  */
+
+import type { StoredItem } from "../../core/engine/keys/itemNames.ts"
 import type { CompletedBranch } from "../../core/engine/model.ts"
 import type { Part } from "../journal/Journal.ts"
 
@@ -13,17 +15,26 @@ export const textOf = ({ kind, value }: Part): string => (kind === "item" ? read
 export interface KeptItem {
   readonly index: number
   readonly item?: unknown
+  /** Identity of an item that is named by its content. Releases up to e4a4cf55 neither write nor read it. */
+  readonly identity?: string | undefined
   readonly value?: string
 }
 
-export const writeItem = ({ label: { index = 0, item } }: CompletedBranch, value?: string): string =>
+export const writeItem = ({ label: { index = 0, item }, named }: CompletedBranch, value?: string): string =>
   JSON.stringify({
     index,
     ...(isPlain(item) ? { item } : {}),
+    identity: named?.identity,
     ...(value === undefined ? {} : { value })
   } satisfies KeptItem)
 
 export const readItem = (text: string): KeptItem => JSON.parse(text)
+
+/** Returns the items among the parts of a visit, completed or unfinished. */
+export const storedItems = (parts: ReadonlyArray<Part>): ReadonlyArray<StoredItem> =>
+  parts.flatMap(({ kind, name, value }) =>
+    kind === "item" || (kind === "unfinished" && value.startsWith("{")) ? { ...readItem(value), name } : []
+  )
 
 /** Whether JSON can restore a value exactly. */
 export const isPlain = (value: unknown): boolean => {

@@ -2,14 +2,15 @@
  * The store of a durable run: its values by key, and the keys that have changed since the last write.
  */
 
-import { Record } from "effect"
+import { Record, Result } from "effect"
+import { copyOf } from "../../core/base/copyOf.ts"
 import type { Named } from "../../core/engine/keys/idempotencyKeys.ts"
-import { isCell } from "../../core/graph/Store.ts"
+import { type CopyValue, isCell } from "../../core/graph/Store.ts"
 import { type Draft, putValue, type Recorder, type Value, type Values, valueIn } from "../../core/graph/storeChanges.ts"
 import type { CellRecord } from "../../core/types/Store.ts"
 import { metadataCell, separateCell } from "../journal/names.ts"
 import { noteFunction, noteWork } from "./changedBySignals.ts"
-import type { TextCodec } from "./codecs.ts"
+import type { Codecs } from "./codecs.ts"
 import { Author, DraftBesideWork, UnwrittenKey } from "./unwrittenChanges.ts"
 
 /** Values of some store `keys` as texts, with their version and the number of their visit. A key without a value was removed. */
@@ -48,7 +49,7 @@ export const writeEvents = (events: ReadonlyMap<string, WriteEvent>): Readonly<R
     })
   )
 
-/** Values of a store, by key, with a record of the changes since the last write. */
+/** Values of a store, by key, with a record of the changes since the last write. A key without a stored value has its initial value. */
 export class StoreBuffer extends Map<string, unknown> {
   /** Keys that have changed since the last write. */
   private readonly changed = new Map<string, UnwrittenKey>()
@@ -65,9 +66,20 @@ export class StoreBuffer extends Map<string, unknown> {
   private actions: Readonly<Record<string, string>> | undefined
   /** The last event of each key, until it is written. */
   private events: Map<string, WriteEvent> | undefined
+  private readonly codecs: Codecs
+  /** Initial values that the journal does not have yet. */
+  private initial: Readonly<Record<string, string>> | undefined
 
-  constructor(kept: Readonly<Record<string, string>>) {
+  constructor(declared: CellRecord, kept: Readonly<Record<string, string>>, codecs: Codecs) {
     super()
+    const initial = Record.filter(codecs.initialTexts ?? {}, (_, name) => !Object.hasOwn(kept, name))
+    for (const [name, cell] of Object.entries(declared)) {
+      const texts = Object.hasOwn(kept, name) ? kept : initial
+      if (Object.hasOwn(texts, name)) super.set(name, codecs.cell(name).decode(texts[name]!))
+      else if (isCell(cell)) super.set(name, copyOf(cell.initial))
+    }
+    this.codecs = codecs
+    this.initial = Record.isEmptyRecord(initial) ? undefined : initial
     this.storedMetadata = kept[metadataCell] ?? "{}"
   }
 
@@ -75,6 +87,34 @@ export class StoreBuffer extends Map<string, unknown> {
   get metadata(): Map<string, number> {
     this.ownMetadata ??= new Map(Object.entries(JSON.parse(this.storedMetadata)))
     return this.ownMetadata
+  }
+
+  readonly copy: CopyValue = (name, value) => {
+    if (typeof value !== "object") return value
+    let isData = true
+    const copy = copyOf(value, (other) => {
+      isData = false
+      return other
+    })
+    return isData ? copy : this.asRead(name, copy)
+  }
+
+  /** Returns a value as it would be read from the journal. One that cannot be stored stays as it is, and fails the run when it is written. */
+  private asRead(name: string, value: unknown): unknown {
+    const { decode, encode } = this.codecs.cell(name)
+    return Result.getOrElse(
+      Result.try(() => decode(encode(value))),
+      () => value
+    )
+  }
+
+  private readBack(name: string): void {
+    if (this.has(name)) super.set(name, this.asRead(name, this.get(name)))
+  }
+
+  /** Gives the changed keys the values that they would have if the run had parked. */
+  readBackChanged(): void {
+    for (const name of this.changed.keys()) this.readBack(name)
   }
 
   override set(name: string, value: unknown): this {
@@ -143,7 +183,10 @@ export class StoreBuffer extends Map<string, unknown> {
     for (const [name, value] of values) {
       const record = this.changing(name)
       record.written = value
-      if (hasAll || record.unwritten.length === 0) this.changed.delete(name)
+      if (this.initial !== undefined) this.initial = Record.remove(this.initial, name)
+      if (!hasAll && record.unwritten.length > 0) continue
+      this.changed.delete(name)
+      this.readBack(name)
     }
   }
 
@@ -204,15 +247,21 @@ export class StoreBuffer extends Map<string, unknown> {
     isGoingOn: boolean,
     seq: number
   ): Readonly<Record<string, string | null>> | undefined {
-    const { actions, events } = this
-    if (this.changed.size === 0 && this.ownMetadata === undefined && actions === undefined && events === undefined)
-      return undefined
-    const texts: Array<[string, string | null]> = Object.entries({ ...actions, ...(events && writeEvents(events)) })
+    const { actions, events, initial } = this
+    if (this.changed.size === 0 && (this.ownMetadata ?? actions ?? events ?? initial) === undefined) return undefined
+    const texts: Array<[string, string | null]> = Object.entries({
+      ...initial,
+      ...actions,
+      ...(events && writeEvents(events))
+    })
     this.actions = undefined
+    this.initial = undefined
     for (const name of this.changed.keys()) {
       if (!this.ofSignal?.has(name)) noteWork(this.metadata, name, seq)
       try {
-        texts.push([name, this.has(name) ? encode(name, this.get(name)) : null])
+        const text = this.has(name) ? encode(name, this.get(name)) : null
+        if (text !== null) super.set(name, this.codecs.cell(name).decode(text))
+        texts.push([name, text])
       } catch (error) {
         this.changed.delete(name)
         if (isGoingOn) throw error
@@ -224,19 +273,4 @@ export class StoreBuffer extends Map<string, unknown> {
     this.events = undefined
     return texts.length === 0 ? undefined : Object.fromEntries(texts)
   }
-}
-
-/** Reads the store of a run. A key without a stored value has its initial value. */
-export const readCells = (
-  declared: CellRecord,
-  kept: Readonly<Record<string, string>>,
-  codecOf: (name: string) => TextCodec
-): StoreBuffer => {
-  const cells = new StoreBuffer(kept)
-  for (const [name, cell] of Object.entries(declared)) {
-    if (Object.hasOwn(kept, name)) cells.set(name, codecOf(name).decode(kept[name]!))
-    else if (isCell(cell)) cells.set(name, cell.initial)
-  }
-  cells.settle()
-  return cells
 }

@@ -61,7 +61,7 @@ export interface RunRecord {
 export interface NewRun extends RunRecord {
   readonly place: string
   readonly payload: string
-  /** Initial values of the store, for a run that continues from a visit of another one. */
+  /** Values with which the store begins. */
   readonly cells?: Readonly<Record<string, string>> | undefined
   /** Time at which the run starts; `undefined` if the process that creates it executes it at once. */
   readonly wakeAt: number | undefined

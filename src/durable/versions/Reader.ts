@@ -3,14 +3,13 @@ import { Result } from "effect"
 import { errorLine, messageOf } from "../../core/base/errorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Codecs } from "../encoding/codecs.ts"
-import { readCells, type StoreBuffer } from "../encoding/runStore.ts"
+import { StoreBuffer } from "../encoding/runStore.ts"
 import { firstSignals, type LoadedRun, type Visit } from "../journal/Journal.ts"
 import { checkValue } from "./completedParts.ts"
 import type { Migrations } from "./Migrations.ts"
 
 /** Decoded data of a run that this process has just started. It need not be decoded again. */
 export interface DecodedRun {
-  readonly input: unknown
   readonly payload: unknown
 }
 
@@ -61,13 +60,14 @@ export class Reader {
       const { work } = graph.places.find(({ name }) => name === visit.place) ?? {}
       for (const part of run.parts) checkValue(part, work)
     }
+    // Each attempt reads the input for itself.
+    if (given === undefined) codecs.payload(graph.start).decode(input)
     return {
       run,
       isNew: given !== undefined,
       hasMoreSignals: loaded.inbox.filter(({ kind }) => kind === "signal").length === firstSignals,
-      cells: readCells(graph.cells, run.cells, codecs.cell),
-      payload: given === undefined ? codecs.payload(visit.place).decode(visit.payload) : given.payload,
-      input: given === undefined ? codecs.payload(graph.start).decode(input) : given.input
+      cells: new StoreBuffer(graph.cells, run.cells, codecs),
+      payload: given === undefined ? codecs.payload(visit.place).decode(visit.payload) : given.payload
     }
   }
 }

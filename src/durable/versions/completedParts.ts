@@ -3,13 +3,13 @@
  * name.
  */
 import { Effect, Function } from "effect"
-import { type CalledRun, calleesOf, findUndo, undoOfRun } from "../../core/engine/undo/compensations.ts"
 import { StateVisit } from "../../core/engine/contexts.ts"
-import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
-import { restored } from "../../core/engine/undo/frame.ts"
-import { first, type WorkId, generationOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
+import { first, generationOfCallee, type WorkId } from "../../core/engine/keys/idempotencyKeys.ts"
 import type { RunFormat } from "../../core/engine/keys/RunFormat.ts"
+import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
 import { itemAgain, labelItem } from "../../core/engine/split/items.ts"
+import { type CalledRun, calleesOf, findUndo, undoOfRun } from "../../core/engine/undo/compensations.ts"
+import { restored } from "../../core/engine/undo/frame.ts"
 import type { GraphWork } from "../../core/graph/Graph.ts"
 import type { Callee, Compensation, Spec } from "../../core/graph/Spec.ts"
 import type { AnyFunction } from "../../core/types/Result.ts"
@@ -178,7 +178,7 @@ export class Parts {
     if (work?._tag !== "forEach") return { named, label: { branch: name } }
     const visit = new StateVisit(run, run.machine.nodes.get(state)!, payload, 1, undefined)
     const kept: KeptItem = run.keys.format.storesItems ? readItem(value) : { index: Number(name) }
-    const item = "item" in kept ? kept.item : itemAgain(visit, work, name)
+    const item = "item" in kept ? kept.item : itemAgain(visit, work, name, kept.identity)
     return { named, label: labelItem(visit, work.name, item, kept.index) }
   }
 

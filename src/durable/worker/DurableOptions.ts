@@ -26,8 +26,9 @@ export interface DurableOptions<M = ReadonlyArray<AnyMigration>> {
   /** Largest size of an encoded input, payload, signal or store value, in bytes, at least 1. Default: 1 MiB. */
   readonly payloadLimit?: number | undefined
   /**
-   * Whether each state receives its payload as the journal stores it, as after a crash. Otherwise, it receives the value that the previous
-   * state returned. The option shows at once what a schema loses. Default: `false`, and `true` in the test kit.
+   * Whether each state receives its payload as the journal stores it. Default: `true`.
+   *
+   * @deprecated Leave it out. With `false`, a state receives the object that the previous one returned, and another one after a restart.
    */
   readonly readBack?: boolean | undefined
 }

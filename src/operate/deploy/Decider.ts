@@ -22,7 +22,7 @@ import type { AnyFunction } from "../../core/types/Result.ts"
 import type { AnyStore } from "../../core/types/Store.ts"
 import { type Codecs, codecsOf, textCodec } from "../../durable/encoding/codecs.ts"
 import { isDone, readItem, textOf } from "../../durable/encoding/keptItems.ts"
-import { readCells } from "../../durable/encoding/runStore.ts"
+import { StoreBuffer } from "../../durable/encoding/runStore.ts"
 import type { LoadedRun, Message, Part, Visit } from "../../durable/journal/Journal.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
 import type { Deployed } from "./compareDefinition.ts"
@@ -116,7 +116,7 @@ export class Decider {
       const kept = migrations.rest({ version: visit.version, input, cells }).cells
       this.taken.clear()
       this.at = visit.at
-      this.store = settled(makeStore(graph.cells, readCells(graph.cells, kept, codecs.cell)))
+      this.store = settled(makeStore(graph.cells, new StoreBuffer(graph.cells, kept, codecs)))
       this.stored = stored
       const run = new Run(machine, machine.nodes.get(place)!, hasInput ? read() : noInput, { id, origin })
       return startStep(run, codecs.payload(place).decode(payload))

@@ -23,7 +23,7 @@ export interface Published {
   readonly compensated: Readonly<Record<string, ReadonlyArray<CompensatedWork>>>
   /** Signals that branches take, by state and branch. */
   readonly signalled: Readonly<Record<string, Readonly<Record<string, string>>>>
-  /** Store keys that have an initial value. A journal does not store that value. */
+  /** Store keys that have an initial value. A run of an earlier release has not stored that value. */
   readonly initialized: ReadonlyArray<string>
   readonly format: PublishedFormat
   /** Name of its class, if it was read from a file. */

@@ -53,8 +53,8 @@ const continued = Effect.gen(function* () {
 }).pipe(quietly)
 
 /**
- * What e4a4cf55 does when it continues these runs. It has a fault: the items of the lists `extra` and `reordered` get other keys than
- * before the crash, because the payload that is read differs from the one that was passed.
+ * What e4a4cf55 does when it continues these runs, except that it sends the stored items of the short lists `extra` and `reordered` again.
+ * It had named their items as they were passed. Where it has not stored such an item, nothing can find that name: the key is another one.
  */
 const expected = readFileSync(join(import.meta.dirname, "names/continued.txt"), "utf8")
   .trimEnd()
@@ -112,7 +112,8 @@ it.live("the same runs store each of these names today", () =>
     const names = namesIn(yield* copyOf(stored, age))
     const missing = Effect.sync(() => {
       const today = namesIn(filename)
-      return [...names].filter((name) => !today.has(name))
+      // Today, an item is named as it is read back.
+      return [...names].filter((name) => !today.has(name) && !/-(extra|reordered) \| item /.test(name))
     })
     // Some writes follow the last request.
     yield* Effect.repeat(missing, {

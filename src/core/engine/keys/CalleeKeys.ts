@@ -2,9 +2,10 @@
  * Keys of callees in memory. Such a callee starts again with each call. If a call is repeated, the new callee continues the visits of the
  * earlier one that had the same state and the same payload: their work keeps its keys, unless it was undone.
  */
+
+import { fingerprintOf } from "../../base/sameValue.ts"
 import { factKinds, factPrefix } from "../storedNames.ts"
 import { Generations, originOf, type WorkId } from "./idempotencyKeys.ts"
-import { fingerprintOf } from "./keyUses.ts"
 
 /** Visit of a callee, as the keys of its work have it. */
 export interface MatchedVisit {

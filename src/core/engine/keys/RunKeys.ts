@@ -20,6 +20,7 @@ import {
   originOf,
   type WorkId
 } from "./idempotencyKeys.ts"
+import { ItemTexts } from "./itemNames.ts"
 import type { KeyUse } from "./keyUses.ts"
 import { presentFormat, type RunFormat } from "./RunFormat.ts"
 import { makeRunId } from "./runId.ts"
@@ -51,6 +52,7 @@ export class RunKeys implements Keys {
   private ownOrigin: string | undefined = undefined
   private ownGenerations: Generations | undefined = undefined
   protected called: CalledVisits | undefined = undefined
+  private ownItemTexts: ItemTexts | undefined = undefined
   finalCalls: FinalCalls | undefined = undefined
 
   constructor(run: Keyed, given: GivenIdentity | undefined) {
@@ -115,10 +117,20 @@ export class RunKeys implements Keys {
     return undefined
   }
 
-  /** Forgets the generations and the calls of the last visit. */
+  get itemTexts(): ItemTexts {
+    this.ownItemTexts ??= this.makeItemTexts()
+    return this.ownItemTexts
+  }
+
+  protected makeItemTexts(): ItemTexts {
+    return new ItemTexts()
+  }
+
+  /** Forgets the generations, the calls and the items of the last visit. */
   enter(_seq: number, _state: string, _payload: unknown): void {
     this.ownGenerations = undefined
     this.called = undefined
+    this.ownItemTexts = undefined
   }
 
   /** Whether nothing was undone in the present visit. Most visits are so, and need no `Generations`. */

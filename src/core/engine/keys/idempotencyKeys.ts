@@ -11,6 +11,8 @@ import { randomUuid } from "./runId.ts"
 /** Branch of a split or item of a forEach, with a name that identifies it within its state. */
 export interface Named {
   readonly name: string
+  /** Identity of an item that is an object and has no given name. A journal stores it. */
+  readonly identity?: string | undefined
 }
 
 /** One generation of a piece of work. Each generation has its own idempotency key. */

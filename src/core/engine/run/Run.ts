@@ -172,7 +172,13 @@ export class Run implements AnyRun {
 
   get givenInput(): unknown {
     if (!this.hasInput) throw new InputNotGiven({ state: this.state })
-    return this.input
+    const stored = this.journal?.values
+    return stored === undefined ? this.input : stored.input
+  }
+
+  payloadAgain(payload: unknown): unknown {
+    const stored = this.journal?.values
+    return stored === undefined ? payload : stored.readAgain()
   }
 
   get store(): AnyStore {
@@ -186,7 +192,9 @@ export class Run implements AnyRun {
   }
 
   storeOver(values: Values): AnyStore {
-    return Object.defineProperty(makeStore(this.machine.graph.cells, values), RunKey, { value: this })
+    return Object.defineProperty(makeStore(this.machine.graph.cells, values, this.journal?.cells.copy), RunKey, {
+      value: this
+    })
   }
 
   get steps(): Rollback {

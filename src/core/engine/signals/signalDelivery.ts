@@ -2,10 +2,11 @@
 
 import { Deferred, Effect, Exit, Option } from "effect"
 import { NotWaiting, RunIdInUse, RunNotFound, WorkflowDefinitionError } from "../../base/Errors.ts"
+import { ownValue } from "../../graph/ownValue.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Machine, Run } from "../model.ts"
-import type { Sent } from "./mailbox.ts"
 import type { RunSettings } from "../run/Run.ts"
+import type { Sent } from "./mailbox.ts"
 
 /** A run with the options that it was started with. */
 type Startable = Run & { readonly settings: RunSettings | undefined }
@@ -65,11 +66,11 @@ export const deliver = (run: Run, name: string, payload: unknown, id?: string): 
     const key = id === undefined ? undefined : JSON.stringify([name, id])
     const known = key === undefined ? undefined : deliveries.get(key)
     if (known !== undefined) return known
-    const sent = { name, payload, at: clock.currentTimeMillisUnsafe() }
+    const sent = { name, payload: ownValue(signal.payload, payload), at: clock.currentTimeMillisUnsafe() }
     if (signal.reply !== undefined) return ask(run, sent, key)
     if (key !== undefined) deliveries.set(key, Exit.void)
     if (!run.signals.keeps(name)) return Exit.void
-    run.hooks?.signalled(name, payload)
+    run.hooks?.signalled(name, sent.payload)
     run.signals.mailbox.put(sent)
     return Exit.void
   })

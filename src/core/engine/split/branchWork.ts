@@ -191,7 +191,7 @@ export class BranchWork {
       if (!isUsable(value)) return Effect.succeed(value)
       const generation = run.keys.generationOf(named, visit.frame)
       const kept = journal.parts.keep(visit.node.name, { named, value, payload, label }, generation, signal)
-      return Effect.map(kept, (key) => {
+      return Effect.map(kept, ({ key, value }) => {
         complete(value, key)
         return value
       })

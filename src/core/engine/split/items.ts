@@ -1,15 +1,16 @@
 /**
  * Sources of the branches of a visit: the names of a split, or the `items` of a forEach. Items are read only when another branch may start.
  */
-import { Effect, Formatter, Iterable, Option, Predicate, Stream } from "effect"
-import { hash } from "../../base/hash.ts"
+import { Effect, Iterable, Option, Predicate, Stream } from "effect"
+import { identityOf } from "../../base/sameValue.ts"
 import type { AnyEffect, ForEachWork } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
 import { giving } from "../contexts.ts"
+import type { Named } from "../keys/idempotencyKeys.ts"
+import { ItemNames } from "../keys/itemNames.ts"
 import type { BranchOfEvent, CompletedBranch, Label, Undo, Visit } from "../model.ts"
 import type { Surrounding } from "../policies.ts"
 import { invalidResult } from "../result.ts"
-import type { Named } from "../keys/idempotencyKeys.ts"
 import type { Claims, Produced } from "./branchSignals.ts"
 
 /** Branch that may start. */
@@ -47,52 +48,6 @@ export const labelItem = (visit: Visit, naming: AnyFunction | undefined, item: u
   if (Predicate.isString(name)) return { index, item, name }
   throw invalidResult(visit.runtime.workflow, visit.node.name, "`name`", name)
 }
-
-/**
- * Names that identify the items of one visit by their content. An index is not enough, because after a restart other items may come before
- * them.
- */
-export class ItemNames {
-  private seen: Map<string, number> | undefined = undefined
-
-  /** Returns the name of an item: its given name, or its content. Equal names are numbered. */
-  nameOf({ item, name }: Label): string {
-    const text = storable(name ?? contentOf(item))
-    this.seen ??= new Map()
-    const before = this.seen.get(text) ?? 0
-    this.seen.set(text, before + 1)
-    return before === 0 ? text : `${text}~${before + 1}`
-  }
-}
-
-/** Name of an item, made on first use. Most runs in memory never need it. */
-export class ItemName implements Named {
-  private readonly names: ItemNames
-  private readonly label: Label
-  private own: string | undefined = undefined
-
-  constructor(names: ItemNames, label: Label) {
-    this.names = names
-    this.label = label
-  }
-
-  get name(): string {
-    this.own ??= this.names.nameOf(this.label)
-    return this.own
-  }
-}
-
-/** Returns the content of an item as a short text. For long content, this is a hash. */
-const contentOf = (item: unknown): string => {
-  const text = typeof item === "string" ? item : Formatter.formatJson(item)
-  return text.length <= 40 ? text : hash(text)
-}
-
-/**
- * Returns a text that every journal can store unchanged. PostgreSQL refuses a null character, and UTF-8 cannot represent half a surrogate
- * pair.
- */
-const storable = (text: string): string => (/[\0\p{Surrogate}]/u.test(text) ? hash(text) : text)
 
 /** Branches that are taken one by one. */
 export interface Branches {
@@ -223,13 +178,14 @@ export const itemsFrom = ({ node, runtime: run }: Visit, given: unknown, branchO
 
 const isAsyncIterable = (given: object): given is AsyncIterable<unknown> => Symbol.asyncIterator in given
 
-/** Finds an item by its name. It calls the function of the user again, so the items of a stream cannot be found. */
-export const itemAgain = (visit: Visit, { items, name }: ForEachWork, wanted: string): unknown => {
+/** Finds an item by its name, or by its identity. It calls the function of the user again, so the items of a stream cannot be found. */
+export const itemAgain = (visit: Visit, { items, name }: ForEachWork, wanted: string, identity?: string): unknown => {
   const given: unknown = items(visit.context as never)
-  const names = new ItemNames()
+  const names = new ItemNames(undefined)
   const isWanted = (item: unknown, index: number): boolean =>
-    (visit.runtime.keys.format.storesItems ? names.nameOf(labelItem(visit, name, item, index)) : String(index)) ===
-    wanted
+    (visit.runtime.keys.format.storesItems ? names.nameOf(labelItem(visit, name, item, index)).name : String(index)) ===
+      wanted ||
+    (identity !== undefined && identityOf(item) === identity)
   return Option.getOrThrowWith(
     Predicate.isIterable(given) ? Iterable.findFirst(given, isWanted) : Option.none(),
     () =>

@@ -2,23 +2,15 @@
 import { Effect, Function, Predicate } from "effect"
 import type { AnyEffect, BranchSignal, BranchWork, ForEachWork, SplitWork } from "../../graph/Spec.ts"
 import { asking, performing } from "../call/performing.ts"
-import { allOrNothing, type Choosing, isCall, undoOfBegun, undoOfBranch } from "../undo/compensations.ts"
 import { giving, ItemVisit } from "../contexts.ts"
-import type { Perform, Visit } from "../model.ts"
+import type { Named } from "../keys/idempotencyKeys.ts"
+import { ItemName, ItemNames } from "../keys/itemNames.ts"
+import type { Label, Perform, Visit } from "../model.ts"
 import { isSurrounding } from "../policies.ts"
+import { allOrNothing, type Choosing, isCall, undoOfBegun, undoOfBranch } from "../undo/compensations.ts"
 import { callForBranch } from "../work/calling.ts"
 import { FanOut, type Plan } from "./FanOut.ts"
-import {
-  type Branch,
-  type Branches,
-  type BranchKind,
-  ItemName,
-  ItemNames,
-  itemsFrom,
-  Listed,
-  labelItem,
-  type Streamed
-} from "./items.ts"
+import { type Branch, type Branches, type BranchKind, itemsFrom, Listed, labelItem, type Streamed } from "./items.ts"
 import { rulesOf } from "./joinRules.ts"
 
 /** The work of a split. */
@@ -98,10 +90,16 @@ export const joinItems = (
     },
     (visit) => {
       const { runtime: run } = visit
-      const names = run.journal === undefined || run.keys.format.storesItems ? new ItemNames() : undefined
+      const isDurable = run.journal !== undefined
+      const names = new ItemNames(visit.node.repeats || isDurable ? run.keys.itemTexts : undefined)
+      // The work may change its item, so a durable run names it before that.
+      const namedBy = (label: Label): Named => {
+        if (!isDurable) return new ItemName(names, label)
+        return run.keys.format.storesItems ? names.nameOf(label) : { name: String(label.index) }
+      }
       return itemsFrom(visit, itemsOf(visit), (item, index) => {
         const label = labelItem(visit, name, item, index)
-        return { index, named: names === undefined ? { name: String(index) } : new ItemName(names, label), label, kind }
+        return { index, named: namedBy(label), label, kind }
       })
     }
   )

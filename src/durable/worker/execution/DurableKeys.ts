@@ -1,5 +1,6 @@
 /** Keys of a durable run. They continue those of earlier processes, and those of the visits that a retry has gone behind. */
 import type { Effect } from "effect"
+import { fingerprintOf } from "../../../core/base/sameValue.ts"
 import { CalledVisits } from "../../../core/engine/keys/CalleeKeys.ts"
 import {
   calleeIdOf,
@@ -10,13 +11,15 @@ import {
   type Named,
   type WorkId
 } from "../../../core/engine/keys/idempotencyKeys.ts"
-import { fingerprintOf, type KeyUse, type UseKind, useName, usesIn } from "../../../core/engine/keys/keyUses.ts"
+import { ItemTexts } from "../../../core/engine/keys/itemNames.ts"
+import { type KeyUse, type UseKind, useName, usesIn } from "../../../core/engine/keys/keyUses.ts"
 import { formatOf, type RunFormat } from "../../../core/engine/keys/RunFormat.ts"
 import { type Keyed, RunKeys } from "../../../core/engine/keys/RunKeys.ts"
 import type { RunJournal } from "../../../core/engine/model.ts"
 import { useEntry } from "../../../core/engine/storedNames.ts"
 import { begunAround, type Frame } from "../../../core/engine/undo/frame.ts"
 import type { EarlierVisits } from "../../encoding/earlierVisits.ts"
+import { storedItems } from "../../encoding/keptItems.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import type { Finality } from "../undo/Finality.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
@@ -60,6 +63,11 @@ export class DurableKeys extends RunKeys {
 
   protected override get earlierGenerations(): Generations | undefined {
     return this.owner.parts.undoProgress.generations
+  }
+
+  protected override makeItemTexts(): ItemTexts {
+    const { parts, visit } = this.owner.loaded
+    return new ItemTexts(visit.seq === this.run.seq ? storedItems(parts) : [])
   }
 
   override enter(seq: number, state: string, payload: unknown): void {

@@ -34,6 +34,7 @@ import { joined } from "./joined.ts"
 import { KeptEvents } from "./KeptEvents.ts"
 import { statusAfter, statusOfFailure, statusRecord } from "./nextStatus.ts"
 import { Parking } from "./Parking.ts"
+import { ReadBack } from "./ReadBack.ts"
 import { noteRepeats } from "./repeatedVisits.ts"
 import { Stop } from "./Stop.ts"
 import { StoreWrites } from "./StoreWrites.ts"
@@ -53,6 +54,7 @@ export class Execution implements RunJournal {
   private readonly payload: unknown
   visit: CurrentVisit
   readonly cells: StoreBuffer
+  readonly values: ReadBack
   readonly parts: VisitParts
   readonly earlier: EarlierVisits | undefined
   readonly inbox: Inbox
@@ -73,13 +75,10 @@ export class Execution implements RunJournal {
   /** Result of the run, once it has ended here. At an exit, it is set when the exit is written. */
   outcome: Exit.Exit<unknown, unknown> | undefined
 
-  constructor(
-    host: Host,
-    { cells, hasMoreSignals, input, isNew, payload, run: loaded }: ReadableRun,
-    migrated: Migrated | undefined
-  ) {
+  constructor(host: Host, read: ReadableRun, migrated: Migrated | undefined) {
+    const { cells, hasMoreSignals, isNew, payload, run: loaded } = read
     const { compensationTimeout, deadline, id, startedAt, visit } = loaded
-    const { codecs, machine } = host.code
+    const { codecs, graph, machine } = host.code
     const node = machine.nodes.get(visit.place)!
     this.host = host
     this.key = loaded.key
@@ -89,6 +88,7 @@ export class Execution implements RunJournal {
     this.visit = new CurrentVisit(visit.seq, visit.at, node.layers, { run: loaded, isNew, now: host.now(), migrated })
     this.resumed = whyResumed(loaded, this.visit)
     this.cells = cells
+    this.values = new ReadBack(codecs, graph.start, read)
     this.earlier = readEarlier(loaded, cells)
     this.payload = payload
     const timeout = deadline === undefined ? undefined : Duration.millis(deadline - startedAt)
@@ -101,7 +101,7 @@ export class Execution implements RunJournal {
       undoLog: new VisitUndoLog(this),
       keysOf: () => this.keys
     }
-    this.run = new Run(machine, node, input, settings, host.watchOf(id))
+    this.run = new Run(machine, node, undefined, settings, host.watchOf(id))
     this.keys = new DurableKeys(this.run, this)
     this.encoder = new RunEncoder(this.run, codecs, host.options.payloadLimit)
     this.waits = new Parking(host, this)
@@ -242,7 +242,7 @@ export class Execution implements RunJournal {
   /** Writes the next state or exit of the run, and the end of its visit. The caller is uninterruptible. */
   private moveOn(node: Node, transition: Transition, toForget?: Forgotten): Effect.Effect<Transition | Parked> {
     const { host, parts, run } = this
-    const { codecs, graph } = host.code
+    const { graph } = host.code
     const { _tag: place } = transition
     const at = host.now()
     const isPaused = this.stop.reason === "paused"
@@ -252,7 +252,8 @@ export class Execution implements RunJournal {
       isPaused,
       isStopping: host.isStopping
     })
-    const next = { place, payload: this.encoder.payload(transition), at, version: graph.version }
+    const { text, value } = this.encoder.payload(transition)
+    const next = { place, payload: text, at, version: graph.version }
     const forgotten = toForget && entersAtOnce(node, standing) ? toForget : undefined
     const callee = forgotten === undefined ? run.rollback?.adopted : undefined
     if (callee !== undefined) throw new StepsNotKept({ workflow: run.workflow, callee })
@@ -266,14 +267,13 @@ export class Execution implements RunJournal {
     const { parts: completed, taken } = this.inbox.withTurns(parts.takeCompleted(), commands)
     return this.writeThen({ next, standing, taken, parts: completed, forgotten }, () => {
       this.visit = new CurrentVisit(this.seq + 1, at, node.layers)
+      this.values.enter(next)
       parts.clear()
       run.commit()
       // Refuses signals that have arrived meanwhile, and that the next state does not hear. Otherwise, their senders would wait for its
       // end.
       for (const { number } of run.signalsIfAny?.forget(node, heard) ?? []) host.refuse(this, number)
-      const left = host.options.readBack
-        ? { _tag: place, payload: codecs.payload(place).decode(next.payload) }
-        : transition
+      const left = host.options.readBack ? { _tag: place, payload: value } : transition
       if (this.isOver) this.outcome = Exit.succeed(left)
       const isOnItsWay = standing === undefined || this.isOver || standing.status === "undoing"
       return isOnItsWay ? left : new Parked({ for: "transition", until: standing.wakeAt ?? at })

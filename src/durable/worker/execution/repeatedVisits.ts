@@ -4,7 +4,7 @@ import { useName } from "../../../core/engine/keys/keyUses.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { readUse } from "../../../core/engine/storedNames.ts"
 import type { EarlierVisit, EarlierVisits } from "../../encoding/earlierVisits.ts"
-import { sortedJson } from "../../encoding/sortedJson.ts"
+import { storedIdentityOf } from "../../encoding/storedIdentity.ts"
 import type { Change } from "../../journal/Journal.ts"
 import { unclaimedWait } from "../../journal/names.ts"
 import type { WorkflowCode } from "../WorkflowCode.ts"
@@ -29,8 +29,11 @@ type Texts = Pick<WorkflowCode, "codecs" | "migrations">
 
 /** Lets the next visit, `seq`, repeat an earlier one with the same state and the same payload, if there is one. */
 export const repeatSame = (code: Texts, earlier: EarlierVisits, seq: number, next: Next): void => {
-  const text = textOf(next)
-  earlier.repeat(seq, (visit) => presentTextOf(code, visit) === text)
+  let identity: string | undefined
+  earlier.repeat(seq, (visit) => {
+    identity ??= identityOfVisit(code, next)
+    return presentIdentityOf(code, visit) === identity
+  })
 }
 
 /** Removes the uses of earlier visits, which the journal has with those. Those that decide `run.workKey` of a repeated visit stay. */
@@ -51,19 +54,19 @@ const isUnclaimedWait = ({ graph }: WorkflowCode, run: Run): boolean => {
   return graph.places.some(({ name, work }) => name === run.state && work?.kind === "wait")
 }
 
-const textOf = ({ payload, place }: Pick<Next, "place" | "payload">): string =>
-  sortedJson([place, JSON.parse(payload)], false)
+const identityOfVisit = ({ codecs }: Texts, { payload, place }: Pick<Next, "place" | "payload">): string =>
+  `${place} ${storedIdentityOf(codecs.payload(place), payload)}`
 
-const texts = new WeakMap<EarlierVisit, string>()
+const identities = new WeakMap<EarlierVisit, string>()
 
-/** Returns the state and the payload of a visit as the present code would write them; an empty text if it cannot read them. */
-const presentTextOf = ({ codecs, migrations }: Texts, visit: EarlierVisit): string => {
+/** Returns the identity of a visit as the present code would write it; an empty text if that cannot read it. */
+const presentIdentityOf = (code: Texts, visit: EarlierVisit): string => {
   const convert = () => {
-    const { payload, place } = migrations.visit({ ...visit, seq: visit.work.seq, at: 0 })
-    const codec = codecs.payload(place)
-    return textOf({ place, payload: codec.encode(codec.decode(payload)) })
+    const { payload, place } = code.migrations.visit({ ...visit, seq: visit.work.seq, at: 0 })
+    const codec = code.codecs.payload(place)
+    return identityOfVisit(code, { place, payload: codec.encode(codec.decode(payload)) })
   }
-  const text = texts.get(visit) ?? Result.getOrElse(Result.try(convert), () => "")
-  texts.set(visit, text)
-  return text
+  const identity = identities.get(visit) ?? Result.getOrElse(Result.try(convert), () => "")
+  identities.set(visit, identity)
+  return identity
 }

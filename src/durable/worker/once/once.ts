@@ -4,6 +4,7 @@
 
 import { Clock, Effect, Random } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
+import { identityOf } from "../../../core/base/sameValue.ts"
 import { isPromise } from "../../../core/engine/call/Awaiting.ts"
 import { innerStoreOf } from "../../../core/engine/call/callStore.ts"
 import { StayResult } from "../../../core/engine/contexts.ts"
@@ -17,7 +18,7 @@ import type { IsUnchecked, Problem, Unchecked } from "../../../core/types/Proble
 import type { AnyEffect, Result } from "../../../core/types/Result.ts"
 import type { AnyStore } from "../../../core/types/Store.ts"
 import type { Fine } from "../../../core/types/Value.ts"
-import { codecsOf } from "../../encoding/codecs.ts"
+import { type Codecs, codecsOf } from "../../encoding/codecs.ts"
 import type { NotedResult } from "../../encoding/onceRecords.ts"
 import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../../encoding/onceResult.ts"
 import type { Journal } from "../../journal/Journal.ts"
@@ -282,7 +283,7 @@ export const once = <Context extends object, Out = Unchecked>(
           `${step} has written nothing: the function of \`Durable.once\` has returned no transition and no \`stay()\`. A branch has neither, so let the branch call a workflow whose task uses \`once\``
         )
       const values = yield* valuesOf(store)
-      const written = Object.keys(machine.graph.cells).filter((name) => before.get(name) !== values.get(name))
+      const written = Object.keys(machine.graph.cells).filter((name) => isChanged(codecs, name, before, values))
       const stored = writeResult(chosen, textsOf(values, written), codecs, answered, yield* Clock.currentTimeMillis)
       ofWork?.expect(key, stored)
       return {
@@ -307,7 +308,7 @@ export const once = <Context extends object, Out = Unchecked>(
         withTransaction(sql, working(sql, before, noted)),
         (error) =>
           error instanceof Repeat
-            ? error.wait.pipe(Effect.andThen(restore(store, before)), Effect.andThen(done))
+            ? error.wait.pipe(Effect.andThen(restore(store, before, codecs)), Effect.andThen(done))
             : Effect.fail(error)
       )
       // If the first statement fails, the table may be missing. The function was not called then.
@@ -333,10 +334,23 @@ export const once = <Context extends object, Out = Unchecked>(
   }
 }
 
+type Values = ReadonlyMap<string, unknown>
+
+/** Whether a key of the store has another value than before. The store of a durable run gives copies, so these are compared as they are stored. */
+const isChanged = (codecs: Codecs, name: string, before: Values, now: Values): boolean => {
+  const [one, other] = [before.get(name), now.get(name)]
+  if (one === other) return false
+  try {
+    return codecs.cell(name).encode(one) !== codecs.cell(name).encode(other)
+  } catch {
+    return identityOf(one) !== identityOf(other)
+  }
+}
+
 /** Takes back the changes of a function to the store, after its transaction was rolled back. */
-const restore = (store: AnyStore, before: ReadonlyMap<string, unknown>): Effect.Effect<void> =>
+const restore = (store: AnyStore, before: Values, codecs: Codecs): Effect.Effect<void> =>
   Effect.gen(function* () {
     const values = yield* valuesOf(store)
     for (const name of values.keys()) if (!before.has(name)) yield* store.remove(name)
-    for (const [name, value] of before) if (values.get(name) !== value) yield* store.set(name, value)
+    for (const [name, value] of before) if (isChanged(codecs, name, before, values)) yield* store.set(name, value)
   })

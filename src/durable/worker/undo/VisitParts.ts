@@ -163,7 +163,7 @@ export class VisitParts implements PartJournal {
     branch: CompletedBranch,
     generation: WorkId | undefined,
     signal: Received | undefined
-  ): Effect.Effect<PartKey> {
+  ): Effect.Effect<{ readonly value: unknown; readonly key: PartKey }> {
     return Effect.suspend(() => {
       const { host, owner } = this
       const write = () => host.code.parts.writeBranch(state, branch, generation, this.newKey(), owner.run)
@@ -171,8 +171,8 @@ export class VisitParts implements PartJournal {
       // An undo removes its part. The signal stays the value of its branch, so it gets a part of its own.
       const parts = signal !== undefined && first.undo ? [{ ...first, undo: false }, write()] : [first]
       const { n, seq } = parts.at(-1)!
-      const key = { seq, n }
-      return Effect.as(owner.write({ parts, taken: signal && [signal.number] }, branch.named), key)
+      const kept = { value: host.code.parts.valueOf(first), key: { seq, n } }
+      return Effect.as(owner.write({ parts, taken: signal && [signal.number] }, branch.named), kept)
     })
   }
 

@@ -1,0 +1,114 @@
+/**
+ * Names of the items of a forEach, which are in their keys. An item has its given name, or its content. An index is not enough, because
+ * after a restart other items may come before it.
+ */
+import { Formatter, Predicate } from "effect"
+import { hash } from "../../base/hash.ts"
+import { identityOf } from "../../base/sameValue.ts"
+import type { Named } from "./idempotencyKeys.ts"
+
+/** An item with its position, and with the name that the program gives it. */
+interface Item {
+  readonly index?: number
+  readonly item?: unknown
+  readonly name?: string
+}
+
+/** An item of the present visit that an earlier process has stored. Releases up to e4a4cf55 have stored no `identity`. */
+export interface StoredItem extends Named {
+  readonly index: number
+  readonly item?: unknown
+}
+
+/**
+ * Texts that the objects among the items of one visit have had. An object that is the same value gets the same text again, also if its
+ * properties come in another order.
+ */
+export class ItemTexts {
+  private readonly texts = new Map<string, string>()
+  private readonly withoutIdentity = new Map<number | undefined, StoredItem>()
+
+  constructor(stored: ReadonlyArray<StoredItem> = []) {
+    for (const one of stored) {
+      if (one.identity !== undefined) this.texts.set(one.identity, withoutNumber(one.name))
+      else if (Predicate.isObjectKeyword(one.item)) this.withoutIdentity.set(one.index, one)
+    }
+  }
+
+  textOf({ index, item }: Item, identity: string): string {
+    const earlier = this.withoutIdentity.get(index)
+    // Those releases have named an item as it was passed, also with properties that its payload has not stored.
+    if (earlier !== undefined && contains(earlier.item, item)) return withoutNumber(earlier.name)
+    const text = this.texts.get(identity) ?? contentOf(item)
+    this.texts.set(identity, text)
+    return text
+  }
+}
+
+/** Names of the items of one attempt. Equal names are numbered. */
+export class ItemNames {
+  private readonly texts: ItemTexts | undefined
+  private seen: Map<string, number> | undefined = undefined
+
+  /** `texts` is `undefined` if the visit has only one attempt. */
+  constructor(texts: ItemTexts | undefined) {
+    this.texts = texts
+  }
+
+  nameOf(label: Item): Named {
+    const { item, name } = label
+    if (name !== undefined || this.texts === undefined || !Predicate.isObjectKeyword(item))
+      return { name: this.numbered(name ?? contentOf(item)) }
+    const identity = identityOf(item)
+    return { name: this.numbered(this.texts.textOf(label, identity)), identity }
+  }
+
+  private numbered(given: string): string {
+    const text = storable(given)
+    this.seen ??= new Map()
+    const before = this.seen.get(text) ?? 0
+    this.seen.set(text, before + 1)
+    return before === 0 ? text : `${text}~${before + 1}`
+  }
+}
+
+/** Name of an item, made on first use. Most runs in memory never need it. */
+export class ItemName implements Named {
+  private readonly names: ItemNames
+  private readonly label: Item
+  private own: Named | undefined = undefined
+
+  constructor(names: ItemNames, label: Item) {
+    this.names = names
+    this.label = label
+  }
+
+  get name(): string {
+    this.own ??= this.names.nameOf(this.label)
+    return this.own.name
+  }
+}
+
+const withoutNumber = (name: string): string => name.replace(/~\d+$/, "")
+
+/** Returns the content of an item as a short text. For long content, this is a hash. */
+const contentOf = (item: unknown): string => {
+  const text = typeof item === "string" ? item : Formatter.formatJson(item)
+  return text.length <= 40 ? text : hash(text)
+}
+
+/**
+ * Returns a text that every journal can store unchanged. PostgreSQL refuses a null character, and UTF-8 cannot represent half a surrogate
+ * pair.
+ */
+const storable = (text: string): string => (/[\0\p{Surrogate}]/u.test(text) ? hash(text) : text)
+
+/** Whether plain data has all that another value has. Its objects may have further properties. */
+const contains = (whole: unknown, part: unknown): boolean => {
+  if (Array.isArray(whole))
+    return Array.isArray(part) && whole.length === part.length && whole.every((item, at) => contains(item, part[at]))
+  if (!Predicate.isObject(whole)) return whole === part
+  const entries = Predicate.isObject(part) ? Object.entries(part) : []
+  const isEmpty = entries.length === 0
+  return isEmpty ? identityOf(whole) === identityOf(part) : entries.every(([key, value]) => contains(whole[key], value))
+}

@@ -1,0 +1,173 @@
+/** No two runs share an object, and one rule says which values are the same. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Logger, Option, Schedule, Schema, Stream } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { z } from "zod"
+import { copyOf } from "../../../src/core/base/copyOf.ts"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passing } from "../../support/processes.ts"
+
+const Line = z.object({ cents: z.int() })
+
+const defineBill = (first: number) =>
+  Workflow.define("Bill")
+    .signal("Line", Line)
+    .store({ lines: z.array(Line) }, { lines: [{ cents: first }] })
+    .state("Open", Line, ["Add"])
+    .state("Add", z.void(), ["Billed"])
+    .exit("Billed", z.array(z.int()))
+    .start("Open")
+
+const implement = (Bill: ReturnType<typeof defineBill>) =>
+  Bill.implement({
+    Open: ({ to }) => to.Add.after("1 minute"),
+    Add: Bill.wait("Add", {
+      *Line({ input, signal, store, to }) {
+        ;(yield* store.get("lines")).push({ cents: -1 })
+        yield* store.remove("lines")
+        const lines = yield* store.get("lines")
+        lines.push(input, signal)
+        yield* store.set("lines", lines)
+        return to.Billed(lines.map(({ cents }) => cents))
+      }
+    })
+  })
+
+const Bill = defineBill(1)
+const durably = <A, E, R>(layer: Layer.Layer<A, E, R>) => Layer.provide(layer, MemoryJournal.layer)
+const over = (memory: Memory) => Layer.succeed(Durable.Journal, make(memory))
+const quietly = Effect.provide(Logger.layer([]))
+
+describe.each([
+  ["in memory", Workflow.layer(implement(Bill))],
+  ["in a journal", durably(Durable.layer(implement(Bill)))]
+])("runs %s", (_, layer) => {
+  it.effect("share neither the initial values, nor an input or a signal that the program reuses", () =>
+    Effect.gen(function* () {
+      const line = { cents: 0 }
+      const fibers = []
+      for (const cents of [10, 20]) {
+        line.cents = cents
+        const run = yield* Bill.fork(line)
+        line.cents = cents + 1
+        yield* run.signal("Line", line)
+        fibers.push(run.fiber)
+      }
+      line.cents = 99
+      return (yield* Fiber.joinAll(fibers)).map(({ payload }) => payload.join())
+    }).pipe(
+      Effect.provide(layer),
+      passing,
+      Effect.map((bills) => expect(bills).toEqual(["1,10,11", "1,20,21"]))
+    )
+  )
+})
+
+describe("a run keeps the initial values with which it began", () => {
+  it.effect("after a deploy that changes them", () =>
+    Effect.gen(function* () {
+      const memory = new Memory()
+      const New = defineBill(2)
+      yield* Effect.provide(
+        Durable.start(Bill, { cents: 5 }, { id: "b" }),
+        Layer.provide(Durable.client(Bill), over(memory))
+      )
+      const { store } = yield* Effect.provide(Durable.get(New, "b"), Layer.provide(Durable.client(New), over(memory)))
+      expect(store).toEqual({ lines: [{ cents: 1 }] })
+    })
+  )
+
+  it.effect("and begins with one that its schema would refuse", () => {
+    class Mail extends Workflow.define("Mail")
+      .store({ to: z.email() }, { to: "" })
+      .state("Read", z.void(), ["Done"])
+      .exit("Done", z.string())
+      .start("Read") {}
+    const mail = Mail.implement({ Read: ({ store, to }) => Effect.map(store.get("to"), to.Done) })
+    return Effect.map(Effect.provide(Mail.run(), durably(Durable.layer(mail))), ({ payload }) =>
+      expect(payload).toBe("")
+    )
+  })
+})
+
+describe("items from outside, whose columns come in another order each time", () => {
+  class Batch extends Workflow.define("Batch")
+    .failure(Schema.String)
+    .state("Pay", Schema.Void, ["Paid"])
+    .exit("Paid")
+    .start("Pay") {}
+
+  const batchOf = (keys: Set<string>) => {
+    let reads = 0
+    const rows = (read: number) =>
+      ["A", "A", "B"].map((iban) => (read % 2 === 1 ? { iban, due: new Date(0) } : { due: new Date(0), iban }))
+    return Batch.implement({
+      Pay: Batch.forEach(
+        "Pay",
+        () => Stream.fromIterable(rows(++reads)),
+        ({ run }) => Effect.sync(() => void keys.add(run.idempotencyKey))
+      )
+        .journal(Schema.Void)
+        .join(Join.all, ({ to }) => (reads < 2 ? Effect.fail("busy") : Effect.succeed(to.Paid())))
+        .retry({ schedule: Schedule.spaced("1 minute") })
+    })
+  }
+
+  it.effect.each(["memory", "journal"] as const)("keep their keys in a retry: %s", (where) =>
+    Effect.gen(function* () {
+      const keys = new Set<string>()
+      const layer = where === "memory" ? Workflow.layer(batchOf(keys)) : durably(Durable.layer(batchOf(keys)))
+      expect(yield* passing(Effect.provide(Batch.run(), layer))).toMatchObject({ _tag: "Paid" })
+      expect(keys.size).toBe(3)
+    })
+  )
+})
+
+it.effect("a retry that goes back repeats a step whose set has another order under its key", () => {
+  class Order extends Workflow.define("Order")
+    .failure(Schema.Union([Schema.String, CompensationFailed]))
+    .state("Reserve", Schema.Void, ["Pay"])
+    .state("Pay", Schema.ReadonlySet(Schema.String), ["Done"])
+    .exit("Done")
+    .start("Reserve") {}
+  const keys: Array<string> = []
+  const order = Order.implement({
+    Reserve: Order.task("Reserve", ({ to }) => to.Pay(new Set(keys.length === 0 ? ["a", "b"] : ["b", "a"]))).compensate(
+      {
+        Pay: () => Effect.void
+      }
+    ),
+    Pay: ({ run, to }) => (keys.push(run.idempotencyKey) === 1 ? Effect.fail("lost answer") : Effect.succeed(to.Done()))
+  })
+  return Effect.gen(function* () {
+    yield* Effect.exit(Order.run(undefined, { id: "o" }))
+    yield* Durable.retry(Order, "o")
+    yield* Durable.wait(Order, "o")
+    expect(keys).toEqual([keys[0], keys[0]])
+  }).pipe(Effect.provide(durably(Durable.layer(order))), quietly)
+})
+
+describe("a copy", () => {
+  it("shares nothing with data, also if that contains itself", () => {
+    const data = {
+      at: new Date(1),
+      ids: new Set([{ n: 1 }]),
+      by: new Map([["a", [1]]]),
+      bytes: Uint8Array.of(1),
+      self: {}
+    }
+    data.self = data
+    const copy = copyOf(data)
+    expect(copy).toEqual(data)
+    expect(copy.self).toBe(copy)
+    for (const key of ["at", "ids", "by", "bytes"] as const) expect(copy[key]).not.toBe(data[key])
+    expect(copy.by.get("a")).not.toBe(data.by.get("a"))
+  })
+
+  it("keeps what is no data", () => {
+    const parts = [Option.some(1), new URL("https://example.com"), { query: () => 1 }]
+    for (const [n, part] of copyOf(parts).entries()) expect(part).toBe(parts[n])
+  })
+})
