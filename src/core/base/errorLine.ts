@@ -71,7 +71,10 @@ const longestLine = 200
 
 const toLine = (text: string): string => {
   const line = text.slice(0, 4 * longestLine).replace(/\s*[\r\n\u2028\u2029]\s*/g, " ")
-  return line.length > longestLine ? `${line.slice(0, longestLine - 1)}…` : line
+  if (line.length <= longestLine) return line
+  // The error of a schema ends with the path of the wrong value.
+  const path = / at \[.*\]$/.exec(text.slice(-longestLine / 2))?.[0] ?? ""
+  return `${line.slice(0, longestLine - 1 - path.length)}…${path}`
 }
 
 const isText = (value: unknown): value is string => typeof value === "string" && value !== ""

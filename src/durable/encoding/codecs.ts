@@ -9,6 +9,7 @@ import { isCell, schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { eventCell } from "../journal/names.ts"
 import { queueOf } from "../journal/tagLimits.ts"
+import { withLossChecks } from "./lossChecks.ts"
 import { causeCodec } from "./causeCodec.ts"
 
 /**
@@ -32,7 +33,7 @@ export const textCodec = (schema: PayloadSchema): TextCodec => {
 
 const makeTextCodec = (schema: PayloadSchema): TextCodec => {
   const json = Schema.toCodecJson(schema as Schema.Codec<unknown, unknown>)
-  const encode = Schema.encodeUnknownSync(json)
+  const encode = Schema.encodeUnknownSync(withLossChecks(json))
   const decode = Schema.decodeUnknownSync(json)
   return { encode: (value) => JSON.stringify(encode(value)), decode: (text) => decode(JSON.parse(text)) }
 }

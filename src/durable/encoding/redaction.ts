@@ -5,7 +5,6 @@ import { Function, Predicate, Redacted, Schema, SchemaAST, SchemaGetter } from "
 import type { Graph } from "../../core/graph/Graph.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
-import { textCodec } from "./codecs.ts"
 
 /** Text in place of a value that is not shown. */
 export const hidden = "<redacted>"
@@ -37,9 +36,15 @@ export const storeWriter = Function.memoize(({ cells }: Graph) =>
 
 const writerOf = (named: ReadonlyArray<{ readonly name: string; readonly payload: PayloadSchema }>) => {
   const schemas = new Map(named.map(({ name, payload }) => [name, payload]))
-  const codecOf = Function.memoize((schema: PayloadSchema) => textCodec(masked(schema as Schema.Top)))
-  return (name: string, payload: unknown): string => codecOf(schemas.get(name)!).encode(payload)
+  return (name: string, payload: unknown): string => maskedWriter(schemas.get(name)!)(payload)
 }
+
+/** Returns a function that writes values as JSON for display. That JSON is never read, so it may lose data. */
+export const maskedWriter = Function.memoize((schema: PayloadSchema) => {
+  // The Layer has checked that the schema exists, and needs no services.
+  const encode = Schema.encodeUnknownSync(Schema.toCodecJson(masked(schema as Schema.Codec<unknown, unknown>)))
+  return (value: unknown): string => JSON.stringify(encode(value))
+})
 
 const Hidden = Schema.declare(Redacted.isRedacted, {
   expected: "Redacted",

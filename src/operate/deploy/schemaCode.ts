@@ -1,9 +1,10 @@
 /** Schemas as code, with an expression for the stored form of each schema. */
 import { Array, Predicate, Record, Schema, type SchemaAST, SchemaRepresentation } from "effect"
+import { copy } from "../../core/base/copy.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { astOf } from "./astOf.ts"
 import type { PublishedFormat } from "./PublishedFormat.ts"
-import { copy, makeStoredForm } from "./storedForm.ts"
+import { makeStoredForm } from "./storedForm.ts"
 
 /** Code of some schemas, and the constants that must come before it. */
 export interface SchemaCode {

@@ -1,5 +1,6 @@
 /** Form of a schema that a published file can contain: it has the codecs of Effect, and no function of the program. */
 import { Predicate, Schema, SchemaAST } from "effect"
+import { copy } from "../../core/base/copy.ts"
 
 type AST = SchemaAST.AST
 
@@ -88,7 +89,3 @@ const withParts = (ast: AST, form: (ast: AST) => AST): AST => {
       return ast
   }
 }
-
-/** Returns a part of a schema with some properties replaced. */
-export const copy = <A extends object>(node: A, changes: Partial<A>): A =>
-  Object.assign(Object.create(Object.getPrototypeOf(node)), node, changes)

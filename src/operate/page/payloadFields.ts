@@ -4,7 +4,7 @@ import { sourceOf } from "../../core/graph/standard/convert.ts"
 import { shapeOf } from "../../core/graph/standard/shape.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
-import { hidden, masked } from "../../durable/encoding/redaction.ts"
+import { hidden, masked, maskedWriter } from "../../durable/encoding/redaction.ts"
 import { type Html, html, typed } from "./html.ts"
 
 /** Form field for a property of a payload, or for the whole payload. */
@@ -94,8 +94,7 @@ interface Present {
 
 export const presentOf = (given: PayloadReceiver, payload: unknown): Present => {
   const schema = schemaOf(given)
-  const jsonBy = (schema: PayloadSchema): unknown => JSON.parse(textCodec(schema).encode(payload))
-  return { stored: jsonBy(schema), shown: jsonBy(masked(schema)) }
+  return { stored: JSON.parse(textCodec(schema).encode(payload)), shown: JSON.parse(maskedWriter(schema)(payload)) }
 }
 
 /** Returns the part of a payload that belongs to a field. */

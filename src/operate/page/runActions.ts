@@ -1,5 +1,5 @@
 /** Actions on a run from its page: forms that first say what will happen, and their results. */
-import { Effect, Result, type Schema } from "effect"
+import { Effect, Result } from "effect"
 import type { NotWaiting, RunIdInUse } from "../../core/base/Errors.ts"
 import { isEnded } from "../../core/base/status.ts"
 import type { GraphPlace } from "../../core/graph/Graph.ts"
@@ -7,8 +7,7 @@ import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { CompletedStep, Run } from "../../durable/client/DurableRun.ts"
 import { firstUndone } from "../../durable/client/operations.ts"
 import { using } from "../../durable/client/service.ts"
-import { textCodec } from "../../durable/encoding/codecs.ts"
-import { masked } from "../../durable/encoding/redaction.ts"
+import { maskedWriter } from "../../durable/encoding/redaction.ts"
 import * as Durable from "../../durable/index.ts"
 import { type Served, unlessEnded } from "../http/readRuns.ts"
 import { type Content, type Html, html, short, typed } from "./html.ts"
@@ -64,9 +63,7 @@ const sendSignal = (
   return withPayload(signal, id, form, (name, payload) =>
     Effect.map(unlessEnded(workflow, id, Durable.signal(workflow, id, { signal: name, payload })), (reply) =>
       // A reply without a payload only confirms that the run has accepted the signal.
-      signal?.reply === undefined || reply === undefined
-        ? { id }
-        : { id, reply: textCodec(masked(signal.reply as Schema.Top)).encode(reply) }
+      signal?.reply === undefined || reply === undefined ? { id } : { id, reply: maskedWriter(signal.reply)(reply) }
     )
   )
 }

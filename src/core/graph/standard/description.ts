@@ -24,10 +24,10 @@ const libraryOptions: Readonly<Record<string, Record<string, unknown>>> = {
 }
 
 /** Returns the document of the library; `undefined` if it makes none. */
-export const documentOf = ({ "~standard": standard }: Foreign, side: "input" | "output" = "input"): Node | undefined =>
+export const documentOf = ({ "~standard": standard }: Foreign): Node | undefined =>
   Result.getOrUndefined(
     Result.try(() =>
-      standard.jsonSchema?.[side]({ target: "draft-2020-12", libraryOptions: libraryOptions[standard.vendor] })
+      standard.jsonSchema?.input({ target: "draft-2020-12", libraryOptions: libraryOptions[standard.vendor] })
     )
   )
 

@@ -4,7 +4,6 @@ import { Predicate, Result, Schema, SchemaIssue, type StandardSchema } from "eff
 /** A Standard Schema, with the members that only some libraries have. */
 export type Foreign = StandardSchema.StandardSchemaV1 & {
   readonly "~standard": Partial<StandardSchema.StandardJSONSchemaV1["~standard"]>
-  readonly encode?: (value: unknown) => unknown
   readonly _zod?: { readonly run?: (payload: object, context: object) => unknown }
 }
 
@@ -22,7 +21,7 @@ const unanswered = (): Checked<never> =>
 
 /** Returns the output of a schema for an input. */
 export const validate = (schema: Foreign, input: unknown): Checked => {
-  if (zodAwaits(schema, input, "forward")) return unanswered()
+  if (zodAwaits(schema, input)) return unanswered()
   const result = Result.getOrUndefined(Result.try(() => schema["~standard"].validate(input)))
   if (result === undefined || isAbandoned(result)) return unanswered()
   if (!result.issues) return Result.succeed(result.value)
@@ -36,17 +35,21 @@ export const validate = (schema: Foreign, input: unknown): Checked => {
 }
 
 /** Returns the input for an output, if the library can compute it. Zod can, unless the schema has a one-way transform. */
-export const reverse = (schema: Foreign, output: unknown): { readonly input: unknown } | undefined =>
-  schema["~standard"].vendor !== "zod" || zodAwaits(schema, output, "backward")
-    ? undefined
-    : Result.getOrUndefined(Result.try(() => schema.encode && { input: schema.encode(output) }))
+export const reverse = ({ _zod }: Foreign, output: unknown): { readonly input: unknown } | undefined => {
+  // Schemas of `zod/mini` have no method `encode`.
+  const result = Result.getOrUndefined(
+    Result.try(() => _zod?.run?.({ value: output, issues: [] }, { async: true, direction: "backward" }))
+  )
+  if (isAbandoned(result) || !Predicate.isObject(result)) return undefined
+  return Array.isArray(result.issues) && result.issues.length === 0 ? { input: result.value } : undefined
+}
 
 /**
  * Whether Zod meets a Promise for this value. Its synchronous methods drop that Promise, and a rejection would end the process. `run`
  * returns it.
  */
-const zodAwaits = ({ _zod }: Foreign, value: unknown, direction: "forward" | "backward"): boolean =>
-  isAbandoned(Result.getOrUndefined(Result.try(() => _zod?.run?.({ value, issues: [] }, { async: true, direction }))))
+const zodAwaits = ({ _zod }: Foreign, value: unknown): boolean =>
+  isAbandoned(Result.getOrUndefined(Result.try(() => _zod?.run?.({ value, issues: [] }, { async: true }))))
 
 /** Whether a result is a Promise. Its rejection is then ignored. */
 const isAbandoned = (result: unknown): result is Promise<unknown> => {
