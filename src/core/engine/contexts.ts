@@ -14,7 +14,7 @@ import type { Named } from "./keys/idempotencyKeys.ts"
 import type { KeyUse } from "./keys/keyUses.ts"
 import type { Emit, Node, Perform, Run, Targets, Transition, Visit } from "./model.ts"
 import { toEffect } from "./result.ts"
-import { type Frame, noteGivenKey } from "./undo/frame.ts"
+import { type Frame, isRacing, noteGivenKey, takeTurns } from "./undo/frame.ts"
 
 let neverAborted: AbortSignal | undefined
 
@@ -66,7 +66,7 @@ export class StateVisit implements Visit {
   get run(): RunInfo {
     const { frame, named, runtime } = this
     noteGivenKey(frame)
-    if (runtime.keys.isWatched) return watchedRun(this, "work")
+    if (runtime.keys.isWatched || isRacing(frame)) return watchedRun(this, "work")
     const key = runtime.keys.keyOf(named, frame)
     return { id: runtime.id, idempotencyKey: key, key }
   }
@@ -204,7 +204,11 @@ class UsingVisit extends GivenVisit {
 
 /** Returns `run` for a function whose use of the key is noted when it reads the key. */
 const watchedRun = ({ frame, named, runtime }: Visit, use: KeyUse): RunInfo => {
-  const read = runtime.keys.keyFor(use, named, frame)
+  const keyOf = runtime.keys.keyFor(use, named, frame)
+  const read = () => {
+    takeTurns(frame)
+    return keyOf()
+  }
   let key: string | undefined
   return {
     id: runtime.id,

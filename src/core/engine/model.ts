@@ -133,7 +133,7 @@ export interface Node {
 
 /**
  * How several starts of the same work by a guard run: side by side with one key or with their own keys, or one after the other. With
- * `untilCalleeActs`, they run side by side with one key until the callee of one of them may act.
+ * `untilCalleeActs`, they run side by side with one key until one of them may act.
  */
 export type Starts = "oneKey" | "ownKeys" | "inTurns" | "callsInTurns" | "untilCalleeActs"
 
@@ -372,6 +372,8 @@ export interface Keys {
   keyOfUnfinished(seq: number, generation: WorkId | undefined): string
   /** Returns the id of the run that a generation calls. */
   calleeIdOf(generation: WorkId | undefined): string
+  /** Returns a function that gives the same id later. An async function of the callee may ask after the present visit has ended. */
+  laterCalleeIdOf(generation: WorkId | undefined): () => string
   /** Returns a generation of a callee in memory as its caller knows it; `undefined` if no later callee repeats it. */
   keptWork(seq: number, generation: WorkId | undefined): KeptWork | undefined
   /** Ends a generation of a visit, because its work or only its callee is about to be undone. Returns what has ended, for a journal. */

@@ -224,8 +224,9 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
     // Frames of starts that ended without a result, and that are not discarded yet.
     let cutOff: ReadonlyArray<readonly [frame: Frame, cause: Cause.Cause<unknown>]> = []
     let isOver = false
-    // Generations of all starts, if they have one key.
+    // Generations of all starts if they have one key, or of those that race until one of them acts.
     let common: GuardStart | undefined
+    const inProgress: Array<GuardStart> = []
     // Starts that have succeeded. They keep their keys from other starts until the guard has chosen.
     const succeeded: Array<GuardStart> = []
     const { generations } = run.keys
@@ -241,6 +242,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       Effect.suspend(() => {
         const start = common ?? generations.openStart(guardStartOf(visit.frame), branch)
         if (starts === "oneKey" || starts === "untilCalleeActs") common = start
+        inProgress.push(start)
         // An open start keeps its keys from other starts.
         if (!node.compensates) generations.closeStart(start)
         const frame = { ...run.frame(all), start, takeTurn }
@@ -248,8 +250,15 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
         const work = isOther(frame) ? finished(inner, visit.within(frame), begun!.undo) : inner(visit.within(frame))
         const started = Effect.map(ended?.next(work) ?? work, (result) => new Started(result, frame))
         return Effect.onExitPrimitive(started, (exit) => {
-          if (isOver || Exit.isFailure(exit)) generations.closeStart(start)
-          else succeeded.push(start)
+          inProgress.splice(inProgress.indexOf(start), 1)
+          const isRacing = starts === "untilCalleeActs"
+          if (Exit.isSuccess(exit) && !isOver) succeeded.push(start)
+          const isNeeded = isRacing
+            ? inProgress.includes(start) || (succeeded.includes(start) && !isOver)
+            : Exit.isSuccess(exit) && !isOver
+          if (!isNeeded) generations.closeStart(start)
+          // A start after a success is further work, with other keys.
+          if (isRacing && common === start && (Exit.isSuccess(exit) || !isNeeded)) common = undefined
           if (isOver) return run.discard(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
           // The end of the guard shows why this start has ended. If the guard starts the work again, this start is undone first.
           if (Exit.isFailure(exit)) cutOff = [...cutOff, [frame, exit.cause]]

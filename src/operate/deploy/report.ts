@@ -84,13 +84,14 @@ export const writeMarkdown = (reported: Reported): string => {
   ].join("\n\n")
 }
 
-const verdict = ({ before, compared, decisions, isCovered, now }: Reported): string => {
+const verdict = ({ before, compared, decisions, isCovered, isOldFormat, now }: Reported): string => {
   const { length } = compared.problems
   if (length > 0) return `its runs could not continue, for ${count(length, "reason")}`
   if (!isCovered)
     return `its runs could not continue: there is no migration from version ${before.version} to ${now.version}`
   if (compared.leftOut.length > 0)
     return `no problem found, but ${count(compared.leftOut.length, "part")} not looked at`
+  if (isOldFormat && compared.warnings.length > 0) return "no problem found in what its file shows"
   const size = decisions?.notCalled.size ?? 0
   return `all its runs can continue${size === 0 ? "" : `, but the decisions of ${count(size, "state")} were not looked at`}`
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@effect/vitest"
-import { Clock, Effect, Layer, Logger, Schema } from "effect"
+import { Clock, Effect, Fiber, Layer, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
@@ -108,4 +108,91 @@ describe.each(Object.keys(searches) as Array<keyof typeof searches>)("a hedge ar
       )
     )
   })
+})
+
+describe("a guard around a call", () => {
+  const found = Search.call("Find", Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
+  const paying = (keys: Array<string>) =>
+    Lookup.implement({ Ask: ({ to }) => to.Use(1), Use: ({ run, to }) => to.Found(keys.push(run.idempotencyKey)) })
+  const running = <E>(search: Workflow.Workflow<typeof Search, E, Lookup>, lookup: ReturnType<typeof paying>) =>
+    passing(Effect.provide(search.run(), Workflow.layer(lookup)))
+
+  it.effect("that repeats it after a success gives each child its own keys", () =>
+    Effect.gen(function* () {
+      const keys: Array<string> = []
+      yield* running(Search.implement({ Find: found.guard((work) => Effect.repeat(work, { times: 2 })) }), paying(keys))
+      expect(new Set(keys).size).toBe(3)
+    })
+  )
+
+  it.effect("lets only one start use the key of the function for the outcome", () =>
+    Effect.gen(function* () {
+      const charged: Array<readonly [string, number]> = []
+      let asked = 0
+      const lookup = Lookup.implement({
+        Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(++asked)), "2 seconds"),
+        Use: ({ payload, to }) => to.Found(payload)
+      })
+      const Find = Search.call("Find", Lookup, () => undefined, {
+        Found: ({ result, run, to }) => {
+          charged.push([run.idempotencyKey, result])
+          return Effect.delay(Effect.succeed(to.Done(result)), "5 seconds")
+        }
+      }).guard(hedge)
+      expect(yield* running(Search.implement({ Find }), lookup)).toMatchObject({ payload: 1 })
+      expect(charged).toHaveLength(1)
+    })
+  )
+
+  it.effect.each(["a hedge", "a timeout and a retry"] as const)(
+    "gives a function that %s has left behind no other key",
+    (policy) =>
+      Effect.gen(function* () {
+        const late: Array<() => string> = []
+        const keys = new Set<string>()
+        const lookup = Lookup.implement({
+          Ask: ({ run, to }) =>
+            late.push(() => run.idempotencyKey) === 1
+              ? Effect.never
+              : Effect.sync(() => to.Use(keys.add(run.idempotencyKey).size)),
+          Use: ({ payload, to }) => to.Found(payload)
+        })
+        class Twice extends Workflow.define("Twice")
+          .state("Find", Schema.Void, ["Rest"])
+          .state("Rest", Schema.Void, ["Done"])
+          .exit("Done")
+          .start("Find") {}
+        const call = Twice.call("Find", Lookup, () => undefined, { Found: ({ to }) => to.Rest() })
+        const twice = Twice.implement({
+          Find: policy === "a hedge" ? call.guard(hedge) : call.timeout("1 second").retry({ times: 1 }),
+          Rest: ({ to }) => Effect.as(Effect.ignore(Effect.try(() => keys.add(late[0]!()))), to.Done())
+        })
+        yield* passing(Effect.provide(twice.run(), Workflow.layer(lookup)))
+        expect([late.length, keys.size]).toEqual([2, 1])
+      })
+  )
+
+  it.effect("takes turns if a branch beside the call waits for a signal", () =>
+    Effect.gen(function* () {
+      class Vote extends Workflow.define("Vote")
+        .signal("Yes", Schema.Void)
+        .state("Count", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Count") {}
+      const times = [60, 1]
+      const lookup = Lookup.implement({
+        Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(1)), times.shift()! * 1000),
+        Use: ({ run, to }) => to.Found(run.idempotencyKey.length)
+      })
+      const Count = Vote.split("Count", { yes: Workflow.signal("Yes"), found: Workflow.call(Lookup, () => undefined) })
+        .join(Join.all, ({ to }) => to.Done())
+        .guard(hedge)
+      const voting = Effect.flatMap(Vote.implement({ Count }).fork(), (run) =>
+        Effect.andThen(Effect.delay(run.signal("Yes"), 1500), Fiber.join(run.fiber))
+      )
+      expect(yield* passing(Effect.provide(voting, [Workflow.layer(lookup), Logger.layer([])]))).toMatchObject({
+        _tag: "Done"
+      })
+    })
+  )
 })

@@ -113,6 +113,15 @@ export class RepeatedCalleeKeys extends RunKeys {
     return present === undefined ? super.calleeIdOf(generation) : calleeIdOf(present.origin, present.seq, generation)
   }
 
+  override laterCalleeIdOf(generation: WorkId = first): () => string {
+    const visit = this.callee.present
+    if (visit === undefined) return super.laterCalleeIdOf(generation)
+    return () => {
+      const { origin, seq } = this.callee.find(visit)
+      return calleeIdOf(origin, seq, generation)
+    }
+  }
+
   override end(seq: number, generation: WorkId | undefined, isOfCallee: boolean): ReadonlyArray<WorkId> {
     const match = this.matchOf(seq, generation)
     if (match === undefined) return super.end(seq, generation, isOfCallee)

@@ -192,7 +192,7 @@ export class RunKeys implements Keys {
 
   /** Returns the function that gives the origin of a callee in memory. `oldest` is the first generation that has made the same call. */
   protected originOfCallee(_input: unknown, _generation: WorkId, oldest: WorkId): () => string {
-    return () => this.calleeIdOf(oldest)
+    return this.laterCalleeIdOf(oldest)
   }
 
   /** What the callees in memory of the present visit have done. */
@@ -230,6 +230,11 @@ export class RunKeys implements Keys {
 
   calleeIdOf(generation: WorkId = first): string {
     return calleeIdOf(this.origin, this.run.seq, generation)
+  }
+
+  laterCalleeIdOf(generation: WorkId = first): () => string {
+    const { seq } = this.run
+    return () => (seq === this.run.seq ? this.calleeIdOf(generation) : calleeIdOf(this.origin, seq, generation))
   }
 
   end(seq: number, generation: WorkId = first, isOfCallee: boolean): ReadonlyArray<WorkId> {

@@ -71,7 +71,11 @@ export const noteGivenKey = (frame: Frame | undefined): void => {
   for (let start = guardStartOf(frame); start !== undefined; start = start.outer) start.hasGivenKey = true
 }
 
-/** Lets all starts around a frame take the turn, because a callee within the frame may act from now on. */
+/** Whether a frame lies within a start that races until it takes the turn. */
+export const isRacing = (frame: Frame | undefined): boolean =>
+  frame !== undefined && (frame.takeTurn !== undefined || isRacing(frame.outer))
+
+/** Lets all starts around a frame take the turn, because work within the frame may act from now on. Throws if one was overtaken. */
 export const takeTurns = (frame: Frame | undefined): void => {
   for (let at = frame; at !== undefined; at = at.outer) at.takeTurn?.()
 }

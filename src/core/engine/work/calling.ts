@@ -52,7 +52,8 @@ const running = (
   const refused = refusedCall(run, callee, generation)
   if (refused !== undefined) return refused
   let origin: string | undefined
-  const originOf = () => (origin ??= run.keys.calleeIdOf(generation))
+  const idOf = run.keys.laterCalleeIdOf(generation)
+  const originOf = () => (origin ??= idOf())
   let called: CalledRun | undefined
   let step: BegunStep | undefined
   const undoLog = run.undoLog?.ofCallee(callee.name, named)

@@ -3,10 +3,10 @@
  * if they have one key, or if the start that loses is undone wherever it is interrupted. Otherwise they take turns.
  *
  * A callee may only read, such as a lookup. So its starts run side by side until one of them may act, for example because it reads its key.
- * That start takes the turn, and the others are interrupted and wait for it.
+ * That start takes the turn, and so does one that succeeds. The others are interrupted, get no key any more, and wait for it.
  */
 import { Cause, Deferred, Effect, Exit } from "effect"
-import type { AnyEffect, Compensation, Spec } from "../../graph/Spec.ts"
+import type { AnyEffect, Compensation, Spec, Work } from "../../graph/Spec.ts"
 import type { Node, Starts, Visit } from "../model.ts"
 import { calleesOf } from "../undo/compensations.ts"
 import type { Frame } from "../undo/frame.ts"
@@ -37,10 +37,15 @@ export const startsOf = ({ policies, work }: Spec, branch: string | undefined): 
   // Each of these pieces has a key of its own, so the compensation of one does not undo another.
   const pieces = branch === undefined ? [ofState, ...ofBranches] : ofBranches
   const calls = calleesOf(work, branch).length > 0
-  if (pieces.every((piece) => piece === undefined)) return calls ? "untilCalleeActs" : "oneKey"
-  if (calls) return "callsInTurns"
+  const hasCompensation = pieces.some((piece) => piece !== undefined)
+  if (calls) return hasCompensation || (branch === undefined && takesSignals(work)) ? "callsInTurns" : "untilCalleeActs"
+  if (!hasCompensation) return "oneKey"
   return pieces.every((piece) => piece?.unfinished !== undefined) ? "ownKeys" : "inTurns"
 }
+
+const takesSignals = (work: Work): boolean =>
+  work._tag === "split" &&
+  Object.values(work.branches).some((one) => typeof one !== "function" && one._tag === "signal")
 
 /** Makes a start of the work. `takeTurn` is for starts that race until a callee acts. */
 export type Start = (takeTurn?: () => void) => AnyEffect
@@ -67,7 +72,6 @@ export const inTurns = (visit: Visit, starts: Starts, start: Start, hasChosen: b
       : calls && !Cause.hasInterrupts(exit.cause) && repeatedByRetry(visit) !== undefined
   const after = (earlier: Turn): AnyEffect =>
     Effect.gen(function* () {
-      if (starts !== "ownKeys") yield* warnOfTurns(visit, calls)
       const exit = yield* Deferred.await(earlier)
       // The guard sees the end of the earlier start first, and may interrupt this one.
       yield* Effect.yieldNow
@@ -77,22 +81,25 @@ export const inTurns = (visit: Visit, starts: Starts, start: Start, hasChosen: b
     const overtaken = Deferred.makeUnsafe<Turn>()
     const giveWay = (taken: Turn) => void Deferred.doneUnsafe(overtaken, Exit.succeed(taken))
     const takeTurn = () => {
-      // An async function may outlast its start.
+      // An async function outlasts its interruption.
+      if (Deferred.isDoneUnsafe(overtaken)) throw overtakenError(visit)
       if (present !== undefined || !racing.delete(giveWay)) return
       present = own
       for (const other of racing) other(own)
     }
     racing.add(giveWay)
-    const first = Effect.raceFirst(
-      Effect.map(Deferred.await(overtaken), after),
-      Effect.map(start(takeTurn), Effect.succeed)
-    )
+    const work = Effect.map(start(takeTurn), (result) => {
+      takeTurn()
+      return Effect.succeed(result)
+    })
+    const first = Effect.raceFirst(Effect.map(Deferred.await(overtaken), after), work)
     return Effect.flatten(Effect.onExitPrimitive(first, () => void racing.delete(giveWay)))
   }
   const next: AnyEffect = Effect.suspend(() => {
     const own = Deferred.makeUnsafe<StartExit>()
     const work = Effect.suspend(() => {
-      if (present !== undefined) return after(present)
+      if (present !== undefined)
+        return starts === "ownKeys" ? after(present) : Effect.andThen(warnOfTurns(visit, calls), after(present))
       if (starts === "untilCalleeActs") return race(own)
       present = own
       return start()
@@ -105,6 +112,11 @@ export const inTurns = (visit: Visit, starts: Starts, start: Start, hasChosen: b
   })
   return next
 }
+
+const overtakenError = ({ node, runtime: run }: Visit): Error =>
+  new Error(
+    `Another start of the guard in state '${node.name}' of workflow '${run.workflow}' has overtaken this one, which gets no idempotency key. Let this error end the function`
+  )
 
 /** States for which the warning was logged. */
 const warned = new WeakSet<Node>()

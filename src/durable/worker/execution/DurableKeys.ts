@@ -116,10 +116,11 @@ export class DurableKeys extends RunKeys {
 
   protected override originOfCallee(input: unknown, generation: WorkId, oldest: WorkId): () => string {
     const { metadata, seq } = this.run
+    const own = this.laterCalleeIdOf(oldest)
     return () => {
       const fingerprint = fingerprintOf(input)
       metadata.set(useEntry(seq, useName("call", generation)), fingerprint)
-      return this.owner.earlier?.originAt(seq, oldest, fingerprint) ?? this.calleeIdOf(oldest)
+      return this.owner.earlier?.originAt(seq, oldest, fingerprint) ?? own()
     }
   }
 
