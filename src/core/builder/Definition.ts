@@ -1,10 +1,12 @@
 /**
  * Type of a complete definition, and its methods.
  */
+
 import { Array, Effect, Function, Schema, type Scope } from "effect"
 import type { IsEqual } from "type-fest"
 import { InvalidInput, InvalidSignal, WorkflowDefinitionError } from "../base/Errors.ts"
 import type { Graph } from "../graph/Graph.ts"
+import { fromRequest } from "../graph/requests.ts"
 import type { Callee } from "../graph/Spec.ts"
 import { definitionProblems } from "../graph/validate.ts"
 import type {
@@ -414,7 +416,7 @@ const decodeInput = (graph: Graph, input: unknown): Effect.Effect<unknown, Inval
     graph.places.find((place) => place.name === graph.start)?.payload,
     input,
     (issue) => new InvalidInput({ workflow: graph.name, state: graph.start, issue })
-  )
+  ).pipe(Effect.map((decoded) => fromRequest(input, decoded)))
 
 const decodeSignal = ({ name: workflow, signals }: Graph, signal: string, payload: unknown) =>
   decode(

@@ -181,6 +181,8 @@ export interface Address {
   readonly run: number
   /** Priority of the run, which its callees get, too. */
   readonly priority: Priority
+  /** Values that the run has accepted, and may hand to its callees. Only durable code knows their form. */
+  readonly accepted?: unknown
   /** Marks a wait for the end of another run. `callee` is its id if that end wakes the run, which may then be parked. */
   readonly awaiting?: <A, E>(callee: string | undefined, waiting: Effect.Effect<A, E>) => Effect.Effect<A, E>
 }

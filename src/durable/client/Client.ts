@@ -14,6 +14,7 @@ import {
   Function,
   Latch,
   Option,
+  Predicate,
   type Scope,
   Stream,
   Tracer
@@ -30,8 +31,10 @@ import { isFleeting } from "../../core/graph/heardSignals.ts"
 import type { Address, CallOptions, UndoOptions } from "../../core/graph/Spec.ts"
 import type { RunOptions } from "../../core/types/RunOptions.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
+import type { AcceptedValues } from "../encoding/AcceptedValues.ts"
+import { asAccepted } from "../encoding/acceptedSignals.ts"
 import { cellOf, Operator } from "../encoding/actions.ts"
-import { type Codecs, codecsOf, textCodec } from "../encoding/codecs.ts"
+import { asKnown, type Codecs, codecsOf, textCodec } from "../encoding/codecs.ts"
 import { writeSpan } from "../encoding/startSpan.ts"
 import { InboxFull, PayloadTooLarge } from "../journal/durableErrors.ts"
 import {
@@ -56,9 +59,10 @@ import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
 import { heardByWorkers } from "../worker/maintenance/waking.ts"
 import { hasFinalSteps } from "../worker/undo/Finality.ts"
 import { type Worker, workersFor } from "../worker/Worker.ts"
+import { Door } from "./Door.ts"
 import type { Run, RunFilter } from "./DurableRun.ts"
 import { entriesOfCallee } from "./keptKeys.ts"
-import { wasStartedWith } from "./repeatedStart.ts"
+import { requestEntry, wasStartedWith } from "./repeatedStart.ts"
 import { showSetAside } from "./signalsSetAside.ts"
 import { TypedRuns } from "./TypedRuns.ts"
 import { whyStill } from "./whyStalled.ts"
@@ -76,6 +80,8 @@ export interface StartOptions extends RunOptions {
   readonly cells?: NewRun["cells"] | undefined
   /** Whether the run may replace a run of its queue that waits to start. */
   readonly latest?: boolean | undefined
+  /** Values that the caller has accepted. */
+  readonly accepted?: AcceptedValues | undefined
 }
 
 export type TagsOf = (run: { readonly input: unknown }) => Readonly<Record<string, unknown>>
@@ -125,6 +131,7 @@ export class Client {
     payload: unknown,
     input: unknown,
     {
+      accepted,
       at,
       caller,
       cells,
@@ -149,9 +156,11 @@ export class Client {
       const { name: workflow, start, version } = this.graph
       const startedAt = fiber.getRef(Clock.Clock).currentTimeMillisUnsafe()
       const span = Context.getOption(fiber.context, Tracer.ParentSpan)
-      const tags = this.codecs.tags.encode(this.tagsOf({ input }))
-      const inputText = this.codecs.payload(start).encode(input)
+      const door = new Door(accepted)
+      const tags = this.codecs.tags.encode(this.tagsOf({ input }), door.write)
+      const inputText = door.write(this.codecs.payload(start), input)
       const action = cellOf("start", fiber.getRef(Operator), startedAt)
+      const request = origin === id ? undefined : requestEntry(input, inputText)
       const run = {
         workflow,
         version,
@@ -168,18 +177,21 @@ export class Client {
         trace: Option.isNone(span) ? undefined : writeSpan(span.value),
         latest,
         // A later start cannot replace a run with values in its store.
-        cells: latest ? undefined : joinedCells(this.codecs.initialTexts, cells, action),
+        cells: latest ? undefined : joinedCells(this.codecs.initialTexts, cells, action, request),
         place: entry,
-        payload: entry === start && payload === input ? inputText : this.codecs.payload(entry).encode(payload)
+        payload: entry === start && payload === input ? inputText : door.write(this.codecs.payload(entry), payload)
       }
       const read = { payload: this.codecs.payload(entry).decode(run.payload) }
-      const create = () =>
+      const isRepeated = () =>
+        Effect.map(withOwnWrites(this.journal, this.journal.find(workflow, id)), Predicate.isNotUndefined)
+      const write = () =>
         Effect.flatMap(this.create(run, at ?? startedAt, read), (created) =>
           // The id of a callee belongs to its call. So it is the same run, whatever input the present code passes to it.
           created.isNew || created.replaced !== undefined || origin === id
             ? Effect.succeed(created)
             : Effect.as(this.checkInput(run), created)
         )
+      const create = () => door.pass(isRepeated, write)
       if (this.isSmall(run.input) && this.isSmall(run.payload)) return create()
       const what = { runId: id, kind: "input", state: entry, target: entry } as const
       return Effect.flatMap(
@@ -206,15 +218,12 @@ export class Client {
   }
 
   /** Rejects an id if a run with another input has it. */
-  private checkInput({
-    id,
-    input,
-    workflow
-  }: Pick<NewRun, "workflow" | "id" | "input">): Effect.Effect<void, JournalUnavailable | RunIdInUse> {
+  private checkInput(run: Omit<NewRun, "wakeAt">): Effect.Effect<void, JournalUnavailable | RunIdInUse> {
+    const { id, workflow } = run
     return Effect.flatMap(withOwnWrites(this.journal, this.journal.find(workflow, id)), (known) =>
       known === undefined
         ? Effect.void
-        : Effect.flatMap(wasStartedWith(this, known, input), (isSame) =>
+        : Effect.flatMap(wasStartedWith(this, known, run), (isSame) =>
             isSame ? Effect.void : Effect.fail(new RunIdInUse({ workflow, runId: id }))
           )
     )
@@ -315,7 +324,13 @@ export class Client {
     tags = {}
   }: RunFilter<AnyDefinition>): Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable | RunNotFound> {
     const statuses = status === undefined ? undefined : Array.ensure(status)
-    const filter = { workflow: this.graph.name, statuses, place, idPrefix, tags: this.codecs.tags.encode(tags) }
+    const filter = {
+      workflow: this.graph.name,
+      statuses,
+      place,
+      idPrefix,
+      tags: this.codecs.tags.encode(tags, asKnown)
+    }
     const last = after === undefined ? Effect.succeed(undefined) : Effect.map(this.find(after), ({ key }) => key)
     const places = place === undefined ? [] : this.migrations.placesBefore(place)
     return Effect.flatMap(last, (before) =>
@@ -437,8 +452,13 @@ export class Client {
     const { codecs, graph } = this
     return Effect.gen({ self: this }, function* () {
       const at = yield* Clock.currentTimeMillis
-      const signal = { name, payload: codecs.signal(name).encode(payload), at }
-      yield* this.checkSize(signal.payload, { runId: id, kind: "signal", state: "", target: name })
+      const [door, codec] = [new Door(), codecs.signal(name)]
+      const text = door.write(codec, payload)
+      yield* door.pass(
+        () => this.wasSent(id, name, messageId),
+        () => this.checkSize(text, { runId: id, kind: "signal", state: "", target: name })
+      )
+      const signal = { name, payload: codec.hasRules() ? asAccepted(text) : text, at }
       const declared = graph.signals.find((signal) => signal.name === name)!
       // A schema may write a value that it cannot read. The run would set that signal aside.
       textCodec(declared.payload).decode(signal.payload)
@@ -454,6 +474,19 @@ export class Client {
       const isTaken = message.kind === "signal" || isHeard(yield* withOwnWrites(this.journal, this.find(id)), message)
       return isTaken ? yield* this.send(id, message) : undefined
     })
+  }
+
+  private wasSent(
+    id: string,
+    signal: string,
+    messageId: string | undefined
+  ): Effect.Effect<boolean, JournalUnavailable> {
+    const { graph, journal } = this
+    if (messageId === undefined) return Effect.succeed(false)
+    const asked = Effect.flatMap(journal.find(graph.name, id), (run) =>
+      run === undefined ? Effect.undefined : journal.asked(run.key, signal, messageId)
+    )
+    return Effect.map(withOwnWrites(journal, asked), Predicate.isNotUndefined)
   }
 
   /**
@@ -535,6 +568,8 @@ export class Client {
     { address, adoptRun, compensationTimeout, isLeft, madeFinal, origin: id, repeats }: CallOptions
   ): Effect.Effect<unknown, unknown> {
     const { start } = this.graph
+    // Only an execution makes an address.
+    const accepted = address?.accepted as AcceptedValues | undefined
     const awaitEnd = (earlier: LoadedRun) => {
       const warning = `The child run '${id}' of workflow '${this.graph.name}' waits for the end of run '${earlier.id}', whose work it repeats. Cancel that run if it should not continue`
       const ended = awaitingOf(this.journal, address, earlier)(this.journal.awaitEnd(earlier.key))
@@ -547,11 +582,11 @@ export class Client {
         ? Effect.undefined
         : this.waitFor(
             Effect.suspend(() =>
-              entriesOfCallee(this, id, this.codecs.payload(start).encode(input), repeats(), awaitEnd)
+              entriesOfCallee(this, id, this.codecs.payload(start).rewrite(input), repeats(), awaitEnd)
             )
           )
     const calling = Effect.flatMap(entries, (cells) => {
-      const options = { id, origin: id, compensationTimeout, madeFinal, cells }
+      const options = { id, origin: id, compensationTimeout, madeFinal, cells, accepted }
       if (address?.journal !== this.journal) {
         // A caller in memory ends with its process. Any other caller may have to undo this run, even a year later.
         return this.run(start, input, input, {
@@ -571,8 +606,18 @@ export class Client {
         isEnded(run.status) ? this.exitOf(run, madeFinal) : Effect.succeed(new Parked({ for: "run", run: id }))
       )
     })
+    const awaited = Effect.tap(calling, (outcome) => Effect.sync(() => this.noteOutcome(outcome, accepted)))
     // Users do not choose the id of a callee. So an id in use is a defect.
-    return Effect.catchIf(Effect.andThen(adoptRun(id), calling), isInUse, Effect.die)
+    return Effect.catchIf(Effect.andThen(adoptRun(id), awaited), isInUse, Effect.die)
+  }
+
+  /** Lets a caller hand on the outcome of its callee. */
+  private noteOutcome(outcome: unknown, accepted: AcceptedValues | undefined): void {
+    if (accepted === undefined || outcome instanceof Parked) return
+    // A run that has not failed has ended at an exit.
+    const { _tag: exit, payload } = outcome as { readonly _tag: string; readonly payload: unknown }
+    const codec = this.codecs.payload(exit)
+    if (codec.hasRules()) accepted.addResult(codec, codec.rewrite(payload))
   }
 
   /** Undoes a run for its caller. A run that has not ended is cancelled. A failed run was undone already, and one at a final exit stays done. */

@@ -54,7 +54,7 @@ export const entriesOfCallee = (
     const find = (id: string) => client.journal.find(client.graph.name, id)
     for (const earlier of ids) {
       let run = yield* find(earlier)
-      if (run === undefined || !(yield* wasStartedWith(client, run, input))) continue
+      if (run === undefined || !(yield* wasStartedWith(client, run, { input }))) continue
       // The caller continues after a wait or a crash.
       if ((yield* find(id)) !== undefined) return undefined
       while (run !== undefined && !isEnded(run.status)) run = yield* Effect.andThen(awaitEnd(run), find(earlier))

@@ -1,10 +1,15 @@
 /** Decides whether a start repeats the start of a stored run with the same id. */
-import { Effect, Result } from "effect"
+
+import { Effect, Predicate, Result } from "effect"
+import { hash } from "../../core/base/hash.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { identityOf } from "../../core/base/sameValue.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
+import { requestOf } from "../../core/graph/requests.ts"
 import type { Codecs, TextCodec } from "../encoding/codecs.ts"
 import { storedIdentityOf } from "../encoding/storedIdentity.ts"
-import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import type { Journal, LoadedRun, NewRun } from "../journal/Journal.ts"
+import { requestCell } from "../journal/names.ts"
 import type { Migrations } from "../versions/Migrations.ts"
 
 /** The client that repeats the start. Its version may be older or newer than that of the run. */
@@ -15,13 +20,38 @@ export interface Starter {
   readonly migrations: Migrations
 }
 
-/** Whether a run was started with an input. `input` is its text in the version of the starter. */
+/**
+ * Returns the entry by which a run recognises its request, if the schema has added defaults to that request. They may be computed, and
+ * then differ at each start. `text` is the stored form of the input.
+ */
+export const requestEntry = (input: unknown, text: string): NewRun["cells"] => {
+  const request = requestOf(input)
+  if (request === undefined) return undefined
+  const stored: unknown = JSON.parse(text)
+  const given = withoutDefaults(stored, request)
+  if (JSON.stringify(given) === JSON.stringify(stored)) return undefined
+  // The JSON of a request lacks the contents of a Map or a `Redacted` value. The stored form has them.
+  return { [requestCell]: JSON.stringify(hash(identityOf([request, given]))) }
+}
+
+/** Returns the parts of a stored input that its request has, too. */
+const withoutDefaults = (stored: unknown, request: unknown): unknown => {
+  if (request === null) return null
+  if (Array.isArray(stored) && Array.isArray(request))
+    return request.map((item, index) => withoutDefaults(stored[index] ?? null, item))
+  if (!Predicate.isObject(stored) || !Predicate.isObject(request)) return stored
+  const given = Object.entries(stored).filter(([key]) => Object.hasOwn(request, key))
+  return Object.fromEntries(given.map(([key, part]) => [key, withoutDefaults(part, request[key])]))
+}
+
+/** Whether a run was started with the input or the request of a new one. That input is a text in the version of the starter. */
 export const wasStartedWith = (
   { codecs, graph, journal, migrations }: Starter,
   run: LoadedRun,
-  input: string
+  { cells, input }: Pick<NewRun, "cells" | "input">
 ): Effect.Effect<boolean, JournalUnavailable> => {
-  if (run.input === input) return Effect.succeed(true)
+  const request = cells?.[requestCell]
+  if (run.input === input || (request !== undefined && request === run.cells[requestCell])) return Effect.succeed(true)
   const codec = codecs.payload(graph.start)
   // A text that cannot be read or converted is another input.
   const isSame = (stored: () => string) =>
@@ -33,7 +63,7 @@ export const wasStartedWith = (
   const converted = () =>
     migrations.versions.includes(run.version)
       ? migrations.rest({ ...run, cells: {} }).input
-      : codec.encode(codec.decode(run.input))
+      : codec.rewrite(codec.decode(run.input))
   if (isSame(() => run.input) || isSame(converted)) return Effect.succeed(true)
   // A migration replaces the input of a run. The first visit still has the original one.
   return Effect.map(

@@ -1,17 +1,21 @@
 /** Encodes the payloads and store values of one run, and refuses those that are too large. */
+
 import { errorLine } from "../../core/base/errorLine.ts"
 import type { Run, Transition } from "../../core/engine/model.ts"
 import { PayloadNotStorable, PayloadTooLarge } from "../journal/durableErrors.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
+import type { AcceptedValues } from "./AcceptedValues.ts"
 import type { Codecs } from "./codecs.ts"
 
 export class RunEncoder {
   private readonly run: Run
   private readonly codecs: Codecs
+  private readonly accepted: AcceptedValues
   /** Largest text, in bytes. */
   private readonly limit: number
 
-  constructor(run: Run, codecs: Codecs, limit: number) {
+  constructor(run: Run, codecs: Codecs, limit: number, accepted: AcceptedValues) {
+    this.accepted = accepted
     this.run = run
     this.codecs = codecs
     this.limit = limit
@@ -27,7 +31,7 @@ export class RunEncoder {
   private readBack(target: string, payload: unknown): { readonly text: string; readonly value: unknown } {
     try {
       const codec = this.codecs.payload(target)
-      const text = codec.encode(payload)
+      const text = this.accepted.replace("", codec, payload)
       return { text, value: codec.decode(text) }
     } catch (error) {
       const { id: runId, state, workflow } = this.run
@@ -36,7 +40,7 @@ export class RunEncoder {
   }
 
   value(name: string, value: unknown): string {
-    const text = this.codecs.cell(name).encode(value)
+    const text = this.accepted.replace(name, this.codecs.cell(name), value)
     if (this.run.keys.format.limitsStore) this.checkSize(text, name, "value")
     return text
   }

@@ -8,7 +8,7 @@ import { Context, DateTime, Effect, Function } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Journal, LoadedRun, Message } from "../journal/Journal.ts"
-import { actionCell, actionCellPattern, setAsideCell } from "../journal/names.ts"
+import { actionCell, actionCellPattern, requestCell, setAsideCell } from "../journal/names.ts"
 import { hidden } from "./redaction.ts"
 
 /** Something that an operator can do with a run. */
@@ -55,7 +55,11 @@ export const cellOfMessage = ({ at, kind, payload }: Message): Entries =>
 
 /** Returns a store without the entries about its run as a whole, which no earlier visit and no other run may replace. */
 export const withoutActions = (cells: Entries): Entries =>
-  Object.fromEntries(Object.entries(cells).filter(([name]) => name !== setAsideCell && !actionCellPattern.test(name)))
+  Object.fromEntries(
+    Object.entries(cells).filter(
+      ([name]) => name !== setAsideCell && name !== requestCell && !actionCellPattern.test(name)
+    )
+  )
 
 /** Reads the actions on a run, the oldest first. */
 export const actionsOf = (

@@ -94,7 +94,7 @@ export const calledRunOf = (step: Step): ReadonlyArray<Step> => {
 
 const encode = (schema: unknown, value: unknown): Text => {
   if (value === undefined) return ""
-  if (Schema.isSchema(schema)) return textCodec(schema).encode(value)
+  if (Schema.isSchema(schema)) return textCodec(schema).rewrite(value)
   return isPlain(value) ? JSON.stringify(value) : null
 }
 

@@ -5,12 +5,14 @@
 import { type Cause, Record, Result, Schema } from "effect"
 import { errorLine } from "../../core/base/errorLine.ts"
 import { type Graph, type GraphTag, isLimited } from "../../core/graph/Graph.ts"
+import { hasRules, selectsKeys, withoutRules } from "../../core/graph/rules/rules.ts"
 import { isCell, schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { eventCell } from "../journal/names.ts"
 import { queueOf } from "../journal/tagLimits.ts"
-import { withLossChecks } from "./lossChecks.ts"
 import { causeCodec } from "./causeCodec.ts"
+import { withLossChecks } from "./lossChecks.ts"
+import { objectionsTo, readWhole } from "./objections.ts"
 
 /**
  * Codec that writes values of one type as texts, and reads them. If a value or a text does not match, both methods throw an error that says
@@ -21,14 +23,77 @@ export interface TextCodec<A = unknown> {
   readonly decode: (text: string) => A
 }
 
+/** Codec of a schema. Its `encode` asks the rules of the schema. Its `decode` reads a stored text, which no rule can refuse any more. */
+export interface ValueCodec extends TextCodec {
+  /** Decodes a text from outside, which has to pass the rules. */
+  readonly admit: (text: string) => unknown
+  /** Encodes a value that has passed the rules before. */
+  readonly rewrite: (value: unknown) => string
+  readonly hasRules: () => boolean
+  /** Returns what the rules would say against a stored text now. */
+  readonly objections: (text: string) => ReadonlyArray<string>
+}
+
+/** A way to encode a value, which decides whether rules are asked. */
+export type Write = (codec: ValueCodec, value: unknown) => string
+
+export const asNew: Write = (codec, value) => codec.encode(value)
+
+export const asKnown: Write = (codec, value) => codec.rewrite(value)
+
 /** Codecs by schema, as many places have the same schema. */
-const made = new WeakMap<PayloadSchema, TextCodec>()
+const made = new WeakMap<PayloadSchema, ValueCodec>()
 
 /** Returns the codec of a schema. The Layer has checked that the schema exists, and needs no services. */
-export const textCodec = (schema: PayloadSchema): TextCodec => {
-  const codec = made.get(schema) ?? makeTextCodec(schema)
+export const textCodec = (schema: PayloadSchema): ValueCodec => {
+  const codec = made.get(schema) ?? makeValueCodec(schema as Schema.Top)
   made.set(schema, codec)
   return codec
+}
+
+/** The whole schema is tried first, because a rule may choose the member of a union. */
+const makeValueCodec = (schema: Schema.Top): ValueCodec => {
+  const { decode, encode } = makeTextCodec(schema)
+  const everyKey = selectsKeys(schema) ? makeTextCodec(withoutRules(schema)) : undefined
+  let isRuled: boolean | undefined
+  let relaxed: TextCodec | undefined
+  const orRelaxed = (error: unknown): TextCodec => {
+    if (!hasRules(schema)) throw error
+    relaxed ??= makeTextCodec(withoutRules(schema))
+    return relaxed
+  }
+  return {
+    encode: (value) => {
+      if (everyKey !== undefined) Result.getOrThrow(readWhole(schema, JSON.parse(everyKey.encode(value))))
+      try {
+        return encode(value)
+      } catch (error) {
+        // The stored form shows the message of the rule. A Standard Schema may only say that it does not read its own output.
+        decode(orRelaxed(error).encode(value))
+        throw error
+      }
+    },
+    admit: decode,
+    decode: (text) => {
+      try {
+        return (everyKey?.decode ?? decode)(text)
+      } catch (error) {
+        return orRelaxed(error).decode(text)
+      }
+    },
+    rewrite: (value) => {
+      try {
+        return (everyKey?.encode ?? encode)(value)
+      } catch (error) {
+        return orRelaxed(error).encode(value)
+      }
+    },
+    hasRules: () => {
+      isRuled ??= hasRules(schema)
+      return isRuled
+    },
+    objections: (text) => objectionsTo(schema, text)
+  }
 }
 
 const makeTextCodec = (schema: PayloadSchema): TextCodec => {
@@ -43,12 +108,12 @@ export const eventIn = (cell: string): string | undefined => /^event (.*)$/s.exe
 
 /** Codecs of a definition. Each one is made at its first use, as a large definition has many. */
 export class Codecs {
-  readonly payload: (place: string) => TextCodec
-  readonly signal: (name: string) => TextCodec
+  readonly payload: (place: string) => ValueCodec
+  readonly signal: (name: string) => ValueCodec
   /** Codecs of the replies, by signal. */
-  readonly reply: (name: string) => TextCodec
+  readonly reply: (name: string) => ValueCodec
   /** Codecs of the cells, by name: store values and kept events. */
-  readonly cell: (name: string) => TextCodec
+  readonly cell: (name: string) => ValueCodec
   readonly tags: TagCodec
   private readonly cells: Graph["cells"]
   private initial: Readonly<Record<string, string>> | undefined
@@ -96,7 +161,7 @@ export const codecsOf = (graph: Graph): Codecs => {
 
 /** Codec of tags. Tags are stored as texts, so that a journal can search for them. */
 export class TagCodec {
-  private readonly codecs: ReadonlyMap<string, TextCodec>
+  private readonly codecs: ReadonlyMap<string, ValueCodec>
   /** Names of the tags with limits. */
   private readonly queues: ReadonlyArray<string>
   /** Whether a start replaces the input of the run that waits to begin. */
@@ -113,9 +178,9 @@ export class TagCodec {
     return this.queues.length === 0 ? undefined : queueOf(this.queues, texts)
   }
 
-  encode(tags: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {
+  encode(tags: Readonly<Record<string, unknown>>, write: Write): Readonly<Record<string, string>> {
     const texts = [...this.codecs].filter(([name]) => tags[name] !== undefined)
-    return Object.fromEntries(texts.map(([name, codec]) => [name, codec.encode(tags[name])]))
+    return Object.fromEntries(texts.map(([name, codec]) => [name, write(codec, tags[name])]))
   }
 
   /** Reads the tags that the definition declares, and ignores others. */
@@ -127,9 +192,9 @@ export class TagCodec {
 
 const byName = (
   named: ReadonlyArray<{ readonly name: string; readonly payload: PayloadSchema }>
-): ((name: string) => TextCodec) => {
+): ((name: string) => ValueCodec) => {
   const schemas = new Map(named.map(({ name, payload }) => [name, payload]))
-  const codecs = new Map<string, TextCodec>()
+  const codecs = new Map<string, ValueCodec>()
   return (name) => {
     const known = codecs.get(name)
     if (known !== undefined) return known
@@ -142,13 +207,17 @@ const byName = (
 }
 
 /** Returns a codec whose errors name the value that a text was stored for. */
-export const withName = (name: string, { decode, encode }: TextCodec): TextCodec => ({
-  encode,
-  decode: (text) => {
-    try {
-      return decode(text)
-    } catch (error) {
-      throw new Error(`The stored value of '${name}' does not match its schema: ${errorLine(error)}`, { cause: error })
+export const withName = (name: string, codec: ValueCodec): ValueCodec => {
+  const named =
+    (decode: ValueCodec["decode"]) =>
+    (text: string): unknown => {
+      try {
+        return decode(text)
+      } catch (error) {
+        throw new Error(`The stored value of '${name}' does not match its schema: ${errorLine(error)}`, {
+          cause: error
+        })
+      }
     }
-  }
-})
+  return { ...codec, decode: named(codec.decode), admit: named(codec.admit) }
+}

@@ -1,10 +1,12 @@
 /** Result of a function of `once` as a row: its transition or its `stay`, its reply, and its changes of the store. */
+
 import { DateTime } from "effect"
 import { type LimitInput, toLimit } from "../../core/base/numbersAndTimes.ts"
 import { type Answered, StayResult } from "../../core/engine/contexts.ts"
 import type { Targets, Transition } from "../../core/engine/model.ts"
 import { instantOf } from "../../core/engine/time.ts"
-import type { Codecs } from "./codecs.ts"
+import type { AcceptedValues } from "./AcceptedValues.ts"
+import type { Codecs, ValueCodec, Write } from "./codecs.ts"
 
 export type OnceResult = Transition | Answered | StayResult
 
@@ -26,9 +28,10 @@ export const writeResult = (
   changes: Changes,
   codecs: Codecs,
   answered: string | undefined,
-  now: number
+  now: number,
+  write: Write
 ): StoredResult => {
-  const reply = answered !== undefined && "reply" in result ? { "": codecs.reply(answered).encode(result.reply) } : {}
+  const reply = answered !== undefined && "reply" in result ? { "": write(codecs.reply(answered), result.reply) } : {}
   const cells = JSON.stringify({ ...changes, ...reply })
   if (result instanceof StayResult) {
     // Without a reply, `stay` has the limit after which its time comes again, or nothing.
@@ -38,20 +41,25 @@ export const writeResult = (
   }
   const { _tag: target, after, payload } = result
   const later = after === undefined ? null : instantOf(after, now)
-  return { target, payload: codecs.payload(target).encode(payload), later, cells }
+  return { target, payload: write(codecs.payload(target), payload), later, cells }
 }
 
 export const readResult = (
   { cells, later, payload, target }: StoredResult,
   to: Targets,
   codecs: Codecs,
-  answered: string | undefined
+  answered: string | undefined,
+  accepted?: AcceptedValues
 ): { readonly result: OnceResult; readonly changes: Changes } => {
   const { "": text, ...changes }: Changes = JSON.parse(cells)
-  const reply = answered === undefined || typeof text !== "string" ? undefined : codecs.reply(answered).decode(text)
+  const read = (codec: ValueCodec, text: string): unknown => {
+    accepted?.addResult(codec, text)
+    return codec.decode(text)
+  }
+  const reply = answered === undefined || typeof text !== "string" ? undefined : read(codecs.reply(answered), text)
   const after = later === null ? undefined : DateTime.makeUnsafe(later)
   if (target === "") return { result: new StayResult(answered === undefined ? after : reply), changes }
-  const decoded = codecs.payload(target).decode(payload)
+  const decoded = read(codecs.payload(target), payload)
   const transition = answered === undefined ? to[target]!(decoded) : { _tag: target, payload: decoded, reply }
   return { result: after === undefined ? transition : { ...transition, after }, changes }
 }

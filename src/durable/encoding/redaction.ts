@@ -1,8 +1,10 @@
 /**
  * Payloads without their `Redacted` values, for output over HTTP, on a page or on a command line.
  */
+
 import { Function, Predicate, Redacted, Schema, SchemaAST, SchemaGetter } from "effect"
 import type { Graph } from "../../core/graph/Graph.ts"
+import { withoutRules } from "../../core/graph/rules/rules.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 
@@ -42,7 +44,9 @@ const writerOf = (named: ReadonlyArray<{ readonly name: string; readonly payload
 /** Returns a function that writes values as JSON for display. That JSON is never read, so it may lose data. */
 export const maskedWriter = Function.memoize((schema: PayloadSchema) => {
   // The Layer has checked that the schema exists, and needs no services.
-  const encode = Schema.encodeUnknownSync(Schema.toCodecJson(masked(schema as Schema.Codec<unknown, unknown>)))
+  const encode = Schema.encodeUnknownSync(
+    Schema.toCodecJson(masked(withoutRules(schema as Schema.Top) as Schema.Codec<unknown, unknown>))
+  )
   return (value: unknown): string => JSON.stringify(encode(value))
 })
 

@@ -101,9 +101,9 @@ export class StoreBuffer extends Map<string, unknown> {
 
   /** Returns a value as it would be read from the journal. One that cannot be stored stays as it is, and fails the run when it is written. */
   private asRead(name: string, value: unknown): unknown {
-    const { decode, encode } = this.codecs.cell(name)
+    const { decode, rewrite } = this.codecs.cell(name)
     return Result.getOrElse(
-      Result.try(() => decode(encode(value))),
+      Result.try(() => decode(rewrite(value))),
       () => value
     )
   }

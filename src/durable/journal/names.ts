@@ -2,7 +2,7 @@
  * Reserved names in a journal. They are stored, so none of them may change. Releases that do not know a name leave its data as it is, so
  * these need no format. `core/engine/storedNames.ts` has the names of the engine.
  */
-import { useEntry, readUse } from "../../core/engine/storedNames.ts"
+import { readUse, useEntry } from "../../core/engine/storedNames.ts"
 
 // Entries beside the values of a run's store. No key of a store has one of these names.
 
@@ -32,6 +32,9 @@ export const finalCallCell = (id: string): string => `final call ${id}`
 
 /** Entry that a run has if a signal to it was set aside. Its value changes with each such signal. */
 export const setAsideCell = "signals set aside"
+
+/** Hash of the request that has started the run, if its schema has added defaults to it. */
+export const requestCell = "start request"
 
 /** Entry with the last payload of a kept event. */
 export const eventCell = (name: string): string => `event ${name}`

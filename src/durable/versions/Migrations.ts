@@ -1,16 +1,18 @@
 /**
  * Converts runs of older versions of a definition to the present version. It applies the migrations of a workflow one after another.
  */
-import { Array, Option, Record, Result } from "effect"
+
+import { Array, Record, Result } from "effect"
 import type { CompletedBranch } from "../../core/engine/model.ts"
 import { timerOf } from "../../core/engine/storedNames.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyFunction } from "../../core/types/Result.ts"
-import { type Codecs, codecsOf, type TextCodec } from "../encoding/codecs.ts"
+import { asAccepted, isAccepted, readSignal } from "../encoding/acceptedSignals.ts"
+import { asKnown, asNew, type Codecs, codecsOf, type ValueCodec, type Write } from "../encoding/codecs.ts"
 import { isDone, readItem, textOf } from "../encoding/keptItems.ts"
 import type { SeparateStore } from "../encoding/runStore.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
-import { metadataCell, earlierCell, finalCell, onceCell, separateCell } from "../journal/names.ts"
+import { earlierCell, finalCell, metadataCell, onceCell, separateCell } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */
@@ -110,8 +112,12 @@ export class Migrations {
     const { kind, name, payload } = message
     if ((kind !== "signal" && kind !== "ask") || this.steps.size === 0) return message
     if (!this.signals.has(name)) return this.olderSignals.has(name) ? undefined : message
-    const readings = this.versions.map((version) => Result.try(() => this.signal(version, name, payload)))
-    const text = Option.getOrElse(Array.head(Array.getSuccesses(readings)), () => payload)
+    const readings = Array.getSuccesses(
+      this.versions.map((version) => Result.try(() => this.signal(version, name, payload)))
+    )
+    // Only a rule may show that a signal is of an older version.
+    const passes = (text: string) => Result.isSuccess(Result.try(() => this.codecs.signal(name).admit(text)))
+    const text = readings.find(passes) ?? readings[0] ?? payload
     return text === payload ? message : { ...message, payload: text }
   }
 
@@ -153,7 +159,7 @@ export class Migrations {
   /** Converts the payload of a signal from a version to the present one. Throws if the payload does not fit. */
   private signal(version: number, name: string, payload: string): string {
     const text = this.from(version).reduce((text, step) => step.signal(name, text), payload)
-    this.codecs.signal(name).decode(text)
+    readSignal(this.codecs.signal(name), text)
     return text
   }
 
@@ -238,15 +244,19 @@ class VersionStep {
     const convert = caseOf(this.migration.cases.states, place)
     if (convert === undefined)
       return { place, payload: refit(this.old.payload(place), this.next.payload(place), payload) }
-    const context = { payload: this.old.payload(place).decode(payload), to: this.to }
+    const old = this.old.payload(place)
+    const context = { payload: old.decode(payload), to: this.to }
     // The types of the migration allow only a transition as a result.
     const given = convert(context as never) as { readonly _tag: string; readonly payload: unknown }
-    return { place: given._tag, payload: this.next.payload(given._tag).encode(given.payload) }
+    return { place: given._tag, payload: writeAfter(old)(this.next.payload(given._tag), given.payload) }
   }
 
   signal(name: string, text: string): string {
     const convert = converting("payload", caseOf(this.migration.cases.signals, name))
-    return refit(this.old.signal(name), this.next.signal(name), text, convert)
+    const old = this.old.signal(name)
+    if (!isAccepted(text)) old.admit(text)
+    const next = refit(old, this.next.signal(name), text, convert)
+    return isAccepted(text) ? asAccepted(next) : next
   }
 
   /** Compensation for a step of a state, if the migration has one. */
@@ -324,15 +334,23 @@ const caseOf = <F>(cases: Readonly<Record<string, F>> | undefined, name: string)
 const converting = (key: string, convert: AnyFunction | undefined) =>
   convert && ((value: unknown): unknown => convert({ [key]: value } as never))
 
+/** Only the first rules of a schema are asked. Others may be those that the old value has passed: a published schema does not have them. */
+const writeAfter = (old: ValueCodec): Write => (old.hasRules() ? asKnown : asNew)
+
 /** Converts a text of one schema to a text of another. */
-const refit = (from: TextCodec, to: TextCodec, text: string, convert?: (value: unknown) => unknown): string => {
+const refit = (from: ValueCodec, to: ValueCodec, text: string, convert?: (value: unknown) => unknown): string => {
   const value = from.decode(text)
-  if (convert !== undefined) return to.encode(convert(value))
+  const write = writeAfter(from)
+  if (convert !== undefined) return write(to, convert(value))
   try {
-    return to.encode(value)
+    return write(to, value)
   } catch {
     // A class encodes only its own instances, but decodes all data of the same shape.
-    to.decode(text)
-    return text
+    const read = from.hasRules() ? to.decode(text) : to.admit(text)
+    // The new text has the defaults, which would otherwise be computed at each reading.
+    return Result.getOrElse(
+      Result.try(() => to.rewrite(read)),
+      () => text
+    )
   }
 }

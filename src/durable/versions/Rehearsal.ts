@@ -1,8 +1,10 @@
 /** Reads a whole run with the code that continues and undoes runs, and executes nothing. Both checks before a deploy use it. */
+
 import { Effect } from "effect"
 import { formatOf } from "../../core/engine/keys/RunFormat.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Spec } from "../../core/graph/Spec.ts"
+import { readSignal } from "../encoding/acceptedSignals.ts"
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
 import type { LoadedRun, Part, Step, Visit } from "../journal/Journal.ts"
 import { type Ending, Parts } from "./completedParts.ts"
@@ -82,7 +84,7 @@ export class Rehearsal {
       to = "rollback"
       for (const { step, visit } of steps) this.parts?.check(step, visit, formatOf(loaded.origin))
       to = "signal"
-      for (const { kind, name, payload } of inbox) if (kind === "signal") this.codecs.signal(name).decode(payload)
+      for (const { kind, name, payload } of inbox) if (kind === "signal") readSignal(this.codecs.signal(name), payload)
       const lost = this.parts && taken.find((one) => this.loses(one, present, loaded))
       return lost && { to, error: new LostSignal(lost) }
     } catch (error) {

@@ -2,6 +2,7 @@
  * Conversion between completed steps, branches and callees and their parts in a journal. When a part is read, its compensation is found by
  * name.
  */
+
 import { Effect, Function } from "effect"
 import { StateVisit } from "../../core/engine/contexts.ts"
 import { first, generationOfCallee, type WorkId } from "../../core/engine/keys/idempotencyKeys.ts"
@@ -13,8 +14,9 @@ import { restored } from "../../core/engine/undo/frame.ts"
 import type { GraphWork } from "../../core/graph/Graph.ts"
 import type { Callee, Compensation, Spec } from "../../core/graph/Spec.ts"
 import type { AnyFunction } from "../../core/types/Result.ts"
+import { acceptedBy } from "../encoding/AcceptedValues.ts"
 import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
-import { type Codecs, type TextCodec, textCodec, withName } from "../encoding/codecs.ts"
+import { type Codecs, textCodec, type ValueCodec, withName } from "../encoding/codecs.ts"
 import { isDone, type KeptItem, readItem, textOf, writeItem } from "../encoding/keptItems.ts"
 import type { Part, PartKey, Step, Visit } from "../journal/Journal.ts"
 import type { MigratedUndo, Migrations } from "./Migrations.ts"
@@ -30,7 +32,7 @@ export type EndingOf = (workflow: string) => Ending
 export class Parts {
   private readonly specs: ReadonlyMap<string, Spec>
   private readonly codecs: Codecs
-  private readonly branches = new Map<string, TextCodec>()
+  private readonly branches = new Map<string, ValueCodec>()
 
   private readonly migrations: Migrations
   private readonly endingOf: EndingOf
@@ -54,7 +56,7 @@ export class Parts {
       life: writeGeneration(generation, hasVersion ? version : undefined),
       undo: true
     }
-    if (target !== undefined) return { ...part, name: target, value: this.codecs.payload(target).encode(produced) }
+    if (target !== undefined) return { ...part, name: target, value: this.codecs.payload(target).rewrite(produced) }
     // Without a target, the step is a branch, a callee, or unfinished work. All of these have the form of a branch.
     const branch = produced as CompletedBranch
     const name = branch.named?.name ?? ""
@@ -71,7 +73,9 @@ export class Parts {
   writeBranch(state: string, branch: CompletedBranch, generation: WorkId | undefined, key: PartKey, run: Run): Step {
     const name = branch.named!.name
     const undo = findUndo(state, this.specs.get(state)!, "branch", name) !== undefined
-    const text = this.codecOf(state, name).encode(branch.value)
+    const [codec, accepted] = [this.codecOf(state, name), acceptedBy(run)]
+    const text = accepted?.encode(codec, branch.value) ?? codec.encode(branch.value)
+    accepted?.addResult(codec, text)
     const kept = isItem(branch, run)
       ? ({ kind: "item", value: writeItem(branch, text) } as const)
       : ({ kind: "branch", value: text } as const)
@@ -182,7 +186,7 @@ export class Parts {
     return { named, label: labelItem(visit, work.name, item, kept.index) }
   }
 
-  private codecOf(state: string, name: string | number): TextCodec {
+  private codecOf(state: string, name: string | number): ValueCodec {
     const work = this.specs.get(state)?.work
     const key = work?._tag === "forEach" ? state : `${state}/${name}`
     const known = this.branches.get(key)

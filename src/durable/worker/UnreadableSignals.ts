@@ -1,10 +1,12 @@
 /** Signals whose payloads the code of a process cannot read: it sets them aside, and gives back those that other code has set aside. */
+
 import { Effect, Result } from "effect"
 import { errorLine, messageOf } from "../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../core/base/status.ts"
 import { visible } from "../../core/base/visible.ts"
 import type { GraphSignal } from "../../core/graph/Graph.ts"
+import { readSignal } from "../encoding/acceptedSignals.ts"
 import { hasRedacted } from "../encoding/redaction.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import { forEachPage } from "../journal/forEachPage.ts"
@@ -109,7 +111,7 @@ export class UnreadableSignals {
       const present = code.migrations.message(message)
       return (
         present !== undefined &&
-        Result.isSuccess(Result.try(() => code.codecs.signal(present.name).decode(present.payload)))
+        Result.isSuccess(Result.try(() => readSignal(code.codecs.signal(present.name), present.payload)))
       )
     }
     return Effect.flatMap(readSetAside(journal, run), (signals) => {

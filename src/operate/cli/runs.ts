@@ -10,12 +10,13 @@ import { visible } from "../../core/base/visible.ts"
 import { count } from "../../core/base/words.ts"
 import { makeRunId } from "../../core/engine/keys/runId.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
+import { fromRequest } from "../../core/graph/requests.ts"
 import { Client } from "../../durable/client/Client.ts"
 import * as operations from "../../durable/client/operations.ts"
 import { showSetAside } from "../../durable/client/signalsSetAside.ts"
 import { whyStill } from "../../durable/client/whyStalled.ts"
 import { actionsOf, Operator } from "../../durable/encoding/actions.ts"
-import { type Codecs, codecsOf, textCodec } from "../../durable/encoding/codecs.ts"
+import { asNew, type Codecs, codecsOf, textCodec } from "../../durable/encoding/codecs.ts"
 import { hidden } from "../../durable/encoding/redaction.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import { type Checked, checkRuns, type Stranded } from "../../durable/versions/checkRuns.ts"
@@ -178,7 +179,7 @@ const issueOf = (error: unknown): string => errorLine(messageOf(error) ?? error)
 
 /** Reads the input of a run. Throws an error that describes the mismatch. */
 const readInput = ({ places, start }: Graph, text: string): unknown =>
-  textCodec(places.find(({ name }) => name === start)!.payload).decode(text)
+  fromRequest(JSON.parse(text), textCodec(places.find(({ name }) => name === start)!.payload).admit(text))
 
 /**
  * Reads the tags of a run. A service computes them from the input, but a module does not contain that function. Throws like `readInput`.
@@ -187,7 +188,9 @@ const readTags = ({ tags }: Graph, codecs: Codecs, text: string): Readonly<Recor
   const given: Readonly<Record<string, unknown>> = JSON.parse(text)
   const missing = tags.filter(({ name }) => given[name] === undefined).map(({ name }) => name)
   if (missing.length > 0) throw new Error(`\`--tags\` lacks ${missing.join(", ")}`)
-  return codecs.tags.decode(Record.map(given, (value) => JSON.stringify(value)))
+  const read = codecs.tags.decode(Record.map(given, (value) => JSON.stringify(value)))
+  codecs.tags.encode(read, asNew)
+  return read
 }
 
 /** Makes a command that changes one run or several selected ones. It prints nothing for one run, and a count for several. */
@@ -234,7 +237,7 @@ const signal = Command.make(
       const names = signals.map(({ name }) => name)
       return yield* refusal.noSuchSignal(run.workflow, run.version, name, names)
     }
-    const read = Result.try(() => textCodec(signal.payload).decode(payload))
+    const read = Result.try(() => textCodec(signal.payload).admit(payload))
     if (Result.isFailure(read)) return yield* refusal.payloadRefused(name, issueOf(read.failure))
     const reply = yield* refusing(Effect.provideService(client.signal(id, name, read.success), Operator, by))
     if (reply !== undefined) yield* Console.log(Redacted.isRedacted(reply) ? hidden : JSON.stringify(reply))

@@ -18,6 +18,7 @@ import {
 } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
+import { asDescription } from "../../core/graph/rules/rules.ts"
 import type { TagSchema } from "../../core/types/Place.ts"
 import type { Journal } from "../../durable/journal/Journal.ts"
 import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
@@ -69,7 +70,7 @@ const graphOf = ({ cells, events = {}, name, places, signals, start, tags, versi
   fallback: [],
   signals: Object.entries(signals).map(([name, { codecs, early, reply, schema }]) => ({
     name,
-    payload: codecs === undefined ? readSchema(schema) : withCodecs(readSchema(schema), codecs),
+    payload: asDescription(codecs === undefined ? readSchema(schema) : withCodecs(readSchema(schema), codecs)),
     ...(reply === undefined ? {} : { reply: shownJson(reply.redacted) }),
     ...(early && { early })
   })),

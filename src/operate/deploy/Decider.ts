@@ -84,7 +84,7 @@ export class Decider {
     return Effect.map(this.play(run, visit, stored), (exit) => {
       if (Exit.isFailure(exit)) return undefined
       const { _tag: place, payload } = exit.value as Transition
-      return { place, payload: this.codecs.payload(place).encode(payload) }
+      return { place, payload: this.codecs.payload(place).rewrite(payload) }
     })
   }
 

@@ -7,7 +7,7 @@ import { errorLine, isError, messageOf } from "../../core/base/errorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Policy, Spec } from "../../core/graph/Spec.ts"
 import { isCell } from "../../core/graph/Store.ts"
-import { textCodec } from "../../durable/encoding/codecs.ts"
+import { textCodec, withName } from "../../durable/encoding/codecs.ts"
 import { NoCompensation } from "../../durable/versions/completedParts.ts"
 import { LostSignal, type Served } from "../../durable/versions/Rehearsal.ts"
 import { astOf } from "./astOf.ts"
@@ -107,7 +107,7 @@ const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deplo
   const examples = examplesOf(before, [...doubts.map(({ narrowed }) => narrowed), astOf(before)])
   // A missing compensation or branch is found without its value, so any text shows it.
   const failures = (examples.length === 0 ? ["null"] : examples).flatMap((example) => {
-    const obstacle = piece.rehearse(example)
+    const obstacle = piece.rehearse(example) ?? brokenRule(piece, example)
     return obstacle === undefined ? [] : [{ example, error: obstacle.error }]
   })
   // A made-up value may be one that the old code would have rejected, too: the file does not have its functions.
@@ -137,10 +137,17 @@ const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deplo
   return { _tag: "Tried" }
 }
 
+/** Returns the refusal of a rule. A run may not ask that rule, but the new code relies on it. */
+const brokenRule = ({ at, isConverted, now }: StoredPiece, text: string): { readonly error: unknown } | undefined => {
+  if (now === undefined || isConverted) return undefined
+  const read = Result.try(() => withName(at.name, textCodec(now)).admit(text))
+  return Result.isFailure(read) ? { error: read.failure } : undefined
+}
+
 /** Whether a text fits the present schema without its codecs. */
 const fitsEncoded = ({ now }: StoredPiece, text: string): boolean =>
   now !== undefined &&
-  Result.isSuccess(Result.try(() => textCodec(Schema.make<Schema.Top>(SchemaAST.toEncoded(astOf(now)))).decode(text)))
+  Result.isSuccess(Result.try(() => textCodec(Schema.make<Schema.Top>(SchemaAST.toEncoded(astOf(now)))).admit(text)))
 
 const problemOf = ({ at: { kind }, isConverted, now }: StoredPiece, error: unknown): string => {
   if (error instanceof NoCompensation) {

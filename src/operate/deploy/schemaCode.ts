@@ -1,4 +1,5 @@
 /** Schemas as code, with an expression for the stored form of each schema. */
+
 import { Array, Predicate, Record, Schema, type SchemaAST, SchemaRepresentation } from "effect"
 import { copy } from "../../core/base/copy.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"

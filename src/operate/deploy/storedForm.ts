@@ -1,4 +1,5 @@
 /** Form of a schema that a published file can contain: it has the codecs of Effect, and no function of the program. */
+
 import { Predicate, Schema, SchemaAST } from "effect"
 import { copy } from "../../core/base/copy.ts"
 

@@ -1,12 +1,14 @@
 /** Endpoints of a workflow, made from its graph. `types/HttpGroup` contains their types. */
+
 import { Schema, SchemaAST } from "effect"
 import type { HttpRouter } from "effect/http"
 import { HttpApi, HttpApiEndpoint, HttpApiGroup, HttpApiMiddleware, HttpApiSchema, OpenApi } from "effect/http-api"
 import type { Graph, GraphSignal } from "../../core/graph/Graph.ts"
+import { withoutRules } from "../../core/graph/rules/rules.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import * as problems from "./errorSchemas.ts"
 import { Exposure, endpointOf, exposedEndpoints } from "./exposure.ts"
-import { declared } from "./payloadSchemas.ts"
+import { declared, named } from "./payloadSchemas.ts"
 import * as requests from "./requestSchemas.ts"
 import * as answers from "./responseSchemas.ts"
 
@@ -125,7 +127,8 @@ const signalEndpoint = (graph: Graph, { name, payload: schema, reply }: GraphSig
 const repliesOf = (name: string, schema: PayloadSchema): ReadonlyArray<Schema.Top> => {
   const reply = declared(name, schema)
   if (SchemaAST.isVoid(reply.ast)) return [HttpApiSchema.NoContent]
-  return isUnion(reply) ? reply.members : [reply]
+  const whole = named(name, schema as Schema.Top)
+  return isUnion(whole) ? whole.members.map(withoutRules) : [reply]
 }
 
 const isUnion = (schema: Schema.Top): schema is Schema.Union<ReadonlyArray<Schema.Top>> =>

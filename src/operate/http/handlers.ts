@@ -1,4 +1,5 @@
 /** Handlers for the endpoints of a workflow. They call the functions of `sluice/durable`. */
+
 import { Duration, Effect, Record } from "effect"
 import { HttpEffect, type HttpServerRequest, HttpServerResponse } from "effect/http"
 import { type HttpApi, HttpApiBuilder, type HttpApiEndpoint, type HttpApiGroup } from "effect/http-api"
@@ -11,6 +12,7 @@ import { findReached } from "../../durable/client/reachedStates.ts"
 import { using } from "../../durable/client/service.ts"
 import * as Durable from "../../durable/index.ts"
 import { type RunNotReady, VisitNotFound } from "../../durable/journal/durableErrors.ts"
+import { atDoor } from "./door.ts"
 import { type Exposure, endpointOf, exposedEndpoints } from "./exposure.ts"
 import type { ListQuery } from "./HttpData.ts"
 import type { HttpGroup } from "./HttpGroup.ts"
@@ -42,6 +44,7 @@ export const handlersOf = (
 ) => {
   const { graph } = definition
   const { event } = answersOf(graph, exposure.showData)
+  const schemaAt = (state: string) => graph.places.find(({ name }) => name === state)!.payload
   const exposed = exposedEndpoints(graph, exposure)
   // The type of the group has all endpoints. The group itself needs handlers only for those that it exposes.
   const ifExposed = <All extends object>(all: All) =>
@@ -52,9 +55,11 @@ export const handlersOf = (
         const { headers, query } = asideOf(asked)
         const key = hasLatest(graph) ? undefined : headers["idempotency-key"]
         const { id = key, input, priority, wait = query.wait } = asked.payload ?? {}
-        return Effect.flatMap(refusingLarge(Durable.start(definition, input, { id, priority })), (id) =>
-          startedRun(definition, id, wait, asked.request)
+        const { request } = asked
+        const starting = atDoor({ request, key: "input", schema: schemaAt(graph.start), value: input }, (input) =>
+          Durable.start(definition, input, { id, priority })
         )
+        return Effect.flatMap(refusingLarge(starting), (id) => startedRun(definition, id, wait, request))
       },
 
       list: ({ query }) => {
@@ -90,8 +95,12 @@ export const handlersOf = (
 
       cancel: ({ params: { id } }) => unlessEnded(definition, id, Durable.cancel(definition, id)),
 
-      retry: ({ params: { id }, payload: entry }) =>
-        refusingLarge(Durable.retry(definition, id, entry && { from: { [entry.state]: entry.payload } }))
+      retry: ({ params: { id }, payload: entry, request }) => {
+        if (entry === undefined) return Durable.retry(definition, id)
+        const { payload: value, state } = entry
+        const retry = (payload: unknown) => Durable.retry(definition, id, { from: { [state]: payload } })
+        return refusingLarge(atDoor({ request, key: "payload", schema: schemaAt(state), value }, retry))
+      }
     }
     return handlers.handleAll(ifExposed(fixed)).handleAll(ifExposed(signalHandlersOf(definition)))
   })
@@ -116,12 +125,14 @@ type SignalHandlers = Record<
 >
 
 const signalHandlersOf = (definition: Served): SignalHandlers =>
-  Record.fromIterableWith(definition.graph.signals, ({ name: signal }) => [
+  Record.fromIterableWith(definition.graph.signals, ({ name: signal, payload: schema }) => [
     endpointOf(signal),
     (asked: SignalRequest) => {
       const { id } = asked.params
-      const sent = { signal, payload: asked.payload, id: asideOf(asked).headers["idempotency-key"] }
-      return unlessEnded(definition, id, refusingLarge(Durable.signal(definition, id, sent)))
+      const sending = atDoor({ request: asked.request, schema, value: asked.payload }, (payload) =>
+        Durable.signal(definition, id, { signal, payload, id: asideOf(asked).headers["idempotency-key"] })
+      )
+      return unlessEnded(definition, id, refusingLarge(sending))
     }
   ])
 
@@ -135,6 +146,7 @@ const refusingLarge = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A
 interface SignalRequest {
   readonly params: { readonly id: string }
   readonly payload?: unknown
+  readonly request: HttpServerRequest.HttpServerRequest
 }
 
 /** Waits for a run, for a time such as `"10s"`. Default: no wait. */

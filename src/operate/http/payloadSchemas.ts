@@ -1,6 +1,8 @@
 /** Schemas that a definition declares, with names for the OpenAPI document. */
+
 import { Effect, Function, Schema, SchemaAST } from "effect"
 import type { Graph } from "../../core/graph/Graph.ts"
+import { withoutRules } from "../../core/graph/rules/rules.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { masked } from "../../durable/encoding/redaction.ts"
@@ -12,8 +14,9 @@ export const named = (name: string, schema: Schema.Top): Schema.Top =>
 const renamed = (name: string, schema: Schema.Top): Schema.Top =>
   schema.annotate({ identifier: name.replaceAll(/[^\w.-]/g, "_") })
 
-/** Names the schema of a payload. The type of the group ensures that the payload has one. */
-export const declared = (name: string, payload: PayloadSchema): Schema.Top => named(name, payload as Schema.Top)
+/** Names the schema of a payload, and leaves its rules to `atDoor`. The type of the group ensures that the payload has one. */
+export const declared = (name: string, payload: PayloadSchema): Schema.Top =>
+  named(name, withoutRules(payload as Schema.Top))
 
 /** Returns the payload schemas of all states and exits: the declared one, and one for display. */
 const payloadsOf = Function.memoize(({ name: workflow, places }: Graph) => {
@@ -41,7 +44,9 @@ export const dataFields = ({ cells, events, name }: Graph) => {
 /** Returns a schema for values by name. Each value may be missing. Servers of older releases send no values. */
 const valuesOf = (name: string, schemas: ReadonlyArray<readonly [name: string, schema: PayloadSchema]>) => {
   // The type of the group ensures that these are schemas.
-  const fields = schemas.map(([name, schema]) => [name, Schema.optionalKey(shownOf(schema as Schema.Top))] as const)
+  const fields = schemas.map(
+    ([name, schema]) => [name, Schema.optionalKey(shownOf(withoutRules(schema as Schema.Top)))] as const
+  )
   return named(name, Schema.Struct(Object.fromEntries(fields))).pipe(Schema.withDecodingDefaultKey(Effect.succeed({})))
 }
 
@@ -53,4 +58,6 @@ export const shownPayloadOf = (graph: Graph, place: string): Schema.Top => paylo
 
 /** Returns the schemas of the tags by name. Each tag of a run may be missing. */
 export const tagFields = ({ tags }: Graph) =>
-  Object.fromEntries(tags.map(({ name, schema }) => [name, Schema.optionalKey(schema)]))
+  Object.fromEntries(
+    tags.map(({ name, schema }) => [name, Schema.optionalKey(withoutRules(Schema.make<Schema.Top>(schema.ast)))])
+  )

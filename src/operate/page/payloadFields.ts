@@ -1,5 +1,7 @@
 /** Form fields for a payload, made from its schema. Each property has a field. The field contains JSON if no other kind fits. */
+
 import { Predicate, Result, Schema, SchemaAST, SchemaIssue } from "effect"
+import { fromRequest } from "../../core/graph/requests.ts"
 import { sourceOf } from "../../core/graph/standard/convert.ts"
 import { shapeOf } from "../../core/graph/standard/shape.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
@@ -94,7 +96,7 @@ interface Present {
 
 export const presentOf = (given: PayloadReceiver, payload: unknown): Present => {
   const schema = schemaOf(given)
-  return { stored: JSON.parse(textCodec(schema).encode(payload)), shown: JSON.parse(maskedWriter(schema)(payload)) }
+  return { stored: JSON.parse(textCodec(schema).rewrite(payload)), shown: JSON.parse(maskedWriter(schema)(payload)) }
 }
 
 /** Returns the part of a payload that belongs to a field. */
@@ -128,13 +130,17 @@ export const readPayload = (
     ? values[0]?.[1]
     : Object.fromEntries([...others, ...values.map(([{ property }, value]) => [property, value])])
   const read = Schema.decodeUnknownResult(Schema.toCodecJson(schemaOf(given)), { errors: "all" })
-  return Result.mapError(read(fields.length === 0 ? null : payload), ({ issue }) => {
-    const { issues } = SchemaIssue.makeFormatterStandardSchemaV1()(issue)
-    return {
-      form,
-      issues: new Map(issues.map(({ message, path = [] }) => [isWhole ? "" : String(path[0] ?? ""), message]))
+  const json = fields.length === 0 ? null : payload
+  return Result.mapError(
+    Result.map(read(json), (value) => fromRequest(json, value)),
+    ({ issue }) => {
+      const { issues } = SchemaIssue.makeFormatterStandardSchemaV1()(issue)
+      return {
+        form,
+        issues: new Map(issues.map(({ message, path = [] }) => [isWhole ? "" : String(path[0] ?? ""), message]))
+      }
     }
-  })
+  )
 }
 
 /**

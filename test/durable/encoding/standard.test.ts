@@ -136,9 +136,9 @@ describe("a stored value", () => {
     ],
     ["a throw", type("string").narrow((text) => JSON.parse(text)), "a"]
   ])("is refused by a schema that does not answer at once: %s", (_, schema, value) => {
-    const { decode, encode } = codecOf(schema)
+    const { admit, encode } = codecOf(schema)
     expect(() => encode(value)).toThrow("The schema is asynchronous, or has thrown: do such checks in a state")
-    expect(() => decode(JSON.stringify(value))).toThrow("The schema is asynchronous")
+    expect(() => admit(JSON.stringify(value))).toThrow("The schema is asynchronous")
   })
 })
 

@@ -1,10 +1,15 @@
 /** Converts Standard Schemas to schemas of Effect, so that the rest of the package knows one kind of schema. */
-import { Effect, Function, Predicate, Result, Schema, SchemaTransformation } from "effect"
+
+import { Effect, Function, Predicate, Result, Schema, type SchemaAST, SchemaTransformation } from "effect"
+import { relaxedArkType } from "../rules/arktype.ts"
+import { relaxedValibot } from "../rules/valibot.ts"
+import { relaxedZod } from "../rules/zod.ts"
 import { descriptionOf } from "./description.ts"
 import type { Checked, Foreign } from "./library.ts"
 import { check, read, write } from "./storedJson.ts"
 
 const sourceKey = "sluice/standard"
+const relaxedKey = "sluice/relaxed"
 
 const isForeign = (schema: unknown): schema is Foreign =>
   !Schema.isSchema(schema) && Predicate.hasProperty(schema, "~standard")
@@ -17,7 +22,7 @@ export const convert = <S>(schema: S): S =>
 /** Converts the schema of a tag. In a URL, a number or a boolean arrives as a text. */
 export const convertTag = <S>(schema: S): S => {
   if (!isForeign(schema)) return schema
-  const readText = (json: unknown): Checked =>
+  const readText = (schema: Foreign, json: unknown): Checked =>
     Result.orElse(read(schema, json), (issue) =>
       Result.mapError(
         Result.flatMap(
@@ -38,25 +43,47 @@ export const sourceOf = (schema: unknown): Foreign | undefined => {
   return (source as (() => Foreign) | undefined)?.()
 }
 
-const converted = Function.memoize((schema: Foreign): Schema.Top => codecOf(schema, (json) => read(schema, json)))
+/** For a converted schema, returns a function that makes its form without rules. That form is `undefined` if there are no rules. */
+export const relaxedStandardOf = ({ annotations }: SchemaAST.AST): (() => SchemaAST.AST | undefined) | undefined =>
+  // Only `codecOf` writes this annotation.
+  annotations?.[relaxedKey] as (() => SchemaAST.AST | undefined) | undefined
 
-const codecOf = (schema: Foreign, decode: (json: unknown) => Checked): Schema.Top => {
+const converted = Function.memoize((schema: Foreign): Schema.Top => codecOf(schema, read))
+
+/** Returns a schema without its rules; `undefined` if it has none, or if its library offers no way to remove them. */
+const relaxedOf = (schema: Foreign): Foreign | undefined => {
+  const relax = { zod: relaxedZod, valibot: relaxedValibot, arktype: relaxedArkType }[schema["~standard"].vendor]
+  return Result.getOrUndefined(Result.try(() => relax?.(schema)))
+}
+
+/** If `relaxed` is given, it gets the values that the schema refuses. The schema comes first, as a rule may choose a member of a union. */
+const codecOf = (schema: Foreign, readBy: typeof read, relaxed?: Foreign): Schema.Top => {
+  const by = (use: typeof read): ((value: unknown) => Checked) =>
+    relaxed === undefined
+      ? (value) => use(schema, value)
+      : (value) => Result.orElse(use(schema, value), () => use(relaxed, value))
+  const [decode, encode, checkAnew] = [by(readBy), by(write), by(check)]
+  const withoutRules = Function.memoize((schema: Foreign) => {
+    const relaxed = relaxedOf(schema)
+    return { ast: relaxed && codecOf(schema, readBy, relaxed).ast }
+  })
   // Effect checks each value that it has decoded. After a one-way transform, the schema would refuse its own output.
   let decoded: Checked | undefined
   const checkValue = (value: unknown): Checked => {
     const last = decoded
     decoded = undefined
-    return last !== undefined && Result.isSuccess(last) && Object.is(last.success, value) ? last : check(schema, value)
+    return last !== undefined && Result.isSuccess(last) && Object.is(last.success, value) ? last : checkAnew(value)
   }
   const values = Schema.declareConstructor<unknown>()([], () => (value) => Effect.fromResult(checkValue(value)), {
-    [sourceKey]: () => schema
+    [sourceKey]: () => schema,
+    [relaxedKey]: () => withoutRules(schema).ast
   })
   const transformation = SchemaTransformation.transformEffect<unknown, unknown>({
     decode: (json) => {
       decoded = decode(json)
       return Effect.fromResult(decoded)
     },
-    encode: (value) => Effect.fromResult(write(schema, value))
+    encode: (value) => Effect.fromResult(encode(value))
   })
   const described = Schema.makeFilter(() => true, { toJsonSchema: () => descriptionOf(schema) })
   return Schema.Any.check(described).pipe(Schema.decodeTo(values, transformation))

@@ -11,6 +11,7 @@ import { start, startUnwinding } from "../../../core/engine/run/start.ts"
 import { Parked } from "../../../core/engine/waits/notes.ts"
 import type { Address } from "../../../core/graph/Spec.ts"
 import type { RunResumed } from "../../../core/types/Event.ts"
+import { AcceptedValues, storedValues } from "../../encoding/AcceptedValues.ts"
 import { type EarlierVisits, readEarlier } from "../../encoding/earlierVisits.ts"
 import { besideOldStore, type Migrated } from "../../encoding/migratedRun.ts"
 import { RunEncoder } from "../../encoding/RunEncoder.ts"
@@ -58,6 +59,7 @@ export class Execution implements RunJournal {
   readonly parts: VisitParts
   readonly earlier: EarlierVisits | undefined
   readonly inbox: Inbox
+  readonly accepted: AcceptedValues
   readonly encoder: RunEncoder
   readonly waits: Parking
   readonly events: KeptEvents
@@ -103,7 +105,12 @@ export class Execution implements RunJournal {
     }
     this.run = new Run(machine, node, undefined, settings, host.watchOf(id))
     this.keys = new DurableKeys(this.run, this)
-    this.encoder = new RunEncoder(this.run, codecs, host.options.payloadLimit)
+    this.accepted = new AcceptedValues(
+      this.run,
+      () => storedValues(host.code.graph, loaded),
+      () => this.seq
+    )
+    this.encoder = new RunEncoder(this.run, codecs, host.options.payloadLimit, this.accepted)
     this.waits = new Parking(host, this)
     this.events = new KeptEvents(host, this)
     this.finality = new Finality(host, this, loaded)
@@ -119,7 +126,7 @@ export class Execution implements RunJournal {
   }
 
   get address(): Address {
-    return { journal: this.host.journal, run: this.key, priority: this.loaded.priority }
+    return { journal: this.host.journal, run: this.key, priority: this.loaded.priority, accepted: this.accepted }
   }
 
   /**

@@ -1,24 +1,26 @@
 /** Messages of a durable run while this process executes it: those that have arrived, and those that the run has taken. */
 
 import { Effect, Option, Result } from "effect"
-import type { JournalInbox, Node } from "../../../core/engine/model.ts"
 import { isSameGeneration } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { Received } from "../../../core/engine/signals/mailbox.ts"
+import type { JournalInbox, Node } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
+import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import type { Happening } from "../../../core/engine/signals/SignalQueue.ts"
 import { isFleeting } from "../../../core/graph/heardSignals.ts"
+import type { AcceptedValues } from "../../encoding/AcceptedValues.ts"
+import { readSignal } from "../../encoding/acceptedSignals.ts"
 import { cellOfMessage } from "../../encoding/actions.ts"
 import { textCodec } from "../../encoding/codecs.ts"
 import type { RunEncoder } from "../../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, LoadedRun, Message, Part } from "../../journal/Journal.ts"
-import type { CurrentVisit } from "./CurrentVisit.ts"
-import type { Finality } from "../undo/Finality.ts"
 import type { Host } from "../Host.ts"
-import { joined } from "./joined.ts"
 import { OnceResults } from "../once/OnceResults.ts"
-import type { Stop } from "./Stop.ts"
+import type { Finality } from "../undo/Finality.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
+import type { CurrentVisit } from "./CurrentVisit.ts"
+import { joined } from "./joined.ts"
+import type { Stop } from "./Stop.ts"
 
 /** The execution that receives the messages. */
 interface Recipient {
@@ -30,6 +32,7 @@ interface Recipient {
   readonly parts: VisitParts
   readonly stop: Stop
   readonly visit: CurrentVisit
+  readonly accepted: AcceptedValues
   readonly encoder: RunEncoder
   /** Writes the notes from which another process would restart the visit, and what is settled. */
   readonly writeNotes: Effect.Effect<void>
@@ -119,13 +122,14 @@ export class Inbox implements JournalInbox {
     // A signal that this code does not know stays in the inbox for newer code. The run does not wait for it, so it wakes nothing.
     if (declared === undefined && kind === "signal") return true
     const isWanted = declared !== undefined && (kind === "signal" || signals.keeps(name))
-    const read = isWanted ? Result.try(() => textCodec(declared.payload).decode(payload)) : undefined
+    const read = isWanted ? Result.try(() => readSignal(textCodec(declared.payload), payload)) : undefined
     const signal = { name, payload: read && Result.getOrUndefined(read), number: n, at, isForLater: kind === "signal" }
     if (declared === undefined || read === undefined) {
       this.settle(signal, Option.none(), undefined)
       return false
     }
     if (Result.isSuccess(read)) {
+      owner.accepted.addSignal(n, textCodec(declared.payload), payload)
       signals.mailbox.putBack(signal)
       hooks?.signalled(name, signal.payload)
     } else if (declared.reply === undefined || (signal.isForLater && isFleeting(declared)))
@@ -255,15 +259,14 @@ export class Inbox implements JournalInbox {
       if (signal !== undefined) cells.expectFromSignal(keys, visit.seq)
       draft?.commit()
     }
-    return {
-      taken: [...turns.flatMap(({ signal }) => signal?.number ?? []), ...commands],
-      parts: joined(parts, replies)
-    }
+    const taken = [...turns.flatMap(({ signal }) => signal?.number ?? []), ...commands]
+    this.owner.accepted.takeSignals(taken)
+    return { taken, parts: joined(parts, replies) }
   }
 
   private writeReply(signal: Received, reply: Option.Option<unknown>): ReadonlyArray<Part> {
     if (Option.isNone(reply)) return []
-    const value = this.host.code.codecs.reply(signal.name).encode(reply.value)
+    const value = this.owner.accepted.encode(this.host.code.codecs.reply(signal.name), reply.value)
     const name = String(signal.number)
     return [{ ...this.owner.parts.newKey(), state: this.owner.run.state, kind: "reply", name, value, undo: false }]
   }

@@ -64,7 +64,7 @@ const presentIdentityOf = (code: Texts, visit: EarlierVisit): string => {
   const convert = () => {
     const { payload, place } = code.migrations.visit({ ...visit, seq: visit.work.seq, at: 0 })
     const codec = code.codecs.payload(place)
-    return identityOfVisit(code, { place, payload: codec.encode(codec.decode(payload)) })
+    return identityOfVisit(code, { place, payload: codec.rewrite(codec.decode(payload)) })
   }
   const identity = identities.get(visit) ?? Result.getOrElse(Result.try(convert), () => "")
   identities.set(visit, identity)

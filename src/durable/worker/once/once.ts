@@ -18,7 +18,7 @@ import type { IsUnchecked, Problem, Unchecked } from "../../../core/types/Proble
 import type { AnyEffect, Result } from "../../../core/types/Result.ts"
 import type { AnyStore } from "../../../core/types/Store.ts"
 import type { Fine } from "../../../core/types/Value.ts"
-import { type Codecs, codecsOf } from "../../encoding/codecs.ts"
+import { type Codecs, codecsOf, type Write } from "../../encoding/codecs.ts"
 import type { NotedResult } from "../../encoding/onceRecords.ts"
 import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../../encoding/onceResult.ts"
 import type { Journal } from "../../journal/Journal.ts"
@@ -195,14 +195,15 @@ export const once = <Context extends object, Out = Unchecked>(
     const ofWork = turn === undefined ? results : undefined
     const slots = [{ origin, seq }, ...earlier.map(({ id, origin = id, seq }) => ({ origin, seq }))].flatMap(slotsOf)
     const step = `State '${running.state}' of run '${running.id}' (workflow '${running.workflow}')`
+    const write: Write = (codec, value) => journal?.accepted.encode(codec, value) ?? codec.encode(value)
     const textsOf = (values: ReadonlyMap<string, unknown>, names: ReadonlyArray<string>): Changes =>
       Object.fromEntries(
-        names.map((name) => [name, values.has(name) ? codecs.cell(name).encode(values.get(name)) : null])
+        names.map((name) => [name, values.has(name) ? write(codecs.cell(name), values.get(name)) : null])
       )
     let hasRead = false
     let conflicts = 0
     const replaying = Effect.fnUntraced(function* (stored: StoredResult, before: Changes | undefined) {
-      const { changes, result } = readResult(stored, to, codecs, answered)
+      const { changes, result } = readResult(stored, to, codecs, answered, journal?.accepted)
       if (applied.get(running) === key) return { chosen: result, stored, before }
       const present = textsOf(yield* valuesOf(store), Object.keys(changes))
       for (const [name, text] of Object.entries(changes)) {
@@ -210,6 +211,7 @@ export const once = <Context extends object, Out = Unchecked>(
           yield* Effect.logWarning(
             `${step} sets store key '${name}' to the value that \`Durable.once\` has recorded, although other work has changed it since. Give \`once\` a key of its own`
           )
+        if (text !== null) journal?.accepted.addResult(codecs.cell(name), text)
         yield* text === null ? store.remove(name) : store.set(name, codecs.cell(name).decode(text))
       }
       return { chosen: result, stored, before: present }
@@ -284,7 +286,14 @@ export const once = <Context extends object, Out = Unchecked>(
         )
       const values = yield* valuesOf(store)
       const written = Object.keys(machine.graph.cells).filter((name) => isChanged(codecs, name, before, values))
-      const stored = writeResult(chosen, textsOf(values, written), codecs, answered, yield* Clock.currentTimeMillis)
+      const stored = writeResult(
+        chosen,
+        textsOf(values, written),
+        codecs,
+        answered,
+        yield* Clock.currentTimeMillis,
+        write
+      )
       ofWork?.expect(key, stored)
       return {
         ...(yield* writing(sql, row, kept, stored)),

@@ -1,0 +1,257 @@
+/** Rules are asked when a value is new, and never again. */
+import { beforeEach, describe, expect, it } from "@effect/vitest"
+import { toStandardJsonSchema } from "@valibot/to-json-schema"
+import { scope, type } from "arktype"
+import { Effect, Exit, Layer, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as v from "valibot"
+import { z } from "zod"
+import { textCodec } from "../../../src/durable/encoding/codecs.ts"
+import type { Journal } from "../../../src/durable/journal/Journal.ts"
+import { type BookingSchema, bookings, day, isOffered, offer, otherDay } from "../../support/catalogue.ts"
+
+beforeEach(() => offer(day))
+
+const booking = { on: day, seats: 2, ref: "r" }
+const withdraw = Effect.sync(() => offer())
+const codecOf = (schema: unknown) =>
+  textCodec(
+    Workflow.define("W")
+      .state("A", schema as BookingSchema, ["B"])
+      .exit("B")
+      .start("A")
+      .payload("A")
+  )
+const inJournal = <A, E>(effect: Effect.Effect<A, E, Journal>) => Effect.provide(effect, MemoryJournal.layer)
+
+describe("a stored value", () => {
+  const text = day.toISOString()
+  const Day = Schema.String.check(Schema.makeFilter(isOffered))
+  class Slot extends Schema.Class<Slot>("Slot")({ on: Day }) {}
+  const Tree: Schema.Codec<unknown> = Schema.Struct({ on: Day, all: Schema.Array(Schema.suspend(() => Tree)) })
+  const zodDay = z.string().refine(isOffered)
+  const zodTree: z.ZodType = z.object({
+    on: zodDay,
+    get all() {
+      return z.array(zodTree)
+    }
+  })
+  const lazyTree: z.ZodType = z.lazy(() => z.object({ on: zodDay, all: z.array(lazyTree) }))
+  const valibotDay = v.pipe(
+    v.string(),
+    v.check((on) => isOffered(on))
+  )
+  const valibotTree: v.GenericSchema = v.object({ on: valibotDay, all: v.array(v.lazy(() => valibotTree)) })
+  const arkDay = type("string").narrow((on) => isOffered(on))
+  const tree = { on: text, all: [{ on: text, all: [] }] }
+  const tagged = { kind: "a", on: text }
+
+  it.each<readonly [string, unknown, unknown]>([
+    ...bookings.map(([library, schema]) => [library, schema, booking] as const),
+    ["a class", Slot, Slot.make({ on: text }, { disableChecks: true })],
+    ["a Map", Schema.ReadonlyMap(Schema.String, Schema.NullOr(Day)), new Map([["a", text]])],
+    ["a key", Schema.Record(Day, Schema.Int), { [text]: 1 }],
+    [
+      "a rule of a struct",
+      Schema.Struct({ on: Schema.Date }).check(Schema.makeFilter(({ on }) => isOffered(on))),
+      { on: day }
+    ],
+    ["a tree", Tree, tree],
+    ["a tree of Zod", zodTree, tree],
+    ["a lazy tree of Zod", lazyTree, tree],
+    ["a tree of Valibot", valibotTree, tree],
+    ["a tree of ArkType", scope({ day: arkDay, tree: { on: "day", all: "tree[]" } }).export().tree, tree],
+    ["a union of Zod", z.discriminatedUnion("kind", [z.object({ kind: z.literal("a"), on: zodDay })]), tagged],
+    ["a variant of Valibot", v.variant("kind", [v.object({ kind: v.literal("a"), on: valibotDay })]), tagged],
+    ["a hidden pipe of Valibot", toStandardJsonSchema(valibotDay), text],
+    ["`superRefine`", z.coerce.date().superRefine((on, c) => void (isOffered(on) || c.addIssue("no"))), day],
+    ["a rule that throws", z.string().refine((on) => isOffered(on) || JSON.parse("")), text]
+  ])("stays readable: %s", (_, schema, value) => {
+    const codec = codecOf(schema)
+    const stored = codec.encode(value)
+    offer()
+    expect(codec.decode(stored)).toEqual(value)
+    expect(codec.rewrite(value)).toBe(stored)
+    expect(() => codec.encode(value)).toThrow()
+  })
+
+  it.each(
+    [
+      Schema.Date.check(Schema.isGreaterThanDate(otherDay)),
+      z.coerce.date().min(otherDay),
+      v.pipe(v.string(), v.toDate(), v.minValue(otherDay)),
+      type("string.date.iso.parse").to(type.Date.laterThan(otherDay))
+    ].map((schema) => [schema])
+  )("stays readable if the bound of a date has moved: %#", (schema) => {
+    expect(codecOf(schema).decode(JSON.stringify(day))).toEqual(day)
+  })
+
+  it.each(bookings)("still needs its structure: %s", (_, schema) => {
+    offer()
+    expect(() => codecOf(schema).decode(JSON.stringify({ ...booking, seats: 0 }))).toThrow("seats")
+  })
+
+  it("is read by the member of a union that a rule chooses", () => {
+    const schema = z.union([z.object({ on: zodDay }), z.object({ on: z.string(), why: z.string() })])
+    expect(codecOf(schema).decode('{"on":"2000","why":"late"}')).toEqual({ on: "2000", why: "late" })
+  })
+
+  it("says what to do if Valibot hides a pipe that converts after its rule", () => {
+    const codec = codecOf(toStandardJsonSchema(v.pipe(valibotDay, v.toDate())))
+    expect(() => codec.decode('"2000"')).toThrow("put the pipe into a `v.object`")
+  })
+})
+
+describe.each(bookings)("with %s", (_, Booking) => {
+  const Trip = Workflow.define("Trip")
+    .failure(Schema.Union([Schema.String, CompensationFailed]))
+    .store({ kept: Booking }, { kept: { ...booking, on: otherDay } })
+    .signal("Change", Booking)
+    .state("Pay", Booking, ["Wait"])
+    .state("Wait", Booking, ["Hear"])
+    .state("Hear", Booking, ["Done"])
+    .exit("Done", Booking)
+    .start("Pay")
+  const trip = (refunds: Array<Date> = []) =>
+    Trip.implement({
+      Pay: Trip.task("Pay", ({ payload, store, to }) =>
+        Effect.as(store.set("kept", payload), to.Wait.after("1 hour", payload))
+      ).compensate({ Wait: ({ payload }) => Effect.sync(() => void refunds.push(payload.on)) }),
+      *Wait({ payload, store, to }) {
+        yield* store.update("kept", (kept) => ({ ...kept, seats: 3 }))
+        if (payload.ref === "fail") return yield* Effect.fail("full")
+        return to.Hear({ ...payload, ...(payload.ref === "move" && { on: otherDay }) })
+      },
+      Hear: Trip.wait("Hear", { Change: ({ signal, to }) => to.Done(signal) })
+    })
+  const later = Effect.andThen(withdraw, TestClock.adjust("2 hours"))
+
+  it.effect("a run reads and hands on its input, store and signal", () =>
+    Effect.gen(function* () {
+      const id = yield* Durable.start(Trip, booking)
+      yield* TestClock.adjust("1 minute")
+      offer(otherDay)
+      yield* Durable.signal(Trip, id, { signal: "Change", payload: { ...booking, on: otherDay } })
+      yield* later
+      expect(yield* Durable.get(Trip, id)).toMatchObject({
+        status: "done",
+        input: booking,
+        payload: { on: otherDay },
+        store: { kept: { on: day, seats: 3 } }
+      })
+    }).pipe(Effect.provide(Durable.layer(trip())), inJournal)
+  )
+
+  it.effect("a step is undone, and a new value is still refused", () => {
+    const refunds: Array<Date> = []
+    return Effect.gen(function* () {
+      for (const ref of ["fail", "move"]) yield* Durable.start(Trip, { ...booking, ref }, { id: ref })
+      yield* TestClock.adjust("1 minute")
+      yield* later
+      expect(yield* Durable.get(Trip, "fail")).toMatchObject({
+        status: "failed",
+        reason: expect.stringContaining("full")
+      })
+      expect((yield* Durable.get(Trip, "move")).reason).toContain("is not offered")
+      expect(refunds).toEqual([day, day])
+    }).pipe(Effect.provide(Durable.layer(trip(refunds))), inJournal)
+  })
+
+  it.effect("a repeated start or signal is found, and a new one is refused", () =>
+    Effect.gen(function* () {
+      const change = (id: string) => Durable.signal(Trip, "a", { signal: "Change", payload: booking, id })
+      yield* Durable.start(Trip, booking, { id: "a" })
+      yield* change("first")
+      yield* withdraw
+      expect(yield* Durable.start(Trip, booking, { id: "a" })).toBe("a")
+      yield* change("first")
+      expect((yield* Effect.flip(Durable.start(Trip, { ...booking, seats: 9 }, { id: "a" })))._tag).toBe("RunIdInUse")
+      for (const refused of [Durable.start(Trip, booking, { id: "b" }), change("second")])
+        expect(String(yield* Effect.exit<unknown, unknown, Effect.Services<typeof refused>>(refused))).toContain(
+          "is not offered"
+        )
+    }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
+  )
+
+  it.effect("a computed default does not make another start", () =>
+    Effect.gen(function* () {
+      const start = (id: string, more: object) =>
+        Effect.flatMap(Trip.decodeInput({ on: day.toISOString(), ...more }), (input) =>
+          Durable.start(Trip, input, { id })
+        ).pipe(Effect.catchTag("RunIdInUse", () => Effect.succeed("in use")))
+      expect([yield* start("a", {}), yield* start("a", {})]).toEqual(["a", "a"])
+      expect([yield* start("a", { seats: 2 }), yield* start("a", { ref: "mine" })]).toEqual(["in use", "in use"])
+      expect([yield* start("b", { ref: "mine" }), yield* start("b", {})]).toEqual(["b", "in use"])
+      const changed = Object.assign(yield* Trip.decodeInput({ on: day.toISOString() }), { seats: 5 })
+      expect(Exit.isFailure(yield* Effect.exit(Durable.start(Trip, changed, { id: "a" })))).toBe(true)
+    }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
+  )
+})
+
+describe("a value whose rule has lapsed", () => {
+  const Booking = bookings[1]![1]
+  const Day = z.string().refine(isOffered)
+
+  it.effect("goes to a child, comes back from it, and is the value of a stored branch", () => {
+    const Child = Workflow.define("Child").state("Wait", Booking, ["Back"]).exit("Back", Booking).start("Wait")
+    const Parent = Workflow.define("Parent")
+      .state("Plan", Booking, ["Each"])
+      .state("Each", Booking, ["Call"])
+      .state("Call", Booking, ["Done"])
+      .exit("Done", Booking)
+      .start("Plan")
+    const child = Child.implement({
+      Wait: Child.wait("Wait", {}).after("1 hour", ({ payload, to }) => to.Back(payload))
+    })
+    const parent = Parent.implement({
+      Plan: ({ payload, to }) => to.Each.after("1 hour", payload),
+      Each: Parent.forEach(
+        "Each",
+        ({ payload }) => [payload],
+        ({ item }) => item
+      )
+        .journal(Booking)
+        .join(Join.all, ({ results, to }) => to.Call(results[0]!)),
+      Call: Workflow.call(Child, ({ payload }) => payload, { Back: ({ result, to }) => to.Done(result) })
+    })
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Parent, booking)
+      yield* TestClock.adjust("1 minute")
+      yield* withdraw
+      yield* TestClock.adjust("3 hours")
+      expect(yield* Durable.get(Parent, id)).toMatchObject({ status: "done", payload: booking })
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(parent), Durable.layer(child))), inJournal)
+  })
+
+  it.effect.each([
+    ["passes a migration", Day, "done"],
+    ["is blocked by the first rule of a new version", z.string(), "blocked"]
+  ] as const)("%s", ([, before, status]) => {
+    const [old, now] = [z.object({ on: before }), z.object({ on: Day })]
+    const Old = Workflow.define("W").state("A", old, ["B"]).exit("B", old).start("A")
+    const New = Workflow.define("W", { version: 2 }).state("A", now, ["B"]).exit("B", now).start("A")
+    const migrations = [Durable.migrate(Old, New, { input: ({ input }) => ({ ...input }) })]
+    const layer = Durable.layer(New.implement({ A: ({ payload, to }) => to.B(payload) }), { migrations })
+    return Effect.gen(function* () {
+      const id = yield* Effect.provide(Durable.start(Old, { on: day.toISOString() }), Durable.client(Old))
+      yield* withdraw
+      const run = yield* Effect.provide(Effect.andThen(TestClock.adjust("1 minute"), Durable.get(New, id)), layer)
+      expect(run.status).toBe(status)
+    }).pipe(inJournal)
+  })
+
+  it.effect("is set aside as a signal whose sender has no rule", () => {
+    const hearing = (on: z.ZodType<string, string>) =>
+      Workflow.define("W").signal("Go", on).state("A", Schema.Void, ["B"]).exit("B").start("A")
+    const [Sender, W] = [hearing(z.string()), hearing(Day)]
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(W, undefined)
+      yield* Effect.provide(Durable.signal(Sender, id, { signal: "Go", payload: "2000" }), Durable.client(Sender))
+      yield* TestClock.adjust("1 minute")
+      expect(yield* Durable.get(W, id)).toMatchObject({ status: "waiting", setAside: [{ payload: "2000" }] })
+    }).pipe(Effect.provide(Durable.layer(W.implement({ A: W.wait("A", { Go: ({ to }) => to.B() }) }))), inJournal)
+  })
+})
