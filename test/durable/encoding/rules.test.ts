@@ -9,9 +9,11 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as v from "valibot"
 import { z } from "zod"
+import * as mini from "zod/mini"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
-import type { Journal } from "../../../src/durable/journal/Journal.ts"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { type BookingSchema, bookings, day, isOffered, offer, otherDay } from "../../support/catalogue.ts"
+import { sqliteJournal } from "../kinds.ts"
 
 beforeEach(() => offer(day))
 
@@ -26,6 +28,8 @@ const codecOf = (schema: unknown) =>
       .payload("A")
   )
 const inJournal = <A, E>(effect: Effect.Effect<A, E, Journal>) => Effect.provide(effect, MemoryJournal.layer)
+const inSqlite = <A, E>(effect: Effect.Effect<A, E, Journal>) =>
+  Effect.provideServiceEffect(effect, Journal, Effect.flatten(sqliteJournal))
 
 describe("a stored value", () => {
   const text = day.toISOString()
@@ -67,6 +71,15 @@ describe("a stored value", () => {
     ["a union of Zod", z.discriminatedUnion("kind", [z.object({ kind: z.literal("a"), on: zodDay })]), tagged],
     ["a variant of Valibot", v.variant("kind", [v.object({ kind: v.literal("a"), on: valibotDay })]), tagged],
     ["a hidden pipe of Valibot", toStandardJsonSchema(valibotDay), text],
+    ["a transform of Zod", zodDay.transform((on) => new Date(on)), day],
+    [
+      "a transform of zod/mini",
+      mini.pipe(
+        mini.string().check(mini.refine(isOffered)),
+        mini.transform((on) => new Date(on))
+      ),
+      day
+    ],
     ["`superRefine`", z.coerce.date().superRefine((on, c) => void (isOffered(on) || c.addIssue("no"))), day],
     ["a rule that throws", z.string().refine((on) => isOffered(on) || JSON.parse("")), text]
   ])("stays readable: %s", (_, schema, value) => {
@@ -97,6 +110,14 @@ describe("a stored value", () => {
   it("is read by the member of a union that a rule chooses", () => {
     const schema = z.union([z.object({ on: zodDay }), z.object({ on: z.string(), why: z.string() })])
     expect(codecOf(schema).decode('{"on":"2000","why":"late"}')).toEqual({ on: "2000", why: "late" })
+  })
+
+  it("is refused by an asynchronous transform of zod/mini, whose rejection is handled", () => {
+    const schema = mini.pipe(
+      mini.string(),
+      mini.transform(() => Promise.reject(new Error("down")))
+    )
+    expect(() => codecOf(schema).decode('"a"')).toThrow("The schema is asynchronous")
   })
 
   it("says what to do if Valibot hides a pipe that converts after its rule", () => {
@@ -157,6 +178,10 @@ describe.each(bookings)("with %s", (_, Booking) => {
       })
       expect((yield* Durable.get(Trip, "move")).reason).toContain("is not offered")
       expect(refunds).toEqual([day, day])
+      yield* Durable.retry(Trip, "fail")
+      yield* Durable.fork(Trip, "fail", { from: 0, id: "fork" })
+      yield* later
+      expect(refunds).toEqual([day, day, day, day])
     }).pipe(Effect.provide(Durable.layer(trip(refunds))), inJournal)
   })
 
@@ -241,6 +266,21 @@ describe("a value whose rule has lapsed", () => {
       const run = yield* Effect.provide(Effect.andThen(TestClock.adjust("1 minute"), Durable.get(New, id)), layer)
       expect(run.status).toBe(status)
     }).pipe(inJournal)
+  })
+
+  it.live("is taken as a signal by the next process", () => {
+    const W = Workflow.define("W").signal("Go", Day).state("A", Day, ["B"]).exit("B", Day).start("A")
+    const layer = Durable.layer(W.implement({ A: W.wait("A", { Go: ({ signal, to }) => to.B(signal) }) }))
+    const payload = otherDay.toISOString()
+    return Effect.gen(function* () {
+      offer(day, otherDay)
+      const sending = Effect.tap(Durable.start(W, day.toISOString()), (id) =>
+        Durable.signal(W, id, { signal: "Go", payload })
+      )
+      const id = yield* Effect.provide(sending, Durable.client(W))
+      yield* withdraw
+      expect(yield* Effect.provide(Durable.wait(W, id), layer)).toEqual({ _tag: "B", payload })
+    }).pipe(inSqlite)
   })
 
   it.effect("is set aside as a signal whose sender has no rule", () => {

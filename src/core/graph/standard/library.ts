@@ -1,5 +1,7 @@
 /** Calls into the library of a Standard Schema. None of them throws, or leaves a rejection unhandled. */
+
 import { Predicate, Result, Schema, SchemaIssue, type StandardSchema } from "effect"
+import { zodRewriter } from "./zodRewriter.ts"
 
 /** A Standard Schema, with the members that only some libraries have. */
 export type Foreign = StandardSchema.StandardSchemaV1 & {
@@ -48,8 +50,26 @@ export const reverse = ({ _zod }: Foreign, output: unknown): { readonly input: u
  * Whether Zod meets a Promise for this value. Its synchronous methods drop that Promise, and a rejection would end the process. `run`
  * returns it.
  */
-const zodAwaits = ({ _zod }: Foreign, value: unknown): boolean =>
-  isAbandoned(Result.getOrUndefined(Result.try(() => _zod?.run?.({ value, issues: [] }, { async: true }))))
+const zodAwaits = (schema: Foreign, value: unknown): boolean => {
+  if (schema._zod === undefined) return false
+  const result = Result.try(() => {
+    const guarded = withGuardedTransforms(schema)
+    return (guarded ?? schema)._zod?.run?.({ value, issues: [] }, guarded === undefined ? { async: true } : {})
+  })
+  return Result.isFailure(result) || isAbandoned(result.success)
+}
+
+/** With `async`, every transform of `zod/mini` returns a Promise. Without it, such a transform drops the Promise of its function. */
+const withGuardedTransforms = zodRewriter(({ transform, type }) => {
+  if (type !== "transform" || transform === undefined) return undefined
+  return {
+    transform: (...given) => {
+      const result = transform(...given)
+      if (isAbandoned(result)) throw new Error("The transform is asynchronous")
+      return result
+    }
+  }
+})
 
 /** Whether a result is a Promise. Its rejection is then ignored. */
 const isAbandoned = (result: unknown): result is Promise<unknown> => {
