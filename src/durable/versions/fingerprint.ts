@@ -12,6 +12,7 @@ import { hasRedacted } from "../encoding/redaction.ts"
 import type { Journal } from "../journal/Journal.ts"
 import { fingerprintName } from "../journal/names.ts"
 import { type Outline, outlineOf } from "./knownCodecs.ts"
+import { isSameSchema } from "./sameSchema.ts"
 
 /** A definition without its types. Each schema is the JSON Schema of the stored data. */
 export interface Fingerprint {
@@ -148,7 +149,7 @@ export const changes = (before: Fingerprint, now: Fingerprint): ReadonlyArray<st
   ...Object.entries(now.places).flatMap(([name, { kept }]) => keptOtherwise(name, before.places[name]?.kept, kept)),
   ...named("signal ", "payload", before.signals, now.signals),
   ...named("store key ", "value", before.cells, now.cells),
-  ...(Equal.equals(before.failure, now.failure) ? [] : ["the failures of the workflow changed"])
+  ...(isSameSchema(before.failure, now.failure) ? [] : ["the failures of the workflow changed"])
 ]
 
 /**
@@ -157,7 +158,7 @@ export const changes = (before: Fingerprint, now: Fingerprint): ReadonlyArray<st
  */
 const keptOtherwise = (state: string, before: Schemas = {}, now: Schemas = {}): ReadonlyArray<string> =>
   Object.keys(now)
-    .filter((name) => Object.hasOwn(before, name) && !Equal.equals(now[name]?.schema, before[name]?.schema))
+    .filter((name) => Object.hasOwn(before, name) && !isSameSchema(now[name]?.schema, before[name]?.schema))
     .map((name) => `the value of ${name === "" ? "each item" : `branch '${name}'`} of '${state}' changed`)
 
 const named = (kind: string, stored: string, before: Schemas, now: Schemas): ReadonlyArray<string> => [
@@ -166,6 +167,6 @@ const named = (kind: string, stored: string, before: Schemas, now: Schemas): Rea
     .map((name) => `${kind}'${name}' no longer exists`),
   ...Object.entries(now).flatMap(([name, { schema }]) => {
     if (!Object.hasOwn(before, name)) return [`${kind}'${name}' is new`]
-    return Equal.equals(schema, before[name]?.schema) ? [] : [`the ${stored} of ${kind}'${name}' changed`]
+    return isSameSchema(schema, before[name]?.schema) ? [] : [`the ${stored} of ${kind}'${name}' changed`]
   })
 ]
