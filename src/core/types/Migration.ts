@@ -9,13 +9,16 @@ import type { CompensationContext } from "./Context.ts"
 import type { StateKeys } from "./Keys.ts"
 import type { NameOf } from "./Name.ts"
 import type { CheckedOptions, Misnamed, MisnamedProblem, Problem } from "./Problem.ts"
-import type { ValueIn } from "./Store.ts"
+import type { Passed, ReadsStored } from "./PublishedValue.ts"
+import type { Cell, CellSchema, ValueIn } from "./Store.ts"
 import type {
   AnyDefinition,
   Cells,
+  DefinitionTypes,
   ExitName,
   Input,
   Payload,
+  PayloadSchemaOf,
   SignalName,
   SignalPayload,
   StateName,
@@ -46,7 +49,9 @@ export type MigrationArguments<Old extends AnyDefinition, New extends AnyDefinit
 export type MigrationCases<Old extends AnyDefinition, New extends AnyDefinition> = Section<Old, New, "states"> &
   Section<Old, New, "cells"> &
   Section<Old, New, "signals"> &
-  ([Input<Old>] extends [Input<New>] ? Partial<InputCase<Old, New>> : InputCase<Old, New>) &
+  ([Misfit<"input", StartSchema<Old>, StartSchema<New>>] extends [never]
+    ? Partial<InputCase<Old, New>>
+    : InputCase<Old, New>) &
   UndoCases<Old, New>
 
 /** `unknown` for cases of the old definition, a message for any other key. */
@@ -94,15 +99,19 @@ type Functions<
 
 /** Conversions by name. Removed store keys and signals need none. */
 interface Converted<Old extends AnyDefinition, New extends AnyDefinition> {
-  readonly states: { readonly [N in StateName<Old>]: (context: ArrivalContext<New, Payload<Old, N>>) => Arrival<New> }
+  readonly states: {
+    readonly [N in StateName<Old>]: (
+      context: ArrivalContext<New, Passed<Payload<Old, N>, PayloadSchemaOf<New, StateName<New> | ExitName<New>>>>
+    ) => Arrival<New>
+  }
   readonly cells: {
     readonly [K in keyof Cells<Old> & keyof Cells<New>]: (context: {
-      readonly value: ValueIn<Cells<Old>, K>
+      readonly value: Passed<ValueIn<Cells<Old>, K>, KeySchema<Cells<New>[K]>>
     }) => ValueIn<Cells<New>, K>
   }
   readonly signals: {
     readonly [S in SignalName<Old> & SignalName<New>]: (context: {
-      readonly payload: SignalPayload<Old, S>
+      readonly payload: Passed<SignalPayload<Old, S>, SignalSchema<New, S>>
     }) => SignalPayload<New, S>
   }
 }
@@ -110,15 +119,32 @@ interface Converted<Old extends AnyDefinition, New extends AnyDefinition> {
 /** Names of removed states, and names whose type does not match the new version. */
 interface Unfit<Old extends AnyDefinition, New extends AnyDefinition> {
   readonly states: {
-    [N in StateName<Old>]: N extends StateName<New> ? ([Payload<Old, N>] extends [Payload<New, N>] ? never : N) : N
+    [N in StateName<Old>]: N extends StateName<New> ? Misfit<N, PayloadSchemaOf<Old, N>, PayloadSchemaOf<New, N>> : N
   }[StateName<Old>]
   readonly cells: {
-    [K in keyof Cells<Old> & keyof Cells<New>]: [ValueIn<Cells<Old>, K>] extends [ValueIn<Cells<New>, K>] ? never : K
+    [K in keyof Cells<Old> & keyof Cells<New>]: Misfit<K, KeySchema<Cells<Old>[K]>, KeySchema<Cells<New>[K]>>
   }[keyof Cells<Old> & keyof Cells<New>]
   readonly signals: {
-    [S in SignalName<Old> & SignalName<New>]: [SignalPayload<Old, S>] extends [SignalPayload<New, S>] ? never : S
+    [S in SignalName<Old> & SignalName<New>]: Misfit<S, SignalSchema<Old, S>, SignalSchema<New, S>>
   }[SignalName<Old> & SignalName<New>]
 }
+
+/** `Name` if the values of one schema do not fit another one, or else `never`. */
+type Misfit<Name, Before extends Typed, Now extends Typed> = [Before["Type"]] extends [Now["Type"]]
+  ? never
+  : ReadsStored<Now, Before, Before["Type"]> extends true
+    ? never
+    : Name
+
+interface Typed {
+  readonly Type: unknown
+}
+
+type StartSchema<D extends AnyDefinition> = PayloadSchemaOf<D, D[typeof DefinitionTypes]["start"]>
+
+type SignalSchema<D extends AnyDefinition, S extends string> = D[typeof DefinitionTypes]["signals"][S]
+
+type KeySchema<Key> = Key extends Cell<infer S extends CellSchema> ? S : Key extends Typed ? Key : never
 
 /** Context of the function for a state. */
 export interface ArrivalContext<New extends AnyDefinition, Payload> {
@@ -138,7 +164,7 @@ type Arrival<New extends AnyDefinition> = {
 }[StateName<New> | ExitName<New>]
 
 interface InputCase<Old extends AnyDefinition, New extends AnyDefinition> {
-  readonly input: (context: { readonly input: Input<Old> }) => Input<New>
+  readonly input: (context: { readonly input: Passed<Input<Old>, StartSchema<New>> }) => Input<New>
 }
 
 interface UndoCases<Old extends AnyDefinition, New extends AnyDefinition> {
