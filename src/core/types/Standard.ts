@@ -86,5 +86,5 @@ type Wanted<T, Depth extends ReadonlyArray<0> = []> = NotInJson<string extends T
 
 /** Message for a Standard Schema that cannot read JSON, or `never`. */
 export type InputProblem<What extends string, S> = S extends { readonly "~input": infer Input }
-  ? `${What} whose schema wants ${Wanted<Input> & string}, which JSON does not have: accept a string and convert it, as z.coerce.date() does`
+  ? `${What} whose schema wants ${Wanted<Input> & string}, which JSON does not have: convert a string, as z.codec(z.iso.datetime(), z.date(), ...) does; Zod 3 needs .transform, not z.coerce`
   : never

@@ -5,6 +5,7 @@ import type { HttpRouter } from "effect/http"
 import { HttpApi, HttpApiEndpoint, HttpApiGroup, HttpApiMiddleware, HttpApiSchema, OpenApi } from "effect/http-api"
 import type { Graph, GraphSignal } from "../../core/graph/Graph.ts"
 import { withoutRules } from "../../core/graph/rules/rules.ts"
+import { asDocumented } from "../../core/graph/standard/documented.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import * as problems from "./errorSchemas.ts"
 import { Exposure, endpointOf, exposedEndpoints } from "./exposure.ts"
@@ -26,7 +27,7 @@ export const makeGroup = (graph: Graph, path: HttpRouter.PathInput, exposure: Ex
     .annotate(Exposure, exposure)
     .prefix(path)
     .middleware(HttpApiMiddleware.ProblemDetails)
-    .annotateEndpoints(HttpApi.PayloadParseOptions, strictly)
+    .annotateEndpoints(HttpApi.PayloadParseOptions, { ...strictly, ...asDocumented })
     .annotateEndpoints(HttpApi.QueryParseOptions, strictly)
     .annotateEndpoints(HttpApi.ParamsParseOptions, { errors: "all" })
     .annotateEndpoints(HttpApi.HeadersParseOptions, { errors: "all" })

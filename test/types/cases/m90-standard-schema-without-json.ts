@@ -9,7 +9,7 @@ const base = Workflow.define("W").exit("Done")
 
 class A extends base.state("A", z.object({ at: z.date() }), ["Done"]).start("A") {}
 const a = A.implement({ A: ({ to }) => to.Done() })
-Durable.layer(a) // expect: "'A' has a payload whose schema wants a Date, which JSON does not have", "z.coerce.date()"
+Durable.layer(a) // expect: "'A' has a payload whose schema wants a Date, which JSON does not have", "z.iso.datetime()"
 
 class B extends base
   .places({ B: { payload: v.array(v.object({ cents: v.bigint() })), to: { Done: true } } })

@@ -5,6 +5,7 @@ import { relaxedArkType } from "../rules/arktype.ts"
 import { relaxedValibot } from "../rules/valibot.ts"
 import { relaxedZod } from "../rules/zod.ts"
 import { descriptionOf } from "./description.ts"
+import { undocumented } from "./documented.ts"
 import type { Checked, Foreign } from "./library.ts"
 import { check, read, write } from "./storedJson.ts"
 
@@ -85,6 +86,8 @@ const codecOf = (schema: Foreign, readBy: typeof read, relaxed?: Foreign): Schem
     },
     encode: (value) => Effect.fromResult(encode(value))
   })
-  const described = Schema.makeFilter(() => true, { toJsonSchema: () => descriptionOf(schema) })
+  const described = Schema.makeFilter((json, _, options) => undocumented(schema, json, options), {
+    toJsonSchema: () => descriptionOf(schema)
+  })
   return Schema.Any.check(described).pipe(Schema.decodeTo(values, transformation))
 }

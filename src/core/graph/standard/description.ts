@@ -4,6 +4,9 @@ import type { Foreign } from "./library.ts"
 
 type Node = JsonSchema.JsonSchema
 
+/** Pattern of a stored bigint. */
+export const digits = "^-?\\d+$"
+
 /** Options by which each library describes what it can, and does not throw for the rest. */
 const libraryOptions: Readonly<Record<string, Record<string, unknown>>> = {
   zod: {
@@ -11,7 +14,7 @@ const libraryOptions: Readonly<Record<string, Record<string, unknown>>> = {
     override: ({ jsonSchema, zodSchema }: { jsonSchema: Node; zodSchema: { _zod: { def: { type: string } } } }) => {
       const { type } = zodSchema._zod.def
       if (type === "date") Object.assign(jsonSchema, { type: "string", format: "date-time" })
-      if (type === "bigint") Object.assign(jsonSchema, { type: "string", pattern: "^-?\\d+$" })
+      if (type === "bigint") Object.assign(jsonSchema, { type: "string", pattern: digits })
       if (type === "void" || type === "undefined") Object.assign(jsonSchema, { type: "null" })
     }
   },

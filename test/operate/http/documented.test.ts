@@ -1,0 +1,86 @@
+/** HTTP accepts what its OpenAPI document says, and no more, also if a schema coerces. */
+import { expect, it } from "@effect/vitest"
+import { type } from "arktype"
+import { Effect, Layer } from "effect"
+import { HttpApi, HttpApiBuilder } from "effect/http-api"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Http from "sluice/http"
+import type { StandardSchema } from "sluice/types"
+import * as v from "valibot"
+import { z } from "zod"
+import { z as z3 } from "zod/v3"
+import { send, served } from "./shop.ts"
+
+const dates = ["2099-03-04T00:00:00Z", "2099-03-04T09:00:00.123+01:00"]
+const noDates = [null, "04.03.2099", 0, true, ""]
+
+/** The form that the manual recommends. */
+const date = z.codec(z.iso.datetime({ offset: true }), z.date(), {
+  decode: (text) => new Date(text),
+  encode: (date) => date.toISOString()
+})
+
+const date3 = z3
+  .string()
+  .datetime({ offset: true })
+  .transform((text) => new Date(text))
+
+const recommended: ReadonlyArray<readonly [string, StandardSchema]> = [
+  ["Zod", date],
+  ["Zod 3", date3],
+  ["Valibot", v.pipe(v.string(), v.isoTimestamp(), v.toDate())],
+  ["ArkType", type("string.date.iso.parse")]
+]
+
+it.each(recommended)("the recommended date of %s refuses what is no ISO date, also without HTTP", (_, schema) => {
+  const W = Workflow.define("W").state("A", schema, ["B"]).exit("B").start("A")
+  const reads = (json: unknown) => Effect.runSync(Effect.isSuccess(W.decodeInput(json)))
+  expect([dates.filter(reads), noDates.filter(reads)]).toEqual([dates, []])
+})
+
+const inObject = (values: ReadonlyArray<unknown>) => values.map((a) => ({ a }))
+
+it.live.each<readonly [string, StandardSchema, allowed: ReadonlyArray<unknown>, refused: ReadonlyArray<unknown>]>([
+  ["the recommended date", z.object({ a: date }), inObject(dates), inObject(noDates)],
+  [
+    "a coerced date",
+    z.object({ a: z.coerce.date() }),
+    inObject([...dates, "2099-03-04t00:00:00z"]),
+    inObject([...noDates, "2099-02-30T00:00:00Z", "2099-03-04T00:00:00"])
+  ],
+  ["a date as the whole value", z.coerce.date(), dates, noDates],
+  ["a date or null", z.array(z.coerce.date().nullable()), [[null, dates[0]]], [[0], ["04.03.2099"]]],
+  ["a number", z.object({ a: z.coerce.number() }), [{ a: 1.5, more: 1 }], inObject([null, "", "1", true, []])],
+  ["a boolean", z.record(z.string(), z.coerce.boolean()), [{ a: false }], inObject(["false", null])],
+  ["a text", z.coerce.string(), ["a"], [null, {}, 1]],
+  ["a bigint", z.tuple([z.coerce.bigint()]), [["-12"]], [[""], [true], ["0x10"]]],
+  ["a fallback", z.object({ a: z.int().min(1).catch(1) }), [{ a: 2 }], [{ a: 0 }, { a: 1.5 }, { a: "2" }]],
+  [
+    "defaults",
+    z.object({ a: z.coerce.number().default(1), b: z.enum(["x"]).optional() }),
+    [{}, { b: "x" }],
+    [{ a: null }]
+  ],
+  ["a pattern with flags", z.string().regex(/^a$/i), ["a", "A"], ["b"]],
+  ["no value", z.string().optional(), [null, "a"], [1]]
+])("a start and a signal take what the document says: %s", ([, schema, allowed, refused]) => {
+  const W = Workflow.define("W").signal("S", schema).state("A", schema, ["B"]).exit("B").start("A")
+  const Api = HttpApi.make("Api").add(Http.group(W, { path: "/w", endpoints: ["start", "signalS"] }))
+  const runs = Layer.provide(
+    Durable.layer(W.implement({ A: W.wait("A", { S: ({ to }) => to.B() }) })),
+    MemoryJournal.layer
+  )
+  const routes = HttpApiBuilder.layer(Api).pipe(Layer.provide(Http.layer(Api, W)), Layer.provide(runs))
+  return Effect.gen(function* () {
+    for (const [id, input] of [...allowed, ...refused].entries()) {
+      const answers = [
+        yield* send("POST", "/w", { input, id: `${id}` }),
+        yield* send("POST", `/w/${id}/signals/S`, input)
+      ]
+      const status = allowed.includes(input) ? 202 : 400
+      expect(answers, JSON.stringify(input)).toMatchObject([{ status }, { status }])
+    }
+  }).pipe(Effect.provide(served(routes)))
+})
