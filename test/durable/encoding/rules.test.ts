@@ -9,6 +9,7 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as v from "valibot"
 import { z } from "zod"
+import { z as z3 } from "zod/v3"
 import * as mini from "zod/mini"
 import { textCodec } from "../../../src/durable/encoding/codecs.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
@@ -44,6 +45,8 @@ describe("a stored value", () => {
     }
   })
   const lazyTree: z.ZodType = z.lazy(() => z.object({ on: zodDay, all: z.array(lazyTree) }))
+  const zod3Day = z3.string().refine(isOffered)
+  const zod3Tree: z3.ZodTypeAny = z3.lazy(() => z3.object({ on: zod3Day, all: z3.array(zod3Tree) }))
   const valibotDay = v.pipe(
     v.string(),
     v.check((on) => isOffered(on))
@@ -66,6 +69,9 @@ describe("a stored value", () => {
     ["a tree", Tree, tree],
     ["a tree of Zod", zodTree, tree],
     ["a lazy tree of Zod", lazyTree, tree],
+    ["a tree of Zod 3", zod3Tree, tree],
+    ["a union of Zod 3", z3.discriminatedUnion("kind", [z3.object({ kind: z3.literal("a"), on: zod3Day })]), tagged],
+    ["a transform of Zod 3", zod3Day.transform((on) => new Date(on)), day],
     ["a tree of Valibot", valibotTree, tree],
     ["a tree of ArkType", scope({ day: arkDay, tree: { on: "day", all: "tree[]" } }).export().tree, tree],
     ["a union of Zod", z.discriminatedUnion("kind", [z.object({ kind: z.literal("a"), on: zodDay })]), tagged],
@@ -95,6 +101,7 @@ describe("a stored value", () => {
     [
       Schema.Date.check(Schema.isGreaterThanDate(otherDay)),
       z.coerce.date().min(otherDay),
+      z3.string().pipe(z3.coerce.date().min(otherDay)),
       v.pipe(v.string(), v.toDate(), v.minValue(otherDay)),
       type("string.date.iso.parse").to(type.Date.laterThan(otherDay))
     ].map((schema) => [schema])

@@ -4,6 +4,7 @@ import { Effect, Function, Predicate, Result, Schema, type SchemaAST, SchemaTran
 import { relaxedArkType } from "../rules/arktype.ts"
 import { relaxedValibot } from "../rules/valibot.ts"
 import { relaxedZod } from "../rules/zod.ts"
+import { relaxedZod3 } from "../rules/zod3.ts"
 import { descriptionOf } from "./description.ts"
 import { undocumented } from "./documented.ts"
 import type { Checked, Foreign } from "./library.ts"
@@ -53,7 +54,9 @@ const converted = Function.memoize((schema: Foreign): Schema.Top => codecOf(sche
 
 /** Returns a schema without its rules; `undefined` if it has none, or if its library offers no way to remove them. */
 const relaxedOf = (schema: Foreign): Foreign | undefined => {
-  const relax = { zod: relaxedZod, valibot: relaxedValibot, arktype: relaxedArkType }[schema["~standard"].vendor]
+  const relax = { zod: "_zod" in schema ? relaxedZod : relaxedZod3, valibot: relaxedValibot, arktype: relaxedArkType }[
+    schema["~standard"].vendor
+  ]
   return Result.getOrUndefined(Result.try(() => relax?.(schema)))
 }
 
