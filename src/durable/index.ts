@@ -122,8 +122,8 @@ export { work } from "./worker/work.ts"
  * Provides a workflow as the service of its definition, like `Workflow.layer`, but stores its runs in a journal. The runs continue
  * after a crash, a deploy, or months of waiting.
  *
- * Every transition is written before the next state starts. If the process dies, the next process restarts the state. The work of a state
- * is therefore done at least once. `run.idempotencyKey` in its context is the same for each attempt.
+ * Every transition is written before the next state starts. If the process crashes, the next process restarts the state. The work of a
+ * state is therefore done at least once. `run.idempotencyKey` in its context is the same for each attempt.
  *
  * When the Layer closes, states in progress have time to end: see `shutdownTimeout`. The next process continues the other runs. Closing
  * undoes nothing.
@@ -254,8 +254,8 @@ export const list = <D extends AnyDefinition>(
   using(definition, (client) => Effect.flatMap(client.list(filter), (runs) => client.view<D>(runs)))
 
 /**
- * Returns the visits of a run, the oldest first. These are the states and the exit that it has entered, with their payloads. `limit` is the
- * largest number of visits. Default: all. `from` is the number of the first visit. Default: 0.
+ * Returns the steps of a run, the oldest first. These are the states and the exit that it has entered, with their payloads. `limit` is the
+ * largest number of steps. Default: all. `from` is the number of the first step. Default: 0.
  *
  * ```ts
  * const path = Effect.map(Durable.history(Order, "o-1"), (visits) => visits.map(({ state }) => state))
@@ -273,8 +273,8 @@ export const history = <D extends AnyDefinition>(
   )
 
 /**
- * Streams the visits of a run as they begin, until the run has ended. Any process may execute the run. `from` is the number of the first
- * visit. Default: 0. After an interruption, continue with the number after the last visit that you received.
+ * Streams the steps of a run as they begin, until the run has ended. Any process may execute the run. `from` is the number of the first
+ * step. Default: 0. After an interruption, continue with the number after the last step that you received.
  *
  * ```ts
  * const visits = Durable.follow(Order, "o-1", { from: 3 })
@@ -366,7 +366,7 @@ export const counts = <D extends AnyDefinition>(
   using(definition, ({ graph, journal }) => journal.counts(graph.name, runStatuses, { limit, place }))
 
 /**
- * Summarizes a workflow from its newest runs: durations and failures by state, and reasons of blocked runs. It reads the last 100 visits
+ * Summarizes a workflow from its newest runs: durations and failures by state, and reasons of blocked runs. It reads the last 100 steps
  * of the newest 200 runs, however many runs there are.
  *
  * ```ts
@@ -451,12 +451,12 @@ export const resume = <D extends AnyDefinition>(
  * Continues a run that has failed, was cancelled or is blocked, in its present state. A run that was rolled back restarts in the first
  * state that was undone. Its store is as it was then.
  *
- * With `from`, the run continues in the given state, with the given payload. With `visit`, it goes back to an earlier visit, with the
- * payload and the store as they were then. The number of the visit is that in the `history`. `visit` works for every run that no process
+ * With `from`, the run continues in the given state, with the given payload. With `visit`, it goes back to an earlier step, with the
+ * payload and the store as they were then. The number of the step is that in the `history`. `visit` works for every run that no process
  * executes.
  *
  * Fails with `RunNotReady` if the run has another status. Also fails with it if the run was only rolled back in part: call `undoAgain` or
- * `resolve` first. Without `from` and `visit`, it also fails if a new callee would repeat the final steps of an earlier one.
+ * `resolve` first. Without `from` and `visit`, it also fails if a new child workflow would repeat the final steps of an earlier one.
  *
  * ```ts
  * Durable.retry(Order, "o-1")
@@ -497,7 +497,7 @@ const entryOf = (from: AnyRetryOptions["from"]) => {
 }
 
 /**
- * Starts a new run from a visit of another run, and returns the id of the new run. `from` is the number of the visit in the `history`. The
+ * Starts a new run from a step of another run, and returns the id of the new run. `from` is the number of the step in the `history`. The
  * new run has the payload and the store as they were then. It does not undo steps of the other run.
  *
  * ```ts

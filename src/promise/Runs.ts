@@ -43,9 +43,9 @@ export interface Runs<D extends AnyDefinition, Services = never> extends AsyncDi
   readonly get: Bound<typeof Durable.get<D>>
   /** Lists runs, the newest first, one page at a time. */
   readonly list: Bound<typeof Durable.list<D>>
-  /** Returns the visits of a run, the oldest first. */
+  /** Returns the steps of a run, the oldest first. */
   readonly history: Bound<typeof Durable.history<D>>
-  /** Yields the visits of a run as they begin, until the run has ended. */
+  /** Yields the steps of a run as they begin, until the run has ended. */
   readonly follow: Bound<typeof Durable.follow<D>>
   /** Counts runs by status. */
   readonly counts: Bound<typeof Durable.counts<D>>
@@ -59,7 +59,7 @@ export interface Runs<D extends AnyDefinition, Services = never> extends AsyncDi
   readonly resume: Bound<typeof Durable.resume<D>>
   /** Continues a run that has failed, was cancelled or is blocked. */
   readonly retry: Bound<typeof Durable.retry<D, number | undefined>>
-  /** Starts a new run from a visit of another run, and returns the id of the new run. */
+  /** Starts a new run from a step of another run, and returns the id of the new run. */
   readonly fork: Bound<typeof Durable.fork<D>>
   /** Returns the actions of operators on a run, the oldest first. */
   readonly actions: Bound<typeof Durable.actions<D>>

@@ -30,7 +30,7 @@ export interface CrashOptions<D extends AnyDefinition, E, S, World, Process, Eff
   readonly world?: Layer.Layer<World> | undefined
   /** Further services of each process, over the same journal, such as the durable workflows that this one calls. */
   readonly process?: Layer.Layer<Process, never, Journal | NoInfer<World>> | undefined
-  /** Effects of the run on the world. They must be equal for every moment at which the process dies. */
+  /** Effects of the run on the world. They must be equal for every moment at which the process crashes. */
   readonly effects?: Effect.Effect<Effects, never, NoInfer<World>> | undefined
 }
 
@@ -77,13 +77,13 @@ const endless = new WeakSet<object>()
 const mostMoments = 200
 
 /**
- * Runs a durable workflow under virtual time many times, and kills its process once in each run. The process dies before and after each
- * write to the journal. It also dies at up to 200 moments within the work of states. Another process then continues from the journal. The
- * report says for each crash whether the run ended as it does without one, and which steps were repeated.
+ * Runs a durable workflow under virtual time many times, and kills its process once in each run. The process crashes before and after each
+ * write to the journal. It also crashes at up to 200 moments within the work of states. Another process then continues from the journal.
+ * The report says for each crash whether the run ended as it does without one, and which steps were repeated.
  *
- * A step whose process dies starts again. So its effects on other systems must be idempotent, by `run.idempotencyKey` or by their nature.
- * The option `effects` reads the `world` at the end, so that the test can check this. `crashes` itself never fails; `assertSurvives`
- * throws.
+ * A step whose process crashes starts again. So its effects on other systems must be idempotent, by `run.idempotencyKey` or by their
+ * nature. The option `effects` reads the `world` at the end, so that the test can check this. `crashes` itself never fails;
+ * `assertSurvives` throws.
  *
  * ```ts
  * import { Context, Effect, Layer, Schema } from "effect"

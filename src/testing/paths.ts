@@ -13,7 +13,7 @@ export type Path<D extends AnyDefinition> = [ExitName<D>] extends [never]
 export interface PathOptions<D extends AnyDefinition> {
   /** States at which a path may begin, in this order. Default: only the start. */
   readonly entries?: ReadonlyArray<EntryName<D>> | undefined
-  /** Largest number of visits of a state in one path, at least 1. Default: 1. */
+  /** Largest number of steps in a state in one path, at least 1. Default: 1. */
   readonly visits?: number | undefined
   /**
    * Whether paths may use the transitions that `.fallback` declares. Every state has these transitions, always by the same policy.
@@ -26,7 +26,7 @@ type DefinitionOf<W> = W extends AnyDefinition ? W : W extends Workflow<infer D,
 
 /**
  * Returns every path through a workflow, or through its definition alone, from an entry to an exit. So each path can have a test. Without
- * exits, a path ends when each possible target has been visited `visits` times.
+ * exits, a path ends when each possible target has been entered `visits` times.
  *
  * Paths are generated one at a time, depth first, in the order of `entries` and of the declared targets. Their number grows exponentially
  * with `visits` and with the number of states that have several targets. The time from one path to the next grows only with its length

@@ -11,7 +11,7 @@ import type { AnyFunction } from "../core/types/Result.ts"
 export interface RecordedStep {
   readonly workflow: string
   readonly state: string
-  /** Idempotency key, equal for a repeated call: the key of the visit, or of the step to undo. */
+  /** Idempotency key, equal for a repeated call: the key of the work, or of the step to undo. */
   readonly key: string
 }
 

@@ -39,7 +39,7 @@ export interface ScenarioOptions<D extends AnyDefinition, E, K extends ReachedNa
    */
   readonly failures?: ({ readonly [N in StateName<D>]?: fc.Arbitrary<E> | Failing<D, N> } & StateKeys<D>) | undefined
   /**
-   * Number of random visits of each state, at least 1. In later visits, the state makes the transition that is nearest to an exit at once.
+   * Number of random steps in each state, at least 1. In later steps, the state makes the transition that is nearest to an exit at once.
    * So every run ends. Without exits, the state then waits for ever. Default: 3.
    */
   readonly visits?: number | undefined
@@ -54,11 +54,11 @@ interface Settings {
 }
 
 /**
- * Returns an arbitrary of scenarios for a workflow. A scenario has an input, the result of each state in each visit, signals, and a time
+ * Returns an arbitrary of scenarios for a workflow. A scenario has an input, the result of each step, signals, and a time
  * of interruption. Its `options` are options for `Testing.run`. The same seed gives the same scenarios.
  *
  * A state makes a transition to one of its targets, usually after a delay. It may also die, or fail as `failures` says, or hang. A failure
- * or hang affects either every attempt of the visit or only the first ones. A route continues at once or dies. Policies and compensations
+ * or hang affects either every attempt of the step or only the first ones. A route continues at once or dies. Policies and compensations
  * run as in production, with the services that they need. A stub replaces a split or a forEach as a whole, so that its branches or items
  * do not run. Some waits do their own work, and receive the signals of the scenario. A wait never does so if the run could then repeat for
  * ever.

@@ -21,7 +21,7 @@ export interface CalleeContext<D extends AnyDefinition> {
 }
 
 /**
- * Provides a stub for a workflow, without handlers, for its callers. The stub is a function of the input. It makes a transition to an
+ * Provides a stub for a workflow, without handlers, for its parents. The stub is a function of the input. It makes a transition to an
  * exit, or fails with an error that the definition declares by `.failure`. It can also be an Effect that never succeeds. In events, the
  * name of the workflow ends with `(stand-in)`.
  *

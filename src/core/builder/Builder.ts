@@ -136,7 +136,7 @@ export interface Builder<
    * Declares an exit, which ends the run with its payload as the result. An exit without a payload needs no schema: `.exit("Expired")`.
    *
    * With `rollback`, the completed steps are undone first. A handler can therefore catch an expected failure, turn it into an outcome, and
-   * still undo the run. With `final`, the completed steps are never undone, even if the run has a caller that fails later.
+   * still undo the run. With `final`, the completed steps are never undone, even if the run has a parent that fails later.
    */
   exit<const N extends string>(
     name: NewPlace<N, States | Exits>
@@ -336,7 +336,7 @@ export interface ExitOptions<Final extends boolean = boolean> {
         ? false | Problem<"an exit cannot have both 'final' and 'rollback': remove one">
         : boolean)
     | undefined
-  /** Whether the completed steps are never undone once the run has arrived here, even by its caller. Default: `false`. */
+  /** Whether the completed steps are never undone once the run has arrived here, even by its parent. Default: `false`. */
   readonly final?: Final | undefined
 }
 

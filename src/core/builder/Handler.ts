@@ -212,7 +212,7 @@ export interface Task<
    * For a wait, the function chooses the target if no signal comes in time. Without a deadline, a wait can last for ever.
    *
    * The time counts from the start of the work, even if another process continues the run. It starts again when the run enters the state
-   * again. With `{ since: "first" }`, it counts from the first visit of the state.
+   * again. With `{ since: "first" }`, it counts from the first step in this state.
    */
   after<Out = Refused>(
     limit: Limit<D, N>,
@@ -576,7 +576,7 @@ export interface Wait<D extends AnyDefinition, N extends StateName<D>, Taken ext
 /** Options of a deadline. */
 export interface AfterOptions {
   /**
-   * Visit of the state from which the time counts. `"first"` is the first one of the run, and `"last"` is the present one. Default:
+   * Step in this state from which the time counts. `"first"` is the first one of the run, and `"last"` is the present one. Default:
    * `"last"`.
    */
   readonly since?: "first" | "last" | undefined

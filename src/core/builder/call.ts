@@ -29,15 +29,16 @@ const Calls: unique symbol = Symbol.for("sluice/Calls")
 
 /**
  * Calls another workflow. Use the call in place of a function. It can be the handler of a state, a branch of a split, or the work of a
- * forEach. `input` returns the input of the callee.
+ * forEach. `input` returns the input of the child workflow.
  *
- * As the handler of a state, a call has a function for each exit of the callee. The function receives the payload of the exit as `result`,
- * and returns the transition. As a branch, a call has no such functions. Its value is the outcome of the callee, `{ _tag, payload }`.
+ * As the handler of a state, a call has a function for each exit of the child workflow. The function receives the payload of the exit as
+ * `result`, and returns the transition. As a branch, a call has no such functions. Its value is the outcome of the child,
+ * `{ _tag, payload }`.
  *
- * The call fails with the errors that the callee declares by `.failure`, and needs the callee's Layer. The callee is interrupted with its
- * caller. Its completed steps are undone if the caller fails later.
+ * The call fails with the errors that the child declares by `.failure`, and needs the child's Layer. The child is interrupted with its
+ * parent. Its completed steps are undone if the parent fails later.
  *
- * In a durable run, each call of a durable workflow is a durable run of its own. The caller finds that run again after a crash.
+ * In a durable run, each call of a durable workflow is a durable run of its own. The parent finds that run again after a crash.
  *
  * ```ts
  * import { Schema } from "effect"

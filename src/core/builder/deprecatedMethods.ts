@@ -79,7 +79,7 @@ export interface DeprecatedMethods<Places extends Place> {
    * undo its own steps fails with `CompensationFailed`. A catch of this handler handles this error, but the policy that all handlers share
    * does not.
    *
-   * @deprecated Write `Workflow.call(Callee, input, exits)` in place of a function.
+   * @deprecated Write `Workflow.call(Child, input, exits)` in place of a function.
    */
   call<
     D extends AnyDefinition,

@@ -53,7 +53,7 @@ export interface BranchContext<D extends AnyDefinition, N extends AnyState<D>> e
   readonly state: N extends "*" ? StateName<D> : N
   /** The payload of the state. */
   readonly payload: StateName<D> extends N ? PayloadOfAll<D, N> : Payload<D, N>
-  /** Number of the attempt within this visit, from 1. In a branch, its own retries count, too. */
+  /** Number of the attempt within this step, from 1. In a branch, its own retries count, too. */
   readonly attempt: number
   /** Sends observers an event that the definition declares with `.event`: `emit.Token("...")`. */
   readonly emit: Emit<D, OwnEventName<D>>
@@ -143,7 +143,7 @@ export interface StayFor {
   ) => Stay
 }
 
-/** Context of the function for an exit of a callee. */
+/** Context of the function for an exit of a child workflow. */
 export interface CallContext<D extends AnyDefinition, N extends StateName<D>, Result> extends Context<D, N> {
   /** The payload of the exit. */
   readonly result: Result

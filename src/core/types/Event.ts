@@ -19,9 +19,9 @@ export interface InRun<out State extends string = string> {
   readonly state: State
 }
 
-/** Further properties of the events of a visit. */
+/** Further properties of the events of a step. */
 export interface InVisit<out State extends string = string> extends InRun<State> {
-  /** Number of the attempt within this visit, from 1. */
+  /** Number of the attempt within this step, from 1. */
   readonly attempt: number
 }
 
@@ -175,7 +175,7 @@ export interface TransitionTaken<
 
 /**
  * A run waits for signals, for a time, for the answer of a poll, or until a transition takes effect. A durable run also waits for the time
- * of its next attempt, and for its callee.
+ * of its next attempt, and for its child workflow.
  */
 export interface Waiting<out State extends string = string> extends InVisit<State> {
   readonly _tag: "Waiting"
@@ -252,7 +252,7 @@ export interface CompensationFailed<out State extends string = string> extends I
   readonly cause: Cause.Cause<unknown>
 }
 
-/** The run has ended. It is always the last event of a run, except that its caller may still undo its steps. */
+/** The run has ended. It is always the last event of a run, except that its parent may still undo its steps. */
 export interface RunFinished<out State extends string = string, out Outcome = unknown, out E = unknown>
   extends InRun<State>,
     Ended {

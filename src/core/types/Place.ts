@@ -37,7 +37,7 @@ export interface Exit<out Name extends string, out Payload> {
   readonly targets: never
 }
 
-/** Targets of all states after a failure, as a place named `*`, which no run ever visits. */
+/** Targets of all states after a failure, as a place named `*`, which no run ever enters. */
 export interface Fallback<out Targets extends string> {
   readonly kind: "fallback"
   readonly name: "*"

@@ -23,7 +23,7 @@ export interface AnyRun<D extends AnyDefinition> {
   readonly version: number
   /** Tags of the run, by name. */
   readonly tags: Partial<Tags<D>>
-  /** Number of the present visit, from 0. */
+  /** Number of the present step, from 0. */
   readonly seq: number
   readonly startedAt: DateTime.Utc
   /** Time at which the run got its present status. */
@@ -32,9 +32,9 @@ export interface AnyRun<D extends AnyDefinition> {
   readonly wakeAt: DateTime.Utc | undefined
   /** Signals that the run takes now, while it works or waits. */
   readonly waitsFor: ReadonlyArray<SignalName<D>>
-  /** Id of the callee that the run waits for. */
+  /** Id of the child workflow that the run waits for. */
   readonly callee: string | undefined
-  /** Number of the attempt within this visit, from 1. */
+  /** Number of the attempt within this step, from 1. */
   readonly attempt: number
   /** Reason why the run is undone, failed or blocked. */
   readonly reason: string | undefined
@@ -85,7 +85,7 @@ export interface RunEndedIn<D extends AnyDefinition, X extends ExitName<D>> exte
   readonly outcome: { readonly _tag: X; readonly payload: Payload<D, X> }
 }
 
-/** Snapshot of a forked run, in the shape that `Durable.get` returns. A run in memory has no tags, and does not name its callee. */
+/** Snapshot of a forked run, in the shape that `Durable.get` returns. A run in memory has no tags, and does not name its child workflow. */
 export type Snapshot<D extends AnyDefinition> = (RunAt<D> | RunEnded<D>) & {
   /** States that the run has entered, and the exit that it has reached. For a long run, only the last of them. */
   readonly path: ReadonlyArray<PlaceName<D>>

@@ -41,7 +41,7 @@ export interface SqliteOptions {
   /**
    * Time for which the owner keeps its runs without a heartbeat, because it is suspended or its event loop is blocked.
    * A finite duration of at least a millisecond. Default: 10 seconds. A process that is suspended while it writes keeps
-   * the file locked until it continues or dies. The runs of a process that has died are recovered at once.
+   * the file locked until it continues or crashes. The runs of a process that has crashed are recovered at once.
    */
   readonly lease?: Duration.Input | undefined
   /**

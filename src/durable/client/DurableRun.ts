@@ -46,27 +46,27 @@ export interface RunUnread<D extends AnyDefinition> extends RunData<D> {
   readonly outcome?: undefined
 }
 
-/** One visit of a state or exit by a durable run. `state` is `undefined` if the definition cannot read the visit. */
+/** The record of one step of a durable run, or of its exit. `state` is `undefined` if the definition cannot read the step. */
 export type Visit<D extends AnyDefinition> = { [N in PlaceName<D>]: VisitIn<D, N> }[PlaceName<D>] | VisitUnread
 
 /** Properties of every visit. */
 export interface AnyVisit {
-  /** Number of the visit within the run, from 0. */
+  /** Number of the step within the run, from 0. */
   readonly seq: number
-  /** Time at which the visit began. */
+  /** Time at which the step began. */
   readonly at: DateTime.Utc
-  /** Version of the definition that the run had during the visit. */
+  /** Version of the definition that the run had during the step. */
   readonly version: number
 }
 
-/** A visit of one state or exit. */
+/** A step in one state, or the arrival at one exit. */
 export interface VisitIn<D extends AnyDefinition, N extends PlaceName<D>> extends AnyVisit {
   readonly state: N
   readonly payload: Payload<D, N>
 }
 
 /**
- * A visit that the definition cannot read: it has another version, or its payload does not match the schema. `stored` has the name and the
+ * A step that the definition cannot read: it has another version, or its payload does not match the schema. `stored` has the name and the
  * JSON of that time, with `<redacted>` in place of secrets. Without a migration from that version, a payload that may have secrets is
  * `<redacted>` as a whole.
  */
@@ -101,12 +101,12 @@ export interface Summary<D extends AnyDefinition> {
   readonly versions: Readonly<Record<number, number>>
 }
 
-/** Durations of the visits of a state, and the number of runs that failed there. */
+/** Durations of the steps in a state, and the number of runs that failed there. */
 export interface StateSummary<Name extends string> {
   readonly state: Name
-  /** Median: the longest duration among the quicker half of the visits. */
+  /** Median: the longest duration among the quicker half of the steps. */
   readonly p50: Duration.Duration
-  /** Longest duration of all visits except the slowest twentieth. */
+  /** Longest duration of all steps except the slowest twentieth. */
   readonly p95: Duration.Duration
   /** Number of failures, by name of the failure. */
   readonly failures: Readonly<Record<string, number>>
@@ -129,7 +129,7 @@ export interface DurableStartOptions extends RunOptions, TransactionOptions {
   /**
    * Priority among the due runs of the workflow, from 1, the highest, to 5. Default: 3.
    *
-   * It counts if a process has no room for all due runs. Callees have the priority of their caller.
+   * It counts if a process has no room for all due runs. A child workflow has the priority of its parent.
    */
   readonly priority?: Priority | undefined
 }
@@ -150,11 +150,11 @@ export interface CancelOptions extends TransactionOptions {
   readonly compensate?: boolean | undefined
 }
 
-/** Options of `Durable.retry`: a state or a visit. */
+/** Options of `Durable.retry`: a state or a step. */
 export interface RetryOptions<D extends AnyDefinition, Visit = number | undefined> {
   /** State in which the run continues, with its payload: `{ Charge: { item: "lamp" } }`. Default: the present one. */
   readonly from?: RetryPoint<D> | undefined
-  /** Number of the visit to which the run goes back, at least 0. */
+  /** Number of the step to which the run goes back, at least 0. */
   readonly visit?: Visit | undefined
 }
 

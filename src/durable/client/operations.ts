@@ -98,7 +98,7 @@ export const retry = (
 
 /**
  * Returns the number of the first visit of which a step was undone when the run failed. If there is none, it returns that of the present
- * visit.
+ * step.
  */
 export const firstUndone = (run: LoadedRun): number =>
   (isEnded(run.status) ? overOf(run)?.from : undefined) ?? run.visit.seq

@@ -2,7 +2,7 @@
 import { Data, Schema } from "effect"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
-/** A durable run has no visit with this number. */
+/** A durable run has no step with this number. */
 export class VisitNotFound extends Schema.TaggedError<VisitNotFound>()("VisitNotFound", {
   workflow: Schema.String,
   runId: Schema.String,
@@ -103,7 +103,7 @@ export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
 
 /**
  * A durable run has called a workflow in memory with completed steps that may have to be undone. Such steps cannot outlast their state.
- * The run dies with this error. Provide the called workflow by `Durable.layer`, too.
+ * The run dies with this error. Provide the child workflow by `Durable.layer`, too.
  */
 export class StepsNotKept extends Data.TaggedError("StepsNotKept")<{
   readonly workflow: string

@@ -19,8 +19,8 @@ export interface DiagramOptions {
   readonly callees?: ReadonlyArray<Drawable> | undefined
   /**
    * Events of a run, finished or not, to draw over the diagram. They show the path of the run, and its present state or its end. Each
-   * state shows the number and duration of its visits, and its failures, interruptions, waits, retries and compensations. Called runs are
-   * drawn over the `callees`.
+   * state shows the number and duration of its steps, and its failures, interruptions, waits, retries and compensations. Child workflows
+   * are drawn over the `callees`.
    */
   readonly run?: ReadonlyArray<RunEvent> | undefined
   /**

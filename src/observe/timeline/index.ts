@@ -2,10 +2,10 @@
  * Diagrams of runs over time, made from their events. They show the time of each state and branch, the waits, and all failures,
  * interruptions, retries and compensations.
  *
- * The events may belong to several runs. A callee is drawn below the state that called it. The events may be incomplete. Unfinished work
- * has an open end. If the oldest events of a run are missing, the rest is drawn.
+ * The events may belong to several runs. A child workflow is drawn below the state that called it. The events may be incomplete. Unfinished
+ * work has an open end. If the oldest events of a run are missing, the rest is drawn.
  *
- * If there are more than twenty equal visits, branches, attempts or runs, only some of them are drawn. These are the first, the last, the
+ * If there are more than twenty equal steps, branches, attempts or runs, only some of them are drawn. These are the first, the last, the
  * longest and the failed ones, three of each. For the others, one line gives their number and their results.
  */
 import type { RunEvent } from "../../core/types/Event.ts"

@@ -52,15 +52,15 @@ export interface ListedRun<D extends AnyDefinition> extends AnyRun<D> {
   readonly state: PlaceName<D> | undefined
 }
 
-/** Query for the visits of a run, the oldest first. */
+/** Query for the steps of a run, the oldest first. */
 export interface HistoryQuery {
-  /** Number of the first visit. Default: 0. */
+  /** Number of the first step. Default: 0. */
   readonly from?: number
   /** Page size, 1 to 1,000. Default: 100. */
   readonly limit?: number
 }
 
-/** A visit in a list. A payload of more than 2 kB is missing here, and the endpoint `visit` returns it. */
+/** A step in a list. A payload of more than 2 kB is missing here, and the endpoint `visit` returns it. */
 export type ListedVisit<D extends AnyDefinition> =
   | { readonly [N in PlaceName<D>]: ListedVisitIn<D, N> }[PlaceName<D>]
   | VisitUnread

@@ -28,7 +28,7 @@ export interface PageOptions<W extends Drawable> {
   readonly hosts?: ReadonlyArray<string> | undefined
   /** Whether the page only shows runs, and neither has nor accepts forms. Default: `false`. */
   readonly readOnly?: boolean | undefined
-  /** Whether operators can start a new run from a visit. That run does the work again, under new idempotency keys. Default: `true`. */
+  /** Whether operators can start a new run from a step. That run does the work again, under new idempotency keys. Default: `true`. */
   readonly fork?: boolean | undefined
   /**
    * Returns the name of the operator who has sent a request, for the history of the runs. It can read a header that a proxy sets after a

@@ -120,7 +120,7 @@ holdRows("a wait", [
     ]
   },
   {
-    what: "a function lets the wait continue, and another signal arrives",
+    what: "a signal handler lets the wait continue, and another signal arrives",
     run: Effect.gen(function* () {
       const choosy = Trial.wait("Work", { Go: ({ signal, stay, to }) => (signal === "y" ? to.Next(signal) : stay()) })
       const handle = yield* trialOf(choosy.after(20, ({ to }) => to.Next("late"))).fork("x", { id: "1" })
@@ -273,7 +273,7 @@ const call = Trial.call("Work", Sub, () => 7, { Good: ({ result, to }) => to.Nex
 
 holdRows("a call", [
   {
-    what: "the callee reaches an exit",
+    what: "the child reaches an exit",
     run: Effect.provide(
       trial(call),
       sub((to) => succeedAfter(10, to.Good(8)))
@@ -287,7 +287,7 @@ holdRows("a call", [
     ]
   },
   {
-    what: "the callee fails, after it has undone its steps",
+    what: "the child fails, after it has undone its steps",
     run: Effect.provide(
       trial(call),
       sub((to) => succeedAfter(10, to.Two(8)))
@@ -323,7 +323,7 @@ holdRows("a call", [
     ]
   },
   {
-    what: "the function for the exit fails, and the callee's steps are undone",
+    what: "the function for the exit fails, and the child's steps are undone",
     run: Effect.provide(
       trial(
         Trial.call("Work", Sub, () => 7, {

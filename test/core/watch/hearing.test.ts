@@ -26,7 +26,7 @@ const early = Early.implement({
 
 holdRows("`.on(cases)`", [
   {
-    what: "a function lets the state continue",
+    what: "a signal handler lets the state continue",
     run: signalled(10, working.on({ Go: ({ stay }) => stay() })),
     told: [
       ...starts,
@@ -36,7 +36,7 @@ holdRows("`.on(cases)`", [
     ]
   },
   {
-    what: "a function ends the state",
+    what: "a signal handler ends the state",
     run: signalled(10, working.on({ Go: ({ to }) => succeedAfter(5, to.Next("gone")) })),
     told: [
       ...starts,
@@ -69,7 +69,7 @@ holdRows("`.on(cases)`", [
     ]
   },
   {
-    what: "a function fails",
+    what: "a signal handler fails",
     run: signalled(10, working.on({ Go: () => Effect.fail(new Boom({ id: "bad" })) })),
     told: [
       ...starts,
@@ -82,7 +82,7 @@ holdRows("`.on(cases)`", [
 
 holdRows("`.after(d, f)`", [
   {
-    what: "the function is called twice, and the second call ends the state",
+    what: "the timer handler is called twice, and the second call ends the state",
     run: Effect.suspend(() => {
       let calls = 0
       return trial(working.after(5, ({ stay, to }) => (calls++ === 0 ? stay.after(10) : to.Next("late"))))

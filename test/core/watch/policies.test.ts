@@ -343,7 +343,7 @@ const hearing = Trial.implement({
 
 holdRows("`.on(f)`", [
   {
-    what: "a function ends the work",
+    what: "a signal handler ends the work",
     run: signalled(10, hanging(0).on({ Go: ({ signal, to }) => to.Next(signal) })),
     told: [
       ...starts,

@@ -172,7 +172,7 @@ holdRows("a rollback", [
     told: [...booked, "30 Car AttemptFailed 1 after 10: Boom", "30 Car RunFinished after 30: Boom"]
   },
   {
-    what: "a callee's steps are undone by its caller",
+    what: "the steps of a child workflow are undone by its parent",
     visit: "Next",
     run: Effect.provide(
       caller.run("x", { id: "1" }),

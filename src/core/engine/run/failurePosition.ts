@@ -9,7 +9,7 @@ export interface FailureContext {
   readonly workflow: string
   readonly runId: string
   readonly state: string
-  /** Number of the attempt within the visit. */
+  /** Number of the attempt within the step. */
   readonly attempt: number
   /** States that the run has passed, oldest first, up to the failed one. For a long run, the last 32. */
   readonly path: ReadonlyArray<string>

@@ -1,7 +1,7 @@
 /**
  * Journal in a PostgreSQL server, for the runs of many machines.
  *
- * Any number of processes may use the journal. All of them execute runs, and each run has one owner. When a process dies, the others
+ * Any number of processes may use the journal. All of them execute runs, and each run has one owner. When a process crashes, the others
  * continue its runs at once.
  *
  * The journal needs `@effect/sql-pg`. It works behind a pooler, and continues after a failover. Beside the connections of the program, the

@@ -2,7 +2,7 @@
  * Journal in a file, for the runs of one machine. It uses `node:sqlite`, and needs Node 22.22, Bun 1.5, Deno 2.9 or a later one.
  *
  * Any number of processes may use the file to start runs, to send signals and to read runs. One process at a time executes the runs. When
- * it dies, another one continues them at once.
+ * it crashes, another one continues them at once.
  *
  * The file may also have tables of the program. There are further files with its name beside it. `-wal` and `-shm` belong to SQLite and to
  * the database. `-owner0`, `-owner1` and `-bell` have no data.
