@@ -1,6 +1,7 @@
 /** Starts the due runs of a job one after the other, and records their ends. */
 import { Cause, DateTime, Deferred, Effect, Exit, Fiber, Schedule } from "effect"
 import { RunNotFound } from "../core/base/Errors.ts"
+import { forLog } from "../core/base/errorText.ts"
 import { count } from "../core/base/words.ts"
 import { sleepTowards } from "../core/engine/time.ts"
 import type { AnyDefinition } from "../core/types/Table.ts"
@@ -139,7 +140,11 @@ export const logFailure = (
   const stop = tripped
     ? `. Its job has stopped after ${count(failures, "failure")} in a row: call \`reset\` to continue it`
     : ""
-  return annotate(job, run, Effect.logError(`Scheduled run failed${stop}`, cause))
+  return annotate(
+    job,
+    run,
+    Effect.logError(`Scheduled run failed${stop}`, job.durable === undefined ? cause : forLog(cause))
+  )
 }
 
 const annotate = <A, E>(job: JobSetup, run: string, effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>

@@ -1,6 +1,7 @@
 /** Errors of a scheduler. */
 import { Data, Option, Schema } from "effect"
 import { withReasons } from "../core/base/errorLine.ts"
+import { printAsText } from "../core/base/errorText.ts"
 import { count } from "../core/base/words.ts"
 
 /**
@@ -51,3 +52,5 @@ export class SchedulerStopped extends Schema.TaggedError<SchedulerStopped>()("Sc
     return `Scheduler '${this.scheduler}' has been stopped`
   }
 }
+
+printAsText(SchedulerDefinitionError, EntryBusy, EntryTripped, SchedulerStopped)

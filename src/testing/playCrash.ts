@@ -3,7 +3,19 @@
  * after another.
  */
 
-import { Clock, Context, DateTime, Deferred, Duration, Effect, Exit, Fiber, Layer, type Scope } from "effect"
+import {
+  Clock,
+  Context,
+  DateTime,
+  Deferred,
+  Duration,
+  Effect,
+  Exit,
+  Fiber,
+  Layer,
+  References,
+  type Scope
+} from "effect"
 import { TestClock } from "effect/testing"
 import { isEnded } from "../core/base/status.ts"
 import { type AnyWorkflow, assemble, PartsKey, type WorkflowParts } from "../core/builder/Implementation.ts"
@@ -164,7 +176,9 @@ class Play {
     const { memory, parts, settings, steps } = this
     // The type of the workflow under test ensures that its runs can be stored.
     const workflow = assemble(recordingSteps(parts, steps)) as never
-    const live = Durable.layer<AnyDefinition, never, never>(workflow, options)
+    // The result has the failure of the run, which would be logged once for each crash.
+    const quiet = Layer.succeed(References.UnhandledLogLevel, undefined)
+    const live = Layer.provide(Durable.layer<AnyDefinition, never, never>(workflow, options), quiet)
     return keepUp({
       memory,
       layer: Layer.provideMerge(live, settings.process ?? Layer.empty),

@@ -7,9 +7,11 @@
  * The types prevent all other errors. If a program bypasses the types, the function that it calls throws such an error. Within a run, the
  * run dies with it.
  */
-import { Data, Duration, Effect, Schema } from "effect"
-import { AnyCause, Anything } from "./causeJson.ts"
+import { Data, Duration, Effect, Predicate, Schema } from "effect"
+import { AnyCause, AnyError, AnyValue } from "./causeJson.ts"
+import { errorToJson } from "./errorJson.ts"
 import { causeLine, errorLine, firstOf, messageOf, readProperty, withReasons } from "./errorLine.ts"
+import { printAsText } from "./errorText.ts"
 import { visible } from "./visible.ts"
 import { count } from "./words.ts"
 
@@ -59,9 +61,9 @@ export class StateTimeout extends Schema.TaggedError<StateTimeout>()("StateTimeo
  * Failure of a function whose Promise was rejected. `cause` is the value that the function has thrown. Retries and catches receive this
  * failure as any other. A workflow with a Layer catches it, or declares it: `.failure(Rejected)`.
  */
-export class Rejected extends Schema.TaggedError<Rejected>()("Rejected", { cause: Anything }) {
+export class Rejected extends Schema.TaggedError<Rejected>()("Rejected", { cause: AnyError }) {
   override get message(): string {
-    return messageOf(this.cause) ?? errorLine(this.cause)
+    return messageOf(this.cause) ?? quoted(this.cause)
   }
 }
 
@@ -158,11 +160,11 @@ export class RunTimeout extends Schema.TaggedError<RunTimeout>()("RunTimeout", {
 export class PollExhausted extends Schema.TaggedError<PollExhausted>()("PollExhausted", {
   state: Schema.String,
   asked: Schema.Number,
-  failure: Schema.optionalKey(Anything)
+  failure: Schema.optionalKey(AnyError)
 }) {
   override get message(): string {
     const message = `State '${this.state}' polled ${count(this.asked, "time")} without a result, and its schedule ended`
-    return withReasons(message, "failure" in this ? [`the last failure: ${errorLine(this.failure)}`] : [])
+    return withReasons(message, "failure" in this ? [`the last failure: ${quoted(this.failure)}`] : [])
   }
 }
 
@@ -232,7 +234,7 @@ const Undo = {
   /** Whether the step or branch was unfinished. */
   unfinished: Schema.optionalKey(Schema.Literal(true)),
   /** Payload of the target, or value of the branch. For unfinished work, the payload of the state. */
-  payload: Anything
+  payload: AnyValue
 }
 
 /**
@@ -243,7 +245,7 @@ const Undo = {
  * `exit` is the name of that exit.
  *
  * `failures` are the compensations that failed, each with its own cause. `untried` are the steps for which no time was left. As JSON,
- * causes are arrays of their reasons, and errors have their names, messages and properties.
+ * causes are arrays of their reasons, and errors have what a journal stores of them.
  */
 export class CompensationFailed extends Schema.TaggedError<CompensationFailed>()("CompensationFailed", {
   workflow: Schema.String,
@@ -260,9 +262,9 @@ export class CompensationFailed extends Schema.TaggedError<CompensationFailed>()
       ...(untried.length > 0 ? [`those of ${namesOf(untried)} were not tried`] : [])
     ]
     return withReasons(`Run '${runId}' of workflow '${workflow}' could not be rolled back: ${problems.join(", ")}`, [
-      ...firstOf(failures, ({ cause, state }) => `'${state}': ${causeLine(cause)}`),
+      ...firstOf(failures, ({ cause, state }) => `'${state}': ${causeLine(cause, quoted)}`),
       ...(exit === undefined ? [] : [`rolled back at exit '${exit}'`]),
-      ...(cause.reasons.length === 0 ? [] : [`rolled back after: ${causeLine(cause)}`])
+      ...(cause.reasons.length === 0 ? [] : [`rolled back after: ${causeLine(cause, quoted)}`])
     ])
   }
 
@@ -387,6 +389,37 @@ export class RunIdInUse extends Schema.TaggedError<RunIdInUse>()("RunIdInUse", {
   }
 }
 
+printAsText(
+  WorkflowDefinitionError,
+  InvalidInput,
+  StateTimeout,
+  Rejected,
+  JoinTimeout,
+  BranchTimeout,
+  AllBranchesFailed,
+  QuorumNotReached,
+  ToleranceExceeded,
+  RunTimeout,
+  PollExhausted,
+  RunNotFound,
+  NotWaiting,
+  InvalidSignal,
+  CompensationTimeout,
+  CompensationFailed,
+  StoreKeyMissing,
+  InvalidTransition,
+  InvalidResult,
+  InvalidPayload,
+  InvalidYield,
+  InvalidLimit,
+  InvalidOptions,
+  InputNotGiven,
+  RunIdInUse
+)
+
+/** Returns the line by which a message quotes another error. Messages are stored, so it has only what is stored of that error. */
+const quoted = (error: unknown): string => errorLine(Predicate.isObjectKeyword(error) ? errorToJson(error) : error)
+
 /** Returns the names of the states of steps. */
 const namesOf = (steps: ReadonlyArray<{ readonly state: string }>): string =>
   firstOf(steps, ({ state }) => `'${state}'`).join(", ")
@@ -396,7 +429,7 @@ const branchLines = (failures: ReadonlyArray<unknown>): ReadonlyArray<string> =>
   firstOf(failures, (failure) => {
     const branch = readProperty(failure, "branch") ?? readProperty(failure, "name")
     const name = typeof branch === "string" ? `branch '${branch}'` : `item ${errorLine(readProperty(failure, "index"))}`
-    return `${name}: ${errorLine(readProperty(failure, "error"))}`
+    return `${name}: ${quoted(readProperty(failure, "error"))}`
   })
 
 const describeFunction = (name: unknown): string => (name === "" ? "a function" : `the function '${errorLine(name)}'`)

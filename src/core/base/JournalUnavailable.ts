@@ -1,4 +1,5 @@
 import { Schema } from "effect"
+import { printAsText } from "./errorText.ts"
 
 /**
  * The journal of durable runs cannot be read or written now: its disk is full, its file is missing or locked, or its server cannot be
@@ -14,3 +15,5 @@ export class JournalUnavailable extends Schema.TaggedError<JournalUnavailable>()
     return `The journal is not available: ${this.reason}`
   }
 }
+
+printAsText(JournalUnavailable)

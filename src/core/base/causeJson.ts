@@ -1,36 +1,41 @@
-/** Schemas that write failures without a known schema as JSON, and read them. */
-import { Cause, Formatter, Predicate, Schema, SchemaTransformation } from "effect"
-import { errorLine, isInstance } from "./errorLine.ts"
+/** Schemas that write failures and values without a known schema as JSON, and read them. */
+import { Cause, Redactable, Schema, SchemaTransformation } from "effect"
+import { errorFromJson, errorToJson } from "./errorJson.ts"
+import { errorLine, isError, readProperty } from "./errorLine.ts"
 
-/** Schema for any value, as far as JSON can represent it. An error is read as an error again, with its name, message and properties. */
-export const Anything = Schema.Json.pipe(
-  Schema.decodeTo(
-    Schema.Unknown,
-    SchemaTransformation.transform({ decode: (json): unknown => fromJson(json), encode: (value) => toJson(value) })
-  )
-)
+const asJson = (encode: (value: unknown) => Schema.Json) =>
+  Schema.Json.pipe(Schema.decodeTo(Schema.Unknown, SchemaTransformation.transform({ decode: errorFromJson, encode })))
+
+/** Schema for any failure or defect. An error is read as an error again, with what `errorToJson` keeps of it. */
+export const AnyError = asJson(errorToJson)
+
+/** Schema for any value, as far as JSON can represent it. The errors in it are written as by `AnyError`. */
+export const AnyValue = asJson((value) => {
+  if (typeof value === "symbol" || typeof value === "function") return errorLine(value)
+  try {
+    return JSON.parse(JSON.stringify(plain(value, [])) ?? "null")
+  } catch {
+    return errorToJson(value)
+  }
+})
 
 /** Schema for a cause. The cause itself stays unchanged, with the annotations of its reasons. JSON does not contain these annotations. */
-export const AnyCause = Schema.toCodecJson(Schema.Cause(Anything, Anything)).pipe(
+export const AnyCause = Schema.toCodecJson(Schema.Cause(AnyError, AnyError)).pipe(
   Schema.decodeTo(Schema.declare<Cause.Cause<unknown>>(Cause.isCause))
 )
 
-const toJson = (value: unknown): Schema.Json => {
-  if (typeof value === "symbol" || typeof value === "function") return errorLine(value)
-  try {
-    const json: Schema.Json = JSON.parse(Formatter.formatJson(value))
-    if (!isInstance(value, Error)) return json
-    const { name, message } = value
-    return { ...(isRecord(json) ? json : {}), name: String(name), message: String(message) }
-  } catch {
-    return errorLine(value)
-  }
+/** Returns a value that `JSON.stringify` accepts. `path` has the objects that contain the value. */
+const plain = (value: unknown, path: ReadonlyArray<unknown>): unknown => {
+  if (isError(value)) return errorToJson(value)
+  if (typeof value === "bigint") return `${value}n`
+  if (typeof value !== "object" || value === null) return value
+  if (path.includes(value)) return undefined
+  const redacted = Redactable.redact(value)
+  const toJson = readProperty(redacted, "toJSON")
+  const shown: unknown = typeof toJson === "function" ? toJson.call(redacted) : redacted
+  if (typeof shown !== "object" || shown === null) return shown
+  const inner = [...path, value]
+  return Array.isArray(shown)
+    ? shown.map((entry) => plain(entry, inner))
+    : Object.fromEntries(Object.entries(shown).map(([name, field]) => [name, plain(field, inner)]))
 }
-
-const fromJson = (json: Schema.Json): unknown => {
-  if (!isRecord(json) || typeof json.name !== "string" || typeof json.message !== "string") return json
-  const { message, ...properties } = json
-  return Object.assign(new Error(message), properties)
-}
-
-const isRecord = (json: Schema.Json): json is Schema.JsonObject => Predicate.isObject(json)

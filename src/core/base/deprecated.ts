@@ -1,5 +1,6 @@
 /** Errors of join strategies that have been replaced. */
 import { Duration, Schema } from "effect"
+import { printAsText } from "./errorText.ts"
 
 /**
  * Failure of `Join.partialTimeout`. At the end of the time, no branch had succeeded or failed, or there was no branch at all.
@@ -14,3 +15,5 @@ export class NoBranchCompleted extends Schema.TaggedError<NoBranchCompleted>()("
     return `No branch of state '${this.state}' completed within ${Duration.format(this.duration)}`
   }
 }
+
+printAsText(NoBranchCompleted)

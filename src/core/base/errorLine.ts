@@ -47,18 +47,15 @@ export const errorLine = (error: unknown): string => {
 }
 
 /** Returns a cause as one line: its first failure, or, without a failure, its first defect. */
-export const causeLine = ({ reasons }: Cause.Cause<unknown>): string => {
+export const causeLine = ({ reasons }: Cause.Cause<unknown>, line = errorLine): string => {
   const failure = reasons.find(Cause.isFailReason)
-  if (failure !== undefined) return errorLine(failure.error)
+  if (failure !== undefined) return line(failure.error)
   const defect = reasons.find(Cause.isDieReason)
-  return defect === undefined ? "interrupted" : errorLine(defect.defect)
+  return defect === undefined ? "interrupted" : line(defect.defect)
 }
 
-/** Number of entries of a list that a message shows. */
-const shown = 3
-
 /** Returns the first entries of a list, and the number of further ones. */
-export const firstOf = <A>(list: ReadonlyArray<A>, show: (entry: A) => string): ReadonlyArray<string> => [
+export const firstOf = <A>(list: ReadonlyArray<A>, show: (entry: A) => string, shown = 3): ReadonlyArray<string> => [
   ...list.slice(0, shown).map(show),
   ...(list.length > shown ? [`and ${list.length - shown} more`] : [])
 ]

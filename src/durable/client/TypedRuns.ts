@@ -31,7 +31,11 @@ export class TypedRuns {
     this.migrations = migrations
   }
 
-  run<D extends AnyDefinition>(loaded: LoadedRun, { queuedFor, stalled }: WhyStill = {}, describe = causeLine): Run<D> {
+  run<D extends AnyDefinition>(
+    loaded: LoadedRun,
+    { queuedFor, stalled }: WhyStill = {},
+    describe: Describe = causeLine
+  ): Run<D> {
     const { id, reason, since, startedAt, status, tags, version, waitsFor, wakeAt } = loaded
     const { cells, input, notes, visit } = this.present(loaded)
     // The id of a callee begins with the id of its caller.
@@ -147,7 +151,7 @@ export class TypedRuns {
   }
 
   /** Reason why a run is being undone, has failed or is blocked, as text. */
-  private reason({ status }: LoadedRun, reason: string, describe: typeof causeLine): string {
+  private reason({ status }: LoadedRun, reason: string, describe: Describe): string {
     if (status === "blocked" || isEncoded(reason)) return reason
     const cause = this.codecs.cause.decode(reason)
     // A step that could not be undone matters most, and its error names the other failure.
@@ -155,6 +159,8 @@ export class TypedRuns {
     return describe(notUndone.length > 0 ? Cause.fromReasons(notUndone) : cause)
   }
 }
+
+type Describe = (cause: Cause.Cause<unknown>) => string
 
 type Values = Readonly<Record<string, unknown>>
 

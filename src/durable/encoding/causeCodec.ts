@@ -1,37 +1,85 @@
 /** Writes the causes of failures as texts, and reads them. */
-import { Cause, Schema } from "effect"
-import { Anything } from "../../core/base/causeJson.ts"
+import { Cause, Record, Schema } from "effect"
+import { AnyError } from "../../core/base/causeJson.ts"
 import { CompensationFailed, RunTimeout } from "../../core/base/Errors.ts"
-import { causeLine } from "../../core/base/errorLine.ts"
+import { errorToJson, isJsonObject, limits, listingTags } from "../../core/base/errorJson.ts"
+import { causeLine, errorLine } from "../../core/base/errorLine.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
-import type { TextCodec } from "./codecs.ts"
+import { withStoredErrors } from "./carriedErrors.ts"
 
-/** Codec for the causes of failed runs. Declared failures use their schema, and anything else is written as JSON. */
-export const causeCodec = (failure?: PayloadSchema): TextCodec<Cause.Cause<unknown>> => {
-  const declared = failure === undefined ? [] : [failure as Schema.Codec<unknown, unknown>]
-  const known = codecOfCauses(declared)
-  const any = codecOfCauses([])
-  // A failure may contain a value that no schema can write. The run still has to end and to be undone, so the failure is written as JSON,
-  // or as a message.
-  const encode = (cause: Cause.Cause<unknown>): string => {
-    for (const write of [known.encode, any.encode]) {
-      try {
-        return write(cause)
-      } catch {
-        // The next codec keeps less of the type, but accepts more values.
-      }
-    }
-    return any.encode(Cause.die(causeLine(cause)))
-  }
-  return { encode, decode: known.decode }
+/** Codec of causes. */
+export interface CauseCodec {
+  /** Writes a cause, and shortens one that is too large. It never throws: the run still has to end and to be undone. */
+  readonly encode: (cause: Cause.Cause<unknown>) => string
+  readonly decode: (text: string) => Cause.Cause<unknown>
+  /** Writes a cause of any size. */
+  readonly encodeWhole: (cause: Cause.Cause<unknown>) => string
 }
 
-/** Returns a codec that writes and reads causes with the declared failures. */
-const codecOfCauses = (declared: ReadonlyArray<Schema.Codec<unknown, unknown>>): TextCodec<Cause.Cause<unknown>> => {
+/** Largest text of a cause, in bytes. A row of a Durable Object has room for it beside a payload and notes. */
+const largest = 256 * 1024
+
+/** Returns the codec for the failures of a definition. Declared failures use their schema, and anything else is written by `AnyError`. */
+export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
+  // The Layer has checked that the schema needs no services.
+  const declared = failure as Schema.Codec<unknown, unknown> | undefined
+  const known = jsonOfCauses(declared === undefined ? [] : [declared])
+  const encodeKnown = Schema.encodeUnknownSync(known)
+  const decode = Schema.decodeUnknownSync(known)
+  // A failure may contain a value that its schema cannot write. Each writer keeps less than the one before, and accepts more.
+  const writers: ReadonlyArray<(cause: Cause.Cause<unknown>) => Schema.Json> = [
+    (cause) =>
+      encodeKnown(declared === undefined ? cause : mapFailures(cause, (one) => withStoredErrors(declared, one))),
+    Schema.encodeUnknownSync(jsonOfCauses([]))
+  ]
+  const encode = (cause: Cause.Cause<unknown>, toText: (json: Schema.Json) => string | undefined): string => {
+    for (const write of writers) {
+      try {
+        const text = toText(write(cause))
+        if (text !== undefined) return text
+      } catch {
+        // The next writer tries.
+      }
+    }
+    return JSON.stringify(encodeKnown(Cause.die(causeLine(cause, (error) => errorLine(errorToJson(error))))))
+  }
+  return {
+    encode: (cause) => encode(cause, fitting),
+    encodeWhole: (cause) => encode(cause, JSON.stringify),
+    decode: (text) => decode(JSON.parse(text))
+  }
+}
+
+const jsonOfCauses = (declared: ReadonlyArray<Schema.Codec<unknown, unknown>>) => {
   // A declared schema may accept any JSON, so it comes after the errors of this library.
-  const error = Schema.Union([RunTimeout, CompensationFailed, ...declared, Anything])
-  const json = Schema.toCodecJson(Schema.Cause(error, Schema.Union([CompensationFailed, Anything])))
-  const encode = Schema.encodeUnknownSync(json)
-  const decode = Schema.decodeUnknownSync(json)
-  return { encode: (cause) => JSON.stringify(encode(cause)), decode: (text) => decode(JSON.parse(text)) }
+  const error = Schema.Union([RunTimeout, CompensationFailed, ...declared, AnyError])
+  return Schema.toCodecJson(Schema.Cause(error, Schema.Union([CompensationFailed, AnyError])))
+}
+
+const mapFailures = ({ reasons }: Cause.Cause<unknown>, change: (error: unknown) => unknown): Cause.Cause<unknown> =>
+  Cause.fromReasons(
+    reasons.map((reason) => (Cause.isFailReason(reason) ? Cause.makeFailReason(change(reason.error)) : reason))
+  )
+
+/** Returns the text of a cause, shortened as far as needed; `undefined` if that is not enough. */
+const fitting = (json: Schema.Json): string | undefined => {
+  const whole = JSON.stringify(json)
+  if (fits(whole)) return whole
+  for (const entries of [Number.POSITIVE_INFINITY, 1000, 100, 10, 1]) {
+    const text = JSON.stringify(shortened(json, entries, false))
+    if (fits(text)) return text
+  }
+  return undefined
+}
+
+const fits = (text: string): boolean =>
+  text.length <= largest / 3 || (text.length <= largest && new TextEncoder().encode(text).length <= largest)
+
+/** Cuts long texts. Within an error that lists branches or steps, it also cuts each list to a number of `entries`. */
+const shortened = (json: Schema.Json, entries: number, isListed: boolean): Schema.Json => {
+  if (typeof json === "string") return json.length > limits.message ? `${json.slice(0, limits.message - 1)}…` : json
+  if (Array.isArray(json))
+    return (isListed ? json.slice(0, entries) : json).map((one) => shortened(one, entries, isListed))
+  if (!isJsonObject(json)) return json
+  return Record.map(json, (field) => shortened(field, entries, isListed || listingTags.includes(json._tag)))
 }

@@ -2,7 +2,7 @@
  * Codecs that write payloads, signals, store values and failures as texts, and read them, by the schemas of a definition.
  */
 
-import { type Cause, Record, Result, Schema } from "effect"
+import { Record, Result, Schema } from "effect"
 import { errorLine } from "../../core/base/errorLine.ts"
 import { type Graph, type GraphTag, isLimited } from "../../core/graph/Graph.ts"
 import { hasRules, selectsKeys, withoutRules } from "../../core/graph/rules/rules.ts"
@@ -10,7 +10,7 @@ import { isCell, schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { eventCell } from "../journal/names.ts"
 import { queueOf } from "../journal/tagLimits.ts"
-import { causeCodec } from "./causeCodec.ts"
+import { type CauseCodec, causeCodec } from "./causeCodec.ts"
 import { withLossChecks } from "./lossChecks.ts"
 import { objectionsTo, readWhole } from "./objections.ts"
 
@@ -118,7 +118,7 @@ export class Codecs {
   private readonly cells: Graph["cells"]
   private initial: Readonly<Record<string, string>> | undefined
   private readonly failure: PayloadSchema | undefined
-  private causes: TextCodec<Cause.Cause<unknown>> | undefined
+  private causes: CauseCodec | undefined
 
   constructor({ cells, events, failure, places, signals, tags }: Graph) {
     this.payload = byName(places)
@@ -144,7 +144,7 @@ export class Codecs {
     return Record.isEmptyReadonlyRecord(this.initial) ? undefined : this.initial
   }
 
-  get cause(): TextCodec<Cause.Cause<unknown>> {
+  get cause(): CauseCodec {
     this.causes ??= causeCodec(this.failure)
     return this.causes
   }

@@ -3,13 +3,13 @@
  */
 
 import { Function, Predicate, Redacted, Schema, SchemaAST, SchemaGetter } from "effect"
+import { hidden } from "../../core/base/secrets.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { withoutRules } from "../../core/graph/rules/rules.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 
-/** Text in place of a value that is not shown. */
-export const hidden = "<redacted>"
+export { hidden }
 
 /**
  * Returns a schema of the same values that encodes each `Redacted` value as `<redacted>`. Otherwise, the JSON would have these values in

@@ -1,5 +1,6 @@
 /** Further errors of durable runs. They have their own file, so that a program with runs in memory does not bundle them. */
 import { Data, Schema } from "effect"
+import { printAsText } from "../../core/base/errorText.ts"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
 /** A durable run has no step with this number. */
@@ -113,3 +114,5 @@ export class StepsNotKept extends Data.TaggedError("StepsNotKept")<{
     return `Durable workflow '${this.workflow}' calls '${this.callee}', whose steps to undo cannot outlast the state that calls it: provide '${this.callee}' by \`Durable.layer\`, too`
   }
 }
+
+printAsText(VisitNotFound, RunNotReady, NotDurable, PayloadNotStorable, PayloadTooLarge, StepsNotKept)

@@ -45,6 +45,12 @@ export const actionCell = (at: number, action: string): string => `action ${at} 
 /** Pattern of `actionCell`, with groups for the time and the action. */
 export const actionCellPattern = /^action (\d+) (\w+)$/
 
+/** Whether an entry has neither a value of the store nor an event. */
+export const isReservedCell = (name: string): boolean =>
+  [metadataCell, separateCell, finalCell, earlierCell, onceCell, setAsideCell, requestCell].includes(name) ||
+  name.startsWith(finalCallCell("")) ||
+  actionCellPattern.test(name)
+
 // Metadata, in the entry `metadataCell`
 
 /** Name of the number of visits in a row, from `seq` on, that repeat the visits of `earlierCell` from `index` on. */

@@ -5,6 +5,7 @@
  * a dashed fallback, a double border, or a workflow within another.
  */
 import { Data, Effect } from "effect"
+import { printAsText } from "../../core/base/errorText.ts"
 import { writeDot } from "./dot.ts"
 import { writeMermaid } from "./mermaid.ts"
 import type { DiagramOptions, DiagramSvgOptions, Drawable } from "./options.ts"
@@ -24,6 +25,8 @@ export class GraphvizUnavailable extends Data.TaggedError("GraphvizUnavailable")
     return `SVG needs the package '${this.package}', which could not be loaded: run \`npm install ${this.package}\``
   }
 }
+
+printAsText(GraphvizUnavailable)
 
 /**
  * Draws a definition or a workflow as a Mermaid flowchart, which GitHub and many other pages show as a picture.

@@ -1,18 +1,19 @@
 /** Durable runs as text and as JSON. */
 
 import { Array, Cause, DateTime, Effect, Order, Predicate, Result } from "effect"
+import { Rejected } from "../../core/base/Errors.ts"
 import { causeLine, messageOf, nameOf } from "../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { visible } from "../../core/base/visible.ts"
 import type { ShownAside } from "../../durable/client/signalsSetAside.ts"
 import type { WhyStill } from "../../durable/client/whyStalled.ts"
-import { describeAction, type OperatorAction, withoutActions } from "../../durable/encoding/actions.ts"
+import { describeAction, type OperatorAction } from "../../durable/encoding/actions.ts"
 import { causeCodec } from "../../durable/encoding/causeCodec.ts"
 import { eventIn } from "../../durable/encoding/codecs.ts"
 import { hidden } from "../../durable/encoding/redaction.ts"
 import { isEncoded } from "../../durable/journal/encodedJournal.ts"
 import type { Journal, LoadedRun, Visit } from "../../durable/journal/Journal.ts"
-import { metadataCell, earlierCell, finalCell, onceCell, separateCell } from "../../durable/journal/names.ts"
+import { isReservedCell } from "../../durable/journal/names.ts"
 import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
 
 export const runJson = (run: LoadedRun, { queuedFor, stalled }: WhyStill = {}) => ({
@@ -59,7 +60,7 @@ export const inWords = (error: unknown): unknown =>
   Predicate.isString(error) || (nameOf(error) ?? messageOf(error)) !== undefined ? error : hidden
 
 /** Reads failures of any workflow. */
-const causes = causeCodec()
+const causes = causeCodec(Rejected)
 
 const isoOf = (at: number): string => new Date(at).toISOString()
 
@@ -104,15 +105,8 @@ export const readData = (
   { cells, version, workflow }: LoadedRun
 ): Effect.Effect<ShownData, JournalUnavailable> =>
   Effect.map(readFingerprint(journal, workflow, version), (known) => {
-    const {
-      [metadataCell]: _,
-      [separateCell]: __,
-      [finalCell]: ___,
-      [earlierCell]: ____,
-      [onceCell]: _____,
-      ...all
-    } = withoutActions(cells)
-    const [events, store] = Array.partition(Object.entries(all).sort(byName), ([cell, text]) => {
+    const all = Object.entries(cells).filter(([name]) => !isReservedCell(name))
+    const [events, store] = Array.partition(all.sort(byName), ([cell, text]) => {
       const event = eventIn(cell)
       return event === undefined
         ? Result.fail([cell, shownOf(text, known?.cells[cell])] as const)

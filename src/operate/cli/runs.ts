@@ -4,9 +4,10 @@ import { Array, Config, Console, Effect, Option, Record, Redacted, Result, Strea
 import { Argument, Command, Flag } from "effect/cli"
 import type { RunNotFound } from "../../core/base/Errors.ts"
 import { errorLine, firstOf, messageOf } from "../../core/base/errorLine.ts"
+import { indented } from "../../core/base/errorText.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { defaultPriority, openStatuses, priorities, type RunStatus, runStatuses } from "../../core/base/status.ts"
-import { visible } from "../../core/base/visible.ts"
+import { visible, visibleLines } from "../../core/base/visible.ts"
 import { count } from "../../core/base/words.ts"
 import { makeRunId } from "../../core/engine/keys/runId.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
@@ -17,6 +18,7 @@ import { showSetAside } from "../../durable/client/signalsSetAside.ts"
 import { whyStill } from "../../durable/client/whyStalled.ts"
 import { actionsOf, Operator } from "../../durable/encoding/actions.ts"
 import { asNew, type Codecs, codecsOf, textCodec } from "../../durable/encoding/codecs.ts"
+import { failureDetails } from "../../durable/encoding/failureDetails.ts"
 import { hidden } from "../../durable/encoding/redaction.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import { type Checked, checkRuns, type Stranded } from "../../durable/versions/checkRuns.ts"
@@ -111,15 +113,17 @@ const show = Command.make(
     const data = yield* refusing(readData(journal, run))
     const actions = yield* refusing(actionsOf(journal, run))
     const aside = yield* refusing(showSetAside(journal, client.graph, run))
+    const failure = failureDetails(run)
     yield* Console.log(
       json
-        ? JSON.stringify({ ...runJson(run, why), ...data, ...aside, path, actions }, null, 2)
+        ? JSON.stringify({ ...runJson(run, why), failure, ...data, ...aside, path, actions }, null, 2)
         : [
             runLine(run, why),
             ...path.map(visitLine),
             ...dataLines(data),
             ...asideLines(aside),
-            ...actions.map(actionLine)
+            ...actions.map(actionLine),
+            ...(failure === undefined ? [] : [indented(visibleLines(failure))])
           ].join("\n")
     )
   }, userErrors)

@@ -1,26 +1,58 @@
 /**
  * Reasons of failed runs for clients. The message of an undeclared error may name servers and users.
  */
-import { Cause, Schema } from "effect"
-import { CompensationFailed, PollExhausted, RunTimeout } from "../../core/base/Errors.ts"
-import { causeLine, errorLine } from "../../core/base/errorLine.ts"
+import { Cause, Predicate, Schema } from "effect"
+import { CompensationFailed, PollExhausted, Rejected, RunTimeout } from "../../core/base/Errors.ts"
+import { errorToJson, isJsonObject, listingTags } from "../../core/base/errorJson.ts"
+import { causeLine, errorLine, messageOf, nameOf, readProperty } from "../../core/base/errorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
+import { withStoredErrors } from "../../durable/encoding/carriedErrors.ts"
+
+const unexpected = "unexpected error"
 
 /**
  * Returns a function that describes a cause in one line. For an error that the definition does not declare, the line says only that there
- * was one.
+ * was one. It has no text of such an error either if a declared one carries it.
  */
 export const reasonOf = ({ failure }: Graph): ((cause: Cause.Cause<unknown>) => string) => {
   // The type of the definition ensures that failures have a schema.
-  const isDeclared = Schema.is(Schema.Union([RunTimeout, ...(failure === undefined ? [] : [failure as Schema.Top])]))
-  return (cause) => {
-    const failure = cause.reasons.find(Cause.isFailReason)
-    const defect = cause.reasons.find(Cause.isDieReason)
-    const error = failure === undefined ? defect?.defect : failure.error
-    // The further lines of these messages contain the underlying errors.
-    if (error instanceof CompensationFailed || error instanceof PollExhausted) {
-      return errorLine({ _tag: error._tag, message: error.message.split("\n", 1)[0] })
-    }
-    return isDeclared(error) || (failure ?? defect) === undefined ? causeLine(cause) : "unexpected error"
-  }
+  const declared = Schema.Union([RunTimeout, ...(failure === undefined ? [] : [failure as Schema.Top])])
+  const isDeclared = Schema.is(declared)
+  return (cause) =>
+    causeLine(cause, (error) => {
+      if (error instanceof CompensationFailed || error instanceof PollExhausted) return firstLine(error)
+      if (!Cause.hasFails(cause) || error instanceof Rejected || !isDeclared(error)) return unexpected
+      if (listingTags.includes(readProperty(error, "_tag"))) return firstLine(error)
+      const inner = carriedBy(declared, error)
+      if (inner.length === 0) return errorLine(error)
+      if (inner.includes(error)) return unexpected
+      const message = messageOf(error)
+      const isOwn = message !== undefined && !inner.some((one) => quotes(message, errorToJson(one)))
+      return isOwn ? errorLine(error) : (nameOf(error) ?? unexpected)
+    })
+}
+
+/** The further lines of these messages contain the underlying errors. */
+const firstLine = (error: unknown): string =>
+  errorLine({ _tag: nameOf(error), message: messageOf(error)?.split("\n", 1)[0] })
+
+const carriedBy = (schema: Schema.Top, error: unknown): ReadonlyArray<unknown> => {
+  // The schema of another library does not show what its `cause` accepts.
+  const cause = readProperty(error, "cause")
+  const inner: Array<unknown> = Predicate.isObject(cause) && !("_tag" in cause) ? [cause] : []
+  withStoredErrors(schema, error, (one) => inner.push(one))
+  return inner
+}
+
+/** Number of characters in a row that count as a quotation. */
+const quotation = 12
+
+/** Whether a message has a text of an error, or a part of one. */
+const quotes = (message: string, json: Schema.Json): boolean => {
+  if (Array.isArray(json)) return json.some((entry) => quotes(message, entry))
+  if (isJsonObject(json))
+    return Object.entries(json).some(([name, field]) => name !== "name" && name !== "stack" && quotes(message, field))
+  if (typeof json !== "string" || json.length < 4) return false
+  const starts = Array.from({ length: Math.max(1, json.length - quotation + 1) }, (_, at) => at)
+  return starts.some((at) => message.includes(json.slice(at, at + quotation)))
 }

@@ -6,6 +6,7 @@ import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run, Visit } from "../../durable/client/DurableRun.ts"
 import { using } from "../../durable/client/service.ts"
 import { describeAction, type OperatorAction } from "../../durable/encoding/actions.ts"
+import { failureDetails } from "../../durable/encoding/failureDetails.ts"
 import { eventWriter, longestListed, storeWriter } from "../../durable/encoding/redaction.ts"
 import * as Durable from "../../durable/index.ts"
 import { formatMillis } from "../../observe/history/pictureTexts.ts"
@@ -15,7 +16,7 @@ import type { Filled } from "./payloadFields.ts"
 import { eventsOf, type UndoneStep, undoneSteps } from "./pictureEvents.ts"
 import { drawDiagram, drawTimeline } from "./pictures.ts"
 import { canContinueHere, drawForms, forkForm } from "./runActions.ts"
-import { placeOf, statusOf, tagsOf, whyOf } from "./runTexts.ts"
+import { placeOf, reasonOf, statusOf, tagsOf, whyOf } from "./runTexts.ts"
 import { type Asking, addressOf, linkToRun, type Shown, type Site, type View, versionOf } from "./Site.ts"
 import { ago, moment, since } from "./times.ts"
 
@@ -61,6 +62,7 @@ const drawRun = (
     const undone = undoneSteps(workflow, run, visits, toUndo)
     const events = eventsOf(workflow, run, visits, undone)
     const diagram = yield* drawDiagram(workflow.picture, { run: events, now })
+    const failure = yield* using(workflow, (client) => Effect.map(client.find(run.id), failureDetails))
     return html`<nav aria-label="Path"><a href="${site.path}">Runs</a> / <a href="${addressOf(site, [name])}">${name}</a></nav>
 <h1 class="id">${short(run.id)}</h1>
 ${drawStanding(workflow, run, now)}
@@ -71,6 +73,7 @@ ${
 ${drawForms(workflow, run, toUndo, yield* canContinueHere(workflow, run.id), refused)}</section>`
 }
 <div class="main">
+${drawFailure(failure ?? (site.isReadOnly ? reasonOf(run) : undefined))}
 <section class="card" aria-labelledby="diagram-title"><h2 id="diagram-title">Where it is</h2>
 <div class="picture" id="diagram" data-live tabindex="0" role="region" aria-label="The way of the run">${diagram}${drawGone(workflow, named)}</div></section>
 <section class="card" aria-labelledby="time-title"><h2 id="time-title">Over time</h2>
@@ -83,6 +86,14 @@ ${drawVisits(site, workflow, run, named)}</section>
 ${drawFacts(workflow, run, undone, actions, yield* relativesOf(site, run.id), now)}</section>
 </div>`
   })
+
+/** Draws the stacks and causes of a failure. Without one, the section stays in the page, so that the script can fill it. */
+const drawFailure = (text: string | undefined): Html =>
+  html`<div id="failure" data-live>${
+    text !== undefined &&
+    html`<section class="card" aria-labelledby="failure-title"><h2 id="failure-title">Failure</h2>
+<pre tabindex="0">${text}</pre></section>`
+  }</div>`
 
 /** A visit, and the name that its place has in the present version. */
 interface NamedVisit {

@@ -127,6 +127,7 @@ td { padding: 7px 12px; border-top: 1px solid var(--line); vertical-align: top; 
 /* A run */
 .columns { display: grid; grid-template: "main next" auto "main facts" 1fr / minmax(0, 1fr) 336px; gap: 16px; align-items: start; margin-top: 16px; }
 .main { grid-area: main; display: grid; grid-template-columns: minmax(0, 1fr); gap: 16px; }
+#failure:empty { display: none; }
 #next { grid-area: next; } #facts { grid-area: facts; }
 #next details { margin-bottom: 12px; } #next summary { margin-bottom: 6px; }
 dl { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 6px 16px; margin: 0; }

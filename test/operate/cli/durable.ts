@@ -33,6 +33,7 @@ export class Order extends ${OrderV1} {}
 export const order = Order.implement({
   Charge: ({ emit, payload, store, to }) => {
     if (payload.item === "nothing") return Effect.fail("There is no \\x1b[31mnothing")
+    if (payload.item === "air") return Effect.die(new Error("Not charged", { cause: new RangeError("no \\x1b[31mweight") }))
     if (payload.item === "gold") return Effect.fail({ card: payload.card })
     return Effect.gen(function* () {
       yield* emit.Step(1)

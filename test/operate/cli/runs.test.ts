@@ -154,6 +154,12 @@ describe.each(isLong ? kinds : kinds.slice(0, 1))("on a %s", (kind) => {
     expect(timeless(await told("list --status failed"))).toBe(failed)
     await order("f-2", "gold")
     expect(await told("show f-2 --follow")).toMatch(/failed at Charge since \S+; <redacted>\n$/)
+    await order("f-3", "air")
+    await told("show f-3 --follow")
+    const stack = /Error: Not charged\n +at .*orders\.mjs.*\[cause\] RangeError: no /s
+    expect(await told("show f-3")).toMatch(stack)
+    expect(await told("show f-3")).toContain("no \\x1b[31mweight")
+    expect(JSON.parse(await told("show f-3 --json")).failure).toMatch(stack)
     expect(await runs("cancel f-1")).toEqual(failure("Run 'f-1' of workflow 'Order' has ended"))
 
     // Several at once.

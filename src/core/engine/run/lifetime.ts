@@ -137,10 +137,11 @@ const unwound = (run: Run, rollback: Rollback | undefined, cause: Cause.Cause<un
   })
 }
 
-/** Fails with a cause. Failed compensations of an interrupted run are logged, unless another run has called it. */
+/** Fails with a cause. Failed compensations of an interrupted run are logged, unless it has a caller or is durable. */
 const failed = (run: Run, cause: Cause.Cause<unknown>): AnyEffect => {
   const failure = Effect.failCause(cause)
-  return run.settings?.adopt === undefined ? Effect.andThen(reportNotUndone(run, cause), failure) : failure
+  const isReported = run.settings?.adopt !== undefined || run.undoLog !== undefined
+  return isReported ? failure : Effect.andThen(reportNotUndone(run, cause), failure)
 }
 
 /**

@@ -5,6 +5,8 @@
 import { Cause, Effect, Exit, References } from "effect"
 import { CompensationFailed } from "../../base/Errors.ts"
 import { isInstance } from "../../base/errorLine.ts"
+import { forLog } from "../../base/errorText.ts"
+import { visible } from "../../base/visible.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Machine } from "../model.ts"
 import { attribute } from "../watch/attributeNames.ts"
@@ -23,6 +25,17 @@ const log = ({ id, workflow }: Logged, message: string, cause: Cause.Cause<unkno
       Effect.annotateLogs({ [attribute.workflow]: workflow, [attribute.runId]: id }),
       Effect.ignoreCause
     )
+  })
+
+/** Logs the failure of a durable run. The caller of such a run has usually not waited for its end. */
+export const reportFailed = (
+  run: Logged & { readonly state: string },
+  cause: Cause.Cause<unknown>
+): Effect.Effect<void> =>
+  Effect.suspend(() => {
+    const { id, state, workflow } = run
+    const message = `Run '${visible(id)}' of workflow '${workflow}' has failed in state '${state}'`
+    return Effect.annotateLogs(log(run, message, forLog(cause)), attribute.state, state)
   })
 
 /**

@@ -8,6 +8,7 @@ import type { Named, WorkId } from "../../../core/engine/keys/idempotencyKeys.ts
 import type { CompletedStep, Node, RunJournal, Transition } from "../../../core/engine/model.ts"
 import { Run } from "../../../core/engine/run/Run.ts"
 import { start, startUnwinding } from "../../../core/engine/run/start.ts"
+import { reportFailed } from "../../../core/engine/run/unhandledFailures.ts"
 import { Parked } from "../../../core/engine/waits/notes.ts"
 import type { Address } from "../../../core/graph/Spec.ts"
 import type { RunResumed } from "../../../core/types/Event.ts"
@@ -207,10 +208,11 @@ export class Execution implements RunJournal {
     const isAtExit = this.run.node.edges === undefined && !this.visit.notes.isPostponed
     const status = statusOfFailure(exit.cause, isAtExit, this.stop.isToEnd)
     const reason = this.host.code.codecs.cause.encode(exit.cause)
-    return this.write({
+    const ended = this.write({
       standing: this.standing(status, { reason, notes: this.visit.notesOfEnd }),
       taken: this.inbox.commands
     })
+    return status === "failed" ? Effect.andThen(ended, reportFailed(this.run, exit.cause)) : ended
   }
 
   /** Time at which the parked run is due again. If messages have arrived here meanwhile, it may be due at once. */

@@ -119,7 +119,7 @@ export class IdleRun {
   /** Failures for the notes, as far as they fit. Those of single branches come last, because a restart can do without them. */
   private get failures(): string | undefined {
     const { code, options, invocation } = this.host
-    const { decode, encode } = code.codecs.cause
+    const { decode, encodeWhole } = code.codecs.cause
     const undoing = [...this.waitSet.splits].flatMap(({ undoing }) =>
       undoing.map((name) => [name, Cause.interrupt()] as const)
     )
@@ -129,7 +129,7 @@ export class IdleRun {
     const texts: Array<readonly [string, string]> = []
     let room = options.payloadLimit / 2
     for (const [name, cause] of all) {
-      const text = encode(cause)
+      const text = encodeWhole(cause)
       room -= name.length + text.length
       if (room < 0) break
       // A process that stays rather repeats work than gives a catch a failure that has lost its class.

@@ -1,0 +1,86 @@
+/** Errors that a declared failure carries without declaring them, such as its `cause: Schema.Defect()`. */
+import { Function, Predicate, Schema, type SchemaAST } from "effect"
+import { errorFromJson, errorToJson, limits } from "../../core/base/errorJson.ts"
+import { isError } from "../../core/base/errorLine.ts"
+import { withoutSecrets } from "../../core/base/secrets.ts"
+
+/**
+ * Returns a failure whose carried errors have only what is stored of an undeclared error. Without such errors, it returns the failure
+ * itself. `found` receives each carried error.
+ */
+export const withStoredErrors = (
+  schema: Schema.Top,
+  failure: unknown,
+  found: (error: unknown) => void = Function.constVoid
+): unknown => {
+  const visit = (ast: SchemaAST.AST, value: unknown, isFailure: boolean): unknown => {
+    if (value === undefined || value === null) return value
+    switch (ast._tag) {
+      case "Unknown":
+      case "Any":
+        // Without an encoding, the schema is also that of ordinary data.
+        if (ast.encoding === undefined && !isFailure && !isError(value)) return value
+        found(value)
+        return errorToJson(value)
+      case "Declaration": {
+        if (idOf(ast) === "effect/schema/Error") {
+          found(value)
+          return errorFromJson(errorToJson(value))
+        }
+        // A class has its fields as its only parameter.
+        const [inner] = ast.typeParameters
+        if (inner === undefined) return value
+        if (inner._tag === "Objects" && ast.encoding !== undefined) return visit(inner, value, false)
+        return idOf(ast) === "effect/schema/Option" ? changed(value, [["value", inner]]) : value
+      }
+      case "Objects": {
+        const named = new Map(ast.propertySignatures.map(({ name, type }) => [name, type]))
+        const [index] = ast.indexSignatures
+        const others = index === undefined ? [] : Object.keys(value).map((name) => [name, index.type] as const)
+        return changed(value, [...new Map([...others, ...named])])
+      }
+      case "Arrays": {
+        if (!Array.isArray(value)) return value
+        const entries = value.map((entry, at) => {
+          const type = ast.elements[at] ?? ast.rest[0]
+          return type === undefined ? entry : visit(type, entry, isFailure)
+        })
+        return entries.every((entry, at) => entry === value[at]) ? value : entries
+      }
+      case "Union": {
+        const member = ast.types.find((type) => guardOf(type)(value))
+        return member === undefined ? value : visit(member, value, isFailure)
+      }
+      case "Suspend":
+        return visit(ast.thunk(), value, isFailure)
+      default:
+        return value
+    }
+  }
+
+  /** Returns a copy of an object if one of these fields carries an error. Its message may quote that error. */
+  const changed = (value: unknown, fields: ReadonlyArray<readonly [PropertyKey, SchemaAST.AST]>): unknown => {
+    const changes = fields.flatMap(([name, type]) => {
+      if (!Predicate.hasProperty(value, name)) return []
+      const field = visit(type, value[name], name === "cause" || name === "error" || name === "errors")
+      return Object.is(field, value[name]) ? [] : [[name, { value: field, enumerable: true }] as const]
+    })
+    if (changes.length === 0) return value
+    const own = Object.getOwnPropertyDescriptors(value)
+    const message: unknown = own.message?.value
+    return Object.create(Object.getPrototypeOf(value), {
+      ...own,
+      ...(typeof message === "string" && {
+        message: { ...own.message, value: withoutSecrets(message, limits.message) }
+      }),
+      ...Object.fromEntries(changes)
+    })
+  }
+
+  return visit(schema.ast, failure, true)
+}
+
+const guardOf = Function.memoize((ast: SchemaAST.AST) => Schema.is(Schema.make<Schema.Top>(ast)))
+
+const idOf = ({ annotations }: SchemaAST.AST): unknown =>
+  Predicate.hasProperty(annotations?.representation, "id") ? annotations.representation.id : undefined

@@ -1,0 +1,32 @@
+/** Stacks and causes of a stored failure, for operators. */
+import type { Schema } from "effect"
+import { isJsonObject, listingTags } from "../../core/base/errorJson.ts"
+import { firstOf } from "../../core/base/errorLine.ts"
+import { errorText, mostListed } from "../../core/base/errorText.ts"
+import { isEncoded } from "../journal/encodedJournal.ts"
+import type { LoadedRun } from "../journal/Journal.ts"
+
+/**
+ * Returns the text of the errors that the `reason` of a run has with a stack; `undefined` if it has none. These are the undeclared errors.
+ * The fields of a declared one stay out, because only its schema shows which are `Redacted`.
+ */
+export const failureDetails = ({ reason, status }: Pick<LoadedRun, "reason" | "status">): string | undefined => {
+  if (reason === undefined || status === "blocked" || isEncoded(reason)) return undefined
+  const found = errorsIn(JSON.parse(reason), "")
+  return found.length === 0
+    ? undefined
+    : firstOf(found, ([place, error]) => `${place}${errorText(error)}`, mostListed).join("\n")
+}
+
+/** Returns the outermost errors with a stack, each after the words for its place. */
+const errorsIn = (json: Schema.Json, place: string): ReadonlyArray<readonly [place: string, error: Schema.Json]> => {
+  if (Array.isArray(json)) return json.flatMap((entry) => errorsIn(entry, place))
+  if (!isJsonObject(json)) return []
+  const { _tag, message, stack, state, workflow } = json
+  // The stack of these errors leads into the engine. That of the errors in them leads to the program.
+  const isAround = listingTags.includes(_tag) || _tag === "Rejected"
+  if (typeof stack === "string" && typeof message === "string" && !isAround) return [[place, json]]
+  const isStep = _tag === undefined && typeof workflow === "string" && typeof state === "string"
+  const within = isStep ? `Compensation of '${state}': ` : place
+  return Object.entries(json).flatMap(([name, field]) => (name === "payload" ? [] : errorsIn(field, within)))
+}

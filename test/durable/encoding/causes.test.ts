@@ -1,0 +1,191 @@
+/** What a journal stores of failures. */
+import { inspect } from "node:util"
+import { Cause, Data, Option, Redacted, Schema } from "effect"
+import * as sluice from "sluice"
+import { AllBranchesFailed, CompensationFailed, PollExhausted, QuorumNotReached, Rejected } from "sluice"
+import * as Diagram from "sluice/diagram"
+import * as Durable from "sluice/durable"
+import * as Scheduler from "sluice/scheduler"
+import { describe, expect, it } from "vitest"
+import { withoutSecrets } from "../../../src/core/base/secrets.ts"
+import { causeCodec } from "../../../src/durable/encoding/causeCodec.ts"
+import { failureDetails } from "../../../src/durable/encoding/failureDetails.ts"
+
+const secret = "s3cr3t-4711"
+const request = { url: "/pay", headers: { authorization: `Bearer ${secret}` }, data: `card=${secret}` }
+
+function callPartner(): Error {
+  const cause = Object.assign(new Error(`connect ECONNREFUSED https://shop:${secret}@bank.test/pay`), {
+    code: "ECONNREFUSED"
+  })
+  const error = new Error(`POST https://bank.test/pay?key=${secret} failed`, { cause })
+  const fields = { status: 401, config: request, apiKey: secret, responseBody: secret, url: `/pay?sig=${secret}` }
+  return Object.assign(error, fields, { toJSON: () => fields })
+}
+
+class Declared extends Schema.TaggedError<Declared>()("Declared", {
+  message: Schema.String,
+  lines: Schema.Array(Schema.String),
+  cause: Schema.optionalKey(Schema.Defect()),
+  first: Schema.optionalKey(Schema.Option(Schema.ErrorInstance())),
+  others: Schema.optionalKey(Schema.Array(Schema.Struct({ why: Schema.Defect() }))),
+  error: Schema.optionalKey(Schema.Unknown)
+}) {}
+class Undeclared extends Data.TaggedError("Undeclared")<{ readonly cause: unknown }> {}
+
+const codec = causeCodec(Schema.Union([Declared, Rejected, PollExhausted]))
+const stored = (error: unknown): string => codec.encode(Cause.fail(error))
+const readBack = (error: unknown): unknown => Cause.squash(codec.decode(stored(error)))
+const notUndone = (error: unknown, payloads: ReadonlyArray<unknown> = [1]) =>
+  new CompensationFailed({
+    ...{ workflow: "Order", runId: "o-1", cause: Cause.fail(error), untried: [] },
+    failures: payloads.map((payload) => ({ workflow: "Order", state: "Charge", payload, cause: Cause.die(error) }))
+  })
+const declared = (fields: object) => new Declared({ message: "no", lines: [], ...fields })
+
+const carriers: Record<string, (error: unknown) => unknown> = {
+  itself: (error) => error,
+  Rejected: (cause) => new Rejected({ cause }),
+  "an undeclared error": (cause) => new Undeclared({ cause }),
+  "a field of another name": (detail) =>
+    Object.assign(new Error("no connection"), { [detail instanceof Error ? "detail" : "error"]: detail }),
+  AggregateError: (error) => new AggregateError([error]),
+  PollExhausted: (failure) => new PollExhausted({ state: "Poll", asked: 1, failure }),
+  AllBranchesFailed: (error) => new AllBranchesFailed({ state: "Ask", failures: [{ branch: "a", error }] }),
+  QuorumNotReached: (error) =>
+    new QuorumNotReached({
+      state: "Ask",
+      required: 2,
+      successes: [{ value: { request } }],
+      failures: [{ index: 0, error }]
+    }),
+  CompensationFailed: (error) => notUndone(error),
+  "the CompensationFailed of a child": (error) => notUndone(notUndone(new Rejected({ cause: error }))),
+  "Schema.Defect": (cause) => declared({ cause }),
+  "Schema.Defect in a list": (why) => declared({ others: [{ why }] }),
+  "Schema.Unknown": (error) => declared({ error })
+}
+
+describe.each(Object.entries(carriers))("an undeclared error in %s", (_, carry) => {
+  it("is stored with its stack and its cause, and without its request", () => {
+    const text = stored(carry(callPartner()))
+    expect(text).not.toContain(secret)
+    const shown = failureDetails({ status: "failed", reason: text })
+    for (const part of ["at callPartner", "status: 401", "ECONNREFUSED"]) expect(shown).toContain(part)
+  })
+
+  it("has no request either if it is a plain object", () => {
+    const text = stored(carry({ request, status: 401 }))
+    expect(text).toContain('"status":401')
+    expect(text).not.toContain(secret)
+  })
+
+  it("is small, whatever it has", () => {
+    const long = "é".repeat(100_000)
+    const errors = Array.from({ length: 100 }, () => new Error(long))
+    const text = stored(carry(Object.assign(new AggregateError(errors, long), { long, bytes: new Uint8Array(1e6) })))
+    expect(text.length).toBeLessThan(40_000)
+  })
+})
+
+it("reads an undeclared error as an error, which is stored as the same text again", () => {
+  const original = new AggregateError([callPartner()], "two\n    at lines")
+  const read = readBack(original) as AggregateError
+  expect(read).toBeInstanceOf(Error)
+  expect(read.stack).toMatch(/^AggregateError: two\n {4}at lines\n {4}at .*causes\.test\.ts/)
+  expect(read.errors[0]).toMatchObject({ status: 401, apiKey: "<redacted>", cause: { code: "ECONNREFUSED" } })
+  expect(read.errors[0].cause).toBeInstanceOf(Error)
+  expect(JSON.parse(stored(read))).toEqual(JSON.parse(stored(original)))
+})
+
+it("stores errors that contain themselves, whose fields throw, or that hide fields", () => {
+  const circle = new Error("circle")
+  circle.cause = circle
+  expect(readBack(circle)).toMatchObject({ message: "circle" })
+  const { proxy, revoke } = Proxy.revocable({}, {})
+  revoke()
+  expect(readBack(new Error("outer", { cause: proxy }))).toMatchObject({ message: "outer" })
+  const hiding = Object.assign(new Error("x"), { a: secret, toJSON: () => ({ b: Redacted.make(secret), n: 1n }) })
+  expect({ ...(readBack(hiding) as object) }).toEqual({ name: "Error", b: "<redacted>", n: "1n" })
+  expect(readBack(new DOMException("late", "TimeoutError"))).toMatchObject({ name: "TimeoutError", code: 23 })
+})
+
+it("keeps the class and the fields of a declared error, and every entry of a join error", () => {
+  const error = callPartner()
+  const read = readBack(
+    declared({ message: error.message, lines: [`?a=${"b".repeat(5000)}`], first: Option.some(error) })
+  )
+  expect(read).toBeInstanceOf(Declared)
+  expect((read as Declared).lines[0]).toHaveLength(5003)
+  expect(inspect(read, { depth: 9 })).not.toContain(secret)
+  const failures = Array.from({ length: 200 }, (_, index) => ({ index, item: { id: index }, error }))
+  const all = readBack(new AllBranchesFailed({ state: "Ask", failures })) as AllBranchesFailed<unknown>
+  expect(all.failures).toHaveLength(200)
+  expect(all.failures[199]).toMatchObject({ index: 199, item: { id: 199 }, error: { status: 401 } })
+})
+
+it("keeps the payloads of steps that were not undone, but no request of an error in them", () => {
+  const payload = { token: "t-1", lines: [{ cents: 5 }], error: callPartner() }
+  const read = readBack(notUndone("no", [payload])) as CompensationFailed
+  expect(read.failures[0]!.payload).toMatchObject({ token: "t-1", lines: [{ cents: 5 }], error: { status: 401 } })
+  expect(stored(read)).not.toContain(secret)
+})
+
+it.each([
+  ["a declared text", declared({ message: "é".repeat(200_000) }), Declared],
+  ["a declared list", declared({ lines: Array.from({ length: 100_000 }, String) }), Error],
+  ["many steps", notUndone(new Error("down"), Array.from({ length: 2000 }, Number)), CompensationFailed],
+  ["a large payload", notUndone("no", [Array.from({ length: 200_000 }, String)]), CompensationFailed]
+])("a failure with %s fits in a row", (_, error, type) => {
+  expect(Buffer.byteLength(stored(error))).toBeLessThanOrEqual(256 * 1024)
+  expect(readBack(error)).toBeInstanceOf(type)
+})
+
+it("reads what earlier releases have stored, and shows no request of it", () => {
+  const cause = {
+    name: "AxiosError",
+    message: "401",
+    stack: "AxiosError: 401\n    at settle (a.js:1:2)",
+    config: request
+  }
+  const reason = JSON.stringify([{ _tag: "Fail", error: { _tag: "Rejected", cause } }])
+  expect(Cause.squash(codec.decode(reason))).toMatchObject({ message: "401", cause: { config: request } })
+  expect(failureDetails({ status: "failed", reason })).toBe("AxiosError: 401\n    at settle (a.js:1:2)")
+})
+
+it.each([
+  ["postgres://shop:a/b@c@db:5432/shop is down", "postgres://<redacted>@db:5432/shop is down"],
+  [
+    "GET https://t0ken@a.test/b?c=d&e=f, then /g#access=h.",
+    "GET https://<redacted>@a.test/b?<redacted>, then /g#<redacted>."
+  ],
+  ['"Bearer eyJ.a-b" is invalid', '"Bearer <redacted>" is invalid'],
+  ["Cookie: a=b; c=d\nHost: e", "Cookie: <redacted>\nHost: e"],
+  ["host=db password='a b' user=c", "host=db password=<redacted> user=c"],
+  ['{"client_secret": "a\\"b", "id": 1}', '{"client_secret": "<redacted>", "id": 1}'],
+  ["at f (http://a.test/b.js?v=1:2:3)", "at f (http://a.test/b.js?<redacted>:2:3)"],
+  ...[
+    "Basic authentication failed: invalid token: expired. Why? a=b",
+    "at file:///app/node_modules/@scope/a.js:1:2 and http://a.test:80/@b"
+  ].map((text) => [text, text])
+])("the text %j is stored as %j", (text, expected) => {
+  expect(withoutSecrets(text, 200)).toBe(expected)
+  expect(withoutSecrets(expected, 200)).toBe(expected)
+})
+
+describe("console.error", () => {
+  const classes = [sluice, Durable, Scheduler, Diagram]
+    .flatMap((module) => Object.entries<unknown>(module))
+    .filter(([, value]) => typeof value === "function" && value.prototype instanceof Error)
+
+  it.each(classes)("prints the message and the stack of %s", (name, type) => {
+    const error = Object.setPrototypeOf(new Error("what is wrong"), (type as typeof Error).prototype)
+    expect(inspect(error)).toMatch(new RegExp(`^(${name}|JournalUnavailable): what is wrong\\n {4}at `))
+  })
+
+  it("prints the causes of an error, and no request", () => {
+    const text = inspect(notUndone(new Rejected({ cause: callPartner() })))
+    for (const part of ["could not be rolled back", "at callPartner", "ECONNREFUSED"]) expect(text).toContain(part)
+    expect(text).not.toContain(secret)
+  })
+})
