@@ -473,7 +473,6 @@ export interface RunJournal {
   readonly seq: number
   readonly visit: StoredVisit
   readonly cells: StoredCells
-  readonly values: StoredValues
   readonly inbox: JournalInbox
   readonly parts: PartJournal
   /** Time until the deadline of the run, if it has one. */
@@ -505,11 +504,13 @@ export interface RunJournal {
   }
 }
 
-/** Input and payload of a durable run, as they are read from its journal. */
+/** Values of a durable run, as they are read from its journal. */
 export interface StoredValues {
   readonly input: unknown
   /** Begins a further attempt or handler with values that no earlier one has changed, as after a restart. Returns the payload. */
   readAgain(): unknown
+  /** Copies a value of the store that a handler reads or writes. So only the operations of the store change it, as only these are written. */
+  readonly copy: CopyValue
 }
 
 /** Present visit of a durable run. */
@@ -564,8 +565,6 @@ export interface JournalInbox {
 
 /** Values of the store of a durable run, by key. Empty keys are absent. */
 export interface StoredCells extends Map<string, unknown> {
-  /** Copies a value that a handler reads or writes. So only the operations of the store change it, as only these are written. */
-  readonly copy: CopyValue
   /** Returns the values for a branch and its compensation. Their changes are written with their results. */
   ofBranch(branch: Named): Values
   /** Returns the values for a function beside the work. It sees the written ones: a crash makes the work change them again. */

@@ -98,9 +98,7 @@ const page = 100
 /** Time until the first check for a reply from another process, in milliseconds. */
 const firstWait = 8
 
-type Cells = NewRun["cells"]
-
-const joinedCells = (...all: ReadonlyArray<Cells>): Cells =>
+const joinedCells = (...all: ReadonlyArray<NewRun["cells"]>): NewRun["cells"] =>
   all.some((cells) => cells !== undefined) ? Object.assign({}, ...all) : undefined
 
 export class Client {

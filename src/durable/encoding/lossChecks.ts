@@ -3,7 +3,7 @@
  * get no check, so they cost nothing.
  */
 import { Effect, Function, Predicate, Result, Schema, SchemaAST, SchemaParser } from "effect"
-import { copy } from "../../core/base/copy.ts"
+import { withChanges } from "../../core/base/withChanges.ts"
 import {
   dataOf,
   dropped,
@@ -40,13 +40,13 @@ const withChecks = (ast: AST, role: Role): AST => {
   const { context, encoding } = ast
   if (encoding === undefined) return withBody(ast, role)
   if (encoding.length === 1 && SchemaAST.isUnknown(ast) && encoding[0].transformation === unknownAsJson())
-    return withBody(copy(ast, { encoding: undefined }), role)
+    return withBody(withChanges(ast, { encoding: undefined }), role)
   const [first, ...rest] = encoding.map(
     ({ to, transformation }, index) =>
       new SchemaAST.Link(checked[index === encoding.length - 1 ? role : "converted"](to), transformation)
   )
-  const body = withBody(copy(ast, { encoding: undefined }), "converted")
-  return copy(body, { encoding: [first!, ...rest], context })
+  const body = withBody(withChanges(ast, { encoding: undefined }), "converted")
+  return withChanges(body, { encoding: [first!, ...rest], context })
 }
 
 const unknownAsJson = () => Schema.toCodecJson(Schema.Unknown).ast.encoding?.[0].transformation
@@ -60,22 +60,22 @@ const withBody = (ast: AST, role: Role): AST => {
       : after(ast, (value) => (value === undefined && role === "optional" ? omitted : unless(lossAsJson(value), value)))
   switch (ast._tag) {
     case "Suspend":
-      return copy(ast, { thunk: () => checked[role](ast.thunk()) })
+      return withChanges(ast, { thunk: () => checked[role](ast.thunk()) })
     case "Declaration":
-      return copy(ast, { typeParameters: ast.typeParameters.map(checked.converted) })
+      return withChanges(ast, { typeParameters: ast.typeParameters.map(checked.converted) })
     case "Arrays":
-      return copy(ast, { elements: ast.elements.map(inner), rest: ast.rest.map(inner) })
+      return withChanges(ast, { elements: ast.elements.map(inner), rest: ast.rest.map(inner) })
     case "Objects": {
       const property = (type: AST): AST =>
         role !== "converted" && SchemaAST.isOptional(SchemaAST.toEncoded(type)) ? checked.optional(type) : inner(type)
-      const object = copy(ast, {
-        propertySignatures: ast.propertySignatures.map((one) => copy(one, { type: property(one.type) })),
-        indexSignatures: ast.indexSignatures.map((one) => copy(one, { type: inner(one.type) }))
+      const object = withChanges(ast, {
+        propertySignatures: ast.propertySignatures.map((one) => withChanges(one, { type: property(one.type) })),
+        indexSignatures: ast.indexSignatures.map((one) => withChanges(one, { type: inner(one.type) }))
       })
       return ast.indexSignatures.length === 0 ? object : after(object, recordCheck(ast))
     }
     case "Union": {
-      const union = copy(ast, { types: ast.types.map(inner) })
+      const union = withChanges(ast, { types: ast.types.map(inner) })
       if (!mayOverlap(ast.types)) return union
       const lossIn = unionLoss(ast.types, role !== "converted")
       const mayOmit = role === "optional" && ast.types.some(hasUndefined)
@@ -110,7 +110,7 @@ const unless = (loss: Loss | undefined, value: unknown): Result.Result<unknown, 
 
 /** Returns a part that writes its values after a check. */
 const after = (ast: AST, check: Check): AST => {
-  const part = Schema.make<Codec>(copy(ast, { context: undefined }))
+  const part = Schema.make<Codec>(withChanges(ast, { context: undefined }))
   const declared = Schema.declareConstructor<unknown>()([part], ([flipped]) => {
     // Effect writes by reading with the flipped schema.
     const write = SchemaParser.decodeUnknownEffect(flipped)
@@ -122,7 +122,7 @@ const after = (ast: AST, check: Check): AST => {
         : Effect.fail(refusal(result.failure.message, result.failure.path))
     }
   })
-  return copy(declared.ast, { context: ast.context })
+  return withChanges(declared.ast, { context: ast.context })
 }
 
 /** A record takes only the own properties of an object, and skips each key that fails a check. */

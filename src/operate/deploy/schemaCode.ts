@@ -1,7 +1,7 @@
 /** Schemas as code, with an expression for the stored form of each schema. */
 
 import { Array, Predicate, Record, Schema, type SchemaAST, SchemaRepresentation } from "effect"
-import { copy } from "../../core/base/copy.ts"
+import { withChanges } from "../../core/base/withChanges.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { astOf } from "./astOf.ts"
 import type { PublishedFormat } from "./PublishedFormat.ts"
@@ -21,7 +21,10 @@ const codecId = "sluice/codec/"
 const withNamedCodecs = makeStoredForm((ast, codec) => {
   const name = Schema.makeFilter(() => true, { representation: { id: codecId + codec.name, payload: null } })
   const added = (ast.checks ?? []).filter((check) => !codec.ast.checks?.includes(check))
-  return copy<SchemaAST.AST>(Schema.String.ast, { checks: [name, ...added], context: ast.encoding?.at(-1)?.to.context })
+  return withChanges<SchemaAST.AST>(Schema.String.ast, {
+    checks: [name, ...added],
+    context: ast.encoding?.at(-1)?.to.context
+  })
 })
 
 /** Returns the code of one schema, and whether it depends on functions of the program. */

@@ -1,7 +1,7 @@
 /** Form of a schema that a published file can contain: it has the codecs of Effect, and no function of the program. */
 
 import { Predicate, Schema, SchemaAST } from "effect"
-import { copy } from "../../core/base/copy.ts"
+import { withChanges } from "../../core/base/withChanges.ts"
 
 type AST = SchemaAST.AST
 
@@ -49,7 +49,7 @@ export const makeStoredForm = (leaf: (ast: AST, codec: NamedCodec) => AST): ((as
     if (codec !== undefined) return leaf(ast, codec)
     const encoded = form(last.to)
     if (acceptsAll(ast, last.to) || SchemaAST.isSuspend(encoded)) return encoded
-    return copy(encoded, { checks: [...(encoded.checks ?? []), own] })
+    return withChanges(encoded, { checks: [...(encoded.checks ?? []), own] })
   }
   return form
 }
@@ -70,21 +70,21 @@ const acceptsAll = (ast: AST, encoded: AST): boolean => {
 const withParts = (ast: AST, form: (ast: AST) => AST): AST => {
   switch (ast._tag) {
     case "Suspend":
-      return copy(ast, { thunk: () => form(ast.thunk()) })
+      return withChanges(ast, { thunk: () => form(ast.thunk()) })
     case "Union":
-      return copy(ast, { types: ast.types.map(form) })
+      return withChanges(ast, { types: ast.types.map(form) })
     case "Arrays":
-      return copy(ast, { elements: ast.elements.map(form), rest: ast.rest.map(form) })
+      return withChanges(ast, { elements: ast.elements.map(form), rest: ast.rest.map(form) })
     case "Objects":
-      return copy(ast, {
-        propertySignatures: ast.propertySignatures.map((one) => copy(one, { type: form(one.type) })),
-        indexSignatures: ast.indexSignatures.map((one) => copy(one, { type: form(one.type) }))
+      return withChanges(ast, {
+        propertySignatures: ast.propertySignatures.map((one) => withChanges(one, { type: form(one.type) })),
+        indexSignatures: ast.indexSignatures.map((one) => withChanges(one, { type: form(one.type) }))
       })
     case "Declaration": {
       if (Predicate.hasProperty(ast.annotations, "representation"))
-        return copy(ast, { typeParameters: ast.typeParameters.map(form) })
+        return withChanges(ast, { typeParameters: ast.typeParameters.map(form) })
       const { ast: json } = Schema.toCodecJson(Schema.make<Schema.Codec<unknown, unknown>>(ast))
-      return json.encoding === undefined ? ast : copy(form(json), { context: ast.context })
+      return json.encoding === undefined ? ast : withChanges(form(json), { context: ast.context })
     }
     default:
       return ast

@@ -21,6 +21,7 @@ import type {
   Machine,
   Node,
   RunJournal,
+  StoredValues,
   Timing,
   UndoLog,
   Visit
@@ -43,6 +44,7 @@ export interface RunSettings extends Partial<CallOptions> {
   readonly calleeKeys?: CalleeKeys | undefined
   readonly undoLog?: UndoLog | undefined
   readonly timing?: Timing
+  readonly stored?: StoredValues
   /** Journal of a durable run. */
   readonly journal?: RunJournal
   /** Makes the keys of a durable run. */
@@ -172,12 +174,12 @@ export class Run implements AnyRun {
 
   get givenInput(): unknown {
     if (!this.hasInput) throw new InputNotGiven({ state: this.state })
-    const stored = this.journal?.values
+    const stored = this.settings?.stored
     return stored === undefined ? this.input : stored.input
   }
 
   payloadAgain(payload: unknown): unknown {
-    const stored = this.journal?.values
+    const stored = this.settings?.stored
     return stored === undefined ? payload : stored.readAgain()
   }
 
@@ -192,7 +194,7 @@ export class Run implements AnyRun {
   }
 
   storeOver(values: Values): AnyStore {
-    return Object.defineProperty(makeStore(this.machine.graph.cells, values, this.journal?.cells.copy), RunKey, {
+    return Object.defineProperty(makeStore(this.machine.graph.cells, values, this.settings?.stored?.copy), RunKey, {
       value: this
     })
   }

@@ -3,8 +3,8 @@
  * world, and no fingerprint shows it. All other checks are part of the structure.
  */
 import { Function, Predicate, Schema, SchemaAST } from "effect"
-import { copy } from "../../base/copy.ts"
 import { reaches } from "../../base/reaches.ts"
+import { withChanges } from "../../base/withChanges.ts"
 import { relaxedStandardOf } from "../standard/convert.ts"
 
 type AST = SchemaAST.AST
@@ -79,9 +79,10 @@ const relaxed: (ast: AST) => AST = Function.memoize((ast: AST): AST => {
   if (!isRuled(ast)) return ast
   const standard = relaxedStandardOf(ast)?.()
   const { checks, context, encoding } = ast
-  if (standard !== undefined) return copy(standard, { annotations: ast.annotations, checks: passing(checks), context })
+  if (standard !== undefined)
+    return withChanges(standard, { annotations: ast.annotations, checks: passing(checks), context })
   const links = encoding?.map(({ to, transformation }) => new SchemaAST.Link(relaxed(to), transformation))
-  return copy(withRelaxedChildren(ast), {
+  return withChanges(withRelaxedChildren(ast), {
     checks: passing(checks),
     // The list is as long as before.
     encoding: links as SchemaAST.Encoding | undefined,
@@ -92,20 +93,20 @@ const relaxed: (ast: AST) => AST = Function.memoize((ast: AST): AST => {
 const withRelaxedChildren = (ast: AST): AST => {
   switch (ast._tag) {
     case "Declaration":
-      return copy(ast, { typeParameters: ast.typeParameters.map(relaxed) })
+      return withChanges(ast, { typeParameters: ast.typeParameters.map(relaxed) })
     case "Arrays":
-      return copy(ast, { elements: ast.elements.map(relaxed), rest: ast.rest.map(relaxed) })
+      return withChanges(ast, { elements: ast.elements.map(relaxed), rest: ast.rest.map(relaxed) })
     case "Objects":
-      return copy(ast, {
-        propertySignatures: ast.propertySignatures.map((one) => copy(one, { type: relaxed(one.type) })),
+      return withChanges(ast, {
+        propertySignatures: ast.propertySignatures.map((one) => withChanges(one, { type: relaxed(one.type) })),
         indexSignatures: ast.indexSignatures.map(
           ({ parameter, type }) => new SchemaAST.IndexSignature(relaxed(parameter), relaxed(type))
         )
       })
     case "Union":
-      return copy(ast, { types: ast.types.map(relaxed) })
+      return withChanges(ast, { types: ast.types.map(relaxed) })
     case "Suspend":
-      return copy(ast, { thunk: () => relaxed(ast.thunk()) })
+      return withChanges(ast, { thunk: () => relaxed(ast.thunk()) })
     default:
       return ast
   }

@@ -56,7 +56,7 @@ export class Execution implements RunJournal {
   private readonly payload: unknown
   visit: CurrentVisit
   readonly cells: StoreBuffer
-  readonly values: ReadBack
+  private readonly values: ReadBack
   readonly parts: VisitParts
   readonly earlier: EarlierVisits | undefined
   readonly inbox: Inbox
@@ -100,6 +100,7 @@ export class Execution implements RunJournal {
       timeout,
       compensationTimeout,
       journal: this,
+      stored: this.values,
       timing: new DurableTiming(this),
       undoLog: new VisitUndoLog(this),
       keysOf: () => this.keys

@@ -3,6 +3,7 @@
  * attempt and each handler reads them anew, because the one before may have changed its objects.
  */
 import type { StoredValues } from "../../../core/engine/model.ts"
+import type { CopyValue } from "../../../core/graph/Store.ts"
 import type { Codecs } from "../../encoding/codecs.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Visit } from "../../journal/Journal.ts"
@@ -14,6 +15,7 @@ export class ReadBack implements StoredValues {
   private readonly codecs: Codecs
   private readonly cells: StoreBuffer
   private readonly start: Place
+  readonly copy: CopyValue
   private present: Place
   /** Input of the present attempt; `undefined` until it is read. */
   private read: { readonly input: unknown } | undefined
@@ -21,6 +23,7 @@ export class ReadBack implements StoredValues {
   constructor(codecs: Codecs, start: string, { cells, run }: ReadableRun) {
     this.codecs = codecs
     this.cells = cells
+    this.copy = cells.copy
     this.start = { place: start, payload: run.input }
     this.present = run.visit
   }

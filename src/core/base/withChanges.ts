@@ -1,3 +1,3 @@
 /** Returns an object of the same class with some properties replaced. */
-export const copy = <A extends object>(node: A, changes: Partial<A>): A =>
+export const withChanges = <A extends object>(node: A, changes: Partial<A>): A =>
   Object.assign(Object.create(Object.getPrototypeOf(node)), node, changes)
