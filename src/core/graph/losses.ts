@@ -115,7 +115,22 @@ const cycleIn = (value: unknown, within: Set<unknown>, seen: Set<unknown>): Loss
 
 /** Returns what a value of the type `unknown` would lose as JSON. */
 export const lossAsJson = (value: unknown): Loss | undefined =>
-  Result.match(throughJson(value), { onFailure: (loss) => loss, onSuccess: (json) => lossOf(value, json, true) })
+  isJson(value, deepest)
+    ? undefined
+    : Result.match(throughJson(value), { onFailure: (loss) => loss, onSuccess: (json) => lossOf(value, json, true) })
+
+/** Depth at which the quick test gives up, as the value may contain itself. */
+const deepest = 64
+
+const isJson = (value: unknown, depth: number): boolean => {
+  if (typeof value !== "object")
+    return typeof value === "string" || typeof value === "boolean" || Number.isFinite(value)
+  if (value === null) return true
+  if (depth === 0 || hasJson(value)) return false
+  const parts = Array.isArray(value) ? value : isOrdinary(value) && isBare(value) ? Object.values(value) : [undefined]
+  // `every` would skip the holes of a list.
+  return parts.findIndex((part) => !isJson(part, depth - 1)) === -1
+}
 
 /**
  * Returns the first difference between a value and its copy. A property that is `undefined` equals a missing one. `untyped` has the parts

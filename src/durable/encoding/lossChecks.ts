@@ -79,8 +79,9 @@ const withBody = (ast: AST, role: Role): AST => {
       if (!mayOverlap(ast.types)) return union
       const lossIn = unionLoss(ast.types, role !== "converted")
       const mayOmit = role === "optional" && ast.types.some(hasUndefined)
+      const isOnlyNull = overlapsOnlyInNull(ast.types)
       return after(union, (value) => {
-        const loss = lossIn(value)
+        const loss = isOnlyNull && Predicate.isNotNullish(value) ? undefined : lossIn(value)
         // `optional(NullOr(...))` would read `undefined` as `null`.
         return value === undefined && mayOmit && loss !== undefined ? omitted : unless(loss, value)
       })
@@ -197,6 +198,14 @@ const mayOverlap = (types: ReadonlyArray<AST>): boolean => {
   return members.some((ones, index) =>
     members.slice(0, index).some((others) => ones.some((one) => others.some((other) => !areDisjoint(one, other))))
   )
+}
+
+/** Whether only `null` and `undefined` can be confused, as in `optional(NullOr(...))` or `optional(Unknown)`. */
+const overlapsOnlyInNull = (types: ReadonlyArray<AST>): boolean => {
+  const flat = (type: AST): ReadonlyArray<AST> =>
+    SchemaAST.isUnion(type) && type.encoding === undefined ? type.types.flatMap(flat) : [type]
+  const others = types.flatMap(flat).filter((type) => !SchemaAST.isNull(type) && !SchemaAST.isUndefined(type))
+  return !mayOverlap(others) && !others.some((type) => alternativesOf(SchemaAST.toEncoded(type)).some(SchemaAST.isNull))
 }
 
 const alternativesOf = (ast: AST): ReadonlyArray<AST> => {

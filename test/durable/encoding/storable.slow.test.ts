@@ -2,7 +2,7 @@
 import { describe, expect, it } from "@effect/vitest"
 import { toStandardJsonSchema } from "@valibot/to-json-schema"
 import { type } from "arktype"
-import { Effect, Layer, Option, Schema } from "effect"
+import { Arbitrary, Effect, Layer, Option, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { StandardSchema } from "sluice/types"
@@ -337,6 +337,13 @@ describe("a stored value", () => {
     ["a Date beside a text", Schema.Union([Schema.String, Schema.Date]), at, "an earlier member"],
     ["digits beside a bigint", Schema.Union([Schema.String, Schema.BigInt]), "12", "an earlier member"],
     ["classes without tags", Schema.Union([Cat, Dog]), new Dog({ name: "Rex" }), "an earlier member"],
+    [
+      "None beside null",
+      Schema.Union([Schema.Null, Schema.OptionFromNullOr(Short)]),
+      Option.none(),
+      "an earlier member"
+    ],
+    ["a hole in a list", Schema.Any, new Array(1), '["0"]'],
     ["a key that fails a check", Schema.Record(Schema.NonEmptyString, Schema.Int), { "": 1 }, '[""]'],
     ["a Map in Json", Schema.Struct({ a: Schema.Json }), { a: new Map() }, '["a"]'],
     ["a Date in a struct without fields", Schema.Struct({}), { at }, '["at"]'],
@@ -345,6 +352,28 @@ describe("a stored value", () => {
   ])("is refused: %s", (_, schema, value, problem) => {
     expect(() => codecOf(schema).encode(value)).toThrow(problem)
   })
+
+  const Counts = Schema.Record(Schema.String, Schema.Int)
+  class Paid extends Schema.TaggedClass<Paid>()("Paid", { counts: Counts, note: Schema.optional(Schema.String) }) {}
+  class Lost extends Schema.TaggedError<Lost>()("Lost", { at: Schema.Date }) {}
+
+  it.effect.each<Schema.Codec<unknown, unknown>>([
+    Schema.Struct({ a: Schema.optionalKey(Counts), b: Counts.pipe(Schema.withDecodingDefaultKey(Effect.succeed({}))) }),
+    Schema.Struct({ a: Counts, b: Schema.optionalKey(Schema.Json) }).pipe(Schema.encodeKeys({ a: "c" })),
+    Schema.Union([Paid, Lost, Schema.Null, Schema.Array(Counts)]),
+    Schema.Union([Schema.Number, Schema.Literal("none"), Long, Counts]),
+    Schema.Tuple([Schema.Redacted(Counts), Schema.optionalKey(Schema.Union([Long, Short]))]),
+    Schema.fromJsonString(Schema.StructWithRest(Short, [Counts])),
+    Schema.ReadonlyMap(Schema.String, Schema.OptionFromNullOr(Counts)),
+    Schema.Record(Schema.FiniteFromString, Schema.Result(Schema.NullOr(Schema.Date), Schema.Duration))
+  ])("is written as Effect writes it, if nothing is lost: %#", (schema) =>
+    Effect.map(Arbitrary.sampleEffect(Arbitrary.schema(schema), { count: 40, seed: 1 }), (values) => {
+      const plain = Schema.encodeSync(Schema.toCodecJson(schema))
+      expect(values.map((value) => codecOf(schema).encode(value))).toEqual(
+        values.map((value) => JSON.stringify(plain(value)))
+      )
+    })
+  )
 
   it.each(libraries.slice(0, 5))("has no undeclared column in the journal: %s", (_, schemaOf) => {
     expect(codecOf(schemaOf("row")).encode({ value: { ...row, password: "secret" } })).not.toContain("secret")
