@@ -3,8 +3,9 @@ import { describe, expect, it } from "@effect/vitest"
 import { toStandardJsonSchema } from "@valibot/to-json-schema"
 import { type } from "arktype"
 import { Arbitrary, Effect, Layer, Option, Schema } from "effect"
-import { Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
 import type { StandardSchema } from "sluice/types"
 import * as v from "valibot"
 import { z } from "zod"
@@ -267,6 +268,41 @@ describe.each([
       }
     })
   )
+})
+
+describe.each(["input", "signal", "reply", "branch", "store"])("as %s", (where) => {
+  it.live.each<unknown>([z.unknown(), Schema.Any])("private fields are refused with their path: %#", (given) => {
+    // Both schemas take any value.
+    const schema = given as Schema.Unknown
+    const valueAt = (here: string) => ({ total: here === where ? new Money(500) : 500 })
+    const W = Workflow.define("W")
+      .store({ kept: schema })
+      .signal("Go", schema, { reply: schema })
+      .state("Wait", schema, ["Split"])
+      .state("Split", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Wait")
+    const w = W.implement({
+      Wait: W.wait("Wait", { Go: ({ to }) => to.Split().reply(valueAt("reply")) }),
+      Split: W.split("Split", { one: ({ store }) => Effect.as(store.set("kept", valueAt("store")), valueAt("branch")) })
+        .journal({ one: schema })
+        .join(Join.all, ({ to }) => to.Done())
+    })
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(W, valueAt("input"))
+      yield* Effect.catchTag(
+        Durable.signal(W, id, { signal: "Go", payload: valueAt("signal") }),
+        "NotWaiting",
+        () => Effect.void
+      )
+      return yield* Durable.wait(W, id)
+    }).pipe(
+      Effect.timeout("20 seconds"),
+      Effect.exit,
+      Effect.map((exit) => expect(String(exit)).toMatch(/the class Money[\s\S]*\["total"\]/)),
+      Effect.provide(Layer.provide(Durable.layer(w), MemoryJournal.layer))
+    )
+  })
 })
 
 const codecOf = (schema: StandardSchema | Schema.Top) =>
