@@ -2,7 +2,7 @@
  * JSON of an error that no schema declares. It has what explains the error: name, message, stack, small flat fields, and the underlying
  * errors. Other objects are left out, because clients attach their requests to their errors, with credentials and bodies.
  */
-import { Cause, Duration, Predicate, Redactable, Redacted, type Schema } from "effect"
+import { Cause, DateTime, Duration, Predicate, Redactable, Redacted, type Schema } from "effect"
 import { errorLine, isError, isInstance, messageOf, readProperty } from "./errorLine.ts"
 import { hidden, isHiddenName, withoutSecrets } from "./secrets.ts"
 
@@ -167,7 +167,14 @@ const shownOf = (value: object): object => {
 }
 
 const isFlat = (value: object): boolean =>
-  isInstance(value, Date) || isInstance(value, URL) || Redacted.isRedacted(value) || Duration.isDuration(value)
+  isInstance(value, Date) ||
+  isInstance(value, URL) ||
+  Redacted.isRedacted(value) ||
+  DateTime.isDateTime(value) ||
+  isDuration(value)
+
+/** Whether a value is a duration, or its JSON in an error that was read from a journal. */
+const isDuration = (value: object): boolean => Duration.isDuration(value) || readProperty(value, "_id") === "Duration"
 
 /** Returns the JSON of a value without parts; `undefined` for any other value. */
 const flatJson = (value: unknown): Schema.Json | undefined => {

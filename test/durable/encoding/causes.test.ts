@@ -1,6 +1,6 @@
 /** What a journal stores of failures. */
 import { inspect } from "node:util"
-import { Cause, Data, Option, Redacted, Schema } from "effect"
+import { Cause, Data, DateTime, Duration, Option, Redacted, Schema } from "effect"
 import * as sluice from "sluice"
 import { AllBranchesFailed, CompensationFailed, PollExhausted, QuorumNotReached, Rejected } from "sluice"
 import * as Diagram from "sluice/diagram"
@@ -96,6 +96,16 @@ it("reads an undeclared error as an error, which is stored as the same text agai
   expect(read.errors[0]).toMatchObject({ status: 401, apiKey: "<redacted>", cause: { code: "ECONNREFUSED" } })
   expect(read.errors[0].cause).toBeInstanceOf(Error)
   expect(JSON.parse(stored(read))).toEqual(JSON.parse(stored(original)))
+})
+
+it("keeps the durations and times of an undeclared error, also if it is stored again", () => {
+  const late = Object.assign(new Error("late"), {
+    after: Duration.millis(5),
+    at: DateTime.makeUnsafe(0),
+    on: new Date(0)
+  })
+  const time = "1970-01-01T00:00:00.000Z"
+  expect(readBack(readBack(late))).toMatchObject({ after: { millis: 5 }, at: time, on: time })
 })
 
 it("stores errors that contain themselves, whose fields throw, or that hide fields", () => {
