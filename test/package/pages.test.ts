@@ -45,6 +45,11 @@ describe("a link", () => {
   })
 })
 
+it("each block of code is opened with its language, and closed", () => {
+  const isBroken = (page: string) => /^```/m.test(read(page).replace(/^```\w[^\n]*\n.*?^```$/gms, ""))
+  expect(pages.filter(isBroken)).toEqual([])
+})
+
 /** The words of a page as `wc -w` counts them, without those in folds. */
 const wordsOf = (page: string) =>
   read(page)
