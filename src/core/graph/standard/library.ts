@@ -1,7 +1,7 @@
 /** Calls into the library of a Standard Schema. None of them throws, or leaves a rejection unhandled. */
 
-import { Predicate, Result, Schema, SchemaIssue, type StandardSchema } from "effect"
-import { zodRewriter } from "./zodRewriter.ts"
+import { Function, Predicate, Result, Schema, SchemaIssue, type StandardSchema } from "effect"
+import { zodMayHave, zodRewriter } from "./zodRewriter.ts"
 
 /** A Standard Schema, with the members that only some libraries have. */
 export type Foreign = StandardSchema.StandardSchemaV1 & {
@@ -51,13 +51,24 @@ export const reverse = ({ _zod }: Foreign, output: unknown): { readonly input: u
  * returns it.
  */
 const zodAwaits = (schema: Foreign, value: unknown): boolean => {
-  if (schema._zod === undefined) return false
+  if (schema._zod === undefined || !mayAwait(schema)) return false
   const result = Result.try(() => {
     const guarded = withGuardedTransforms(schema)
     return (guarded ?? schema)._zod?.run?.({ value, issues: [] }, guarded === undefined ? { async: true } : {})
   })
   return Result.isFailure(result) || isAbandoned(result.success)
 }
+
+/** Whether a schema of Zod calls a function of the program, or has a Promise as a type. Any other one needs no second pass. */
+const mayAwait = Function.memoize((schema: Foreign): boolean =>
+  zodMayHave(
+    schema,
+    ({ checks = [], transform, type }) =>
+      transform !== undefined ||
+      /^(custom|promise|function)$/.test(type) ||
+      checks.some(({ _zod }) => /^(custom|property)$/.test(_zod.def.check))
+  )
+)
 
 /** With `async`, every transform of `zod/mini` returns a Promise. Without it, such a transform drops the Promise of its function. */
 const withGuardedTransforms = zodRewriter(({ transform, type }) => {

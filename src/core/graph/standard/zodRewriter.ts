@@ -52,6 +52,10 @@ export const zodRewriter = (
   }
 }
 
+/** Whether a schema may have a part that passes a test. */
+export const zodMayHave = (schema: object, test: (definition: ZodDefinition) => boolean): boolean =>
+  !isNode(schema) || reaches(schema, partsOf, ({ _zod }) => test(_zod.def))
+
 const isNode = (value: unknown): value is Node =>
   Predicate.hasProperty(value, "_zod") && Predicate.hasProperty(value, "clone")
 
