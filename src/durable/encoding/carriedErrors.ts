@@ -3,6 +3,7 @@ import { Function, Predicate, Schema, type SchemaAST } from "effect"
 import { errorFromJson, errorToJson, limits } from "../../core/base/errorJson.ts"
 import { isError } from "../../core/base/errorLine.ts"
 import { withoutSecrets } from "../../core/base/secrets.ts"
+import { isBare, isOrdinary } from "../../core/graph/losses.ts"
 
 /**
  * Returns a failure whose carried errors have only what is stored of an undeclared error. Without such errors, it returns the failure
@@ -21,7 +22,9 @@ export const withStoredErrors = (
         // Without an encoding, the schema is also that of ordinary data.
         if (ast.encoding === undefined && !isFailure && !isError(value)) return value
         found(value)
-        return errorToJson(value)
+        if (ast.encoding !== undefined || !isPlainJson(value)) return errorToJson(value)
+        // `Schema.Unknown` does not write a property that is `undefined`.
+        return isJson(value) ? value : JSON.parse(JSON.stringify(value))
       case "Declaration": {
         if (idOf(ast) === "effect/schema/Error") {
           found(value)
@@ -78,6 +81,18 @@ export const withStoredErrors = (
   }
 
   return visit(schema.ast, failure, true)
+}
+
+const isJson = Schema.is(Schema.Json)
+
+/** Whether a value has only lists, objects without a class, and primitives of JSON. A property may be `undefined`. */
+const isPlainJson = (value: unknown, within: ReadonlyArray<unknown> = []): boolean => {
+  if (!Predicate.isObjectKeyword(value)) return isJson(value)
+  if (within.includes(value)) return false
+  const path = [...within, value]
+  if (Array.isArray(value)) return Array.from(value).every((entry) => isPlainJson(entry, path))
+  if (!isOrdinary(value) || !isBare(value)) return false
+  return Object.values(value).every((part) => part === undefined || isPlainJson(part, path))
 }
 
 const guardOf = Function.memoize((ast: SchemaAST.AST) => Schema.is(Schema.make<Schema.Top>(ast)))

@@ -4,6 +4,7 @@ import { AnyError } from "../../core/base/causeJson.ts"
 import { CompensationFailed, RunTimeout } from "../../core/base/Errors.ts"
 import { errorToJson, isJsonObject, limits, listingTags } from "../../core/base/errorJson.ts"
 import { causeLine, errorLine } from "../../core/base/errorLine.ts"
+import { orWithoutRules } from "../../core/graph/rules/rules.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { withStoredErrors } from "./carriedErrors.ts"
 
@@ -22,7 +23,7 @@ const largest = 256 * 1024
 /** Returns the codec for the failures of a definition. Declared failures use their schema, and anything else is written by `AnyError`. */
 export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
   // The Layer has checked that the schema needs no services.
-  const declared = failure as Schema.Codec<unknown, unknown> | undefined
+  const declared = (failure && orWithoutRules(failure as Schema.Top)) as Schema.Codec<unknown, unknown> | undefined
   const known = jsonOfCauses(declared === undefined ? [] : [declared])
   const encodeKnown = Schema.encodeUnknownSync(known)
   const decode = Schema.decodeUnknownSync(known)

@@ -6,6 +6,7 @@ import { CompensationFailed, PollExhausted, Rejected, RunTimeout } from "../../c
 import { errorToJson, isJsonObject, listingTags } from "../../core/base/errorJson.ts"
 import { causeLine, errorLine, messageOf, nameOf, readProperty } from "../../core/base/errorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
+import { orWithoutRules } from "../../core/graph/rules/rules.ts"
 import { withStoredErrors } from "../../durable/encoding/carriedErrors.ts"
 
 const unexpected = "unexpected error"
@@ -16,7 +17,7 @@ const unexpected = "unexpected error"
  */
 export const reasonOf = ({ failure }: Graph): ((cause: Cause.Cause<unknown>) => string) => {
   // The type of the definition ensures that failures have a schema.
-  const declared = Schema.Union([RunTimeout, ...(failure === undefined ? [] : [failure as Schema.Top])])
+  const declared = Schema.Union([RunTimeout, ...(failure === undefined ? [] : [orWithoutRules(failure as Schema.Top)])])
   const isDeclared = Schema.is(declared)
   return (cause) =>
     causeLine(cause, (error) => {

@@ -66,7 +66,7 @@ const carriers: Record<string, (error: unknown) => unknown> = {
   "Schema.Unknown": (error) => declared({ error })
 }
 
-describe.each(Object.entries(carriers))("an undeclared error in %s", (_, carry) => {
+describe.each(Object.entries(carriers))("an undeclared error in %s", (carrier, carry) => {
   it("is stored with its stack and its cause, and without its request", () => {
     const text = stored(carry(callPartner()))
     expect(text).not.toContain(secret)
@@ -75,7 +75,8 @@ describe.each(Object.entries(carriers))("an undeclared error in %s", (_, carry) 
   })
 
   it("has no request either if it is a plain object", () => {
-    const text = stored(carry({ request, status: 401 }))
+    // For `Schema.Unknown`, plain JSON is declared data.
+    const text = stored(carry({ request, status: 401, ...(carrier === "Schema.Unknown" && { retry: () => {} }) }))
     expect(text).toContain('"status":401')
     expect(text).not.toContain(secret)
   })
@@ -132,6 +133,47 @@ it("keeps the class and the fields of a declared error, and every entry of a joi
   const all = readBack(new AllBranchesFailed({ state: "Ask", failures })) as AllBranchesFailed<unknown>
   expect(all.failures).toHaveLength(200)
   expect(all.failures[199]).toMatchObject({ index: 199, item: { id: 199 }, error: { status: 401 } })
+})
+
+describe.each(["error", "cause", "errors"])("a declared field '%s' of an unknown type", (name) => {
+  const body = { code: "declined", intent: { id: "pi_1", tries: [1, null] }, text: "Ask your bank" }
+  const read = (type: Schema.Top, value: unknown): unknown => {
+    const { decode, encode } = causeCodec(Schema.TaggedStruct("Declined", { [name]: type }))
+    return Cause.squash(decode(encode(Cause.fail({ _tag: "Declined", [name]: value }))))
+  }
+
+  it.each([
+    [Schema.Unknown, body],
+    [Schema.Any, [body]],
+    [Schema.Unknown, { ...body, param: undefined }],
+    [Schema.Array(Schema.Unknown), [body, "a?b=c"]]
+  ])("keeps plain JSON whole: %#", (type, value) => {
+    expect(read(type, value)).toEqual({ _tag: "Declined", [name]: value })
+  })
+
+  it("keeps no request of an error within plain data, or of data that contains itself", () => {
+    const circle: Record<string, unknown> = { request }
+    circle.self = circle
+    for (const value of [{ inner: callPartner() }, [callPartner()], circle])
+      expect(inspect(read(Schema.Any, value), { depth: 9 })).not.toContain(secret)
+  })
+})
+
+it("reads a declared error as its class, and stores it again, after its rule has begun to refuse it", () => {
+  let isOffered = true
+  class SoldOut extends Schema.TaggedError<SoldOut>()("SoldOut", {
+    offer: Schema.Struct({ on: Schema.Date.check(Schema.makeFilter(() => isOffered)) }),
+    cause: Schema.Defect()
+  }) {}
+  const { decode, encode } = causeCodec(Schema.Union([Declared, SoldOut]))
+  const cause = Cause.fail(new SoldOut({ offer: { on: new Date(0) }, cause: callPartner() }))
+  const text = encode(cause)
+  isOffered = false
+  for (const stored of [text, encode(decode(text)), encode(cause)]) {
+    expect(stored).not.toContain(secret)
+    expect(Cause.squash(decode(stored))).toBeInstanceOf(SoldOut)
+    expect(Cause.squash(decode(stored))).toMatchObject({ offer: { on: new Date(0) } })
+  }
 })
 
 it("keeps the payloads of steps that were not undone, but no request of an error in them", () => {

@@ -34,6 +34,10 @@ export const withoutRules: (schema: Schema.Top) => Schema.Top = Function.memoize
   hasRules(schema) ? Schema.make<Schema.Top>(relaxed(schema.ast)) : schema
 )
 
+/** Returns a schema that also takes what only its rules refuse. The whole schema comes first, as a rule may choose a member of a union. */
+export const orWithoutRules = (schema: Schema.Top): Schema.Top =>
+  hasRules(schema) ? Schema.Union([schema, withoutRules(schema)]) : schema
+
 const isRuled: (ast: AST) => boolean = Function.memoize(
   (root: AST) =>
     !descriptions.has(root) &&
