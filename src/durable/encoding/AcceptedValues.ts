@@ -21,6 +21,8 @@ export class AcceptedValues {
   private taken: ReadonlyArray<number> = []
   /** Values of branches and outcomes of children, with the number of their visit. */
   private results: { readonly seq: number; readonly all: Array<Stored> } | undefined
+  /** What the rules have said against each of these values, by codec and text. */
+  private objections = new Map<ValueCodec, Map<string, ReadonlySet<string>>>()
 
   /** `loaded` returns the values that the run had in the journal, and `seq` the number of its present visit. */
   constructor(run: Run, loaded: () => Iterable<Stored>, seq: () => number) {
@@ -37,8 +39,11 @@ export class AcceptedValues {
       const text = codec.hasRules() ? Result.getOrUndefined(Result.try(() => codec.rewrite(value))) : undefined
       if (text === undefined) throw error
       const objections = codec.objections(text)
-      const known = new Set(this.all().flatMap(([codec, text]) => (codec.hasRules() ? codec.objections(text) : [])))
-      if (objections.length > 0 && objections.every((objection) => known.has(objection))) return text
+      if (objections.length === 0) throw error
+      if (this.hasAll(objections)) return text
+      // A rule may have changed its answer since it was asked.
+      this.objections = new Map()
+      if (this.hasAll(objections)) return text
       throw error
     }
   }
@@ -66,6 +71,21 @@ export class AcceptedValues {
   takeSignals(numbers: ReadonlyArray<number>): void {
     for (const number of this.taken) this.signals.delete(number)
     this.taken = numbers
+  }
+
+  /** Whether the accepted values have these objections, too. It forgets those of values that the run no longer has. */
+  private hasAll(objections: ReadonlyArray<string>): boolean {
+    const before = this.objections
+    this.objections = new Map()
+    const known = this.all()
+      .filter(([codec]) => codec.hasRules())
+      .map(([codec, text]) => {
+        const byText = this.objections.get(codec) ?? new Map<string, ReadonlySet<string>>()
+        const own = byText.get(text) ?? before.get(codec)?.get(text) ?? new Set(codec.objections(text))
+        this.objections.set(codec, byText.set(text, own))
+        return own
+      })
+    return objections.every((objection) => known.some((own) => own.has(objection)))
   }
 
   private all(): ReadonlyArray<Stored> {

@@ -302,3 +302,29 @@ describe("a value whose rule has lapsed", () => {
     }).pipe(Effect.provide(Durable.layer(W.implement({ A: W.wait("A", { Go: ({ to }) => to.B() }) }))), inJournal)
   })
 })
+
+it.effect("asks a lapsed rule a few times for each item that hands its value on", () => {
+  let asked = 0
+  const Line = Schema.Struct({
+    id: Schema.Int,
+    on: Schema.Date.check(Schema.makeFilter((on) => ++asked > 0 && isOffered(on)))
+  })
+  const Lines = Schema.Array(Line)
+  const W = Workflow.define("W").state("Wait", Lines, ["Pay"]).state("Pay", Lines, ["Done"]).exit("Done").start("Wait")
+  const workflow = W.implement({
+    Wait: ({ payload, to }) => Effect.as(withdraw, to.Pay(payload)),
+    Pay: W.forEach(
+      "Pay",
+      ({ payload }) => payload,
+      ({ item }) => Effect.succeed(item),
+      { concurrency: 4 }
+    )
+      .journal(Line)
+      .join(Join.all, ({ to }) => to.Done())
+  })
+  const lines = Array.from({ length: 100 }, (_, id) => ({ id, on: day }))
+  return Effect.gen(function* () {
+    expect(yield* W.run(lines, { id: "a" })).toMatchObject({ _tag: "Done" })
+    expect(asked).toBeLessThan(50 * lines.length)
+  }).pipe(Effect.provide(Durable.layer(workflow)), inJournal)
+})
