@@ -39,17 +39,36 @@ const withChecks = (ast: AST, role: Role): AST => {
   if (sourceOf(Schema.make(ast)) !== undefined) return ast
   const { context, encoding } = ast
   if (encoding === undefined) return withBody(ast, role)
-  if (encoding.length === 1 && SchemaAST.isUnknown(ast) && encoding[0].transformation === unknownAsJson())
-    return withBody(withChanges(ast, { encoding: undefined }), role)
-  const [first, ...rest] = encoding.map(
-    ({ to, transformation }, index) =>
-      new SchemaAST.Link(checked[index === encoding.length - 1 ? role : "converted"](to), transformation)
-  )
+  if (isUnknownAsJson(ast)) return withBody(withChanges(ast, { encoding: undefined }), role)
+  const [first, ...rest] = encoding.map(({ to, transformation }, index) => {
+    if (index < encoding.length - 1) return new SchemaAST.Link(checked.converted(to), transformation)
+    const part = checked[role](to)
+    return new SchemaAST.Link(isNullish(to) ? after(part, nullIfSame(ast, encoding)) : part, transformation)
+  })
   const body = withBody(withChanges(ast, { encoding: undefined }), "converted")
   return withChanges(body, { encoding: [first!, ...rest], context })
 }
 
-const unknownAsJson = () => Schema.toCodecJson(Schema.Unknown).ast.encoding?.[0].transformation
+const isUnknownAsJson = (ast: AST): boolean =>
+  SchemaAST.isUnknown(ast) &&
+  ast.encoding?.length === 1 &&
+  ast.encoding[0].transformation === Schema.toCodecJson(Schema.Unknown).ast.encoding?.[0].transformation
+
+const mayConvert = (ast: AST): boolean =>
+  SchemaAST.isSuspend(ast) || (ast.encoding !== undefined && !isUnknownAsJson(ast))
+
+/** Writes `null` for `undefined` if a conversion reads both as the same value, as `OptionFromNullishOr` does. */
+const nullIfSame = (ast: AST, encoding: SchemaAST.Encoding): Check => {
+  const [first, ...rest] = encoding.map((link, index) =>
+    index < encoding.length - 1 ? link : new SchemaAST.Link(Schema.Unknown.ast, link.transformation)
+  )
+  const read = SchemaParser.decodeUnknownResult(Schema.make<Codec>(withChanges(ast, { encoding: [first!, ...rest] })))
+  return (value) => {
+    if (value !== undefined) return Result.succeed(value)
+    const both = Result.all([read(undefined), read(null)])
+    return Result.succeed(Result.isSuccess(both) && isSame(...both.success) ? null : undefined)
+  }
+}
 
 /** Adds checks to a part without an encoding of its own. */
 const withBody = (ast: AST, role: Role): AST => {
@@ -68,9 +87,12 @@ const withBody = (ast: AST, role: Role): AST => {
     case "Objects": {
       const property = (type: AST): AST =>
         role !== "converted" && SchemaAST.isOptional(SchemaAST.toEncoded(type)) ? checked.optional(type) : inner(type)
+      // An entry that is `undefined` equals a missing one, unless a conversion has made it so.
+      const entry = (type: AST): AST =>
+        role !== "converted" && !mayConvert(type) ? checked.optional(type) : inner(type)
       const object = withChanges(ast, {
         propertySignatures: ast.propertySignatures.map((one) => withChanges(one, { type: property(one.type) })),
-        indexSignatures: ast.indexSignatures.map((one) => withChanges(one, { type: inner(one.type) }))
+        indexSignatures: ast.indexSignatures.map((one) => withChanges(one, { type: entry(one.type) }))
       })
       return ast.indexSignatures.length === 0 ? object : after(object, recordCheck(ast))
     }
@@ -78,7 +100,7 @@ const withBody = (ast: AST, role: Role): AST => {
       const union = withChanges(ast, { types: ast.types.map(inner) })
       if (!mayOverlap(ast.types)) return union
       const lossIn = unionLoss(ast.types, role !== "converted")
-      const mayOmit = role === "optional" && ast.types.some(hasUndefined)
+      const mayOmit = role === "optional" && has(ast, SchemaAST.isUndefined)
       const isOnlyNull = overlapsOnlyInNull(ast.types)
       return after(union, (value) => {
         const loss = isOnlyNull && Predicate.isNotNullish(value) ? undefined : lossIn(value)
@@ -97,8 +119,10 @@ const isUntyped = (ast: AST): boolean =>
   SchemaAST.isUnknown(ast) ||
   (SchemaAST.isObjects(ast) && ast.propertySignatures.length + ast.indexSignatures.length === 0)
 
-const hasUndefined = (ast: AST): boolean =>
-  SchemaAST.isUndefined(ast) || (SchemaAST.isUnion(ast) && ast.types.some(hasUndefined))
+const has = (ast: AST, isMember: (ast: AST) => boolean): boolean =>
+  isMember(ast) || (SchemaAST.isUnion(ast) && ast.types.some((type) => has(type, isMember)))
+
+const isNullish = (ast: AST): boolean => has(ast, SchemaAST.isUndefined) && has(ast, SchemaAST.isNull)
 
 /** Returns the value that a part writes in place of the given one, or what it would lose. */
 type Check = (value: unknown) => Result.Result<unknown, Loss>
@@ -167,10 +191,12 @@ const unionLoss = (types: ReadonlyArray<AST>, isJson: boolean): ((value: unknown
     const misread = earlier.map(({ read }) => read(first.json)).find(Result.isSuccess)
     const meant = misread && first.member.read(first.json)
     if (misread === undefined || meant === undefined || Result.isFailure(meant)) return undefined
-    const isSame = lossOf(meant.success, misread.success, new Set()) === undefined
-    return isSame && classOf(meant.success) === classOf(misread.success) ? undefined : misreadLoss
+    return isSame(meant.success, misread.success) ? undefined : misreadLoss
   }
 }
+
+const isSame = (meant: unknown, read: unknown): boolean =>
+  lossOf(meant, read, new Set()) === undefined && classOf(meant) === classOf(read)
 
 const classOf = (value: unknown): unknown => (Predicate.isObject(value) ? Object.getPrototypeOf(value) : undefined)
 
