@@ -1,4 +1,4 @@
-/** HTTP accepts what its OpenAPI document says, and no more, also if a schema coerces. */
+/** HTTP accepts what its OpenAPI document says, also if a schema coerces, and what a schema converts on purpose. */
 import { expect, it } from "@effect/vitest"
 import { type } from "arktype"
 import { Effect, Layer } from "effect"
@@ -56,7 +56,24 @@ it.live.each<readonly [string, StandardSchema, allowed: ReadonlyArray<unknown>, 
   ["a boolean", z.record(z.string(), z.coerce.boolean()), [{ a: false }], inObject(["false", null])],
   ["a text", z.coerce.string(), ["a"], [null, {}, 1]],
   ["a bigint", z.tuple([z.coerce.bigint()]), [["-12"]], [[""], [true], ["0x10"]]],
-  ["a fallback", z.object({ a: z.int().min(1).catch(1) }), [{ a: 2 }], [{ a: 0 }, { a: 1.5 }, { a: "2" }]],
+  ["a fallback", z.object({ a: z.int().min(1).catch(1) }), [{}, ...inObject([2, 0, 1.5, "2"])], [1]],
+  ["a fallback of Valibot", v.object({ a: v.fallback(v.picklist(["x"]), "x") }), inObject(["x", "y", 1]), [1]],
+  ["a trimmed text", z.string().trim().length(2), [" DE "], ["DEU"]],
+  ["a trimmed text of Valibot", v.pipe(v.string(), v.trim(), v.length(2)), [" DE "], ["DEU"]],
+  ["a preprocessed text", z.preprocess((a) => String(a).toUpperCase(), z.enum(["EUR"])), ["eur"], ["usd"]],
+  [
+    "a preprocessed list beside a coerced number",
+    z.object({
+      a: z
+        .preprocess((a) => [a ?? []].flat(), z.array(z.string()))
+        .describe("Tags")
+        .readonly()
+        .nullable(),
+      b: z.coerce.number()
+    }),
+    [{ b: 1 }, { a: "x", b: 1 }],
+    [{ a: "x", b: "1" }, { a: 1, b: 1 }, { a: "x" }]
+  ],
   [
     "defaults",
     z.object({ a: z.coerce.number().default(1), b: z.enum(["x"]).optional() }),

@@ -1,23 +1,30 @@
 /** JSON Schema of the input of a Standard Schema. It only describes: it lacks refinements, and the flags of patterns. */
 import { type JsonSchema, Predicate, Record, Result } from "effect"
 import type { Foreign } from "./library.ts"
+import type { ZodDefinition } from "./zodRewriter.ts"
 
 type Node = JsonSchema.JsonSchema
 
 /** Pattern of a stored bigint. */
 export const digits = "^-?\\d+$"
 
+/** A part of a schema of Zod, with its description. */
+export interface ZodPart {
+  readonly jsonSchema: Node
+  readonly zodSchema: { readonly _zod: { readonly def: ZodDefinition } }
+}
+
+/** Describes the stored forms of the types that JSON lacks. */
+export const describeZod = ({ jsonSchema, zodSchema }: ZodPart): void => {
+  const { type } = zodSchema._zod.def
+  if (type === "date") Object.assign(jsonSchema, { type: "string", format: "date-time" })
+  if (type === "bigint") Object.assign(jsonSchema, { type: "string", pattern: digits })
+  if (type === "void" || type === "undefined") Object.assign(jsonSchema, { type: "null" })
+}
+
 /** Options by which each library describes what it can, and does not throw for the rest. */
 const libraryOptions: Readonly<Record<string, Record<string, unknown>>> = {
-  zod: {
-    unrepresentable: "any",
-    override: ({ jsonSchema, zodSchema }: { jsonSchema: Node; zodSchema: { _zod: { def: { type: string } } } }) => {
-      const { type } = zodSchema._zod.def
-      if (type === "date") Object.assign(jsonSchema, { type: "string", format: "date-time" })
-      if (type === "bigint") Object.assign(jsonSchema, { type: "string", pattern: digits })
-      if (type === "void" || type === "undefined") Object.assign(jsonSchema, { type: "null" })
-    }
-  },
+  zod: { unrepresentable: "any", override: describeZod },
   valibot: {
     errorMode: "ignore",
     overrideSchema: ({ jsonSchema, valibotSchema }: { jsonSchema: Node; valibotSchema: { type: string } }) =>
@@ -27,10 +34,13 @@ const libraryOptions: Readonly<Record<string, Record<string, unknown>>> = {
 }
 
 /** Returns the document of the library; `undefined` if it makes none. */
-export const documentOf = ({ "~standard": standard }: Foreign): Node | undefined =>
+export const documentOf = ({ "~standard": standard }: Foreign, options?: object): Node | undefined =>
   Result.getOrUndefined(
     Result.try(() =>
-      standard.jsonSchema?.input({ target: "draft-2020-12", libraryOptions: libraryOptions[standard.vendor] })
+      standard.jsonSchema?.input({
+        target: "draft-2020-12",
+        libraryOptions: { ...libraryOptions[standard.vendor], ...options }
+      })
     )
   )
 
@@ -65,8 +75,8 @@ export const descriptionOf = (schema: Foreign): Node => {
 }
 
 /** Returns the document of the library without references. Where a schema contains itself, it allows any value. */
-export const withoutReferences = (schema: Foreign): Node => {
-  const root = documentOf(schema) ?? {}
+export const withoutReferences = (schema: Foreign, options?: object): Node => {
+  const root = documentOf(schema, options) ?? {}
   let replaced = 0
   const inline = (node: Node, within: ReadonlyArray<string>): Node => {
     const { $defs, $id, $ref, $schema, ...rest } = node

@@ -1,15 +1,29 @@
-/** Holds requests to the JSON Schema of a Standard Schema. A library that coerces accepts more: `z.coerce.date()` reads `null` as 1970. */
+/** Holds requests to the JSON Schema of a schema of Zod, which accepts more where it coerces: `z.coerce.date()` reads `null` as 1970. */
 import { Function, Predicate, Result, type SchemaAST, type SchemaIssue } from "effect"
-import { digits, withoutReferences } from "./description.ts"
+import { describeZod, digits, withoutReferences, type ZodPart } from "./description.ts"
 import { type Foreign, refusal, validate } from "./library.ts"
 import { read } from "./storedJson.ts"
 
 const optionKey = "sluice/documented"
 
-/** Parse option by which a Standard Schema accepts only what its JSON Schema allows. */
+/** Parse option by which `z.coerce` accepts only the type that its JSON Schema has. */
 export const asDocumented = { [optionKey]: true } as const
 
-const documentOf = Function.memoize(withoutReferences)
+/** Marks a `z.preprocess` or a `.catch`. Its document describes the value after the conversion, so it says nothing about a request. */
+const convertsKey = "sluice/converts"
+
+const override = (part: ZodPart): void => {
+  describeZod(part)
+  const { def } = part.zodSchema._zod
+  // The first part of a pipe is a schema.
+  const first = def.type === "pipe" ? (def.in as ZodPart["zodSchema"])._zod.def : def
+  if (first.type === "catch" || first.type === "transform") part.jsonSchema[convertsKey] = true
+}
+
+const documentOf = Function.memoize((schema: Foreign) => withoutReferences(schema, { override }))
+
+const converts = (node: unknown): boolean =>
+  Predicate.isObject(node) && (convertsKey in node || listOf(node.anyOf ?? node.oneOf).some(converts))
 
 /** Returns an issue if a schema accepts JSON that its document does not allow. Where the library refuses, its own messages say why. */
 export const undocumented = (
@@ -17,9 +31,9 @@ export const undocumented = (
   json: unknown,
   options: SchemaAST.ParseOptions
 ): SchemaIssue.Issue | undefined => {
-  if (!(optionKey in options)) return undefined
+  if (!(optionKey in options) || schema["~standard"].vendor !== "zod") return undefined
   const document = documentOf(schema)
-  const found = mismatch(document, json, schema["~standard"].vendor === "zod")
+  const found = mismatch(document, json)
   if (found === undefined || Result.isFailure(read(schema, json))) return undefined
   // As a whole value, `null` stands for a missing one.
   const missing = json === null ? validate(schema, undefined) : undefined
@@ -37,25 +51,29 @@ type Node = Readonly<Record<string, unknown>>
 
 const expecting = (expected: string): Mismatch => ({ expected, path: [] })
 
-/** Returns the first part of a value that a document does not allow. It leaves patterns to the library, as their flags are unknown. */
-const mismatch = (node: unknown, json: unknown, isZod: boolean): Mismatch | undefined => {
-  if (!Predicate.isObject(node)) return undefined
-  const alternatives = listOf(node.anyOf ?? node.oneOf).map((member) => mismatch(member, json, isZod))
+/** Returns the first part of a value that a document does not allow. It leaves patterns and sizes to Zod, which may trim a text first. */
+const mismatch = (node: unknown, json: unknown): Mismatch | undefined => {
+  if (!Predicate.isObject(node) || converts(node)) return undefined
+  const alternatives = listOf(node.anyOf ?? node.oneOf).map((member) => mismatch(member, json))
   if (alternatives.length > 0 && alternatives.every(Predicate.isNotUndefined))
     return (
       alternatives.find(({ path }) => path.length > 0) ??
       expecting(alternatives.map(({ expected }) => expected).join(", or "))
     )
-  const expected = wrongType(node, json) ?? wrongSize(node, json) ?? (isZod ? wrongText(node, json) : undefined)
+  const expected = wrongType(node, json) ?? wrongText(node, json)
   if (expected !== undefined) return expecting(expected)
   for (const member of listOf(node.allOf)) {
-    const found = mismatch(member, json, isZod)
+    const found = mismatch(member, json)
     if (found !== undefined) return found
   }
-  const absent = Predicate.isObject(json) && listOf(node.required).find((key) => !Object.hasOwn(json, String(key)))
+  const absent =
+    Predicate.isObject(json) &&
+    listOf(node.required)
+      .map(String)
+      .find((key) => !Object.hasOwn(json, key) && !converts(propertyOf(node, key)))
   if (Predicate.isString(absent)) return { expected: "a value", path: [absent] }
   for (const [key, child, part] of partsOf(node, json)) {
-    const found = mismatch(child, part, isZod)
+    const found = mismatch(child, part)
     if (found !== undefined) return { ...found, path: [key, ...found.path] }
   }
   return undefined
@@ -65,13 +83,12 @@ const listOf = (value: unknown): ReadonlyArray<unknown> => (value === undefined 
 
 const partsOf = (node: Node, json: unknown): ReadonlyArray<readonly [string | number, unknown, unknown]> => {
   if (Array.isArray(json)) return json.map((item, n) => [n, listOf(node.prefixItems)[n] ?? node.items, item])
-  const properties = Predicate.isObject(node.properties) ? node.properties : {}
-  const others = "patternProperties" in node ? undefined : node.additionalProperties
-  return Object.entries(Predicate.isObject(json) ? json : {}).map(([key, part]) => [
-    key,
-    Object.hasOwn(properties, key) ? properties[key] : others,
-    part
-  ])
+  return Object.entries(Predicate.isObject(json) ? json : {}).map(([key, part]) => [key, propertyOf(node, key), part])
+}
+
+const propertyOf = (node: Node, key: string): unknown => {
+  if (Predicate.isObject(node.properties) && Object.hasOwn(node.properties, key)) return node.properties[key]
+  return "patternProperties" in node ? undefined : node.additionalProperties
 }
 
 const wrongType = (node: Node, json: unknown): string | undefined => {
@@ -82,21 +99,6 @@ const wrongType = (node: Node, json: unknown): string | undefined => {
   const literals = "const" in node ? [node.const] : listOf(node.enum)
   const isOther = literals.length > 0 && !Predicate.isObjectKeyword(json) && !literals.includes(json)
   return isOther ? literals.map((literal) => JSON.stringify(literal)).join(" or ") : undefined
-}
-
-const wrongSize = (node: Node, json: unknown): string | undefined => {
-  const outside = (size: number, least: unknown, most: unknown, unit: string): string | undefined => {
-    if (Predicate.isNumber(least) && size < least) return `at least ${least}${unit}`
-    return Predicate.isNumber(most) && size > most ? `at most ${most}${unit}` : undefined
-  }
-  if (Array.isArray(json)) return outside(json.length, node.minItems, node.maxItems, " items")
-  if (Predicate.isString(json) && ("minLength" in node || "maxLength" in node))
-    return outside([...json].length, node.minLength, node.maxLength, " characters")
-  if (!Predicate.isNumber(json)) return undefined
-  const { exclusiveMaximum, exclusiveMinimum } = node
-  if (Predicate.isNumber(exclusiveMinimum) && json <= exclusiveMinimum) return `more than ${exclusiveMinimum}`
-  if (Predicate.isNumber(exclusiveMaximum) && json >= exclusiveMaximum) return `less than ${exclusiveMaximum}`
-  return outside(json, node.minimum, node.maximum, "")
 }
 
 const dateTime = /^(\d{4}-\d\d-\d\d)T([01]\d|2[0-3]):\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/i
