@@ -11,3 +11,6 @@ const nothing: never = new Proxy(() => {}, { get: (): unknown => nothing, apply:
 export const long: { readonly describe: typeof describe; readonly it: typeof it } = isLong
   ? { describe, it }
   : { describe: nothing, it: nothing }
+
+/** Returns the `it` of a `layer` for cases that only the long tests have. `long.it` would lack the services of that Layer. */
+export const longOf = <It>(own: It): It => (isLong ? own : nothing)

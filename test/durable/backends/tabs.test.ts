@@ -6,7 +6,7 @@ import { expect, layer } from "@effect/vitest"
 import { Effect } from "effect"
 import type { Page } from "playwright-core"
 import { bundleForBrowser, Chrome, open } from "../../support/chrome.ts"
-import { isLong, long } from "../../support/long.ts"
+import { isLong, longOf } from "../../support/long.ts"
 
 const script = bundleForBrowser(fileURLToPath(new URL("sharedTab.ts", import.meta.url)))
 
@@ -127,11 +127,15 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
   it.effect("one tab executes the starts of all, and the next one when it closes", () =>
     takeOver(({ page }) => page.close())
   )
-  long.it.effect("a page that returns from the cache continues with what the next page has written", () => goBack({}))
-  long.it.effect("a window with a copy of sessionStorage repeats no step", () =>
+  longOf(it).effect("a page that returns from the cache continues with what the next page has written", () =>
+    goBack({})
+  )
+  longOf(it).effect("a window with a copy of sessionStorage repeats no step", () =>
     openWindow("localhost", "void window.open(location.href)")
   )
-  long.it.effect("tabs without Web Locks warn, and take turns", () => takeOver(({ page }) => page.close(), "tabs.test"))
+  longOf(it).effect("tabs without Web Locks warn, and take turns", () =>
+    takeOver(({ page }) => page.close(), "tabs.test")
+  )
 
   if (!isLong) return
   it.effect("four tabs that signal at the same time lose no signal", () => addSideBySide(4, 150))

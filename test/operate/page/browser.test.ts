@@ -13,7 +13,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import * as Pages from "sluice/page"
 import { Chrome, open } from "../../support/chrome.ts"
 import { copyRun } from "../../support/copies.ts"
-import { long } from "../../support/long.ts"
+import { longOf } from "../../support/long.ts"
 import { Parcel, parcel } from "../../support/parcel.ts"
 import { served } from "../http/shop.ts"
 import { Order, shop } from "./shop.ts"
@@ -87,7 +87,7 @@ layer(browsed, { excludeTestServices: true })("people", (it) => {
     })
   )
 
-  long.it.effect("send signals to a run while it works", () =>
+  longOf(it).effect("send signals to a run while it works", () =>
     Effect.gen(function* () {
       const page = yield* openShop()
       yield* Durable.start(Parcel, "book", { id: "p-1" })
@@ -112,7 +112,7 @@ layer(browsed, { excludeTestServices: true })("people", (it) => {
     }).pipe(Effect.scoped, Effect.provide(parcels, { local: true }))
   )
 
-  long.it.effect("find one run among 20,000 by its tag, and send it a signal, without a script", () =>
+  longOf(it).effect("find one run among 20,000 by its tag, and send it a signal, without a script", () =>
     Effect.gen(function* () {
       const page = yield* openShop(false)
       yield* start("o-2")
@@ -142,7 +142,7 @@ layer(browsed, { excludeTestServices: true })("people", (it) => {
     })
   )
 
-  long.it.effect("unfold the filters on a phone, and see the whole timeline", () =>
+  longOf(it).effect("unfold the filters on a phone, and see the whole timeline", () =>
     Effect.gen(function* () {
       const page = yield* openShop()
       yield* start("phone")
