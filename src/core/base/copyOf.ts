@@ -1,31 +1,37 @@
-import { Predicate } from "effect"
-
-/** Decides what takes the place of an object that cannot be copied, such as an instance of a class. */
-type Other = (value: object) => unknown
+import { Function, Predicate } from "effect"
 
 /**
- * Returns a deep copy of data: plain objects, lists, Dates, Maps, Sets and bytes. Values of Effect, such as an `Option`, are immutable, and
- * stay as they are. By default, so does any other object.
+ * Returns a deep copy of data: plain objects, lists, Dates, Maps, Sets and bytes. `other` decides what takes the place of any other object,
+ * such as an instance of a class. By default, it stays as it is.
  */
-export const copyOf = <A>(value: A, other: Other = (value) => value): A =>
+export const copyOf = <A>(value: A, other: (value: object) => unknown = Function.identity): A => {
+  if (typeof value !== "object") return value
+  // An object may occur several times, and may contain itself.
+  const copies = new Map<object, object>()
+  const copy = (part: unknown): unknown => {
+    if (typeof part !== "object" || part === null) return part
+    const prototype: unknown = Object.getPrototypeOf(part)
+    if (prototype === Date.prototype && part instanceof Date) return new Date(part)
+    if (prototype === Uint8Array.prototype && part instanceof Uint8Array) return part.slice()
+    const known = copies.get(part)
+    if (known !== undefined) return known
+    const made = emptyLike(part, prototype)
+    if (made === undefined) return other(part)
+    copies.set(part, made)
+    fill(made, part, copy)
+    return made
+  }
   // The copy has the form of the value.
-  typeof value === "object" ? (copy(value, other, [], []) as A) : value
+  return copy(value) as A
+}
 
-/** `outer` has the objects that contain the value, and `copies` their copies. A value may contain itself. */
-const copy = (value: unknown, other: Other, outer: Array<object>, copies: Array<object>): unknown => {
-  if (typeof value !== "object" || value === null) return value
-  const prototype: unknown = Object.getPrototypeOf(value)
-  if (prototype === Date.prototype && value instanceof Date) return new Date(value)
-  if (prototype === Uint8Array.prototype && value instanceof Uint8Array) return value.slice()
-  if (outer.includes(value)) return copies[outer.indexOf(value)]
-  const made = emptyLike(value, prototype)
-  if (made === undefined) return Predicate.hasProperty(value, "pipe") ? value : other(value)
-  outer.push(value)
-  copies.push(made)
-  fill(made, value, (inner) => copy(inner, other, outer, copies))
-  outer.pop()
-  copies.pop()
-  return made
+/** Returns a deep copy of a value if all of it is data, and otherwise what `otherwise` makes. */
+export const copyOrElse = (value: unknown, otherwise: () => unknown): unknown => {
+  let isData = true
+  const copy = copyOf(value, () => {
+    isData = false
+  })
+  return isData ? copy : otherwise()
 }
 
 /** Returns the object that becomes the copy; `undefined` if the value is no data. Its parts are those of the value so far, or missing. */

@@ -54,7 +54,7 @@ export class StateVisit implements Visit {
   get withoutSignal(): object {
     const { attempt, emit, given, payload, run, runtime, state, store, to } = this
     const context = runtime.hasInput
-      ? { run, state, payload, attempt, store, to, emit, input: runtime.givenInput }
+      ? { run, state, payload, attempt, store, to, emit, input: this.input }
       : withInput(runtime, { run, state, payload, attempt, store, to, emit })
     return given === undefined ? context : Object.assign(context, given)
   }
@@ -72,7 +72,8 @@ export class StateVisit implements Visit {
   }
 
   get input(): unknown {
-    return this.runtime.givenInput
+    const own = this.frame?.call?.stored
+    return own === undefined ? this.runtime.givenInput : own.input
   }
 
   get state(): string {
@@ -103,10 +104,11 @@ export class StateVisit implements Visit {
   }
 
   nextAttempt(): Visit {
-    const attempt = this.runtime.attempt + 1
-    return attempt === 1
-      ? this
-      : new StateVisit(this.runtime, this.node, this.runtime.payloadAgain(this.payload), attempt, this.frame)
+    const { runtime } = this
+    const attempt = runtime.attempt + 1
+    if (attempt === 1) return this
+    const payload = runtime.stored === undefined ? this.payload : runtime.stored.nextAttempt()
+    return new StateVisit(runtime, this.node, payload, attempt, this.frame)
   }
 
   within(frame: Frame): Visit {
@@ -245,12 +247,16 @@ export const giving = (visit: Visit, given: object, named = visit.named): GivenV
   new GivenVisit(visit, visit.attempt, visit.frame, named, given)
 
 /** Returns the visit for the function of a signal or a time, within the frame of its call. */
-export const inCall = ({ node, payload, runtime }: Visit, frame: Frame): GivenVisit =>
-  new GivenVisit({ node, runtime, payload: runtime.payloadAgain(payload) }, Math.max(1, runtime.attempt), frame)
+export const inCall = ({ node, runtime }: Visit, payload: unknown, frame: Frame): GivenVisit =>
+  new GivenVisit({ node, runtime, payload }, Math.max(1, runtime.attempt), frame)
 
 /** Returns the visit for a catch. Its attempt is the last one, or 1 if the failure came before the first attempt. */
-export const failed = (visit: Visit, error: unknown): GivenVisit =>
-  using(visit, { error }, "catch", Math.max(1, visit.runtime.attempt))
+export const failed = (visit: Visit, error: unknown): GivenVisit => {
+  const { attempt, frame, node, payload, runtime } = visit
+  const stored = frame?.call === undefined ? runtime.stored : undefined
+  const last = stored === undefined ? visit : new StateVisit(runtime, node, stored.lastPayload(payload), attempt, frame)
+  return using(last, { error }, "catch", Math.max(1, runtime.attempt))
+}
 
 /** Adds the input of a run to a context. If a single step has no input, reading `input` throws, but copying the context does not. */
 export const withInput = <C extends object>(run: Pick<Run, "hasInput" | "givenInput">, context: C): C =>

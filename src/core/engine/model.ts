@@ -8,8 +8,7 @@ import type { CompensationFailed } from "../base/Errors.ts"
 import type { Limit } from "../base/numbersAndTimes.ts"
 import type { Graph } from "../graph/Graph.ts"
 import type { Address, AnyEffect, Callee, CompletedSteps, RetryOptions, Spec } from "../graph/Spec.ts"
-import type { CopyValue } from "../graph/Store.ts"
-import type { Draft, Values } from "../graph/storeChanges.ts"
+import type { Copies, Draft, Values } from "../graph/storeChanges.ts"
 import type { RunInfo } from "../types/Context.ts"
 import type { BranchStarted, Caller, Heard, RunResumed } from "../types/Event.ts"
 import type { RuleName } from "../types/JoinRule.ts"
@@ -176,6 +175,7 @@ export interface Visit {
   readonly withoutSignal: object
   /** Parts of the context that only this function has, such as the results of a join. */
   readonly given: object | undefined
+  readonly input: unknown
   readonly run: RunInfo
   readonly to: Targets
   readonly store: AnyStore
@@ -439,8 +439,8 @@ export interface Run {
   /** Whether the run has an input. A single step may have none, and `givenInput` throws then. */
   readonly hasInput: boolean
   readonly givenInput: unknown
-  /** Returns the payload of the present visit for a further attempt or handler. */
-  payloadAgain(payload: unknown): unknown
+  /** `undefined` unless the run is durable. */
+  readonly stored: StoredValues | undefined
   readonly store: AnyStore
   /** Values of the store. */
   readonly values: Values
@@ -504,13 +504,15 @@ export interface RunJournal {
   }
 }
 
-/** Values of a durable run, as they are read from its journal. */
-export interface StoredValues {
+/** Values of a durable run as they are read from its journal, for its present attempt or for one handler. */
+export interface StoredValues extends Copies {
   readonly input: unknown
-  /** Begins a further attempt or handler with values that no earlier one has changed, as after a restart. Returns the payload. */
-  readAgain(): unknown
-  /** Copies a value of the store that a handler reads or writes. So only the operations of the store change it, as only these are written. */
-  readonly copy: CopyValue
+  /** Begins an attempt with values that no earlier one has changed, as after a restart. Returns its payload. */
+  nextAttempt(): unknown
+  /** Returns the payload of the last attempt. `first` is that of the first one. */
+  lastPayload(first: unknown): unknown
+  /** Returns the values for the handler of a signal or a time. */
+  ofHandler(): StoredValues
 }
 
 /** Present visit of a durable run. */

@@ -1,11 +1,10 @@
 /** Store of a run. */
 
 import { Effect, Exit, Option } from "effect"
-import { copyOf } from "../base/copyOf.ts"
 import { StoreKeyMissing } from "../base/Errors.ts"
 import type { AnyStore, Cell, CellRecord, CellSchema } from "../types/Store.ts"
 import { operation } from "./Operation.ts"
-import { initialValues, putValue, type Values, valueIn } from "./storeChanges.ts"
+import { type Copies, initialOf, initialValues, putValue, type Values, valueIn } from "./storeChanges.ts"
 
 // Declaration files of earlier releases name these types by this file.
 export type * from "../types/Store.ts"
@@ -39,16 +38,15 @@ export const mirrored = (store: AnyStore, other: AnyStore): AnyStore => ({
   clear: Effect.andThen(other.clear, store.clear)
 })
 
-/** Returns a value of a key that shares nothing with the given one. */
-export type CopyValue = (key: string, value: unknown) => unknown
+const same = (_key: string, value: unknown): unknown => value
 
-const byReference: CopyValue = (_key, value) => value
+const byReference: Copies = { kept: same, fresh: same }
 
-/** Makes a store with the keys of a definition, over some values. Each value passes `copy` on its way in and on its way out. */
+/** Makes a store with the keys of a definition, over some values. */
 export const makeStore = (
   cells: CellRecord,
   values: Values = initialValues(cells),
-  copy: CopyValue = byReference
+  copies: Copies = byReference
 ): AnyStore => {
   const read = (key: string): Option.Option<unknown> => {
     values.log?.read(key)
@@ -60,27 +58,29 @@ export const makeStore = (
   }
   const reset = (key: string): void => {
     const cell = cells[key]
-    replace(key, cell !== undefined && isCell(cell) ? Option.some(copy(key, copyOf(cell.initial))) : Option.none())
+    replace(key, cell !== undefined && isCell(cell) ? Option.some(copies.kept(key, initialOf(cell))) : Option.none())
   }
   const modify = (key: string, f: (value: unknown) => readonly [unknown, unknown]) =>
     operation(() => {
       if (!values.has(key)) return Exit.fail(new StoreKeyMissing({ key }))
-      const [result, value] = f(copy(key, values.get(key)))
+      const [result, value] = f(copies.fresh(key, values.get(key)))
       values.log?.updated(
         key,
-        Option.map((other) => copy(key, f(copy(key, other))[1]))
+        Option.map((other) => copies.kept(key, f(copies.fresh(key, other))[1]))
       )
-      values.set(key, copy(key, value))
+      values.set(key, copies.kept(key, value))
       return Exit.succeed(result)
     })
   return {
     get: (key) =>
       operation(() => {
         values.log?.read(key)
-        return values.has(key) ? Exit.succeed(copy(key, values.get(key))) : Exit.fail(new StoreKeyMissing({ key }))
+        return values.has(key)
+          ? Exit.succeed(copies.fresh(key, values.get(key)))
+          : Exit.fail(new StoreKeyMissing({ key }))
       }),
-    getOption: (key) => operation(() => Exit.succeed(Option.map(read(key), (value) => copy(key, value)))),
-    set: (key, value) => operation(() => done(replace(key, Option.some(copy(key, value))))),
+    getOption: (key) => operation(() => Exit.succeed(Option.map(read(key), (value) => copies.fresh(key, value)))),
+    set: (key, value) => operation(() => done(replace(key, Option.some(copies.kept(key, value))))),
     update: (key, f) =>
       modify(key, (value) => {
         const next = f(value)
@@ -89,8 +89,9 @@ export const makeStore = (
     modify,
     append: (key, ...items) =>
       operation(() => {
-        // The copy of a list is a list.
-        const own = copy(key, items) as ReadonlyArray<unknown>
+        const kept = copies.kept(key, items)
+        // A schema may convert its list as a whole, and so may add or drop items.
+        const own = Array.isArray(kept) && kept.length === items.length ? kept : items
         const longer = (list: unknown) => (Array.isArray(list) ? [...list, ...own] : own)
         values.log?.updated(key, (list) => Option.some(longer(Option.getOrUndefined(list))))
         values.set(key, longer(values.get(key)))

@@ -3,7 +3,7 @@
  * again, so its changes must not count yet.
  */
 
-import { Option } from "effect"
+import { Option, Result, Schema } from "effect"
 import { copyOf } from "../base/copyOf.ts"
 import type { CellRecord } from "../types/Store.ts"
 
@@ -18,6 +18,14 @@ export interface Recorder {
   updated(key: string, update: Update): void
 }
 
+/** Copies that the store of a durable run makes. So only its operations change it, as only these are written. */
+export interface Copies {
+  /** Returns what the store keeps of a value that it is given. */
+  kept(key: string, value: unknown): unknown
+  /** Returns the copy of a kept value for a function of the program. */
+  fresh(key: string, value: unknown): unknown
+}
+
 /** Values of a store, by key. Empty keys are absent. */
 export interface Values {
   has(key: string): boolean
@@ -28,11 +36,23 @@ export interface Values {
   log?: Recorder | undefined
 }
 
-/** Returns the values with which the store of a run begins. They are copies, so that no two runs share them. */
+/** Returns a copy of the initial value of a key, so that no two runs share it. */
+export const initialOf = ({ initial }: { readonly initial: unknown }): unknown => copyOf(initial, copyOfInstance)
+
+/** An instance of a `Schema.Class` is made anew. Any other one cannot be copied. */
+const copyOfInstance = (value: object): unknown => {
+  if (Option.isOption(value)) return Option.map(value, (inner) => copyOf(inner, copyOfInstance))
+  const { constructor } = value
+  if (!Schema.isSchema(constructor)) return value
+  const made = Result.try(() => Reflect.construct(constructor, [copyOf({ ...value }, copyOfInstance)]))
+  return Result.getOrElse(made, () => value)
+}
+
+/** Returns the values with which the store of a run begins. */
 export const initialValues = (cells: CellRecord): Map<string, unknown> => {
   const values = new Map<string, unknown>()
   for (const [key, cell] of Object.entries(cells))
-    if ("_tag" in cell && cell._tag === "Cell") values.set(key, copyOf(cell.initial))
+    if ("_tag" in cell && cell._tag === "Cell") values.set(key, initialOf(cell))
   return values
 }
 

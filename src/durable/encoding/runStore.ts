@@ -2,11 +2,18 @@
  * The store of a durable run: its values by key, and the keys that have changed since the last write.
  */
 
-import { Record, Result } from "effect"
-import { copyOf } from "../../core/base/copyOf.ts"
+import { Record } from "effect"
 import type { Named } from "../../core/engine/keys/idempotencyKeys.ts"
-import { type CopyValue, isCell } from "../../core/graph/Store.ts"
-import { type Draft, putValue, type Recorder, type Value, type Values, valueIn } from "../../core/graph/storeChanges.ts"
+import { isCell } from "../../core/graph/Store.ts"
+import {
+  type Draft,
+  initialOf,
+  putValue,
+  type Recorder,
+  type Value,
+  type Values,
+  valueIn
+} from "../../core/graph/storeChanges.ts"
 import type { CellRecord } from "../../core/types/Store.ts"
 import { metadataCell, separateCell } from "../journal/names.ts"
 import { noteFunction, noteWork } from "./changedBySignals.ts"
@@ -67,16 +74,15 @@ export class StoreBuffer extends Map<string, unknown> {
   /** The last event of each key, until it is written. */
   private events: Map<string, WriteEvent> | undefined
   private readonly codecs: Codecs
-  /** Initial values that the journal does not have yet. */
+  /** Initial values that the journal does not have. They are written with the next transition: until then, keys may depend on their form. */
   private initial: Readonly<Record<string, string>> | undefined
 
   constructor(declared: CellRecord, kept: Readonly<Record<string, string>>, codecs: Codecs) {
     super()
     const initial = Record.filter(codecs.initialTexts ?? {}, (_, name) => !Object.hasOwn(kept, name))
     for (const [name, cell] of Object.entries(declared)) {
-      const texts = Object.hasOwn(kept, name) ? kept : initial
-      if (Object.hasOwn(texts, name)) super.set(name, codecs.cell(name).decode(texts[name]!))
-      else if (isCell(cell)) super.set(name, copyOf(cell.initial))
+      if (Object.hasOwn(kept, name)) super.set(name, codecs.cell(name).decode(kept[name]!))
+      else if (isCell(cell)) super.set(name, initialOf(cell))
     }
     this.codecs = codecs
     this.initial = Record.isEmptyRecord(initial) ? undefined : initial
@@ -87,34 +93,6 @@ export class StoreBuffer extends Map<string, unknown> {
   get metadata(): Map<string, number> {
     this.ownMetadata ??= new Map(Object.entries(JSON.parse(this.storedMetadata)))
     return this.ownMetadata
-  }
-
-  readonly copy: CopyValue = (name, value) => {
-    if (typeof value !== "object") return value
-    let isData = true
-    const copy = copyOf(value, (other) => {
-      isData = false
-      return other
-    })
-    return isData ? copy : this.asRead(name, copy)
-  }
-
-  /** Returns a value as it would be read from the journal. One that cannot be stored stays as it is, and fails the run when it is written. */
-  private asRead(name: string, value: unknown): unknown {
-    const { decode, rewrite } = this.codecs.cell(name)
-    return Result.getOrElse(
-      Result.try(() => decode(rewrite(value))),
-      () => value
-    )
-  }
-
-  private readBack(name: string): void {
-    if (this.has(name)) super.set(name, this.asRead(name, this.get(name)))
-  }
-
-  /** Gives the changed keys the values that they would have if the run had parked. */
-  readBackChanged(): void {
-    for (const name of this.changed.keys()) this.readBack(name)
   }
 
   override set(name: string, value: unknown): this {
@@ -184,9 +162,7 @@ export class StoreBuffer extends Map<string, unknown> {
       const record = this.changing(name)
       record.written = value
       if (this.initial !== undefined) this.initial = Record.remove(this.initial, name)
-      if (!hasAll && record.unwritten.length > 0) continue
-      this.changed.delete(name)
-      this.readBack(name)
+      if (hasAll || record.unwritten.length === 0) this.changed.delete(name)
     }
   }
 
@@ -247,21 +223,26 @@ export class StoreBuffer extends Map<string, unknown> {
     isGoingOn: boolean,
     seq: number
   ): Readonly<Record<string, string | null>> | undefined {
-    const { actions, events, initial } = this
+    const { actions, events } = this
+    const initial = isGoingOn ? this.initial : undefined
     if (this.changed.size === 0 && (this.ownMetadata ?? actions ?? events ?? initial) === undefined) return undefined
     const texts: Array<[string, string | null]> = Object.entries({
-      ...initial,
       ...actions,
       ...(events && writeEvents(events))
     })
     this.actions = undefined
-    this.initial = undefined
+    for (const [name, text] of Object.entries(initial ?? {})) {
+      if (this.changed.has(name)) continue
+      super.set(name, this.codecs.cell(name).decode(text))
+      texts.push([name, text])
+    }
+    this.initial = isGoingOn
+      ? undefined
+      : this.initial && Record.filter(this.initial, (_, name) => !this.changed.has(name))
     for (const name of this.changed.keys()) {
       if (!this.ofSignal?.has(name)) noteWork(this.metadata, name, seq)
       try {
-        const text = this.has(name) ? encode(name, this.get(name)) : null
-        if (text !== null) super.set(name, this.codecs.cell(name).decode(text))
-        texts.push([name, text])
+        texts.push([name, this.has(name) ? encode(name, this.get(name)) : null])
       } catch (error) {
         this.changed.delete(name)
         if (isGoingOn) throw error

@@ -149,6 +149,78 @@ it.effect("a retry that goes back repeats a step whose set has another order und
   }).pipe(Effect.provide(durably(Durable.layer(order))), quietly)
 })
 
+describe.each(["10 millis", "1 minute"] as const)("with %s between its attempts, a durable run", (pause) => {
+  const Row = Schema.Struct({ iban: Schema.String })
+  class Batch extends Workflow.define("Batch")
+    .failure(Schema.String)
+    .signal("Ping", Schema.Void)
+    .store({ rows: Schema.Array(Row) }, { rows: [] })
+    .state("Pay", Schema.mutable(Schema.Array(Row)), ["Left"])
+    .exit("Left", Schema.Array(Row))
+    .start("Pay") {}
+  const rows = [{ iban: "A" }, { iban: "B" }]
+  const again = { times: 1, schedule: Schedule.spaced(pause) }
+  const play = (batch: Workflow.Workflow<typeof Batch, string, never>) =>
+    Effect.gen(function* () {
+      const run = yield* Batch.fork(rows)
+      yield* Effect.ignore(Effect.delay(run.signal("Ping"), "1 second"))
+      return (yield* Fiber.join(run.fiber)).payload
+    }).pipe(Effect.provide(durably(Durable.layer(batch))), passing)
+
+  it.effect("reads from its store what is stored, from the first attempt on", () => {
+    const Pay = Batch.task("Pay", function* ({ attempt, store }) {
+      if (attempt === 1) yield* store.update("rows", () => rows.map((row, id) => ({ id, ...row })))
+      expect(yield* store.get("rows")).toEqual(rows)
+      return yield* Effect.fail("busy")
+    })
+    const batch = Batch.implement({
+      Pay: Pay.retry(again).catch(({ store, to }) => Effect.map(store.get("rows"), to.Left))
+    })
+    return Effect.map(play(batch), (left) => expect(left).toEqual(rows))
+  })
+
+  it.effect("gives a catch the payload of the last attempt", () => {
+    const Pay = Batch.task("Pay", ({ attempt, payload }) => {
+      payload.splice(0, attempt - 1)
+      return Effect.fail("busy")
+    })
+    const batch = Batch.implement({ Pay: Pay.retry(again).catch(({ payload, to }) => to.Left(payload)) })
+    return Effect.map(play(batch), (left) => expect(left).toEqual([{ iban: "B" }]))
+  })
+
+  it.effect("keeps the objects of its work while a signal is handled", () => {
+    const Pay = Batch.forEach(
+      "Pay",
+      ({ input }) => input,
+      ({ item }) => Effect.delay(Effect.succeed(item), "2 seconds")
+    )
+      .join(Join.all, ({ input, results, to }) => to.Left(input.filter((row) => !results.includes(row))))
+      .on({ Ping: ({ stay }) => stay() })
+    return Effect.map(play(Batch.implement({ Pay })), (left) => expect(left).toEqual([]))
+  })
+})
+
+it.effect.each(["memory", "journal"] as const)("no two runs share an instance in the initial values: %s", (where) => {
+  class Cart extends Schema.Class<Cart>("Cart")({ lines: Schema.mutable(Schema.Array(Schema.String)) }) {}
+  class Shop extends Workflow.define("Shop")
+    .store({ cart: Cart }, { cart: new Cart({ lines: [] }) })
+    .state("Add", Schema.String, ["Done"])
+    .exit("Done", Cart)
+    .start("Add") {}
+  const shop = Shop.implement({
+    *Add({ payload, store, to }) {
+      yield* store.remove("cart")
+      const cart = yield* store.get("cart")
+      cart.lines.push(payload)
+      return to.Done(cart)
+    }
+  })
+  return Effect.andThen(Shop.run("Ann"), Shop.run("Bob")).pipe(
+    Effect.provide(where === "memory" ? Workflow.layer(shop) : durably(Durable.layer(shop))),
+    Effect.map(({ payload }) => expect(payload.lines).toEqual(["Bob"]))
+  )
+})
+
 describe("a copy", () => {
   it("shares nothing with data, also if that contains itself", () => {
     const data = {
@@ -164,6 +236,12 @@ describe("a copy", () => {
     expect(copy.self).toBe(copy)
     for (const key of ["at", "ids", "by", "bytes"] as const) expect(copy[key]).not.toBe(data[key])
     expect(copy.by.get("a")).not.toBe(data.by.get("a"))
+  })
+
+  it("has one object for one that occurs twice", () => {
+    const row = { id: 1 }
+    const [one, other] = copyOf([row, row])
+    expect(one).toBe(other)
   })
 
   it("keeps what is no data", () => {

@@ -46,7 +46,8 @@ const uuids = /[0-9a-f]{8}-[0-9a-f-]{27}/g
 /** The eight random characters after the id of a run. Stored words of that length are none. */
 const origins = /(?<=\/)(?!overtake|recorded|unclaime|continue)[0-9a-z]{8}(?![0-9a-z])/g
 
-const stacks = /\\+n\s+at [^"]*?(?=\\+")/g
+/** The field `stack` of an error, also in JSON within JSON. It depends on the process that has made the error. */
+const stacks = /,(\\*)"stack\1":\1".*?(?<!\\)\1"/g
 
 const fibers = /(?<=fiberId\\*":)\d+/g
 

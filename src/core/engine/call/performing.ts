@@ -130,7 +130,7 @@ class PartsOfCall {
   }
 
   get input(): unknown {
-    return this.visit.runtime.givenInput
+    return this.visit.input
   }
 
   get state(): string {

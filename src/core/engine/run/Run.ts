@@ -174,13 +174,12 @@ export class Run implements AnyRun {
 
   get givenInput(): unknown {
     if (!this.hasInput) throw new InputNotGiven({ state: this.state })
-    const stored = this.settings?.stored
+    const { stored } = this
     return stored === undefined ? this.input : stored.input
   }
 
-  payloadAgain(payload: unknown): unknown {
-    const stored = this.settings?.stored
-    return stored === undefined ? payload : stored.readAgain()
+  get stored(): StoredValues | undefined {
+    return this.settings?.stored
   }
 
   get store(): AnyStore {
@@ -194,7 +193,7 @@ export class Run implements AnyRun {
   }
 
   storeOver(values: Values): AnyStore {
-    return Object.defineProperty(makeStore(this.machine.graph.cells, values, this.settings?.stored?.copy), RunKey, {
+    return Object.defineProperty(makeStore(this.machine.graph.cells, values, this.stored), RunKey, {
       value: this
     })
   }

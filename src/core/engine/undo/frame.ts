@@ -52,6 +52,8 @@ export interface Frame {
 export interface CallFrame {
   /** Name of the call in its idempotency key; `undefined` if it has the key of its visit. */
   readonly name: string | undefined
+  /** Input of the call, if it has its own. */
+  readonly stored: { readonly input: unknown } | undefined
   /** Store with the changes of the call. */
   readonly store: AnyStore
   /** Frame of the work that continues beside the call; `undefined` if the call is part of the work. */

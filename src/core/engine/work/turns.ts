@@ -10,9 +10,9 @@ import { Draft, Revocable } from "../../graph/storeChanges.ts"
 import { inCall, StayResult, signalled, timed } from "../contexts.ts"
 import type { Run, Visit } from "../model.ts"
 import type { Around } from "../policies.ts"
-import type { Frame } from "../undo/frame.ts"
 import type { Time, Turn } from "../signals/SignalQueue.ts"
 import { checkLimit, instantOf } from "../time.ts"
+import type { Frame } from "../undo/frame.ts"
 
 /** A time with a function. */
 export interface Timer extends Time {
@@ -45,14 +45,16 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
   const { signal } = turn
   const values = valuesOf(run, call.beside !== undefined)
   const draft = values instanceof Draft ? values : undefined
+  const stored = run.stored?.ofHandler()
+  const payload = stored === undefined ? visit.payload : stored.nextAttempt()
   const store = run.storeOver(values)
   turn.store = store
   const frame = {
     ...run.frame(visit.frame),
-    call: { name: call.name, store, beside: call.beside, dropChanges: () => values.drop() }
+    call: { name: call.name, stored, store, beside: call.beside, dropChanges: () => values.drop() }
   }
   const isAnswered = signal !== undefined && run.machine.answered.has(signal.name)
-  const own = inCall(visit, frame)
+  const own = inCall(visit, payload, frame)
   const perform = Effect.suspend(() =>
     call.perform(signal === undefined ? timed(own) : signalled(own, signal.payload, isAnswered))
   )

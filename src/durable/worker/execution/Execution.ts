@@ -36,7 +36,7 @@ import { joined } from "./joined.ts"
 import { KeptEvents } from "./KeptEvents.ts"
 import { statusAfter, statusOfFailure, statusRecord } from "./nextStatus.ts"
 import { Parking } from "./Parking.ts"
-import { ReadBack } from "./ReadBack.ts"
+import { inputReader, ReadBack } from "./ReadBack.ts"
 import { noteRepeats } from "./repeatedVisits.ts"
 import { Stop } from "./Stop.ts"
 import { StoreWrites } from "./StoreWrites.ts"
@@ -91,7 +91,7 @@ export class Execution implements RunJournal {
     this.visit = new CurrentVisit(visit.seq, visit.at, node.layers, { run: loaded, isNew, now: host.now(), migrated })
     this.resumed = whyResumed(loaded, this.visit)
     this.cells = cells
-    this.values = new ReadBack(codecs, graph.start, read)
+    this.values = new ReadBack(codecs, inputReader(codecs, graph.start, loaded.input), visit)
     this.earlier = readEarlier(loaded, cells)
     this.payload = payload
     const timeout = deadline === undefined ? undefined : Duration.millis(deadline - startedAt)

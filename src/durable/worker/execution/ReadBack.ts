@@ -1,50 +1,76 @@
 /**
- * Input and payload of a durable run. The run sees only what is read from their stored texts, so a restart makes no difference. Each
- * attempt and each handler reads them anew, because the one before may have changed its objects.
+ * Values of a durable run. The run sees only what is read from their stored texts, so a restart makes no difference. Each attempt and each
+ * handler has objects of its own, because the one before may have changed its objects.
  */
+import { Result } from "effect"
+import { copyOf, copyOrElse } from "../../../core/base/copyOf.ts"
 import type { StoredValues } from "../../../core/engine/model.ts"
-import type { CopyValue } from "../../../core/graph/Store.ts"
 import type { Codecs } from "../../encoding/codecs.ts"
-import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Visit } from "../../journal/Journal.ts"
-import type { ReadableRun } from "../../versions/Reader.ts"
 
 type Place = Pick<Visit, "place" | "payload">
 
+/** Returns a function that gives another copy of a stored input at each call. Copying is faster than decoding. */
+export const inputReader = (codecs: Codecs, start: string, text: string): (() => unknown) => {
+  const decode = () => codecs.payload(start).decode(text)
+  let first: { readonly input: unknown } | undefined
+  return () => {
+    first ??= { input: decode() }
+    return copyOrElse(first.input, decode)
+  }
+}
+
 export class ReadBack implements StoredValues {
   private readonly codecs: Codecs
-  private readonly cells: StoreBuffer
-  private readonly start: Place
-  readonly copy: CopyValue
+  private readonly readInput: () => unknown
   private present: Place
-  /** Input of the present attempt; `undefined` until it is read. */
-  private read: { readonly input: unknown } | undefined
+  /** Objects of the present attempt. Each is `undefined` until it is read. */
+  private ownInput: { readonly input: unknown } | undefined
+  private ownPayload: { readonly payload: unknown } | undefined
 
-  constructor(codecs: Codecs, start: string, { cells, run }: ReadableRun) {
+  constructor(codecs: Codecs, readInput: () => unknown, present: Place) {
     this.codecs = codecs
-    this.cells = cells
-    this.copy = cells.copy
-    this.start = { place: start, payload: run.input }
-    this.present = run.visit
+    this.readInput = readInput
+    this.present = present
   }
 
   get input(): unknown {
-    this.read ??= { input: this.decode(this.start) }
-    return this.read.input
+    this.ownInput ??= { input: this.readInput() }
+    return this.ownInput.input
   }
 
+  /** Begins the first attempt of the next visit. */
   enter(next: Place): void {
     this.present = next
-    this.read = undefined
+    this.ownInput = undefined
+    this.ownPayload = undefined
   }
 
-  readAgain(): unknown {
-    this.read = undefined
-    this.cells.readBackChanged()
-    return this.decode(this.present)
+  nextAttempt(): unknown {
+    const { present } = this
+    this.enter(present)
+    this.ownPayload = { payload: this.codecs.payload(present.place).decode(present.payload) }
+    return this.ownPayload.payload
   }
 
-  private decode({ payload, place }: Place): unknown {
-    return this.codecs.payload(place).decode(payload)
+  lastPayload(first: unknown): unknown {
+    return this.ownPayload === undefined ? first : this.ownPayload.payload
+  }
+
+  ofHandler(): StoredValues {
+    return new ReadBack(this.codecs, this.readInput, this.present)
+  }
+
+  /** A value that cannot be stored stays as it is, and fails the run when it is written. */
+  kept(key: string, value: unknown): unknown {
+    const { decode, rewrite } = this.codecs.cell(key)
+    return Result.getOrElse(
+      Result.try(() => decode(rewrite(value))),
+      () => copyOf(value)
+    )
+  }
+
+  fresh(key: string, value: unknown): unknown {
+    return copyOrElse(value, () => this.kept(key, value))
   }
 }

@@ -4,6 +4,7 @@
 
 import { Clock, Effect, Random } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
+import { copyOf } from "../../../core/base/copyOf.ts"
 import { identityOf } from "../../../core/base/sameValue.ts"
 import { isPromise } from "../../../core/engine/call/Awaiting.ts"
 import { innerStoreOf } from "../../../core/engine/call/callStore.ts"
@@ -311,7 +312,8 @@ export const once = <Context extends object, Out = Unchecked>(
         const reading = earlierResult(source, running.workflow, earlier, key, turn !== undefined)
         noted = yield* whenAvailable(source, running.workflow, reading)
       }
-      const before = new Map(yield* valuesOf(store))
+      // In memory, the function may change the objects that it reads, and then set them.
+      const before = copyOf(new Map(yield* valuesOf(store)))
       if (ofWork !== undefined) ofWork.base = before
       const done: Effect.Effect<Done | undefined, unknown, unknown> = Effect.catch(
         withTransaction(sql, working(sql, before, noted)),
