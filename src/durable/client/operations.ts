@@ -10,8 +10,8 @@ import { cellOf, Operator, type OperatorActionName, withoutActions } from "../en
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import { readEarlier } from "../encoding/earlierVisits.ts"
 import { readFinalCalls } from "../encoding/finalCalls.ts"
+import { migratedCells } from "../encoding/migratedRun.ts"
 import { asUnwritten, undecidedOf } from "../encoding/onceRecords.ts"
-import { storeChange } from "../encoding/runStore.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
 import type { Change, LoadedRun, Message, Over, Part, StatusRecord, Step } from "../journal/Journal.ts"
 import { metadataCell } from "../journal/names.ts"
@@ -145,7 +145,7 @@ const retryHere = (
     const change = { next, settled, cells: metadataFor(client, run, next), standing: going(now) }
     if (run.version === graph.version) return change
     const { cells, input } = migrations.rest(run)
-    return { ...change, input, cells: { ...storeChange(run.cells, cells, graph.cells), ...change.cells } }
+    return { ...change, input, cells: { ...migratedCells(run.cells, cells, graph), ...change.cells } }
   })
 
 const isUnfinishedState = (part: Part): boolean => {

@@ -1,15 +1,23 @@
 /** Changes of a migration, which are written with the next transition of the run. Until then, the run has its old version. */
 import { Record } from "effect"
 import type { Graph } from "../../core/graph/Graph.ts"
-import type { Change } from "../journal/Journal.ts"
-import { metadataCell, separateCell } from "../journal/names.ts"
-import type { SeparateStore } from "./runStore.ts"
+import type { Change, LoadedRun } from "../journal/Journal.ts"
+import { isReservedCell, metadataCell, separateCell } from "../journal/names.ts"
+import { type SeparateStore, storeChange } from "./runStore.ts"
 
 /** Changes of a migration to the input, the store and the inbox. */
 export interface Migrated extends Pick<Change, "input" | "cells" | "taken"> {
   /** Store keys whose values a process with the old version of the run cannot read. */
   readonly separateKeys: ReadonlySet<string>
 }
+
+/** Returns a migration's change of the store. It has no unchanged reserved entry, which could replace one that is written meanwhile. */
+export const migratedCells = (
+  before: LoadedRun["cells"],
+  now: LoadedRun["cells"],
+  graph: Graph
+): NonNullable<Change["cells"]> =>
+  Record.filter(storeChange(before, now, graph.cells), (text, name) => !isReservedCell(name) || text !== before[name])
 
 /**
  * Splits changes of the store for a write without a transition. Values that processes with the old version cannot read are stored

@@ -12,7 +12,7 @@ import { asKnown, asNew, type Codecs, codecsOf, type ValueCodec, type Write } fr
 import { isDone, readItem, textOf } from "../encoding/keptItems.ts"
 import type { SeparateStore } from "../encoding/runStore.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
-import { earlierCell, finalCell, metadataCell, onceCell, separateCell } from "../journal/names.ts"
+import { isReservedCell, metadataCell, separateCell } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */
@@ -300,10 +300,10 @@ class VersionStep {
     )
   }
 
-  /** Values of the store keys that still exist. */
+  /** Values of the store keys that still exist, and the reserved entries. `withSeparate` converts the separate values. */
   cells(cells: Past["cells"]): Past["cells"] {
     const kept = Object.entries(cells).flatMap(([name, text]) => {
-      if ([metadataCell, finalCell, earlierCell, onceCell].includes(name)) return [[name, text]]
+      if (isReservedCell(name) && name !== separateCell) return [[name, text]]
       return Object.hasOwn(this.migration.to.cells, name) ? [[name, this.cell(name, text)]] : []
     })
     return Object.fromEntries(kept)

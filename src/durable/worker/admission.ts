@@ -1,7 +1,6 @@
 /** Decides what becomes of a run that this process has taken from its journal. */
 import { Result } from "effect"
-import type { Migrated } from "../encoding/migratedRun.ts"
-import { storeChange } from "../encoding/runStore.ts"
+import { type Migrated, migratedCells } from "../encoding/migratedRun.ts"
 import type { Change, LoadedRun } from "../journal/Journal.ts"
 import { hasToQueue, plannedStart } from "../journal/runStatus.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
@@ -42,7 +41,7 @@ export const decide = (
   const read = result.success
   const { hasMoreSignals, run } = read
   if (run.version === loaded.version) return { _tag: "Execute", read }
-  const cells = storeChange(loaded.cells, run.cells, code.graph.cells)
+  const cells = migratedCells(loaded.cells, run.cells, code.graph)
   if (code.machine.nodes.get(run.visit.place)!.edges === undefined) return { _tag: "MoveToExit", read, cells }
   if (hasMoreSignals && !isWhole) return { _tag: "LoadSignals" }
   const left = new Set(run.inbox.map(({ n }) => n))

@@ -1,17 +1,35 @@
-import { Effect } from "effect"
+import { Effect, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
 import { expect, it } from "vitest"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { codecsOf } from "../../../src/durable/encoding/codecs.ts"
+import { migratedCells } from "../../../src/durable/encoding/migratedRun.ts"
 import type { LoadedRun } from "../../../src/durable/journal/Journal.ts"
 import * as names from "../../../src/durable/journal/names.ts"
+import { Migrations } from "../../../src/durable/versions/Migrations.ts"
 import { readData } from "../../../src/operate/cli/describeRun.ts"
 
+const fixed = Object.entries(names).flatMap(([key, name]) =>
+  key.endsWith("Cell") && typeof name === "string" ? [name] : []
+)
+const reserved = [...fixed, names.finalCallCell("o-1/3"), names.actionCell(5, "retry")]
+
 it("the CLI shows no reserved entry as a value of the store", async () => {
-  const fixed = Object.entries(names).flatMap(([key, name]) =>
-    key.endsWith("Cell") && typeof name === "string" ? [name] : []
-  )
-  const all = [...fixed, names.finalCallCell("o-1/3"), names.actionCell(5, "retry"), names.eventCell("Step"), "total"]
+  const all = [...reserved, names.eventCell("Step"), "total"]
   const cells = Object.fromEntries(all.map((name) => [name, "1"]))
   const run = { workflow: "Order", version: 1, cells } as LoadedRun
   const { events, store } = await Effect.runPromise(readData(make(new Memory()), run))
   expect([Object.keys(events), Object.keys(store)]).toEqual([["Step"], ["total"]])
+})
+
+it("a migrated run has its reserved entries, and does not write them again", () => {
+  const Old = Workflow.define("W", { version: 1 }).state("A", Schema.Null, ["B"]).exit("B").start("A")
+  const New = Workflow.define("W", { version: 2 }).state("A", Schema.Null, ["B"]).exit("B").start("A")
+  const migration = Durable.migrate(Old, New)
+  const migrations = new Migrations(migration.to, [migration], codecsOf(migration.to))
+  const before = Object.fromEntries(reserved.map((name) => [name, '{"seq":1}']))
+  const { cells } = migrations.rest({ version: 1, input: "null", cells: before })
+  expect(Object.keys(cells)).toEqual(reserved.filter((name) => name !== names.separateCell))
+  expect(migratedCells(before, cells, migration.to)).toEqual({ [names.separateCell]: null })
 })
