@@ -22,6 +22,7 @@ import * as Selling from "../../examples/order-fulfilment/selling.ts"
 import * as Goods from "../../examples/order-fulfilment/services.ts"
 import * as Shipping from "../../examples/order-fulfilment/shipping.ts"
 import { makeOrder, Order as PlainOrder } from "../../examples/plain-orders/order.ts"
+import { order as firstOrder } from "../../examples/starter/order.ts"
 import { inTurn } from "../support/runs.ts"
 
 const root = join(import.meta.dirname, "../..")
@@ -57,6 +58,16 @@ describe("every state, exit and edge is exercised of", () => {
       const signals = [{ at: "1 day", signal: "Decision", payload: { approved: true } }] as const
       coverage.add(yield* Testing.run(order, { cents: 1 }, { signals }))
       coverage.add(yield* Testing.run(order, { cents: 1 }))
+      expect(yield* expectCovered(coverage)).toBe("2/2 2/2 3/3")
+    })
+  )
+
+  it.effect("the order of the starter", () =>
+    Effect.gen(function* () {
+      const coverage = Testing.coverage(firstOrder)
+      const signals = [{ at: "1 day", signal: "Approval", payload: { by: "Ada" } }] as const
+      coverage.add(yield* Testing.run(firstOrder, "lamp", { signals }))
+      coverage.add(yield* Testing.run(firstOrder, "lamp"))
       expect(yield* expectCovered(coverage)).toBe("2/2 2/2 3/3")
     })
   )
@@ -236,6 +247,6 @@ describe("every state, exit and edge is exercised of", () => {
 it("no other workflow is defined by an example", () => {
   const files = globSync("examples/**/*.ts", { cwd: root }).map((file) => readFileSync(join(root, file), "utf8"))
   const names = files.flatMap((text) => [...text.matchAll(/Workflow\.define\("(\w+)"\)/g)].map(([, name]) => name))
-  const known = [durableOrder, Fulfilment, adExchange, onboarding, agent, PlainOrder]
+  const known = [durableOrder, Fulfilment, adExchange, onboarding, agent, PlainOrder, firstOrder]
   expect(names.toSorted()).toEqual(known.map(({ graph }) => graph.name).toSorted())
 })
