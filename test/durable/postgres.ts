@@ -83,6 +83,7 @@ export const forgetfulNetwork = (url: string) =>
     let fatal = { text: "", left: 0 }
     let unanswered: string | undefined
     let awaited: { readonly text: string; readonly sent: () => void } | undefined
+    let late: { readonly text: string; readonly by: number } | undefined
     const { hostname, port } = new URL(url)
     const network = createServer((client) => {
       const server = connectTo(Number(port), hostname)
@@ -92,6 +93,12 @@ export const forgetfulNetwork = (url: string) =>
       }
       clients.add(client)
       client.on("close", () => clients.delete(client))
+      client.on("data", (data) => {
+        if (late === undefined || !data.includes(late.text)) return
+        server.cork()
+        setTimeout(() => server.uncork(), late.by)
+        late = undefined
+      })
       client.pipe(server, { end: false })
       server.pipe(client)
       client.on("data", (data) => {
@@ -137,5 +144,10 @@ export const forgetfulNetwork = (url: string) =>
       Effect.callback<void>((resume) => {
         awaited = { text, sent: () => resume(Effect.void) }
       })
-    return { url: through.href, forget, drop, dropAt, loseAnswerTo, whenSent }
+    /** Delays the next message with a text by a number of milliseconds. */
+    const delay = (text: string, by: number) =>
+      Effect.sync(() => {
+        late = { text, by }
+      })
+    return { url: through.href, forget, drop, dropAt, loseAnswerTo, whenSent, delay }
   })

@@ -6,7 +6,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { isLong } from "../../support/long.ts"
 import { startPooler } from "../pooler.ts"
-import { connect, serverOfTests, until } from "../postgres.ts"
+import { connect, forgetfulNetwork, serverOfTests, until } from "../postgres.ts"
 import { startServer } from "../server.ts"
 import {
   client,
@@ -106,6 +106,18 @@ describe.each(["directly", "through a pooler"] as const)("%s", (route) => {
       expect(found.wakeAt).toEqual(at)
       expect(yield* run(Durable.list(Booking, { idPrefix: "it's \\", limit: 100 }))).toHaveLength(ids.length)
       expect(programs.flatMap(({ problems }) => problems())).toEqual([])
+    })
+  )
+
+  it.live("a transaction that the server ends before it has its settings is repeated", () =>
+    Effect.gen(function* () {
+      const { url } = yield* database([...settings["tiny limits for idle sessions"], ...settings["few digits"]])
+      const network = yield* forgetfulNetwork(url)
+      yield* network.delay("set_config(name, value, true)", 200)
+      const { run } = yield* client(network.url, { sessions: false })
+      yield* network.delay("set_config(name, value, true)", 200)
+      yield* run(start("late"))
+      expect(yield* run(Durable.list(Parcel))).toMatchObject([{ id: "late" }])
     })
   )
 

@@ -15,8 +15,10 @@ import {
   despiteLimits,
   type Executor,
   failure,
+  idleTooLong,
   longestAnswer,
   longestStatement,
+  mostAttempts,
   type Pool,
   readOnly
 } from "./connection.ts"
@@ -44,10 +46,7 @@ const describe = `select ${identityOf("$1")} as identity, pg_backend_pid() as pi
   current_setting('transaction_read_only') = 'on' as only_reads, ${areUnfit} as is_unfit, current_setting('server_encoding') as encoding`
 
 /** Error codes of statements that have failed only because of other transactions or of the limits of the role, and have had no effect. */
-const passing = new Set(["40001", "40P01", "55P03", "57014"])
-
-/** Largest number of attempts of such a statement. */
-const mostAttempts = 6
+const passing = new Set(["40001", "40P01", "55P03", "57014", idleTooLong])
 
 /** Shortest time between two new connections that show where the address leads, in milliseconds. */
 const shortestLook = 500

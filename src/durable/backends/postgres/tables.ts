@@ -14,7 +14,17 @@ import { isError } from "../../../core/base/errorLine.ts"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { oldestWriterName } from "../../journal/names.ts"
 import { oldestWriter, refusalOf } from "../../journal/oldestWriter.ts"
-import { despiteLimits, failure, isForbidden, isLocked, type Pool, refused } from "./connection.ts"
+import {
+  codeOf,
+  despiteLimits,
+  failure,
+  idleTooLong,
+  isForbidden,
+  isLocked,
+  mostAttempts,
+  type Pool,
+  refused
+} from "./connection.ts"
 import { functions } from "./functions.ts"
 import { constant, identifier } from "./names.ts"
 import { onDisk, setAll } from "./settings.ts"
@@ -70,6 +80,10 @@ export const prepare = (client: Pool, schema: string, works: boolean): Effect.Ef
     }).pipe(Effect.onError(() => rollback))
   }).pipe(
     Effect.scoped,
+    Effect.retry({
+      while: (error) => error._tag === "SqlError" && codeOf(error) === idleTooLong,
+      times: mostAttempts - 1
+    }),
     Effect.catchIf(isForbidden, ({ reason }) => new JournalUnavailable({ reason: whatIsMissing(schema, reason) })),
     Effect.catch(failure)
   )
