@@ -20,7 +20,7 @@ export const withStoredErrors = (
       case "Unknown":
       case "Any":
         // Without an encoding, the schema is also that of ordinary data.
-        if (ast.encoding === undefined && !isFailure && !isError(value)) return value
+        if (ast.encoding === undefined && !isFailure) return inData(value, [])
         found(value)
         if (ast.encoding !== undefined || !isPlainJson(value)) return errorToJson(value)
         // `Schema.Unknown` does not write a property that is `undefined`.
@@ -59,6 +59,20 @@ export const withStoredErrors = (
       default:
         return value
     }
+  }
+
+  /** Returns a copy of lists and objects without a class if they have an error at any depth. */
+  const inData = (value: unknown, within: ReadonlyArray<unknown>): unknown => {
+    if (isError(value)) {
+      found(value)
+      return errorToJson(value)
+    }
+    if (!Predicate.isObjectKeyword(value) || within.includes(value)) return value
+    if (!Array.isArray(value) && !isBare(value)) return value
+    const before = Object.entries(value)
+    const after = before.map(([name, part]) => [name, inData(part, [...within, value])] as const)
+    if (after.every(([, part], at) => Object.is(part, before[at]![1]))) return value
+    return Object.assign(Array.isArray(value) ? [] : {}, Object.fromEntries(after))
   }
 
   /** Returns a copy of an object if one of these fields carries an error. Its message may quote that error. */

@@ -241,3 +241,13 @@ describe("console.error", () => {
     expect(text).not.toContain(secret)
   })
 })
+
+it.each([Schema.Any, Schema.Unknown])("stores an error within declared data without its request: %#", (details) => {
+  class Refused extends Schema.TaggedError<Refused>()("Refused", { details }) {}
+  const own = causeCodec(Refused)
+  const text = own.encode(Cause.fail(new Refused({ details: { order: 7, tries: [{ why: callPartner() }] } })))
+  expect(text).not.toContain(secret)
+  expect(Cause.squash(own.decode(text))).toMatchObject({
+    details: { order: 7, tries: [{ why: { message: expect.stringContaining("POST https://bank.test/pay") } }] }
+  })
+})
