@@ -37,7 +37,13 @@ export const forOldDeclarations = [
 ]
 
 /** Files that `sluice/types/*` would export, and that no declaration file names. */
-export const closed = ["sluice/types/AnyKey", "sluice/types/Event", "sluice/types/Snapshot", "sluice/types/Standard"]
+export const closed = [
+  "sluice/types/AnyKey",
+  "sluice/types/Event",
+  "sluice/types/PublishedValue",
+  "sluice/types/Snapshot",
+  "sluice/types/Standard"
+]
 
 /** Older names of modules, each with the present one. */
 export const oldNames = {
