@@ -82,7 +82,8 @@ export const start = (file: string, orders: Orders, version = 1): Program => {
   }
   const until = async (holds: () => boolean) => {
     for (const end = Date.now() + limited.timeout; !holds(); await sleep(10)) {
-      if (hasEnded(child)) throw new Error(`A program has ended too early: ${output}`)
+      if (hasEnded(child))
+        throw new Error(`A program has ended too early, with ${child.signalCode ?? child.exitCode}: ${output}`)
       if (Date.now() > end) throw new Error(`The runs make no progress: ${output}`)
     }
   }
