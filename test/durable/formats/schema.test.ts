@@ -1,5 +1,5 @@
 /** A schema in a server has the same tables and functions, whether this release has created it or has upgraded it. */
-import { realpathSync } from "node:fs"
+import { existsSync, realpathSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { expect, it } from "@effect/vitest"
 import { Effect } from "effect"
@@ -42,24 +42,22 @@ const created = Effect.fnUntraced(function* (database: string) {
 const restored = (format: number) =>
   Effect.as(inServer({ name: `format-${format}`, written: "2026-12-24" }, 0, server().url), `format-${format}`)
 
-const earlier = Array.from({ length: newest - 1 }, (_, index) => index + 1)
+const formats = Array.from({ length: newest }, (_, index) => index + 1)
 
-it.live.each(earlier)("an upgrade of format %i leads to the same schema as a new database", (format) =>
-  Effect.gen(function* () {
-    const expected = yield* created(`new-${format}`)
-    const database = yield* restored(format)
-    expect((yield* schemaOf(database)).definitions).not.toBe(expected.definitions)
-    yield* upgrade(database)
-    expect(yield* schemaOf(database)).toEqual(expected)
-  }).pipe(Effect.scoped)
+/** Formats that were released. The files of the newest one are written at its release. */
+const released = formats.filter(
+  (format) => format < newest || existsSync(join(import.meta.dirname, `format-${format}.sql`))
 )
 
-// No upgrade reaches a schema of the newest format. If this test fails, add a format to `upgrades.ts`, and store it with `write.ts`.
-it.live("a new database has the schema that was released as the newest format", () =>
+// No upgrade reaches a schema of the newest format. If that case fails, add a format to `upgrades.ts`.
+it.live.each(released)("an upgrade of format %i leads to the same schema as a new database", (format) =>
   Effect.gen(function* () {
-    const released = yield* schemaOf(yield* restored(newest))
-    expect(released.definitions).toContain("CREATE FUNCTION sluice.sluice_write(")
-    expect(yield* created("new")).toEqual(released)
+    const expected = yield* created(`new-${format}`)
+    expect(expected.definitions).toContain("CREATE FUNCTION sluice.sluice_write(")
+    const database = yield* restored(format)
+    expect((yield* schemaOf(database)).formats).toHaveLength(format)
+    yield* upgrade(database)
+    expect(yield* schemaOf(database)).toEqual(expected)
   }).pipe(Effect.scoped)
 )
 

@@ -289,12 +289,12 @@ long.it("upgrades the tables when it is asked to, and not when it only looks", a
   const old = (...args: ReadonlyArray<string>) => runHere(project, ["runs", ...args, "--db", "old.db"], command)
   expect((await old("list")).stdout).toContain("o-Charge")
   expect((await old("upgrade", "--dry-run")).stdout).toMatch(/^alter table sluice_run add column/)
-  expect(await old("upgrade")).toEqual(success("Upgraded the tables from format 1 to 6\n"))
-  expect(await old("upgrade")).toEqual(success("The tables have format 6 already\n"))
+  expect(await old("upgrade")).toEqual(success("Upgraded the tables from format 1 to 7\n"))
+  expect(await old("upgrade")).toEqual(success("The tables have format 7 already\n"))
   const inServer = (...args: ReadonlyArray<string>) =>
     runHere(project, ["runs", ...args, "--url", `${server().url}?schema=made`], command)
   expect((await inServer("list")).code).toBe(1)
-  expect(await inServer("upgrade")).toEqual(success("Created the tables, with format 6\n"))
+  expect(await inServer("upgrade")).toEqual(success("Created the tables, with format 7\n"))
   expect(await inServer("list")).toEqual(success(""))
   const env = { ...process.env, SLUICE_URL: `${server().url}?schema=made` }
   expect(
