@@ -18,7 +18,8 @@ export class Messages {
   send(workflow: string, runId: string, message: NewMessage): Delivery {
     const run = this.tables.find(workflow, runId)
     if (run === undefined) return { _tag: "NotFound" }
-    const { id, kind, name } = message
+    const { id, kind, name, replaces } = message
+    if (replaces !== undefined) this.tables.sql.freeId.run(replaces, run.n)
     if (id !== undefined && this.asked(run.n, name, id) !== undefined) return { _tag: "Known" }
     if (isEnded(run.status)) return { _tag: "Ended" }
     if (isSignal(message) && this.tables.sql.isFull.get(run.n, kind, name) !== undefined) return { _tag: "Full" }
