@@ -8,7 +8,7 @@ export interface Context {
 /** A partner that acts once for each key. */
 export class Bank {
   private readonly pieces = new Map<string, string>()
-  private readonly refunded = new Set<string>()
+  private readonly refunded = new Map<string, string>()
   readonly faults: Array<string> = []
   isDown = true
 
@@ -20,10 +20,13 @@ export class Bank {
     })
   }
 
-  readonly refund = ({ run: { workKey } }: { readonly run: { readonly workKey: string } }) =>
+  readonly refund = ({
+    run: { idempotencyKey: key, workKey }
+  }: Context & { readonly run: { readonly workKey: string } }) =>
     Effect.sync(() => {
       if (!this.pieces.has(workKey)) this.faults.push(`the key '${workKey}' is unknown`)
-      this.refunded.add(workKey)
+      if ((this.refunded.get(workKey) ?? key) !== key) this.faults.push(`the key '${workKey}' is refunded twice`)
+      this.refunded.set(workKey, key)
     })
 
   check(...kept: ReadonlyArray<string>): void {

@@ -70,7 +70,10 @@ export interface WorkflowOptions<
   readonly policy?: ((step: Task<D, "*", never, E, never>) => Handler<D, "*", Taken, E2, R2>) | undefined
   /** States without the shared `policy`. An example is a state whose work a shared retry must not repeat. */
   readonly except?: ReadonlyArray<Except> | undefined
-  /** Function that returns whether a failure is rolled back. Default: all failures are. */
+  /**
+   * Function that returns whether a failure that ends the run is rolled back. Default: all failures are. If the run continues, as after a
+   * retry, a catch or a lost race, the discarded work is always undone.
+   */
   readonly rollback?: ((cause: Cause.Cause<unknown>) => boolean) | undefined
   /**
    * Whether payloads, signals, events and the values of branches are checked with their schemas, as soon as they are passed. A run dies
@@ -200,9 +203,11 @@ export const makeWorkflow = (
     Object.entries(handlers).map(([name, handler]) => [name, readHandler(definition, name, handler)])
   )
   const policies = policiesOf(definition, options.policy)
-  const { check, except = [], rollback = () => true } = options
+  const { check, except = [], rollback } = options
   const problems = [
-    ...(typeof rollback === "function" ? [] : ["`rollback` must be a function that takes a cause"]),
+    ...(rollback === undefined || typeof rollback === "function"
+      ? []
+      : ["`rollback` must be a function that takes a cause"]),
     ...except.filter((name) => !values.has(name)).map((name) => `\`except\` names '${name}', which is not a state`),
     ...handlerProblems(definition, values, policies)
   ]

@@ -1,9 +1,9 @@
 /** Policies around the work of a state, or of one of its branches: timeouts, retries, guards and catches, from the inside out. */
-import { Cause, Duration, Effect, Exit, Predicate } from "effect"
+import { Cause, Duration, Effect, Exit, Predicate, Schedule } from "effect"
 import { match } from "ts-pattern"
 import { CompensationFailed, JoinTimeout, StateTimeout } from "../base/Errors.ts"
 import type { LimitInput } from "../base/numbersAndTimes.ts"
-import type { AnyEffect, Policy, SharedPolicy, Spec, Work } from "../graph/Spec.ts"
+import type { AnyEffect, Policy, RetryOptions, SharedPolicy, Spec, Work } from "../graph/Spec.ts"
 import type { AnyFunction } from "../types/Result.ts"
 import { failed, StayResult } from "./contexts.ts"
 import { first, type GuardStart, type WorkId } from "./keys/idempotencyKeys.ts"
@@ -21,6 +21,7 @@ import {
   undosOf
 } from "./undo/compensations.ts"
 import { begunAround, type Frame, guardStartOf } from "./undo/frame.ts"
+import { withConditions } from "./waits/withConditions.ts"
 import { inTurns, type Start, Started } from "./work/concurrentStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
 
@@ -90,7 +91,7 @@ export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Aro
           })
       })
       .with({ _tag: "retry" }, ({ options: given }) => (visit) => {
-        const options = visit.node.callees.length > 0 ? unlessFinal(visit, given) : given
+        const options = undoingSpared(visit, visit.node.callees.length > 0 ? unlessFinal(visit, given) : given)
         return retries(visit, inner(visit), (attempts) => visit.runtime.timing.retry(visit, placed, attempts, options))
       })
       .with(
@@ -122,6 +123,12 @@ export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Aro
       .exhaustive()
   }, work)
 
+/** Makes a retry undo what the option `rollback` has spared, as soon as it is certain that another attempt follows. */
+const undoingSpared = ({ named, node, runtime: run }: Visit, options: RetryOptions): RetryOptions =>
+  run.machine.shouldRollBack === undefined || !node.compensates
+    ? options
+    : { schedule: Schedule.tap(withConditions(options), () => run.undoSpared(named) ?? Effect.void) }
+
 /** Surrounds work with a catch, and also the rest of the work that is left for the fiber of the run. */
 const caught =
   (
@@ -131,7 +138,10 @@ const caught =
   ): Around =>
   (visit) => {
     const { named, node, runtime: run } = visit
-    const recover = (error: unknown) => toEffect(recovering(visit, error))
+    const recover = (error: unknown): AnyEffect => {
+      const undone = run.undoSpared(named)
+      return undone === undefined ? toEffect(recovering(visit, error)) : Effect.flatMap(undone, () => recover(error))
+    }
     if (named !== undefined || !node.needsNoFiber || run.hasFiber) return catching(inner(visit), recover)
     const work = Effect.map(inner(visit), (result) =>
       result instanceof OwnWork ? new OwnWork(catching(result.effect, recover)) : result
@@ -159,7 +169,7 @@ const limited = (inner: Around, visit: Visit, duration: Duration.Duration, place
     const orElse = () => {
       const cause = Cause.fail(timedOut(duration))
       const failed = Effect.failCause(cause)
-      const undone = run.discard(frame, cause)
+      const undone = run.discardFailed(frame, cause, branch)
       return undone === undefined ? failed : Effect.andThen(undone, failed)
     }
     const isLeftToSplit =
@@ -273,7 +283,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       isOver = true
       for (const start of succeeded) generations.closeStart(start)
       if (Exit.isFailure(exit))
-        return Cause.hasInterrupts(exit.cause) ? undefined : undoing(run.discard(all, exit.cause))
+        return Cause.hasInterrupts(exit.cause) ? undefined : undoing(run.discardFailed(all, exit.cause, visit.named))
       const kept = exit.value instanceof Started ? exit.value.frame : undefined
       // If the guard keeps another start, the first start was unfinished.
       const lost = kept !== undefined && isOther(kept) ? begun!.frame! : all

@@ -227,7 +227,7 @@ export interface SharedPolicy {
   /** States whose handlers do not have the policies. */
   readonly except: ReadonlyArray<string>
   /** Returns whether a failure is rolled back. */
-  readonly rollback: (cause: Cause.Cause<unknown>) => boolean
+  readonly rollback: ((cause: Cause.Cause<unknown>) => boolean) | undefined
   /** Whether payloads are checked with their schemas. */
   readonly check?: boolean | undefined
 }

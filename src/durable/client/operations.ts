@@ -5,7 +5,7 @@ import { CompensationFailed, RunIdInUse, type RunNotFound } from "../../core/bas
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus, runStatuses } from "../../core/base/status.ts"
 import { Generations, generationOfCallee, originOf, visitOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
-import { afterPause, beginning, readNotes } from "../../core/engine/waits/notes.ts"
+import { afterPause, beginning, type NotesData, readNotes } from "../../core/engine/waits/notes.ts"
 import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import { readEarlier } from "../encoding/earlierVisits.ts"
@@ -219,7 +219,7 @@ export const undoAgain = (client: Client, id: string): Effect.Effect<void, Failu
 const undoingAgain = (client: Client, { notes, reason }: LoadedRun, now: number) => ({
   standing: going(now, {
     status: "undoing",
-    notes,
+    notes: JSON.stringify({ ...readNotes(notes), isOrdered: true } satisfies NotesData),
     reason: reason === undefined ? reason : firstReason(client, reason)
   })
 })

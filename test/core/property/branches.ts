@@ -131,7 +131,7 @@ export class Branches {
     return [...lost.reverse(), ...(proceeds ? late.reverse() : [])].reduce((at, { step, why }) => {
       // What could not be undone ends the run, and that undoes the rest; so does whoever interrupts this.
       const goesOn = this.rollback.isClean && at <= limit
-      return goesOn ? this.rollback.undoAlone(step, why, at) : at
+      return goesOn ? this.rollback.undoAlone(step, why, at, proceeds) : at
     }, now)
   }
 

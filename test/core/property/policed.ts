@@ -53,7 +53,7 @@ export const play = (timeline: Timeline, branch: Policed, start: number, limit: 
       }
       case "retry": {
         const { spacing = 0, times } = policy
-        return timeline.retry(times, spacing, run, (at, why) => {
+        return timeline.retry(times, spacing, run, (at, { result: why }) => {
           retries++
           timeline.tell(at, "BranchRetried", state, { attempt, ...told, duration: spacing, cause: describeCause(why) })
         })

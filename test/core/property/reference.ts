@@ -381,7 +381,9 @@ class Interpreter {
         return { at, result: interrupted }
       }
       const undone = rollback.isClean
-        ? rollback.undo(kept, chosen.result._tag === "done" ? interrupted : chosen.result, at)
+        ? chosen.result._tag === "done"
+          ? rollback.unwind(kept, interrupted, at)
+          : rollback.undo(kept, chosen.result, at)
         : at
       for (const step of own) rollback.complete(step)
       return within(limit, { at: undone, result: rollback.isClean ? chosen.result : { _tag: "notUndone" } })
@@ -619,20 +621,34 @@ class Interpreter {
       const { at, result } = pastHandler(run(start, limit))
       if (result._tag !== "failed") return { at, result }
       if (policy.tags.length > 0 && !policy.tags.includes(result.error._tag)) return { at, result }
-      return recover(policy.step, result.error, at, limit)
+      const undone = this.undoSpared({ at, result }, limit)
+      return undone.result === result ? recover(policy.step, result.error, undone.at, limit) : undone
     }
   }
 
+  /** Undoes what a failure has let stay, before a catch or the next attempt. The result is that failure, unless the run ends. */
+  private undoSpared({ at: start, result }: Ended, limit: number): Ended {
+    const at = this.rollback.undoSpared(start)
+    if (at > limit) return { at, result: interrupted }
+    return { at, result: this.rollback.isClean ? result : { _tag: "notUndone" } }
+  }
+
   private retry(visit: Visit, times: number, spacing = 0, run: Run): Run {
-    return this.timeline.retry(times, spacing, run, (at, why) => {
-      if (this.scenario.stored && spacing >= long) {
-        const ears = this.earsOf(visit.state)
-        this.inbox.hear(at - spacing, ears)
-        this.inbox.hear(at, hearsOf(visit.state, ears))
-      }
-      const what = { attempt: visit.attempts + 1, duration: spacing, cause: describeCause(why) }
-      this.timeline.tell(at, "Retried", visit.state.name, what)
-    })
+    return this.timeline.retry(
+      times,
+      spacing,
+      run,
+      (at, { at: failedAt, result: why }) => {
+        if (this.scenario.stored && spacing >= long) {
+          const ears = this.earsOf(visit.state)
+          this.inbox.hear(at - spacing, ears)
+          this.inbox.hear(at, hearsOf(visit.state, ears))
+        }
+        const what = { attempt: visit.attempts + 1, duration: at - failedAt, cause: describeCause(why) }
+        this.timeline.tell(at, "Retried", visit.state.name, what)
+      },
+      (ended, limit) => this.undoSpared(ended, limit)
+    )
   }
 
   private work(visit: Visit, start: number, limit: number): Ended {

@@ -29,6 +29,7 @@ export class Rollback {
   private readonly timeline: Timeline
   private readonly limit: number | undefined
   private readonly kinds: ReadonlyArray<string> | undefined
+  private spared: { readonly kept: number; readonly why: Result } | undefined
   /** Why what could not be undone first was to be undone. */
   reason: Result | undefined
 
@@ -62,12 +63,21 @@ export class Rollback {
 
   /** Undoes the steps after the first `kept` because of a failure, unless it is one that is not rolled back. */
   undo(kept: number, why: Result, start: number): number {
-    return this.isUndoneFor(why) ? this.unwind(kept, why, start) : start
+    if (this.isUndoneFor(why)) return this.unwind(kept, why, start)
+    if (this.size > kept) this.spared = { kept, why }
+    return start
   }
 
-  /** Undoes one step before its turn, likewise. */
-  undoAlone(step: Completed, why: Result, start: number): number {
-    if (!this.isUndoneFor(why)) return start
+  /** Undoes the steps that the last failure has let stay, because the run continues. */
+  undoSpared(start: number): number {
+    const { spared } = this
+    this.spared = undefined
+    return spared === undefined || !this.isClean ? start : this.unwind(spared.kept, spared.why, start)
+  }
+
+  /** Undoes one step before its turn. If its join fails, the step may stay. */
+  undoAlone(step: Completed, why: Result, start: number, proceeds: boolean): number {
+    if (!proceeds && !this.isUndoneFor(why)) return start
     this.forget(step)
     this.steps.push(step)
     return this.unwind(this.size - 1, why, start)

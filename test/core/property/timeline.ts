@@ -118,14 +118,21 @@ export class Timeline {
   }
 
   /** Runs again while it fails, each time after a wait; `again` is told of it. */
-  retry(times: number, spacing: number, run: Run, again: (at: number, why: Result) => void): Run {
+  retry(
+    times: number,
+    spacing: number,
+    run: Run,
+    again: (at: number, failed: Ended) => void,
+    beforeWait: (failed: Ended, limit: number) => Ended = (failed) => failed
+  ): Run {
     return (start, limit) => {
       let ended = pastHandler(run(start, limit))
       for (let i = 0; i < times && ended.result._tag === "failed"; i++) {
-        const { at, result } = ended
+        const { at, result } = beforeWait(ended, limit)
+        if (result !== ended.result) return { at, result }
         const next = this.due(at, at + spacing)
         if (next > limit) return { at: limit, result: interrupted }
-        again(next, result)
+        again(next, ended)
         ended = pastHandler(run(next, limit))
       }
       return ended

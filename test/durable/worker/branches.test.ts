@@ -164,7 +164,6 @@ it.effect("undoes an item as often as it was done, and each only once", () =>
         Hotel: ({ payload, to }) => to.Pay(payload),
         Pay: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.fail("broke"))
       },
-      // What the first attempt has done stays until the time is up.
       { rollback: ({ reasons }) => !reasons.some(isSoldOut) }
     )
     const live = Layer.provide(
@@ -174,7 +173,7 @@ it.effect("undoes an item as often as it was done, and each only once", () =>
     const run = yield* Effect.forkChild(Effect.provide(Effect.flip(Trip.run(["a", ""])), live))
     yield* TestClock.adjust("2 hours")
     assert.strictEqual(yield* Fiber.join(run), "broke")
-    assert.deepStrictEqual(log, ["unfly a 2", "unfly a 1"])
+    assert.deepStrictEqual(log, ["unfly a 1", "unfly a 2"])
   })
 )
 

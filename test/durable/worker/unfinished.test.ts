@@ -125,7 +125,6 @@ it.effect("work that the next process begins again is undone as that, and what i
       )
         .compensate({}, { unfinished: ({ run }) => void log.push(short(run.key)) })
         .retry({ times: 1 })
-      // What is sold out stays until something else happens.
       const Ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) =>
         payload === "" ? Effect.succeed(to.Shipped(payload)) : Effect.die("no address")
       return Order.implement({ Charge, Ship }, { rollback: Cause.hasDies })
@@ -136,7 +135,7 @@ it.effect("work that the next process begins again is undone as that, and what i
   }).pipe(passing)
 )
 
-it.effect("an attempt that was left as it is stays so when one after it is undone, hours later", () =>
+it.effect("an attempt that the option `rollback` spares is undone when another one follows, hours later", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     let count = 0
@@ -147,7 +146,7 @@ it.effect("an attempt that was left as it is stays so when one after it is undon
       .retry({ times: 2, schedule: Schedule.spaced("1 hour") })
     const order = Order.implement({ Charge, Ship: ship }, { rollback: () => count === 2 })
     yield* Effect.provide(Effect.andThen(start, ending), process(new Memory(), order))
-    assert.deepStrictEqual(log, ["o-1/0/undo/1"])
+    assert.deepStrictEqual(log, ["o-1/0/undo/0", "o-1/0/undo/2"])
   }).pipe(passing)
 )
 
@@ -215,12 +214,12 @@ describe("each time that the work of a state has come to nothing", () => {
     ["is tried again", Effect.fail("declined"), (pay) => pay.retry({ times: 2 }), {}],
     ["is tried again an hour later", Effect.fail("declined"), (pay) => pay.retry(hourly), {}],
     [
-      "is tried again, and stays until an exit undoes it",
+      "is tried again after a failure that is not rolled back",
       Effect.fail("declined"),
       (pay) => pay.retry({ times: 2 }),
       kept
     ],
-    ["is tried again an hour later, and stays so long", Effect.fail("declined"), (pay) => pay.retry(hourly), kept],
+    ["is tried again an hour after such a failure", Effect.fail("declined"), (pay) => pay.retry(hourly), kept],
     [
       "has lost against others",
       Effect.never,
@@ -245,9 +244,7 @@ describe("each time that the work of a state has come to nothing", () => {
           .filter((line) => line.startsWith("undo"))
           .map((line) => line.replace(/p\/[0-9a-f]{8}/, "p"))
           .sort()
-        // What was left as it is may go on under its key, and what was undone may not.
-        const again = "rollback" in options ? "undo p/0" : "undo p/0.2"
-        assert.deepStrictEqual(undone, ["undo p/0", again])
+        assert.deepStrictEqual(undone, ["undo p/0", "undo p/0.2"])
       }
     })
   )

@@ -130,11 +130,16 @@ const unwound = (run: Run, rollback: Rollback | undefined, cause: Cause.Cause<un
   // An earlier failed compensation has ended the run. The reason for that compensation is also the reason for the rest of the rollback.
   const why = rollback.failure?.cause ?? cause
   return Effect.flatMap(Effect.exit(undoFailed(run, rollback, why)), (undone) => {
-    // These are the steps that the option `rollback` has let stay.
-    if (run.undoLog?.steps?.areLeft() === false) rollback.forget("over")
+    if (run.undoLog?.steps?.areLeft() !== true) leaveSpared(run, rollback, cause)
     const all = Exit.isSuccess(undone) ? cause : Cause.combine(cause, run.annotate(undone.cause))
     return rollback.failure === undefined ? failed(run, all) : notUndone(run, rollback.failure, all)
   })
+}
+
+/** Lets the steps stay that the option `rollback` has spared. If a caller has interrupted the run, that caller decides about them. */
+const leaveSpared = ({ settings, undoLog }: Run, rollback: Rollback, cause: Cause.Cause<unknown>): void => {
+  if (settings?.adopt !== undefined && Cause.hasInterrupts(cause)) settings.adopt(rollback)
+  else if (undoLog?.steps !== undefined) rollback.forget("over")
 }
 
 /** Fails with a cause. Failed compensations of an interrupted run are logged, unless it has a caller or is durable. */

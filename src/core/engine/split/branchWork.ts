@@ -88,12 +88,14 @@ export class BranchWork {
       for (const { branch, frame } of this.done.toReversed())
         if (!counted.has(branch.index)) losers.push([branch, { frame, cause: Cause.interrupt() }])
     }
-    if (losers.length === 0) return undefined
+    const { runtime: run } = this.visit
+    const spared = proceeds ? run.undoSpared(undefined) : undefined
+    if (losers.length === 0) return spared
     const undone = losers.map(([branch, { cause, frame }]) => {
       note?.(branch, cause)
-      return this.visit.runtime.discard(frame, cause) ?? Effect.void
+      return (proceeds ? run.discard(frame, cause) : run.discardFailed(frame, cause, undefined)) ?? Effect.void
     })
-    return Effect.all(undone, { discard: true })
+    return Effect.all([...undone, spared ?? Effect.void], { discard: true })
   }
 
   /** Starts an attempt of a branch. If a durable run rests after its failure, the restart does not repeat it. A callee stores its own. */

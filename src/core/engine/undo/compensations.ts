@@ -200,15 +200,15 @@ export const undoneUnless = (
  */
 export const allOrNothing = (visit: Visit, work: (visit: Visit) => AnyEffect): AnyEffect =>
   Effect.suspend(() => {
-    const { runtime: run } = visit
+    const { named, runtime: run } = visit
     const frame = run.frame(visit.frame)
     if (run.journal !== undefined)
       return resumedFailure(
         visit,
         () => work(visit.within(frame)),
-        (cause) => run.discard(frame, cause)
+        (cause) => run.discardFailed(frame, cause, named)
       )
     return Effect.onExitPrimitive(work(visit.within(frame)), (exit) =>
-      Exit.isSuccess(exit) || Cause.hasInterrupts(exit.cause) ? undefined : run.discard(frame, exit.cause)
+      Exit.isSuccess(exit) || Cause.hasInterrupts(exit.cause) ? undefined : run.discardFailed(frame, exit.cause, named)
     )
   })

@@ -1,6 +1,6 @@
 /** Frames: parts of a visit whose result may be discarded. */
 
-import type { Duration } from "effect"
+import type { Cause, Duration } from "effect"
 import type { AnyEffect, Compensation } from "../../graph/Spec.ts"
 import type { AnyStore } from "../../types/Store.ts"
 import type { GuardStart, Named, WorkId } from "../keys/idempotencyKeys.ts"
@@ -46,6 +46,15 @@ export interface Frame {
   readonly timeout?: { readonly duration: Duration.Duration; readonly orElse: () => AnyEffect } | undefined
   /** Call of the function for a signal or a time, if this frame is one, or lies within one. */
   readonly call?: CallFrame | undefined
+}
+
+/** Frame whose result is discarded, except that of the inner frame `kept`. */
+export interface Discarded {
+  readonly frame: Frame
+  readonly cause: Cause.Cause<unknown>
+  readonly kept?: Frame | undefined
+  /** Present if the cause may end the run: the branch that has failed, or `undefined` for the work of the state. */
+  readonly failed?: { readonly branch: Named | undefined }
 }
 
 /** Call of the function for a signal or a time. */

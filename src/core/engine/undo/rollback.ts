@@ -13,7 +13,7 @@ import type { WorkId } from "../keys/idempotencyKeys.ts"
 import type { BegunStep, CompletedBranch, CompletedStep, Dropped, Run, StepKey, Steps, Undo, Undone } from "../model.ts"
 import { keyOfUndo } from "../storedNames.ts"
 import { compensating } from "./compensating.ts"
-import type { Frame } from "./frame.ts"
+import type { Discarded, Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
 
 /** Run with completed steps. */
@@ -100,6 +100,8 @@ interface Undoing {
   readonly steps: Array<ListedStep>
 }
 
+const noFrames: ReadonlyArray<Discarded> = []
+
 /** Completed steps of a run, and the steps whose compensation has failed. */
 export class Rollback implements Steps {
   private readonly origin: Origin
@@ -112,6 +114,8 @@ export class Rollback implements Steps {
   private readonly kept: Array<CompensationFailed> = []
   private count = 0
   private why: Pick<CompensationFailed, "cause" | "exit"> | undefined
+  /** Failed frames whose steps the option `rollback` lets stay, unless the run continues. */
+  spared: ReadonlyArray<Discarded> = noFrames
   /** Error of the run as soon as a compensation has failed. No policy retries or catches it. */
   failure: CompensationFailed | undefined
 

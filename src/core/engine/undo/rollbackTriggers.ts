@@ -1,10 +1,11 @@
 /**
  * Moments at which steps are undone. If their result is discarded, they are undone at once. If the run fails, or ends at an exit that rolls
- * back, all steps are undone.
+ * back, all steps are undone. The option `rollback` spares steps only as long as their failure may end the run.
  */
-import { Cause, type Duration, Effect, Exit } from "effect"
+import { Cause, type Duration, Effect, Exit, Function } from "effect"
+import type { Named } from "../keys/idempotencyKeys.ts"
 import type { CompletedStep, Machine, UndoLog } from "../model.ts"
-import type { Frame } from "./frame.ts"
+import type { Discarded } from "./frame.ts"
 import type { Rollback } from "./rollback.ts"
 
 /** Run with completed steps, as far as the decision to undo them needs it. */
@@ -16,26 +17,36 @@ interface Unwound {
 }
 
 /** Undoes the completed steps of a frame whose result is discarded. No policy retries or catches a failed compensation. */
-export const discard = (
-  run: Unwound,
-  rollback: Rollback,
-  frame: Frame,
-  cause: Cause.Cause<unknown>,
-  kept: Frame | undefined
-): Effect.Effect<void> =>
+export const discard = (run: Unwound, rollback: Rollback, discarded: Discarded): Effect.Effect<void> =>
   Effect.suspend(() => {
+    const { cause, failed, frame, kept } = discarded
     const written = run.undoLog?.writeRepeated()
-    if (written !== undefined) return Effect.andThen(written, discard(run, rollback, frame, cause, kept))
+    if (written !== undefined) return Effect.andThen(written, discard(run, rollback, discarded))
     rollback.include(cause)
     // A failed compensation ends the run. The end of the run undoes the rest.
-    const undone =
-      rollback.failure === undefined && rollback.holds(frame, kept)
-        ? unlessUnwanted(run, cause, () =>
-            rollback.unwind(() => rollback.takeWithin(frame, kept), cause, run.compensationTimeout)
-          )
-        : Effect.void
+    if (rollback.failure !== undefined || !rollback.holds(frame, kept)) return endIfFailed(rollback)
+    const unwind = () => rollback.unwind(() => rollback.takeWithin(frame, kept), cause, run.compensationTimeout)
+    const spare = () => {
+      rollback.spared = [...rollback.spared, discarded]
+    }
+    const undone = failed === undefined ? unwind() : unlessUnwanted(run, cause, unwind, spare)
     return Effect.flatMap(undone, () => endIfFailed(rollback))
   })
+
+/** Undoes the spared steps of a branch, or all of them, because their failure has not ended the run; `undefined` if there are none. */
+export const undoSpared = (
+  run: Unwound,
+  rollback: Rollback,
+  branch: Named | undefined
+): Effect.Effect<void> | undefined => {
+  const due = rollback.spared.filter(({ failed }) => branch === undefined || failed?.branch?.name === branch.name)
+  if (due.length === 0) return undefined
+  rollback.spared = rollback.spared.filter((one) => !due.includes(one))
+  // Outer frames come later, and have the steps of the inner ones in the right order.
+  return Effect.forEach(due.toReversed(), ({ cause, frame }) => discard(run, rollback, { frame, cause }), {
+    discard: true
+  })
+}
 
 /** Undoes steps of the present visit that an earlier process has left. */
 export const undoLeft = (
@@ -47,10 +58,11 @@ export const undoLeft = (
   Effect.flatMap(rollback.undoLeft(steps, cause, run.compensationTimeout), () => endIfFailed(rollback))
 
 /** Undoes all steps, because the run has failed. */
-export const undoFailed = (run: Unwound, rollback: Rollback, cause: Cause.Cause<unknown>): Effect.Effect<void> =>
-  rollback.size === 0
-    ? Effect.void
-    : unlessUnwanted(run, cause, () => rollback.unwind(() => rollback.takeAll(), cause, run.compensationTimeout))
+export const undoFailed = (run: Unwound, rollback: Rollback, cause: Cause.Cause<unknown>): Effect.Effect<void> => {
+  if (rollback.size === 0) return Effect.void
+  const unwind = () => rollback.unwind(() => rollback.takeAll(), cause, run.compensationTimeout)
+  return run.undoLog?.isOrdered ? unwind() : unlessUnwanted(run, cause, unwind)
+}
 
 /** Undoes all steps, because the run ends at an exit that rolls back. */
 export const undoAtExit = (run: Unwound, rollback: Rollback): Effect.Effect<void> =>
@@ -66,10 +78,14 @@ export const endIfFailed = ({ failure }: Rollback): Effect.Effect<void> =>
 const unlessUnwanted = (
   { machine }: Unwound,
   cause: Cause.Cause<unknown>,
-  unwind: () => Effect.Effect<void>
+  unwind: () => Effect.Effect<void>,
+  spare: () => void = Function.constVoid
 ): Effect.Effect<void> =>
-  Effect.flatMap(Effect.exit(Effect.sync(() => machine.shouldRollBack(cause))), (wanted) => {
-    if (Exit.isSuccess(wanted) && !wanted.value) return Effect.void
-    // If `shouldRollBack` throws, it has not allowed the steps to stay. They are undone.
-    return Effect.ensuring(Exit.asVoid(wanted), unwind())
-  })
+  Effect.flatMap(
+    Effect.exit(Effect.sync(() => machine.shouldRollBack === undefined || machine.shouldRollBack(cause))),
+    (wanted) => {
+      if (Exit.isSuccess(wanted) && !wanted.value) return Effect.sync(spare)
+      // If `shouldRollBack` throws, it has not allowed the steps to stay. They are undone.
+      return Effect.ensuring(Exit.asVoid(wanted), unwind())
+    }
+  )

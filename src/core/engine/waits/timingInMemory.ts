@@ -1,5 +1,5 @@
 /** Retries, polls and timeouts of a run in memory: those of Effect. */
-import { Duration, Effect, Schedule } from "effect"
+import { Clock, Duration, Effect, Schedule } from "effect"
 import type { RetryOptions } from "../../graph/Spec.ts"
 import type { Hooks, Timing } from "../model.ts"
 
@@ -18,7 +18,7 @@ const reportingWaits = (hooks: Hooks, { schedule, ...options }: RetryOptions): R
     ? options
     : {
         ...options,
-        schedule: Schedule.tap(schedule, ({ duration, now }) =>
-          Effect.sync(() => hooks.retriesAt(now + Duration.toMillis(duration)))
+        schedule: Schedule.tap(schedule, ({ duration }) =>
+          Effect.map(Clock.currentTimeMillis, (now) => hooks.retriesAt(now + Duration.toMillis(duration)))
         )
       }

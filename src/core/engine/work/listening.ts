@@ -158,9 +158,10 @@ class Listener implements Beside {
 
   /** Undoes the work that a function has ended, and returns the result of that function. */
   private discard(chosen: Exit.Exit<unknown, unknown>): AnyEffect {
-    const cause = Exit.isSuccess(chosen) ? Cause.interrupt() : chosen.cause
     const { runtime: run } = this.visit
-    const discarded = run.discard(this.frame, cause)
+    const discarded = Exit.isSuccess(chosen)
+      ? run.discard(this.frame, Cause.interrupt())
+      : run.discardFailed(this.frame, chosen.cause, undefined)
     if (discarded === undefined) return chosen
     const noted = noting(run.journal, ofOvertaken, Cause.interrupt(), discarded)
     // A parked run would drop the request, although its function has ended the work.

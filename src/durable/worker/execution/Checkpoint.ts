@@ -20,8 +20,9 @@ import {
   type VisitNotes,
   work
 } from "../../../core/engine/waits/notes.ts"
+import { withConditions } from "../../../core/engine/waits/withConditions.ts"
 import type { AnyEffect, RetryOptions } from "../../../core/graph/Spec.ts"
-import { continued, withConditions } from "./schedules.ts"
+import { continued } from "./schedules.ts"
 
 /**
  * Leaves a long wait to the journal. If a guard has to see the end of the wait, the run waits in its fiber instead. Returns `undefined` if

@@ -4,9 +4,10 @@ import type { Retrying } from "../../../core/engine/model.ts"
 import { lastInstant, sleepUntil } from "../../../core/engine/time.ts"
 import { work } from "../../../core/engine/waits/notes.ts"
 import type { WaitingWork } from "../../../core/engine/waits/WaitSet.ts"
+import { withConditions } from "../../../core/engine/waits/withConditions.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Parking } from "./Parking.ts"
-import { continued, withConditions } from "./schedules.ts"
+import { continued } from "./schedules.ts"
 
 /** An execution, as far as its retries and timeouts need it. */
 export interface Timed {

@@ -1,7 +1,7 @@
 /** Schedules that a durable run continues after a restart. */
-import { Duration, Effect, Schedule } from "effect"
+import { Clock, Duration, Effect, Schedule } from "effect"
 import type { AnySchedule, ScheduleProgress } from "../../../core/engine/waits/notes.ts"
-import type { AnyEffect, RetryOptions } from "../../../core/graph/Spec.ts"
+import type { AnyEffect } from "../../../core/graph/Spec.ts"
 
 /** Takes the place of the wait after a step. Returns `undefined` to leave the wait to the schedule. */
 export type Stepped = (steps: ScheduleProgress, until: number, millis: number) => AnyEffect | undefined
@@ -27,9 +27,11 @@ export const continued = (
           count++
           return Effect.flatMap(catchUp(since, input), () => step(now, input))
         }).pipe(
-          Effect.flatMap(([output, duration]) => {
+          // A step may take time, and its wait begins after it.
+          Effect.zip(Clock.currentTimeMillis),
+          Effect.flatMap(([[output, duration], from]) => {
             const millis = Duration.toMillis(duration)
-            const wait = stepped({ count, since }, now + millis, millis)
+            const wait = stepped({ count, since }, from + millis, millis)
             return wait === undefined
               ? Effect.succeed<[unknown, Duration.Duration]>([output, duration])
               : Effect.as(wait, [output, Duration.zero])
@@ -37,22 +39,3 @@ export const continued = (
         )
     })
   )
-
-/** Combines the schedule of a retry with its conditions. Otherwise, a run could leave a wait to a journal although no attempt follows. */
-export const withConditions = ({
-  schedule = Schedule.forever,
-  times,
-  until,
-  while: isWanted
-}: RetryOptions): AnySchedule =>
-  Schedule.while(schedule, ({ attempt, input }) =>
-    Effect.gen(function* () {
-      if (times !== undefined && attempt > times) return false
-      if (isWanted !== undefined && !(yield* answerOf(isWanted(input)))) return false
-      return until === undefined || !(yield* answerOf(until(input)))
-    })
-  )
-
-const answerOf = (
-  answer: boolean | Effect.Effect<boolean, unknown, unknown>
-): Effect.Effect<boolean, unknown, unknown> => (Effect.isEffect(answer) ? answer : Effect.succeed(answer))

@@ -3,10 +3,11 @@ import { Cause, Duration, Effect, type Option } from "effect"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { CompletedStep, Retrying, UndoLog } from "../../../core/engine/model.ts"
 import { sleepUntil } from "../../../core/engine/time.ts"
+import { withConditions } from "../../../core/engine/waits/withConditions.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
 import type { Parking } from "../execution/Parking.ts"
 import type { Stop } from "../execution/Stop.ts"
-import { continued, withConditions } from "../execution/schedules.ts"
+import { continued } from "../execution/schedules.ts"
 import type { CalleeSteps } from "./CalleeSteps.ts"
 
 /** The durable run that calls. */
@@ -24,6 +25,7 @@ export class CalleeUndoLog implements UndoLog {
   readonly steps: UndoLog["steps"]
   /** A callee that has begun to undo its steps finishes that. */
   readonly isLeft = false
+  readonly isOrdered = false
 
   /** `path` has the workflows from the first callee to this one. It begins in the state of the caller, or in its `branch`. */
   constructor(caller: Caller, all: CalleeSteps, path: ReadonlyArray<string>, branch: Named | undefined) {

@@ -1,9 +1,12 @@
 /** Undo log of a durable run: the parts of its visits, and the notes from which a parked rollback continues. */
 import { type Cause, type Duration, Effect, type Option } from "effect"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { BegunStep, CompletedStep, Retrying, Run, UndoLog } from "../../../core/engine/model.ts"
+import type { BegunStep, CompletedStep, Retrying, UndoLog } from "../../../core/engine/model.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
 import { keyOfUndo, ofRollback, ofUndo } from "../../../core/engine/storedNames.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
+import type { LoadedRun } from "../../journal/Journal.ts"
+import { isCallee } from "../../journal/runStatus.ts"
 import { resumedLimit, resumedRetry, type Timed } from "../execution/resumed.ts"
 import type { Stop } from "../execution/Stop.ts"
 import { CalleeUndoLog } from "./CalleeUndoLog.ts"
@@ -12,6 +15,7 @@ import type { VisitParts } from "./VisitParts.ts"
 
 /** The execution whose steps these are. */
 interface LogOwner extends Timed {
+  readonly loaded: LoadedRun
   readonly run: Run
   readonly parts: VisitParts
   readonly finality: Finality
@@ -29,6 +33,11 @@ export class VisitUndoLog implements UndoLog {
 
   get isLeft(): boolean {
     return this.owner.isLeft
+  }
+
+  get isOrdered(): boolean {
+    const { loaded, run, stop, visit } = this.owner
+    return visit.loaded.isOrdered === true || (isCallee(loaded) && (stop.isToEnd || run.node.edges === undefined))
   }
 
   ofCallee(workflow: string, branch: Named | undefined): UndoLog {
