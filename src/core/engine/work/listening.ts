@@ -68,6 +68,8 @@ class Listener implements Beside {
   private readonly timesOfWork: ReadonlyArray<Time>
   /** Whether a function had ended the work before the run rested. That function has had its turn. */
   private readonly hasOvertaken: boolean
+  /** Time at which the earlier steps become final; `undefined` unless that is still to come. */
+  private finalAt: number | undefined
 
   constructor(work: Around, heard: Heard, visit: Visit, clock: Clock.Clock) {
     const { journal, signals } = visit.runtime
@@ -82,6 +84,7 @@ class Listener implements Beside {
     this.times = heard.times.map((time, index) => this.alarmOf(time, names[index]!))
     this.timesOfWork = storedTimesOf(visit)
     this.hasOvertaken = failedBefore(journal, ofOvertaken) !== undefined
+    this.finalAt = visit.node.isFinal ? (signals.beginsAt ?? visit.runtime.undoLog?.finalAt) : undefined
     this.note()
   }
 
@@ -175,13 +178,26 @@ class Listener implements Beside {
   private begin(visit: Visit): AnyEffect {
     const { runtime: run } = visit
     const { beginsAt } = run.signals
-    if (beginsAt === undefined) return this.work(visit)
+    if (beginsAt === undefined) return this.workWhenFinal(visit)
     run.hooks?.parked({ for: "transition", until: beginsAt })
     return Effect.flatMap(sleepUntil(DateTime.makeUnsafe(beginsAt)), () => {
       run.signals.beginsAt = undefined
       run.hooks?.woken()
-      return this.work(visit)
+      return this.workWhenFinal(visit)
     })
+  }
+
+  /** Executes the work. Before that, the earlier steps become final, unless the function for a signal that came in time ends the state. */
+  private workWhenFinal(visit: Visit): AnyEffect {
+    if (this.finalAt === undefined) return this.work(visit)
+    const { queue } = visit.runtime.signals
+    const calm = queue.when(() => !queue.isHeldBy(this))
+    return Effect.flatMap(calm, () => this.afterFinal(() => this.work(visit)))
+  }
+
+  private afterFinal(next: () => AnyEffect): AnyEffect {
+    this.finalAt = undefined
+    return Effect.flatMap(this.visit.runtime.makeFinal() ?? Effect.void, next)
   }
 
   /** Calls the functions for signals and times as they come, until one function ends the state. */
@@ -212,7 +228,10 @@ class Listener implements Beside {
       name: signal ? callOfSignal(signal.number) : callOfTime(run.keys.seq, alarm!.name, alarm!.calls),
       alarm,
       beside: this.frame,
-      perform: (own) => Effect.scoped(perform(own)),
+      perform: (own) => {
+        const isLate = this.finalAt !== undefined && (signal ?? alarm!).at >= this.finalAt
+        return Effect.scoped(isLate ? this.afterFinal(() => perform(own)) : perform(own))
+      },
       stays: (result) => {
         if (alarm !== undefined) setAgain(alarm, result, run, this.clock)
         this.note()

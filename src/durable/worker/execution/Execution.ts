@@ -24,7 +24,7 @@ import { isWorkedOn } from "../../journal/runStatus.ts"
 import type { ReadableRun } from "../../versions/Reader.ts"
 import type { Host } from "../Host.ts"
 import { markRecorded } from "../once/OnceResults.ts"
-import { entersAtOnce, Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
+import { Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
 import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
 import { VisitParts } from "../undo/VisitParts.ts"
 import { VisitUndoLog } from "../undo/VisitUndoLog.ts"
@@ -264,7 +264,8 @@ export class Execution implements RunJournal {
     })
     const { text, value } = this.encoder.payload(transition)
     const next = { place, payload: text, at, version: graph.version }
-    const forgotten = toForget && entersAtOnce(node, standing) ? toForget : undefined
+    // Only a delayed transition has notes. It makes the steps final when it takes effect.
+    const forgotten = standing?.notes === undefined ? toForget : undefined
     const callee = forgotten === undefined ? run.rollback?.adopted : undefined
     if (callee !== undefined) throw new StepsNotKept({ workflow: run.workflow, callee })
     // A cancellation or termination is taken only when the run has ended. Until then, it applies to every process.

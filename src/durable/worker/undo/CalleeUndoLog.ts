@@ -26,6 +26,7 @@ export class CalleeUndoLog implements UndoLog {
   /** A callee that has begun to undo its steps finishes that. */
   readonly isLeft = false
   readonly isOrdered = false
+  readonly finalAt = undefined
 
   /** `path` has the workflows from the first callee to this one. It begins in the state of the caller, or in its `branch`. */
   constructor(caller: Caller, all: CalleeSteps, path: ReadonlyArray<string>, branch: Named | undefined) {
@@ -47,6 +48,10 @@ export class CalleeUndoLog implements UndoLog {
   }
 
   beforeWork(): Effect.Effect<void> | undefined {
+    return this.all.write()
+  }
+
+  writeFinal(): Effect.Effect<void> | undefined {
     return this.all.write()
   }
 

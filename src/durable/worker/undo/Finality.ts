@@ -7,11 +7,10 @@
  * The journal also stores which callees of the run have final steps.
  */
 import { Effect, Option, Result } from "effect"
-import type { Node } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { readFinalCalls, writeFinalCall } from "../../encoding/finalCalls.ts"
 import { isDone } from "../../encoding/keptItems.ts"
-import type { Change, LoadedRun, Part, StatusRecord, Step } from "../../journal/Journal.ts"
+import type { Change, LoadedRun, Part, Step } from "../../journal/Journal.ts"
 import { finalCell } from "../../journal/names.ts"
 import { isCallee } from "../../journal/runStatus.ts"
 import type { CurrentVisit } from "../execution/CurrentVisit.ts"
@@ -92,7 +91,7 @@ export class Finality {
   /** Reads the steps to forget if the run is at a final place, and the journal may still have earlier steps. */
   get overdue(): Effect.Effect<Forgotten> | undefined {
     const { seq } = this.owner.visit
-    return seq === this.loadedAtFinal && this.since < seq ? this.read(seq, !this.hasEntered) : undefined
+    return seq === this.loadedAtFinal && this.since < seq ? this.read(seq, !this.owner.visit.hasBegun) : undefined
   }
 
   /** Forgets the overdue steps before the work of a state starts. */
@@ -103,12 +102,7 @@ export class Finality {
 
   /** Does the same before a rollback starts, unless the run is still on its way to the place. */
   get beforeRollback(): Effect.Effect<void> | undefined {
-    return this.hasEntered ? this.beforeWork : undefined
-  }
-
-  private get hasEntered(): boolean {
-    const { run, visit } = this.owner
-    return visit.hasBegun || isEnteredEarly(run.node)
+    return this.owner.visit.hasBegun ? this.beforeWork : undefined
   }
 
   /** Notes that the journal has forgotten steps. */
@@ -125,13 +119,6 @@ export class Finality {
     return Effect.map(host.waitFor(reading), (steps) => ({ seq, steps, isEntering }))
   }
 }
-
-/** Whether a run enters a node with its transition, after which it has this status. Only a delayed transition has notes. */
-export const entersAtOnce = (node: Node, standing: StatusRecord | undefined): boolean =>
-  standing?.notes === undefined || isEnteredEarly(node)
-
-/** Whether a state is entered before a delayed transition to it takes effect. */
-const isEnteredEarly = ({ policySignals }: Node): boolean => policySignals.size > 0
 
 /** Returns a change that also forgets steps, including those that the change itself completes. */
 export const forgetting = (change: Change, { isEntering, seq, steps }: Forgotten): Change => {

@@ -4,6 +4,7 @@ import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { BegunStep, CompletedStep, Retrying, UndoLog } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { keyOfUndo, ofRollback, ofUndo } from "../../../core/engine/storedNames.ts"
+import { beginning } from "../../../core/engine/waits/notes.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { isCallee } from "../../journal/runStatus.ts"
@@ -44,8 +45,17 @@ export class VisitUndoLog implements UndoLog {
     return new CalleeUndoLog(this.owner, this.owner.parts.ofCallees, [workflow], branch)
   }
 
+  get finalAt(): number | undefined {
+    const { run, visit } = this.owner
+    return visit.hasBegun || run.node.policySignals.size === 0 ? undefined : visit.loaded.limits[beginning]
+  }
+
+  writeFinal(): Effect.Effect<void> | undefined {
+    return this.owner.finality.beforeWork
+  }
+
   beforeWork(): Effect.Effect<void> | undefined {
-    const forgetting = this.owner.finality.beforeWork
+    const forgetting = this.finalAt === undefined ? this.writeFinal() : undefined
     const rest = this.owner.parts.undoRest
     return forgetting && rest ? Effect.andThen(forgetting, rest) : (forgetting ?? rest)
   }
