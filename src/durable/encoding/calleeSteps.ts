@@ -2,7 +2,7 @@
  * Steps of callees in memory, as parts of the visit of their durable caller. Such a part has the kind `run`. Its value is a text, which
  * releases before e4a4cf55 take for a workflow without runs, and so pass over.
  */
-import { Result, Schema } from "effect"
+import { Schema } from "effect"
 import type { KeptWork } from "../../core/engine/keys/CalleeKeys.ts"
 import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
@@ -13,6 +13,7 @@ import { inMemory } from "../journal/names.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
 import { textCodec } from "./codecs.ts"
 import { isPlain } from "./keptItems.ts"
+import { lostText, readResult, writeReadable, writeRefused } from "./withoutSchema.ts"
 
 /** Whether a part is the call of a durable run. */
 export const isCalledRun = ({ kind, life }: Part): boolean => kind === "run" && life !== inMemory
@@ -60,8 +61,8 @@ export const writeCalleeStep = (
   const name = branch?.named?.name
   let room = limit
   const write = (schema: unknown, value: unknown): Text => {
-    const text = Result.getOrNull(Result.try(() => encode(schema, value)))
-    if (text === null || sizeOver(text, room) !== undefined) return null
+    const text = encode(schema, value, room)
+    if (text === lostText || sizeOver(text, room) !== undefined) return null
     room -= text.length
     return text
   }
@@ -92,13 +93,13 @@ export const calledRunOf = (step: Step): ReadonlyArray<Step> => {
   return callee === undefined ? [] : [{ ...step, name: name!, value: JSON.stringify(callee) }]
 }
 
-const encode = (schema: unknown, value: unknown): Text => {
+const encode = (schema: unknown, value: unknown, limit: number): string => {
   if (value === undefined) return ""
-  if (Schema.isSchema(schema)) return textCodec(schema).rewrite(value)
-  return isPlain(value) ? JSON.stringify(value) : null
+  if (Schema.isSchema(schema)) return writeReadable(textCodec(schema), value) ?? writeRefused(undefined, value, limit)
+  return isPlain(value) ? JSON.stringify(value) : writeRefused(undefined, value, limit)
 }
 
 export const decodeText = (schema: unknown, text: string): unknown => {
   if (text === "") return undefined
-  return Schema.isSchema(schema) ? textCodec(schema).decode(text) : JSON.parse(text)
+  return readResult(Schema.isSchema(schema) ? textCodec(schema).decode : JSON.parse, text)
 }

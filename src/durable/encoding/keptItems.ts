@@ -5,25 +5,42 @@
 import type { StoredItem } from "../../core/engine/keys/itemNames.ts"
 import type { CompletedBranch } from "../../core/engine/model.ts"
 import type { Part } from "../journal/Journal.ts"
+import { isRefusedText, type StoredData, writeData } from "./withoutSchema.ts"
 
-export const isDone = ({ kind }: Part): boolean => kind === "branch" || kind === "item"
+/** Whether a part is a branch or an item whose work is complete, and need not be executed again. */
+export const isDone = (part: Part): boolean => hasValue(part) && !isRefused(part)
+
+export const hasValue = ({ kind }: Part): boolean => kind === "branch" || kind === "item"
+
+/** Whether the schema has refused the result of a step. Such a step can only be undone. */
+export const isRefused = ({ kind, value }: Part): boolean =>
+  kind === "item" ? value.startsWith('{"refused":') : isRefusedText(value)
 
 /** Encoded value of a branch or an item. */
 export const textOf = ({ kind, value }: Part): string => (kind === "item" ? readItem(value).value! : value)
 
 /** Item in the journal. `item` is its input, if JSON can restore it exactly. `value` is the text of its result. */
 export interface KeptItem {
+  readonly refused?: true
   readonly index: number
   readonly item?: unknown
+  /** Any other input, if the item has a compensation. */
+  readonly stored?: StoredData | undefined
   /** Identity of an item that is named by its content. Releases up to e4a4cf55 neither write nor read it. */
   readonly identity?: string | undefined
   readonly value?: string
 }
 
-export const writeItem = ({ label: { index = 0, item }, named }: CompletedBranch, value?: string): string =>
+/** `limit` is the largest size of an item that is not plain JSON, in bytes. Without it, such an item is left out. */
+export const writeItem = (
+  { label: { index = 0, item }, named }: CompletedBranch,
+  value?: string,
+  limit?: number
+): string =>
   JSON.stringify({
+    ...(value !== undefined && isRefusedText(value) && { refused: true }),
     index,
-    ...(isPlain(item) ? { item } : {}),
+    ...(isPlain(item) ? { item } : { stored: limit === undefined ? undefined : writeData(item, limit) }),
     identity: named?.identity,
     ...(value === undefined ? {} : { value })
   } satisfies KeptItem)
@@ -37,10 +54,12 @@ export const storedItems = (parts: ReadonlyArray<Part>): ReadonlyArray<StoredIte
   )
 
 /** Whether JSON can restore a value exactly. */
-export const isPlain = (value: unknown): boolean => {
+export const isPlain = (value: unknown, depth = 0): boolean => {
   if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0)
   if (value === null || typeof value === "string" || typeof value === "boolean") return true
-  if (Array.isArray(value)) return value.every(isPlain)
+  // A value may contain itself.
+  if (depth > 1000) return false
+  if (Array.isArray(value)) return value.every((inner) => isPlain(inner, depth + 1))
   const isRecord = typeof value === "object" && Object.getPrototypeOf(value) === Object.prototype
-  return isRecord && Object.values(value).every(isPlain)
+  return isRecord && Object.values(value).every((inner) => isPlain(inner, depth + 1))
 }

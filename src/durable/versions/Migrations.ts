@@ -5,12 +5,14 @@
 import { Array, Record, Result } from "effect"
 import type { CompletedBranch } from "../../core/engine/model.ts"
 import { timerOf } from "../../core/engine/storedNames.ts"
+import { orUnreadable } from "../../core/engine/undo/unreadable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyFunction } from "../../core/types/Result.ts"
 import { asAccepted, isAccepted, readSignal } from "../encoding/acceptedSignals.ts"
 import { asKnown, asNew, type Codecs, codecsOf, type ValueCodec, type Write } from "../encoding/codecs.ts"
-import { isDone, readItem, textOf } from "../encoding/keptItems.ts"
+import { hasValue, readItem, textOf } from "../encoding/keptItems.ts"
 import type { SeparateStore } from "../encoding/runStore.ts"
+import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
@@ -84,8 +86,8 @@ export class Migrations {
   }
 
   /** Converts an earlier visit of a run to the present version. Throws as `run` does. */
-  visit(visit: Visit): Visit {
-    return this.from(visit.version).reduce((visit, step) => step.visit(visit), visit)
+  visit(visit: Visit, way: Way = "withRuns"): Visit {
+    return this.from(visit.version).reduce((visit, step) => step.visit(visit, way), visit)
   }
 
   /** Returns the definition of an older version, if a migration leads from it. */
@@ -133,7 +135,7 @@ export class Migrations {
    * Converts a step that a run completed in an older version. The result has the present payload of the step's target. If the state was
    * removed, the result is the compensation from the migration. `visit` is the visit to which the step belongs.
    */
-  part(part: Kept, visit: Visit): Kept | MigratedUndo {
+  part(part: Kept, visit: Visit, way: Way = "withRuns"): Kept | MigratedUndo {
     const { version } = visit
     if (part.kind !== "target") {
       let { state } = part
@@ -141,7 +143,7 @@ export class Migrations {
       for (const step of this.from(version)) {
         const undo = step.undoBranch({ ...part, state }, at)
         if (undo !== undefined) return undo
-        at = step.visit(at)
+        at = step.visit(at, way)
         // The state may have another name in the next version.
         state = at.place
       }
@@ -151,7 +153,7 @@ export class Migrations {
     for (const step of this.from(version)) {
       const undo = step.undo(part.state, { place, payload })
       if (undo !== undefined) return undo
-      ;({ place, payload } = step.stay({ place, payload }))
+      ;({ place, payload } = step.stay({ place, payload }, way))
     }
     return { ...part, name: place, value: payload }
   }
@@ -186,6 +188,9 @@ export interface Past extends Pick<LoadedRun, "cells" | "visit"> {}
 
 /** Store of a run, with the present visit if there is one. */
 type InVisit = Pick<LoadedRun, "cells"> & Partial<Pick<LoadedRun, "visit">>
+
+/** What becomes of a place whose runs a migration moves: it follows these runs, or it stays as long as it exists. */
+export type Way = "withRuns" | "inPlace"
 
 interface Stay {
   readonly place: string
@@ -223,8 +228,8 @@ class VersionStep {
     }
   }
 
-  visit(visit: Visit): Visit {
-    return { ...visit, ...this.stay(visit), version: this.version }
+  visit(visit: Visit, way: Way = "withRuns"): Visit {
+    return { ...visit, ...this.stay(visit, way), version: this.version }
   }
 
   rest({ cells, input }: Rest): Rest {
@@ -239,8 +244,17 @@ class VersionStep {
     return { visit: this.visit(visit), cells: this.cells(cells) }
   }
 
-  /** Converts the state of a run and its payload to the next version. */
-  stay({ payload, place }: Stay): Stay {
+  /** Converts a place and its payload to the next version. */
+  stay({ payload, place }: Stay, way: Way): Stay {
+    // No function may receive a payload that its schema has refused.
+    if (isRefusedText(payload)) return { place, payload: lostText }
+    const moved = this.move({ payload, place })
+    if (way === "withRuns" || moved.place === place || !Object.hasOwn(this.to, place)) return moved
+    const fitted = Result.try(() => refit(this.old.payload(place), this.next.payload(place), payload))
+    return { place, payload: Result.getOrElse(fitted, () => lostText) }
+  }
+
+  private move({ payload, place }: Stay): Stay {
     const convert = caseOf(this.migration.cases.states, place)
     if (convert === undefined)
       return { place, payload: refit(this.old.payload(place), this.next.payload(place), payload) }
@@ -264,8 +278,8 @@ class VersionStep {
     const undo = caseOf(this.migration.cases.undo, state)
     return (
       undo && {
-        undo: (context: object) => undo({ ...context, target } as never),
-        produced: this.old.payload(target).decode(payload)
+        undo: (context: object) => undo(Object.assign(context, { target }) as never),
+        produced: orUnreadable(() => readResult(this.old.payload(target).decode, payload))
       }
     )
   }
@@ -273,14 +287,14 @@ class VersionStep {
   /** Compensation for a branch of a state, if the migration has one. */
   undoBranch(part: Kept, { payload }: Visit): MigratedUndo | undefined {
     const { name, state } = part
-    const undo = isDone(part) ? caseOf(this.migration.cases.undoBranches, state) : undefined
+    const undo = hasValue(part) ? caseOf(this.migration.cases.undoBranches, state) : undefined
     return (
       undo && {
         undo,
         produced: {
           named: { name },
-          payload: this.old.payload(state).decode(payload),
-          value: JSON.parse(textOf(part)),
+          payload: orUnreadable(() => readResult(this.old.payload(state).decode, payload)),
+          value: orUnreadable(() => readResult(JSON.parse, textOf(part))),
           label: { branch: part.kind === "item" ? String(readItem(part.value).index) : name }
         } satisfies CompletedBranch
       }

@@ -3,7 +3,7 @@
  * name.
  */
 
-import { Effect, Function } from "effect"
+import { Cause, Effect, Function, Result } from "effect"
 import { StateVisit } from "../../core/engine/contexts.ts"
 import { first, generationOfCallee, type WorkId } from "../../core/engine/keys/idempotencyKeys.ts"
 import type { RunFormat } from "../../core/engine/keys/RunFormat.ts"
@@ -11,13 +11,15 @@ import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engin
 import { itemAgain, labelItem } from "../../core/engine/split/items.ts"
 import { type CalledRun, calleesOf, findUndo, undoOfRun } from "../../core/engine/undo/compensations.ts"
 import { restored } from "../../core/engine/undo/frame.ts"
+import { orUnreadable, Unreadable } from "../../core/engine/undo/unreadable.ts"
 import type { GraphWork } from "../../core/graph/Graph.ts"
 import type { Callee, Compensation, Spec } from "../../core/graph/Spec.ts"
 import type { AnyFunction } from "../../core/types/Result.ts"
 import { acceptedBy } from "../encoding/AcceptedValues.ts"
 import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { type Codecs, textCodec, type ValueCodec, withName } from "../encoding/codecs.ts"
-import { isDone, type KeptItem, readItem, textOf, writeItem } from "../encoding/keptItems.ts"
+import { hasValue, isDone, type KeptItem, readItem, textOf, writeItem } from "../encoding/keptItems.ts"
+import { readData, readResult, writeReadable, writeRefused } from "../encoding/withoutSchema.ts"
 import type { Part, PartKey, Step, Visit } from "../journal/Journal.ts"
 import type { MigratedUndo, Migrations } from "./Migrations.ts"
 import { undoOfCalleeStep } from "./undoCalleeStep.ts"
@@ -27,6 +29,12 @@ export type Ending = Pick<Callee, "undo" | "terminate">
 
 /** Returns the `Ending` of any workflow in the same journal. */
 export type EndingOf = (workflow: string) => Ending
+
+interface EncodedBranch {
+  readonly text: string
+  readonly value: unknown
+  readonly refusal?: Cause.Cause<never>
+}
 
 /** Writes and reads the parts of the runs of one workflow. */
 export class Parts {
@@ -44,8 +52,10 @@ export class Parts {
     this.endingOf = endingOf
   }
 
-  /** Writes a step that may have to be undone. */
-  write({ generation, produced, undo: { callee, kind, state, target } }: CompletedStep, key: PartKey, run: Run): Step {
+  /** Writes a step that may have to be undone, whatever its schema says. `limit` is the largest value without a schema, in bytes. */
+  write(step: CompletedStep, key: PartKey, run: Run, limit: number): Step {
+    const { generation, produced } = step
+    const { callee, kind, state, target } = step.undo
     const [version, ...older] = this.migrations.versions
     // The visit may be of an older version than the payload that its step has produced.
     const hasVersion = generation?.call !== undefined || (target !== undefined && older.length > 0)
@@ -56,34 +66,53 @@ export class Parts {
       life: writeGeneration(generation, hasVersion ? version : undefined),
       undo: true
     }
-    if (target !== undefined) return { ...part, name: target, value: this.codecs.payload(target).rewrite(produced) }
+    if (target !== undefined) {
+      const value = writeReadable(this.codecs.payload(target), produced) ?? writeRefused(undefined, produced, limit)
+      return { ...part, name: target, value }
+    }
     // Without a target, the step is a branch, a callee, or unfinished work. All of these have the form of a branch.
     const branch = produced as CompletedBranch
     const name = branch.named?.name ?? ""
     if (kind === "run") return { ...part, name, value: JSON.stringify(callee) }
-    if (kind === "branch") return { ...this.writeBranch(state, branch, generation, key, run), undo: true }
     return {
       ...part,
       name,
-      value: isItem(branch, run) ? writeItem(branch) : JSON.stringify(branch.named?.name ?? null)
+      value: isItem(branch, run) ? writeItem(branch, undefined, limit) : JSON.stringify(branch.named?.name ?? null)
     }
   }
 
-  /** Writes a branch whose value is stored, whether or not the branch may have to be undone. */
-  writeBranch(state: string, branch: CompletedBranch, generation: WorkId | undefined, key: PartKey, run: Run): Step {
+  /** Returns the text for the value of a branch, and the value that is read from it. If the schema refuses it, `refusal` has the error. */
+  encodeBranch(state: string, { named, value }: CompletedBranch, run: Run, limit: number): EncodedBranch {
+    const [codec, accepted] = [this.codecOf(state, named!.name), acceptedBy(run)]
+    try {
+      const text = accepted?.encode(codec, value) ?? codec.encode(value)
+      const read = codec.decode(text)
+      accepted?.addResult(codec, text)
+      return { text, value: read }
+    } catch (error) {
+      return { text: writeRefused(codec, value, limit), value, refusal: Cause.die(error) }
+    }
+  }
+
+  /** Writes a branch with the text of its value, whether or not the branch may have to be undone. */
+  writeBranch(
+    state: string,
+    branch: CompletedBranch,
+    text: string,
+    generation: WorkId | undefined,
+    run: Run,
+    limit: number
+  ): Omit<Step, keyof PartKey> {
     const name = branch.named!.name
     const undo = findUndo(state, this.specs.get(state)!, "branch", name) !== undefined
-    const [codec, accepted] = [this.codecOf(state, name), acceptedBy(run)]
-    const text = accepted?.encode(codec, branch.value) ?? codec.encode(branch.value)
-    accepted?.addResult(codec, text)
     const kept = isItem(branch, run)
-      ? ({ kind: "item", value: writeItem(branch, text) } as const)
+      ? ({ kind: "item", value: writeItem(branch, text, undo ? limit : undefined) } as const)
       : ({ kind: "branch", value: text } as const)
-    return { ...key, ...kept, state, name, life: writeGeneration(generation), undo }
+    return { ...kept, state, name, life: writeGeneration(generation), undo }
   }
 
   valueOf(part: Part): unknown {
-    return this.codecOf(part.state, part.name).decode(textOf(part))
+    return readResult((text) => this.codecOf(part.state, part.name).decode(text), textOf(part))
   }
 
   /** Whether reading a part needs the visit that it belongs to. */
@@ -127,7 +156,8 @@ export class Parts {
     const part = this.migrated(stored, visit)
     if ("produced" in part) return
     if (this.findUndoOf(part) === undefined || this.isBranchAmongItems(part, format)) throw new NoCompensation(part)
-    this.decode(part, visit)
+    this.payloadOf(part, visit)
+    if (hasValue(part)) this.valueOf(part)
   }
 
   /** Reads a step in the present version: its compensation, and what it produced. */
@@ -141,8 +171,9 @@ export class Parts {
     }
     if (this.isBranchAmongItems(part, run.keys.format)) throw new NoCompensation(part)
     const undo = this.undoOf(part)
-    const { payload, value } = this.decode(part, visit)
+    const payload = orUnreadable(() => this.payloadOf(part, visit))
     if (kind === "target") return { undo, produced: payload }
+    const value = hasValue(part) ? orUnreadable(() => this.valueOf(part)) : undefined
     const called = isWhole(part) ? { named: undefined, label: {} } : this.branchOf(part, payload, run)
     return { undo, produced: { payload, value, ...called } satisfies CompletedBranch }
   }
@@ -157,14 +188,18 @@ export class Parts {
 
   private migrated(stored: Step, visit: Visit | undefined): Step | MigratedUndo {
     if (visit === undefined) return stored
-    return this.migrations.part(stored, { ...visit, version: versionOf(stored) ?? visit.version })
+    const of = { ...visit, version: versionOf(stored) ?? visit.version }
+    // A migration moves runs, not what they have done. A step follows them only if its own target has no compensation any more.
+    const part = this.migrations.part(stored, of, "inPlace")
+    return "produced" in part || this.findUndoOf(part) !== undefined ? part : this.migrations.part(stored, of)
   }
 
-  /** Decodes the payload of a step's target. For other steps, it decodes the payload of their state, and their value. */
-  private decode(part: Step, visit: Visit | undefined): Pick<CompletedBranch, "payload" | "value"> {
-    const { payload, place } =
-      part.kind === "target" ? { place: part.name, payload: part.value } : this.migrations.visit(visit!)
-    return { payload: this.codecs.payload(place).decode(payload), value: isDone(part) ? this.valueOf(part) : undefined }
+  /** Decodes the payload of a step's target. For other steps, it decodes the payload of their state. */
+  private payloadOf(part: Step, visit: Visit | undefined): unknown {
+    if (part.kind === "target") return readResult(this.codecs.payload(part.name).decode, part.value)
+    const inPlace = this.migrations.visit(visit!, "inPlace")
+    const { payload, place } = inPlace.place === part.state ? inPlace : this.migrations.visit(visit!)
+    return readResult(this.codecs.payload(place).decode, payload)
   }
 
   /** Functions that end the callee of a step. */
@@ -175,15 +210,24 @@ export class Parts {
     return (spec && calleesOf(spec.work).find(({ name }) => name === workflow)) ?? this.endingOf(workflow)
   }
 
-  /** Name and label of a branch. An item that is not stored is read again from the `items` of its state. */
+  /** Name and label of a branch. An item that is not stored whole is read again from the `items` of its state. */
   private branchOf({ name, state, value }: Part, payload: unknown, run: Run): Pick<CompletedBranch, "named" | "label"> {
     const named = { name }
     const work = this.specs.get(state)?.work
     if (work?._tag !== "forEach") return { named, label: { branch: name } }
     const visit = new StateVisit(run, run.machine.nodes.get(state)!, payload, 1, undefined)
     const kept: KeptItem = run.keys.format.storesItems ? readItem(value) : { index: Number(name) }
-    const item = "item" in kept ? kept.item : itemAgain(visit, work, name, kept.identity)
-    return { named, label: labelItem(visit, work.name, item, kept.index) }
+    const { identity, index, stored } = kept
+    const again = () =>
+      Result.getOrElse(
+        Result.try(() => itemAgain(visit, work, name, identity)),
+        (error) => (stored === undefined ? new Unreadable(error) : readData(stored.data))
+      )
+    const item = "item" in kept ? kept.item : stored?.isWhole ? readData(stored.data) : again()
+    const labelled = Result.try(() => labelItem(visit, work.name, item, index))
+    // The function `name` may read what is not stored.
+    const label = item instanceof Unreadable ? undefined : Result.getOrUndefined(labelled)
+    return { named, label: label ?? { index, item, name } }
   }
 
   private codecOf(state: string, name: string | number): ValueCodec {

@@ -130,7 +130,7 @@ export class BranchWork {
 
   /** Starts a branch whose success is registered. It may have to be undone, even if the success comes too late to count. */
   private beginRemembering(branch: Branch, visit: Visit): AnyEffect {
-    const { label, named } = branch
+    const { named, original: label = branch.label } = branch
     const { calls, policies, undo, unfinished } = branch.kind
     const { payload, runtime: run } = visit
     const own = run.frame(visit.frame)
@@ -175,7 +175,7 @@ export class BranchWork {
    * written. An interruption after that finds completed work, not unfinished work.
    */
   private produce(branch: Branch, visit: Visit, complete: Complete): AnyEffect {
-    const { kind, label, named } = branch
+    const { kind, named, original: label = branch.label } = branch
     const { payload, runtime: run } = visit
     const { journal } = run
     if (journal === undefined || !kind.isStored) {
@@ -193,9 +193,9 @@ export class BranchWork {
       if (!isUsable(value)) return Effect.succeed(value)
       const generation = run.keys.generationOf(named, visit.frame)
       const kept = journal.parts.keep(visit.node.name, { named, value, payload, label }, generation, signal)
-      return Effect.map(kept, ({ key, value }) => {
+      return Effect.flatMap(kept, ({ key, refusal, value }) => {
         complete(value, key)
-        return value
+        return refusal === undefined ? Effect.succeed(value) : Effect.failCause(refusal)
       })
     }
     const work = this.work(branch, visit, (value) => keep({ value, signal: undefined }))

@@ -19,6 +19,8 @@ export interface Branch extends Pick<CompletedBranch, "label"> {
   /** Name that identifies the branch, whatever the order of the branches is. */
   readonly named: Named
   readonly kind: BranchKind
+  /** Label with a copy of the item from before its work, if a compensation of a durable run receives it. */
+  readonly original?: Label
 }
 
 /** Work of a branch of a split, or of all items of a forEach. */

@@ -1,5 +1,6 @@
 /** Makes the work of a split or a forEach: everything about its branches that is the same for all visits. */
 import { Effect, Function, Predicate } from "effect"
+import { copyOf } from "../../base/copyOf.ts"
 import type { AnyEffect, BranchSignal, BranchWork, ForEachWork, SplitWork } from "../../graph/Spec.ts"
 import { asking, performing } from "../call/performing.ts"
 import { giving, ItemVisit } from "../contexts.ts"
@@ -99,7 +100,8 @@ export const joinItems = (
       }
       return itemsFrom(visit, itemsOf(visit), (item, index) => {
         const label = labelItem(visit, name, item, index)
-        return { index, named: namedBy(label), label, kind }
+        const branch = { index, named: namedBy(label), label, kind }
+        return isDurable && kind.undo !== undefined ? { ...branch, original: { ...label, item: copyOf(item) } } : branch
       })
     }
   )

@@ -15,6 +15,7 @@ import { keyOfUndo } from "../storedNames.ts"
 import { compensating } from "./compensating.ts"
 import type { Discarded, Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
+import { failingOnRead, unlessUnreadable } from "./unreadable.ts"
 
 /** Run with completed steps. */
 interface Origin extends Run {
@@ -381,12 +382,12 @@ export class Rollback implements Steps {
 
   private describe({ produced, undo: { kind, state, target } }: Completed): Undone {
     const { workflow } = this.origin
-    if (target !== undefined) return { workflow, state, target, payload: produced }
+    if (target !== undefined) return { workflow, state, target, payload: unlessUnreadable(produced) }
     const { label, named, payload, value } = branchOf(produced)
     const branch = named === undefined ? {} : { branch: label.name ?? label.index ?? named.name }
     return kind === "unfinished"
-      ? { workflow, state, ...branch, unfinished: true, payload }
-      : { workflow, state, ...branch, payload: value }
+      ? { workflow, state, ...branch, unfinished: true, payload: unlessUnreadable(payload) }
+      : { workflow, state, ...branch, payload: unlessUnreadable(value) }
   }
 
   /** Idempotency key of the compensation of a step. */
@@ -404,14 +405,17 @@ export class Rollback implements Steps {
     const workKey =
       undo.kind === "unfinished" ? origin.keys.keyOfUnfinished(seq, generation) : origin.keys.keyAt(seq, generation)
     const contextOf = () =>
-      withInput(origin, {
-        run: { id: origin.id, idempotencyKey: key, key, workKey },
-        payload: branch === undefined ? produced : branch.payload,
-        cause,
-        store: completed.frame?.call?.store ?? storeOf(origin, branch?.named),
-        ...(branch && { value: branch.value, ...branch.label }),
-        ...(undo.kind === "unfinished" && { workKey })
-      })
+      withInput(
+        origin,
+        failingOnRead({
+          run: { id: origin.id, idempotencyKey: key, key, workKey },
+          payload: branch === undefined ? produced : branch.payload,
+          cause,
+          store: completed.frame?.call?.store ?? storeOf(origin, branch?.named),
+          ...(branch && { value: branch.value, ...branch.label }),
+          ...(undo.kind === "unfinished" && { workKey })
+        })
+      )
     const undone = compensating(undo, step, contextOf, origin, origin.undoLog?.retrying(key, generation?.branch))
     return origin.hooks?.compensation(step, undone) ?? undone
   }

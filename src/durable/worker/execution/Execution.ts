@@ -330,8 +330,7 @@ export class Execution implements RunJournal {
       if (status !== "undoing") yield* this.finality.beforeRollback ?? Effect.void
       const mayUndo = host.code.compensates || status === "undoing" || (run.rollback?.size ?? 0) > 0
       if (!mayUndo && (yield* stepsToUndo(host, key, run)).length === 0) return true
-      const unwritten: Array<CompletedStep> = []
-      const completed = parts.takeCompleted(unwritten)
+      const completed = parts.takeForRollback()
       if (status !== "undoing") {
         // A rollback at an exit has no reason.
         if (cause.reasons.length > 0) this.reason = host.code.codecs.cause.encode(cause)
@@ -345,7 +344,7 @@ export class Execution implements RunJournal {
       // A compensation sees what its step has stored. The journal does not get it, because the signal of the step is not taken.
       for (const { draft } of run.turns) draft?.commit()
       if (run.turns.length > 0) this.cells.settle()
-      const left = [...(yield* parts.toUndo), ...unwritten]
+      const left = yield* parts.toUndo
       if (left.length > 0) run.steps.restore(left)
       return true
     })

@@ -9,7 +9,7 @@ import type { Part, PartKey } from "../../journal/Journal.ts"
 export class RecoveredParts {
   /** Completed branches, by generation, until their values are needed. */
   private readonly done = new Map<string, Part>()
-  /** Unfinished work, called runs, and work whose transition was not written. The first equal step that starts again continues each of them. */
+  /** Unfinished work, called runs, and work whose result was refused or has led to no transition. The first equal step that starts again continues each of them. */
   private readonly begun = new Set<BegunStep>()
   /** Generations that have started again. */
   private readonly again = new Set<string>()
@@ -58,6 +58,11 @@ export class RecoveredParts {
     return this.takeNamed(workOf(step))
   }
 
+  /** Removes and returns the step of a branch whose value was refused. */
+  takeRefused(generation: WorkId | undefined): BegunStep | undefined {
+    return this.begun.size === 0 ? undefined : this.takeNamed(`branch ${nameOfGeneration(generation)}`)
+  }
+
   takeNamed(name: string): BegunStep | undefined {
     for (const step of this.begun) if (workOf(step) === name && this.begun.delete(step)) return step
     return undefined
@@ -87,8 +92,7 @@ export class RecoveredParts {
   /** Unfinished steps that no new step has continued. */
   get abandoned(): ReadonlyArray<BegunStep> {
     return [...this.begun].filter(
-      ({ generation, undo }) =>
-        undo.kind === "run" || undo.kind === "target" || !this.again.has(nameOfGeneration(generation))
+      ({ generation, undo }) => undo.kind !== "unfinished" || !this.again.has(nameOfGeneration(generation))
     )
   }
 

@@ -11,7 +11,7 @@ import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import { undoLeft } from "../../../core/engine/undo/rollbackTriggers.ts"
 import { isCalledRun, readCalleeStep } from "../../encoding/calleeSteps.ts"
 import { undoneBefore } from "../../encoding/earlierVisits.ts"
-import { isDone } from "../../encoding/keptItems.ts"
+import { isDone, isRefused } from "../../encoding/keptItems.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../../journal/Journal.ts"
 import { metadataCell, usedParts } from "../../journal/names.ts"
@@ -58,6 +58,8 @@ export class VisitParts implements PartJournal {
   /** Steps of any visit that this process has undone, or has tried to undo. */
   private tried: Set<string> | undefined
   private calleeSteps: CalleeSteps | undefined
+  /** Results of steps that their schemas have refused, by key. The journal may have less of them. */
+  private readonly refused = new Map<string, unknown>()
 
   /** `count` is the number of parts that ended attempts have left. */
   constructor(host: Host, owner: PartsRun, { parts }: Pick<LoadedRun, "parts">, count: number) {
@@ -86,9 +88,9 @@ export class VisitParts implements PartJournal {
     this.count = Math.max(this.count, n + 1)
     const ofCallee = kind === "run" && !isCalledRun(part) ? readCalleeStep(part) : undefined
     if (ofCallee !== undefined) this.ofCallees.recover(ofCallee, readGeneration(part).branch)
-    if (kind === "over" || kind === "reply" || undoProgress.value?.parts.includes(n)) return
+    if (kind === "over" || kind === "reply" || kind === "aside" || undoProgress.value?.parts.includes(n)) return
     if (ofCallee?.work !== undefined && run.keys.calledVisits.hasEnded(ofCallee.work)) this.recovered.cutOff.add(n)
-    else if (kind === "unfinished" || kind === "run" || kind === "target") {
+    else if (!isDone(part)) {
       // If work around this part is discarded before the part starts again, this part is undone with it.
       const { frame, storedAs, generation, produced, undo } = host.code.parts.read({ ...part, kind }, visit, run)
       const by = notes.over.get(n)
@@ -99,7 +101,7 @@ export class VisitParts implements PartJournal {
     }
     // The branch is registered again when its value is needed. Parts of ended attempts are left out: the next attempt executes the branch
     // again.
-    else if (isDone(part)) {
+    else {
       this.earlier.set(part.name, part)
       if (n >= notes.parts) this.recovered.addDone(part, readGeneration(part))
     }
@@ -108,6 +110,7 @@ export class VisitParts implements PartJournal {
   /** Removes the parts of the ended visit, because the next one has started. */
   clear(): void {
     this.count = 0
+    this.given = none
     this.recovered = undefined
     if (this.earlier.size > 0) this.earlier.clear()
     this.undoProgress.clear()
@@ -163,17 +166,37 @@ export class VisitParts implements PartJournal {
     branch: CompletedBranch,
     generation: WorkId | undefined,
     signal: Received | undefined
-  ): Effect.Effect<{ readonly value: unknown; readonly key: PartKey }> {
+  ): ReturnType<PartJournal["keep"]> {
     return Effect.suspend(() => {
       const { host, owner } = this
-      const write = () => host.code.parts.writeBranch(state, branch, generation, this.newKey(), owner.run)
-      const first = write()
+      const { run } = owner
+      const { payloadLimit: limit } = host.options
+      const { text, ...read } = host.code.parts.encodeBranch(state, branch, run, limit)
+      const first = { ...this.newKey(), ...host.code.parts.writeBranch(state, branch, text, generation, run, limit) }
+      if (read.refusal !== undefined) {
+        if (!first.undo) return Effect.failCause(read.refusal)
+        this.refused.set(nameOf(first), branch)
+      }
+      const taken = signal === undefined || read.refusal !== undefined ? undefined : [signal.number]
       // An undo removes its part. The signal stays the value of its branch, so it gets a part of its own.
-      const parts = signal !== undefined && first.undo ? [{ ...first, undo: false }, write()] : [first]
+      const parts =
+        taken && first.undo
+          ? [
+              { ...first, undo: false },
+              { ...first, ...this.newKey() }
+            ]
+          : [first]
       const { n, seq } = parts.at(-1)!
-      const kept = { value: host.code.parts.valueOf(first), key: { seq, n } }
-      return Effect.as(owner.write({ parts, taken: signal && [signal.number] }, branch.named), kept)
+      this.replace(this.recovered?.takeRefused(generation))
+      return Effect.as(owner.write({ parts, taken }, branch.named), { ...read, key: { seq, n } })
     })
+  }
+
+  private partOf(step: CompletedStep, key: PartKey): Part {
+    const { code, options } = this.host
+    const part = code.parts.write(step, key, this.owner.run, options.payloadLimit)
+    if (isRefused(part)) this.refused.set(nameOf(key), step.produced)
+    return part
   }
 
   /** Returns an unused key. */
@@ -183,13 +206,13 @@ export class VisitParts implements PartJournal {
 
   register(step: BegunStep): Effect.Effect<void> {
     return Effect.suspend(() => {
-      const { host, owner, recovered } = this
+      const { owner, recovered } = this
       const before = recovered?.takeBegun(step)
       step.storedAs = before?.storedAs ?? this.newKey()
       // A branch whose value is stored does no work.
       if (before === undefined && step.undo.kind === "unfinished" && recovered?.hasDone(step.generation))
         return Effect.void
-      if (before === undefined) return owner.write({ parts: [host.code.parts.write(step, step.storedAs, owner.run)] })
+      if (before === undefined) return owner.write({ parts: [this.partOf(step, step.storedAs)] })
       owner.run.steps.finish(before)
       return Effect.void
     })
@@ -203,26 +226,21 @@ export class VisitParts implements PartJournal {
     else this.finished.hold(step)
   }
 
-  /**
-   * Returns the steps completed since the last call, to be written to the journal. After that, the journal knows what a rollback has to
-   * undo. If `unwritten` is given, it receives the steps that cannot be encoded. They may be the reason why the run has failed. Without
-   * `unwritten`, the error is thrown.
-   */
-  takeCompleted(unwritten?: Array<CompletedStep>): ReadonlyArray<Part> | undefined {
-    const { host, owner } = this
+  /** Returns the steps completed since the last call, to be written to the journal. After that, the journal knows what a rollback has to undo. */
+  takeCompleted(): ReadonlyArray<Part> | undefined {
     this.finished.release(Function.constTrue)
-    const completed = owner.run.rollback?.takeCompleted().filter(({ storedAs }) => storedAs === undefined)
+    const completed = this.owner.run.rollback?.takeCompleted().filter(({ storedAs }) => storedAs === undefined)
     this.given = completed ?? none
     for (const step of this.given) this.replaceRecovered(step)
-    return completed?.flatMap((step) => {
-      try {
-        return host.code.parts.write(step, this.newKey(), owner.run)
-      } catch (error) {
-        if (unwritten === undefined) throw error
-        unwritten.push(step)
-        return []
-      }
-    })
+    return completed?.map((step) => this.partOf(step, this.newKey()))
+  }
+
+  /** Does the same for a rollback. It includes the steps of a transition whose write has failed, such as for a value of the store. */
+  takeForRollback(): ReadonlyArray<Part> | undefined {
+    if (this.given.length > 0) this.owner.run.steps.restore(this.given)
+    const parts = this.takeCompleted()
+    this.given = none
+    return parts
   }
 
   keepCompleted(): Effect.Effect<void> | undefined {
@@ -248,7 +266,6 @@ export class VisitParts implements PartJournal {
   writeCompleted(): ReadonlyArray<Part> {
     return (this.owner.run.rollback?.unwritten ?? none).flatMap((step) => {
       const parts = this.writeStep(step)
-      if (parts.length === 0) return parts
       this.replaceRecovered(step)
       this.finished.release((finished) => isSameGeneration(finished.generation, step.generation))
       return parts
@@ -257,7 +274,10 @@ export class VisitParts implements PartJournal {
 
   /** Removes the step that an earlier process had completed, if the same work has been completed again. */
   private replaceRecovered(step: CompletedStep): void {
-    const before = step.undo.kind === "target" ? this.recovered?.takeBegun(step) : undefined
+    if (step.undo.kind === "target") this.replace(this.recovered?.takeBegun(step))
+  }
+
+  private replace(before: BegunStep | undefined): void {
     if (before === undefined) return
     this.owner.run.steps.finish(before)
     this.finished.remove(before)
@@ -267,6 +287,7 @@ export class VisitParts implements PartJournal {
   putBack(finished: ReadonlyArray<PartKey>): void {
     this.finished.putBack(finished)
     this.owner.run.steps.restore(this.given)
+    this.given = none
   }
 
   /** Undoes the parts of earlier processes that nothing has continued. Returns `undefined` if there are none. */
@@ -311,7 +332,12 @@ export class VisitParts implements PartJournal {
     const { key, run } = this.owner
     return Effect.map(stepsToUndo(this.host, key, run), (steps) => {
       const others = new Set([...(this.tried ?? []), ...(this.calleeSteps?.keys ?? none).map(nameOf)])
-      return steps.filter(({ storedAs }) => storedAs === undefined || !others.has(nameOf(storedAs)))
+      return steps.flatMap((step) => {
+        // Each step of a journal has a key.
+        const name = nameOf(step.storedAs!)
+        if (others.has(name)) return []
+        return this.refused.has(name) ? { ...step, produced: this.refused.get(name) } : step
+      })
     })
   }
 
@@ -344,23 +370,15 @@ export class VisitParts implements PartJournal {
   /** Gives a key to a step that is about to be undone, if it has none. Returns the part to write for it. */
   private writeStep(step: CompletedStep): ReadonlyArray<Part> {
     if (step.storedAs !== undefined) return []
-    try {
-      const key = this.newKey()
-      const part = this.host.code.parts.write(step, key, this.owner.run)
-      step.storedAs = key
-      return [part]
-    } catch {
-      // This process undoes the step, although it cannot be encoded. If the process dies before that, no other process can undo it.
-      return []
-    }
+    step.storedAs = this.newKey()
+    return [this.partOf(step, step.storedAs)]
   }
 
   undone(step: CompletedStep): Effect.Effect<void> {
     const { owner, recovered, undoProgress } = this
     recovered?.forget(step)
-    // A step without a key was never written. So there is nothing to update in the journal.
-    if (step.storedAs === undefined) return Effect.void
-    const { n, seq } = step.storedAs
+    // `undoing` has written the step.
+    const { n, seq } = step.storedAs!
     owner.visit.notes.over.delete(n)
     if (seq === owner.seq) undoProgress.undone(n)
     // The step of a branch has the form of a branch.

@@ -1,0 +1,158 @@
+/** Values that a compensation needs, and that no schema stores: the items of a forEach, and results that their schema refuses. */
+import { DateTime, Predicate, Record, Result } from "effect"
+import { failingOnRead, Unreadable } from "../../core/engine/undo/unreadable.ts"
+import { sizeOver } from "../journal/payloadLimit.ts"
+import type { ValueCodec } from "./codecs.ts"
+
+/** A value as JSON. All that is not a text, a finite number, a boolean or `null` is a pair of its kind and its content. */
+type Data =
+  | string
+  | number
+  | boolean
+  | null
+  | readonly ["undefined" | "lost"]
+  | readonly ["number" | "bigint" | "Date" | "Utc", string]
+  | readonly ["bytes" | "Buffer", ReadonlyArray<number>]
+  | readonly ["list" | "Set", ReadonlyArray<Data>]
+  | readonly ["Map", ReadonlyArray<readonly [Data, Data]>]
+  | readonly ["object" | "instance", Readonly<Record<string, Data>>]
+
+export interface StoredData {
+  readonly data: Data
+  /** Whether reading gives all of the value back. Of the instance of a class, it gives only the fields. */
+  readonly isWhole: boolean
+}
+
+/** Writes a value without a schema; `undefined` if it has more than `limit` bytes, or is no data at all. */
+export const writeData = (whole: unknown, limit: number): StoredData | undefined => {
+  let isWhole = true
+  const around = new Set<unknown>()
+  const ofProperty = (value: unknown): Data =>
+    Result.getOrElse(
+      Result.try(() => write(value)),
+      () => {
+        isWhole = false
+        return ["lost"]
+      }
+    )
+  const ofObject = (value: object): Data => {
+    if (value instanceof Date) return ["Date", String(value.getTime())]
+    if (DateTime.isDateTime(value) && DateTime.isUtc(value)) return ["Utc", String(DateTime.toEpochMillis(value))]
+    if (value instanceof Uint8Array && value.length < limit)
+      return [value.constructor.name === "Buffer" ? "Buffer" : "bytes", [...value]]
+    if (Array.isArray(value) || value instanceof Set)
+      return [Array.isArray(value) ? "list" : "Set", Array.from(value, write)]
+    if (value instanceof Map) return ["Map", Array.from(value, ([key, inner]) => [write(key), write(inner)] as const)]
+    const isRecord = [Object.prototype, null].includes(Object.getPrototypeOf(value))
+    // An instance within the value may be a connection, with its password.
+    if (!isRecord && (value !== whole || ArrayBuffer.isView(value))) throw new Error("no data")
+    isWhole &&= isRecord
+    const fields = Object.entries(value).map(([name, inner]) => [name, ofProperty(inner)] as const)
+    return [isRecord ? "object" : "instance", Object.fromEntries(fields)]
+  }
+  const write = (value: unknown): Data => {
+    if (value === null || typeof value === "string" || typeof value === "boolean") return value
+    if (value === undefined) return ["undefined"]
+    if (typeof value === "bigint") return ["bigint", String(value)]
+    if (Object.is(value, -0)) return ["number", "-0"]
+    if (typeof value === "number") return Number.isFinite(value) ? value : ["number", String(value)]
+    if (typeof value !== "object" || around.has(value)) throw new Error("no data")
+    around.add(value)
+    try {
+      return ofObject(value)
+    } finally {
+      around.delete(value)
+    }
+  }
+  const data = Result.getOrUndefined(Result.try(() => write(whole)))
+  return data === undefined || sizeOver(JSON.stringify(data), limit) !== undefined ? undefined : { data, isWhole }
+}
+
+/** Reads a value. Reading a part of it that was not stored throws. */
+export const readData = (data: Data): unknown => {
+  if (data === null || typeof data !== "object") return data
+  switch (data[0]) {
+    case "undefined":
+      return undefined
+    case "lost":
+      return new Unreadable(notStored("a property"))
+    case "number":
+      return Number(data[1])
+    case "bigint":
+      return BigInt(data[1])
+    case "Date":
+      return new Date(Number(data[1]))
+    case "Utc":
+      return DateTime.makeUnsafe(Number(data[1]))
+    case "bytes":
+      return Uint8Array.from(data[1])
+    case "Buffer":
+      return (globalThis.Buffer ?? Uint8Array).from(data[1])
+    case "list":
+      return data[1].map(readData)
+    case "Set":
+      return new Set(data[1].map(readData))
+    case "Map":
+      return new Map(data[1].map(([key, inner]) => [readData(key), readData(inner)]))
+    case "object":
+      return failingOnRead(Record.map(data[1], readData))
+    case "instance":
+      return new Proxy(failingOnRead(Record.map(data[1], readData)), onlyFields)
+  }
+}
+
+/** A getter of the class must not read as `undefined`. */
+const onlyFields: ProxyHandler<Readonly<Record<string, unknown>>> = {
+  get: (fields, name) => {
+    if (!Predicate.isString(name)) return undefined
+    if (Object.hasOwn(fields, name)) return fields[name]
+    throw notStored(`'${name}' of an instance of a class`)
+  }
+}
+
+const notStored = (what: string): Error =>
+  new Error(
+    `The compensation reads ${what} that the journal could not store: undo the step by \`run.workKey\` and call \`undoAgain\`, or by hand and call \`resolve\``
+  )
+
+/** A result that its schema refuses: its text without the rules of the schema, or its data, or neither. */
+interface Refused {
+  readonly text?: string
+  readonly data?: Data
+}
+
+/** Beginning of the text of a refused result. No JSON has it, so no schema takes such a text for a result. */
+const mark = "!"
+
+/** Text in place of a value that is not known. */
+export const lostText: string = `${mark}{}`
+
+export const isRefusedText = (text: string): boolean => text.startsWith(mark)
+
+/** Writes a value without the rules of its schema; `undefined` if the schema could not read it again. */
+export const writeReadable = ({ decode, rewrite }: ValueCodec, value: unknown): string | undefined =>
+  Result.getOrUndefined(
+    Result.try(() => {
+      const text = rewrite(value)
+      decode(text)
+      return text
+    })
+  )
+
+/** Writes a result that its schema refuses, as far as that is possible. */
+export const writeRefused = (codec: ValueCodec | undefined, value: unknown, limit: number): string => {
+  const text = codec && writeReadable(codec, value)
+  const stored = text === undefined ? writeData(value, limit) : undefined
+  return (
+    mark + JSON.stringify({ ...(text && { text }), ...(stored?.isWhole && { data: stored.data }) } satisfies Refused)
+  )
+}
+
+/** Reads the text of a result, also of a refused one. */
+export const readResult = (decode: ValueCodec["decode"], stored: string): unknown => {
+  if (!isRefusedText(stored)) return decode(stored)
+  const { data, text }: Refused = JSON.parse(stored.slice(mark.length))
+  if (text !== undefined) return decode(text)
+  if (data === undefined) throw notStored("a value")
+  return readData(data)
+}

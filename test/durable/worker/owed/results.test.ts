@@ -1,0 +1,202 @@
+/** Work that has completed is undone, whatever a schema says of its result, and whatever its item is made of. */
+import { assert, describe, it } from "@effect/vitest"
+import { DateTime, Effect, Layer, Schema, Stream } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { z } from "zod"
+import { untyped } from "../../../support/loose.ts"
+import { memoryJournal, sqliteJournal } from "../../kinds.ts"
+import { Approve, cancelled, define, ended, layerOf, Order, openShop, paid, Receipt, type Shop, start } from "./shop.ts"
+
+class Child extends define("Child").start("Pay") {}
+
+const child = (shop: Shop, receipt: typeof Receipt.Type) =>
+  Child.implement({
+    Pay: Child.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))).compensate({
+      Approve: (c) => shop.refund(c, () => c.payload)
+    }),
+    Approve: ({ to }) => to.Done()
+  })
+
+const split = (shop: Shop, receipt: typeof Receipt.Type) =>
+  Order.split("Pay", { card: (c) => Effect.as(shop.bank.pay("card", c), receipt) })
+
+const onward = { cents: 1 }
+
+/** Orders whose work charges, and has `receipt` as its result. */
+const kinds = {
+  "a task": (shop, receipt) =>
+    layerOf(
+      Order.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))).compensate({
+        Approve: (c) => shop.refund(c, () => c.payload)
+      })
+    ),
+  "a timer handler": (shop, receipt) =>
+    layerOf(
+      Order.task("Pay", () => Effect.never)
+        .after(1, (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt)))
+        .compensate({ Approve: (c) => shop.refund(c, () => c.payload) })
+    ),
+  "a branch": (shop, receipt) =>
+    layerOf(
+      split(shop, receipt)
+        .journal({ card: Receipt })
+        .compensate({ card: (c) => shop.refund(c, () => c.value) })
+        .join(Join.all, ({ to }) => to.Approve(onward))
+    ),
+  "a branch with `unfinished` and Zod": (shop, receipt) =>
+    layerOf(
+      split(shop, receipt)
+        .journal({ card: z.object({ cents: z.int() }) })
+        .compensate({ card: (c) => shop.refund(c, () => c.value) }, { unfinished: true })
+        .join(Join.allSettled, ({ to }) => to.Approve(onward))
+    ),
+  "an async item": (shop, receipt) =>
+    layerOf(
+      Order.forEach(
+        "Pay",
+        () => ["card"],
+        async (c) => Effect.runSync(Effect.as(shop.bank.pay("card", c), receipt))
+      )
+        .journal(Receipt)
+        .compensate((c) => shop.refund(c, () => c.value))
+        .join(Join.all, ({ to }) => to.Approve(onward))
+    ),
+  "a durable child": (shop, receipt) =>
+    Layer.provide(
+      Durable.layer(
+        Order.implement({ Pay: Workflow.call(Child, () => 1, { Done: ({ to }) => to.Approve(onward) }), Approve })
+      ),
+      Durable.layer(child(shop, receipt))
+    )
+} satisfies Record<string, (shop: Shop, receipt: typeof Receipt.Type) => unknown>
+
+const refused = {
+  "a rule": { cents: 19.99 * 100 },
+  "a type": untyped<typeof Receipt.Type>({ cents: 1999n, at: new Date(5) })
+}
+
+describe.each(Object.entries(kinds))("%s", (_, kind) => {
+  it.live.each(Object.entries(refused))("is undone if its result breaks %s", ([, receipt]) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), Effect.andThen(start, ended)), ["failed", 0])
+      assert.deepStrictEqual(shop.seen, [receipt])
+      shop.bank.check()
+    })
+  )
+
+  it.live.each(Object.entries(refused))("is undone by another process if its result breaks %s", ([name, receipt]) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(name === "a rule" ? memoryJournal : sqliteJournal)
+      shop.bank.isDown = true
+      assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), Effect.andThen(start, ended)), ["failed", 1])
+      shop.bank.isDown = false
+      const again = Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+      assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), again), ["failed", 0])
+      assert.deepStrictEqual(shop.seen, [receipt])
+      shop.bank.check()
+    })
+  )
+})
+
+it.live.each([0.5, 1e9])("a task is undone if the store cannot take its value: %s", (total) =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    const Pay = Order.task("Pay", (c) =>
+      Effect.as(Effect.andThen(shop.bank.pay("card", c), c.store.set("total", total)), c.to.Approve({ cents: 1 }))
+    ).compensate({ Approve: (c) => shop.refund(c) })
+    const layer = Durable.layer(Order.implement({ Pay, Approve }), { payloadLimit: total > 1 ? 8 : 100 })
+    assert.deepStrictEqual(yield* shop.process(layer, Effect.andThen(start, ended)), ["failed", 0])
+    assert.deepStrictEqual(shop.seen, ["refund"])
+  })
+)
+
+it.live("a result that is no data stays owed, until a compensation does without it", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    const receipt = untyped<typeof Receipt.Type>({ cents: new WeakMap() })
+    shop.bank.isDown = true
+    yield* shop.process(kinds["a branch"](shop, receipt), Effect.andThen(start, ended))
+    shop.bank.isDown = false
+    const again = Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+    assert.deepStrictEqual(yield* shop.process(kinds["a branch"](shop, receipt), again), ["failed", 1])
+    const byKey = split(shop, receipt)
+      .journal({ card: Receipt })
+      .compensate({ card: (c) => shop.refund(c) })
+      .join(Join.all, ({ to }) => to.Approve(onward))
+    assert.deepStrictEqual(yield* shop.process(layerOf(byKey), again), ["failed", 0])
+    shop.bank.check()
+  })
+)
+
+it.live("a refused branch that was not undone is executed again under its key, and undone once", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    const Pay = split(shop, refused["a rule"])
+      .journal({ card: Receipt })
+      .compensate({ card: (c) => shop.refund(c) })
+      .join(Join.all, ({ to }) => to.Approve(onward))
+    const keeping = layerOf(Pay, { rollback: () => false })
+    assert.deepStrictEqual(yield* shop.process(keeping, Effect.andThen(start, ended)), ["failed", 1])
+    const mended = kinds["a branch"](shop, onward)
+    yield* shop.process(
+      mended,
+      Effect.andThen(Durable.retry(Order, "o"), Durable.wait(Order, "o", { until: "Approve" }))
+    )
+    shop.bank.check("card")
+    assert.deepStrictEqual(yield* shop.process(mended, cancelled), ["cancelled", 0])
+    assert.deepStrictEqual(shop.seen, [onward])
+  })
+)
+
+describe("a streamed item", () => {
+  class Row {
+    readonly id = "a"
+    readonly due = new Date(7)
+    get iban() {
+      return `DE-${this.id}`
+    }
+  }
+
+  const undoing = <Item extends object>(make: () => Item, read: (item: Item) => unknown) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const Pay = Order.forEach(
+        "Pay",
+        () => Stream.make(make()),
+        (c) => Effect.map(shop.bank.pay("card", c), () => void Object.assign(c.item, { note: "sent" })),
+        { name: () => "row" }
+      )
+        .journal(Schema.Void)
+        .compensate((c) => shop.refund(c, () => read(c.item)))
+        .join(Join.all, ({ to }) => to.Approve(onward))
+      yield* shop.process(layerOf(Pay), paid)
+      return [...(yield* shop.process(layerOf(Pay), cancelled)), ...shop.seen]
+    })
+
+  const rows = {
+    plain: () => ({ id: "a" }),
+    "with dates": () => ({ due: new Date(7), at: DateTime.makeUnsafe(8), note: undefined }),
+    "with numbers": () => ({ id: 5n, rates: [Number.NaN, -0, 1.5], blob: Buffer.from("ab"), bytes: Uint8Array.of(1) }),
+    "with collections": () => ({ tags: new Set(["a"]), sums: new Map([[1, { at: new Date(1) }]]), pair: ["lost"] })
+  }
+
+  it.live.each(Object.entries(rows))("is undone as it was before its work: %s", ([, make]) =>
+    Effect.map(
+      undoing<object>(make, (item) => item),
+      (result) => assert.deepStrictEqual(result, ["cancelled", 0, make()])
+    )
+  )
+
+  it.live("gives what is stored of it, and fails the compensation that reads more", () =>
+    Effect.gen(function* () {
+      const nested = () => ({ id: "a", row: new Row() })
+      assert.deepStrictEqual(yield* undoing(nested, ({ id }) => id), ["cancelled", 0, "a"])
+      assert.deepStrictEqual(yield* undoing(nested, ({ row }) => row), ["failed", 1])
+      const row = () => new Row()
+      assert.deepStrictEqual(yield* undoing(row, ({ due }) => due), ["cancelled", 0, new Date(7)])
+      assert.deepStrictEqual(yield* undoing(row, ({ iban }) => iban), ["failed", 1])
+    })
+  )
+})
