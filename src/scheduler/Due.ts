@@ -28,13 +28,15 @@ export interface Running extends Due {
 /** Run in progress. It has no fiber until this process starts to wait for it. */
 export type CurrentRun = Running | (Due & { readonly fiber?: undefined })
 
-/** Makes a due run. The same tick has the same id in every process with the scheduler. */
+/** Returns the id of the run of a tick. It is the same in every process with the scheduler. */
+export const tickId = (job: JobSetup, time: number): string =>
+  `${job.scheduler}/${job.id}/${new Date(time).toISOString()}`
+
 export const makeDue = (job: JobSetup, time: number, input: unknown, triggered: boolean): Due => {
-  const name = triggered ? makeRunId() : new Date(time).toISOString()
   const scheduled = job.timetable.date(time)
   const accepted = Deferred.makeUnsafe<boolean>()
   const exit = Deferred.makeUnsafe<AnyExit>()
-  const id = `${job.scheduler}/${job.id}/${name}`
+  const id = triggered ? `${job.scheduler}/${job.id}/${makeRunId()}` : tickId(job, time)
   return { id, isGoingOn: false, scheduled, input, triggered, accepted, exit }
 }
 

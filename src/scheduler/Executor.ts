@@ -2,6 +2,7 @@
 import { Cause, DateTime, Deferred, Effect, Exit, Fiber, Schedule } from "effect"
 import { RunNotFound } from "../core/base/Errors.ts"
 import { forLog } from "../core/base/errorText.ts"
+import { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
 import { count } from "../core/base/words.ts"
 import { sleepTowards } from "../core/engine/time.ts"
 import type { AnyDefinition } from "../core/types/Table.ts"
@@ -9,10 +10,12 @@ import { Backoff } from "./Backoff.ts"
 import { type AnyExit, type Due, inputOf } from "./Due.ts"
 import { runOptionsOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
-import { begin, end, type JobState } from "./JobState.ts"
+import { begin, end, isKnown, type JobState } from "./JobState.ts"
 import type { RunQueue } from "./RunQueue.ts"
 import type { SharedState } from "./SharedState.ts"
 import type { CompletedRun } from "./Status.ts"
+import type { Ticker } from "./Ticker.ts"
+import { beginTick } from "./tickQueue.ts"
 
 /** Schedule of about 10 seconds. Within this time, a run that another process has reported as started must appear in the journal. */
 const untilStarted = Schedule.upTo(Schedule.exponential("10 millis"), { times: 10 })
@@ -21,13 +24,15 @@ export class Executor {
   private readonly job: JobSetup
   private readonly shared: SharedState
   private readonly queue: RunQueue
+  private readonly ticker: Ticker
   private readonly backoff: Backoff
   private completed: ReadonlyArray<CompletedRun<AnyDefinition>> = []
 
-  constructor(job: JobSetup, shared: SharedState, queue: RunQueue) {
+  constructor(job: JobSetup, shared: SharedState, queue: RunQueue, ticker: Ticker) {
     this.job = job
     this.shared = shared
     this.queue = queue
+    this.ticker = ticker
     this.backoff = new Backoff(job.options.backoff, job.now)
   }
 
@@ -39,9 +44,12 @@ export class Executor {
   /** Starts due runs. It is interrupted when the scope of the scheduler closes. */
   readonly work: Effect.Effect<never> = Effect.gen({ self: this }, function* () {
     while (true) {
+      const { behind, queued, tripped } = this.shared.state
+      // The end of a run makes room for a missed tick, or trips the job.
+      if (behind === true || (tripped && queued !== undefined)) yield* this.ticker.take
       this.queue.changed.closeUnsafe()
       if (this.queue.next !== undefined) yield* this.finish(yield* Fiber.await(yield* Effect.forkChild(this.start)))
-      else if (this.queue.isEmpty) yield* this.queue.changed.await
+      else if (!this.queue.hasTicks) yield* this.queue.changed.await
       else yield* Effect.raceFirst(sleepTowards(this.shared.state.backoffUntil), this.queue.changed.await)
     }
   })
@@ -55,12 +63,13 @@ export class Executor {
     const started = this.job.now()
     this.queue.running = { ...due, started: DateTime.makeUnsafe(started), fiber }
     const run = { id, scheduled: DateTime.toEpochMillis(due.scheduled), started, triggered }
-    const begun = isGoingOn ? Effect.succeed(false) : this.shared.change((state) => begin(state, run))
-    return Effect.flatMap(begun, (isOwn) => {
-      if (isOwn) return annotate(this.job, id, this.run(due))
-      if (isGoingOn || this.shared.isKnown(due)) return annotate(this.job, id, this.follow(due))
+    const begins = (state: JobState) =>
+      triggered ? begin(state, run) : beginTick(this.job, state, run.scheduled, started)
+    return Effect.flatMap(isGoingOn ? Effect.succeed(false) : this.shared.change(begins), (isChanged) => {
+      if (isChanged && this.shared.state.run?.id === id) return annotate(this.job, id, this.run(due))
+      if (isGoingOn || isKnown(this.shared.state, id)) return annotate(this.job, id, this.follow(due))
       this.queue.running = undefined
-      this.queue.putBack(due)
+      if (triggered) this.queue.putBack(due)
       return Effect.void
     })
   })
@@ -110,8 +119,10 @@ export class Executor {
       const completed = { id, scheduled, started, ended: DateTime.makeUnsafe(ended), exit }
       // The definition determines the types of the outcome and the failure.
       this.completed = [...this.completed, completed as CompletedRun<AnyDefinition>].slice(-this.job.historyLength)
-      // A process that has stopped waiting leaves the run to other processes.
-      const isLeft = this.job.durable !== undefined && this.shared.isStopped && Exit.hasInterrupts(exit)
+      // A process that has stopped waiting, for the run or for the journal, leaves the run to other processes.
+      const isCutOff =
+        Exit.hasInterrupts(exit) || (failure !== undefined && Cause.squash(failure) instanceof JournalUnavailable)
+      const isLeft = this.job.durable !== undefined && this.shared.isStopped && isCutOff
       const isFirst =
         !isLeft &&
         (yield* this.shared.change((state) =>

@@ -52,7 +52,8 @@ export interface JobOptions<D extends AnyDefinition, Trip extends number, Queue 
   readonly overlap?: Overlap<Queue> | undefined
   /**
    * Policy for missed ticks. Ticks are missed while the machine sleeps or, for a durable workflow, while no process is up. `"last"` takes
-   * only the last missed tick, late. `"all"` takes each of them, and `"none"` takes none. Default: `"last"`.
+   * only the last missed tick, late. `"none"` takes none. `"all"` starts a run for each, one after the other, whatever `overlap` is. Ticks
+   * that come before the job has caught up wait for their turn, too. Default: `"last"`.
    */
   readonly missed?: "last" | "all" | "none" | undefined
   /**

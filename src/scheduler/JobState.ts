@@ -22,13 +22,17 @@ export interface JobState {
   /** Delay after the last failure, and its end. */
   readonly delay: number
   readonly backoffUntil: number
-  /** Last tick that was taken. */
+  /** Time up to which each tick was queued or skipped. */
   readonly last: number
   /** Timetable of the last tick. */
   readonly of?: string | undefined
   readonly run: Begun | undefined
-  /** Ticks that wait for a later call of `Durable.work`. A process that stays has its queue in memory. */
+  /** Ticks whose runs have not begun. */
   readonly queued?: ReadonlyArray<number> | undefined
+  /** Whether the job is making up for missed ticks, by `missed: "all"`. Ticks after `last` then stay due until there is room for them. */
+  readonly behind?: true | undefined
+  /** Number of skipped ticks. */
+  readonly missed?: number | undefined
   /** Ids of the last runs that ended. A process that is late with one of their ticks does not start the run again. */
   readonly ended: ReadonlyArray<string>
 }
@@ -48,11 +52,8 @@ export const initial = (now: number): JobState => ({
   ended: []
 })
 
-/** Sets the timetable of a job. If the timetable has changed, due ticks of the old one do not count as missed. */
-export const withTimetable = (state: JobState, of: string, now: number): JobState => {
-  if (state.of === of) return state
-  return state.of === undefined ? { ...state, of } : { ...state, of, last: now }
-}
+/** Whether a run is in progress, or is one of the last that have ended. */
+export const isKnown = ({ ended, run }: JobState, id: string): boolean => run?.id === id || ended.includes(id)
 
 /**
  * Records the start of a run in the state of a job. Returns the state unchanged if another run is in progress, the job has tripped, or the

@@ -1,4 +1,4 @@
-/** A job within a call of `Durable.work`. No process outlasts its runs, so its queue is stored, too. */
+/** A job within a call of `Durable.work`, where no process outlasts its runs. */
 import { Cause, Duration, Effect, Exit, Result, Semaphore } from "effect"
 import type { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
 import { isEnded } from "../core/base/status.ts"
@@ -11,13 +11,11 @@ import { logFailure } from "./Executor.ts"
 import { runOptionsOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
 import { type Begun, end, type JobState } from "./JobState.ts"
-import { beginQueued, queueTicks } from "./storedQueue.ts"
+import { type JobChange, Skips, withSkips } from "./Skips.ts"
+import { afterHeadStart, beginTick, overtaking, takeTicks } from "./tickQueue.ts"
 
 /** Time within which a triggered run that another process has begun must appear in the journal, in milliseconds. */
 const untilStarted = 10_000
-
-/** Longest time for which a due tick waits for the last run at the start of a call, in milliseconds. */
-const headStart = 5_000
 
 export class OneCallJob implements InvocationJob {
   private readonly job: JobSetup
@@ -42,9 +40,10 @@ export class OneCallJob implements InvocationJob {
 
   /** Includes the ticks of a job that takes none, because a busy call does not hear of the operator. */
   private nextCheck(): number {
-    const { backoffUntil, last, queued = [], run } = this.state
+    const { backoffUntil, behind, last, queued = [], run } = this.state
     const isHeldBack = run === undefined && queued.length > 0
-    const tick = this.job.timetable.after(last) ?? Number.POSITIVE_INFINITY
+    // A missed tick waits for the end of a run or of the backoff, and needs no call before.
+    const tick = this.job.timetable.after(behind === true ? this.job.now() : last) ?? Number.POSITIVE_INFINITY
     return Math.min(tick, this.expected, isHeldBack ? backoffUntil : Number.POSITIVE_INFINITY)
   }
 
@@ -58,8 +57,11 @@ export class OneCallJob implements InvocationJob {
         if (run !== undefined && run.id !== seen) isDue = (yield* this.follow(run)) || isDue
         seen = run?.id
         const now = this.job.now()
-        const moved = (state: JobState) => beginQueued(this.job, queueTicks(this.job, state, now), now)
-        if (moved(this.state) !== this.state) yield* this.change(moved)
+        const moved: JobChange = (state, skips) => {
+          const taken = takeTicks(this.job, state, skips, { now })
+          return taken.queued === undefined ? taken : beginTick(this.job, taken, taken.queued[0]!, now)
+        }
+        while (moved(this.state, new Skips()) !== this.state) yield* this.change(moved)
         if (this.state.run === undefined || this.state.run.id === seen) return (yield* this.makeRoom) || isDue
       }
       // A run that has begun in the state of the job has to reach the journal, too.
@@ -67,22 +69,23 @@ export class OneCallJob implements InvocationJob {
   )
 
   readonly ticks: Effect.Effect<never> = Effect.gen({ self: this }, function* () {
-    // The last run may only be late, because no call came in time. It may end first, so that it does not overlap with a due tick.
     const now = this.job.now()
-    const patience = Math.min(now + headStart, (this.job.timetable.after(now) ?? Number.POSITIVE_INFINITY) - 1)
-    for (let at = Math.max(this.nextCheck(), this.state.run === undefined ? now : patience); ; ) {
-      // A queued tick waits for the end of a run, of which nothing notifies the job.
-      const limit = Math.min(at - this.job.now(), this.state.queued === undefined ? Number.POSITIVE_INFINITY : 1000)
+    for (let at = Math.max(this.nextCheck(), this.state.run === undefined ? now : afterHeadStart(this.job, now)); ; ) {
+      // A queued or missed tick waits for the end of a run, of which nothing notifies the job.
+      const hasTicks = this.state.queued !== undefined || this.state.behind === true
+      const limit = Math.min(at - this.job.now(), hasTicks ? 1000 : Number.POSITIVE_INFINITY)
       yield* sleepUntil(Duration.millis(Math.max(0, limit)))
       const advanced = yield* Effect.result(this.advance)
       at = Result.isSuccess(advanced) ? this.nextCheck() : this.job.now() + 1000
     }
   })
 
-  private change(change: (state: JobState) => JobState): Effect.Effect<boolean, JournalUnavailable> {
-    return this.durable.changeOnce(this.state, change, (state) => {
-      this.state = state
-    })
+  private change(change: JobChange): Effect.Effect<boolean, JournalUnavailable> {
+    return withSkips(this.job, change, (changed) =>
+      this.durable.changeOnce(this.state, changed, (state) => {
+        this.state = state
+      })
+    )
   }
 
   /** Starts the run of a tick if it is not in the journal, and returns whether it did. Records the end of a run that has ended. */
@@ -118,9 +121,10 @@ export class OneCallJob implements InvocationJob {
 
   /** Cancels the run in progress if the overlap policy says so, and returns whether it did. */
   private readonly makeRoom: Effect.Effect<boolean, JournalUnavailable> = Effect.suspend(() => {
-    const { queued: [tick] = [], run } = this.state
+    const { run } = this.state
+    const tick = overtaking(this.job, this.state)
     const isOvertaken = run !== undefined && tick !== undefined && tick > run.scheduled
-    if (this.job.options.overlap !== "cancel" || !isOvertaken || this.cancelled === run.id) return Effect.succeed(false)
+    if (!isOvertaken || this.cancelled === run.id) return Effect.succeed(false)
     return Effect.map(this.durable.cancel(run.id), () => {
       this.cancelled = run.id
       return true

@@ -1,16 +1,20 @@
-/** Due runs of a job, and the one in progress. The overlap policy decides which runs get a place in the queue. */
+/** Due runs of a job, and the one in progress. Queued ticks are in the state of the job, and triggered runs only in this process. */
 import { Array, DateTime, Deferred, Exit, Latch, Result } from "effect"
 import { type CurrentRun, type Due, endRun, makeDue, type Running } from "./Due.ts"
 import { queueOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
-import type { JobState } from "./JobState.ts"
+import { isKnown, type JobState } from "./JobState.ts"
 import type { SharedState } from "./SharedState.ts"
+import type { JobChange } from "./Skips.ts"
+import { dropTicks, overtaking } from "./tickQueue.ts"
+
+const timeOf = ({ scheduled }: Due): number => DateTime.toEpochMillis(scheduled)
 
 export class RunQueue {
   private readonly job: JobSetup
   private readonly shared: SharedState
+  /** Runs that other processes have begun, and then triggered runs. */
   private waiting: ReadonlyArray<Due> = []
-  private missedTicks = 0
   /** Run that the `Executor` has taken from the queue. */
   running: Running | undefined
   /**
@@ -24,9 +28,13 @@ export class RunQueue {
     this.shared = shared
   }
 
-  /** Run that may begin next. */
+  /** Run that may begin next. Ticks wait for the end of the backoff, but triggered runs do not. */
   get next(): Due | undefined {
-    return this.ready(this.waiting)
+    const { job, shared } = this
+    const [due] = this.waiting
+    const tick = shared.isTicking() && shared.state.backoffUntil <= job.now() ? shared.state.queued?.[0] : undefined
+    if (tick === undefined || (due !== undefined && (due.isGoingOn || timeOf(due) < tick))) return due
+    return makeDue(job, tick, job.options.input, false)
   }
 
   /** Run in progress, in this process or in another one. */
@@ -34,77 +42,89 @@ export class RunQueue {
     return this.running ?? this.waiting.find(({ isGoingOn }) => isGoingOn)
   }
 
-  get isEmpty(): boolean {
-    return this.waiting.length === 0
+  /** Whether a tick waits that this process may begin. */
+  get hasTicks(): boolean {
+    return this.shared.isTicking() && this.shared.state.queued !== undefined
+  }
+
+  /** Number of triggered runs that the state of the job does not have yet. */
+  get triggered(): number {
+    return [...this.waiting, ...(this.running ? [this.running] : [])].filter(
+      ({ id, isGoingOn, triggered }) => triggered && !isGoingOn && !this.hasBegun(id)
+    ).length
   }
 
   /** Number of queued runs that no process has begun. */
   get length(): number {
-    return this.waiting.filter(({ isGoingOn }) => !isGoingOn).length
+    return this.triggered + (this.shared.state.queued?.length ?? 0)
   }
 
-  /** Number of ticks that have started no run. */
-  get missed(): number {
-    return this.missedTicks
-  }
-
-  /** Counts a tick as missed. */
-  miss(): void {
-    this.missedTicks++
-  }
-
-  /** Removes the run that may begin next, and returns it. */
+  /** Removes the run that may begin next, and returns it. A tick stays in the state of the job until its run begins. */
   take(): Due | undefined {
     const due = this.next
     this.waiting = this.waiting.filter((other) => other !== due)
     return due
   }
 
-  /** Drops all queued runs, and forgets a run of another process. */
-  clear(): void {
+  /** Drops all triggered runs, and returns them. Forgets a run of another process. */
+  clear(): ReadonlyArray<Due> {
+    const dropped = this.waiting.filter(({ isGoingOn }) => !isGoingOn)
     this.drop(() => true)
     this.waiting = []
+    return dropped
   }
 
   /** Adapts the queue to a state of the job. If another process has started a run, this process waits for its end, too. */
-  adopt({ paused, run, tripped }: JobState): void {
-    if (tripped || paused) this.drop((due) => tripped || !due.triggered)
-    if (run === undefined || run.id === this.running?.id) return
-    const { id, scheduled, triggered } = run
-    // The same run may be queued in this process.
-    const own = this.waiting.find((due) => due.id === id)
-    if (own?.isGoingOn === true) return
-    const due = own ?? makeDue(this.job, scheduled, this.job.options.input, triggered)
-    this.waiting = [{ ...due, id, isGoingOn: true }, ...this.waiting.filter((other) => other !== own)]
+  adopt({ run, tripped }: JobState): void {
+    if (tripped) this.drop(() => true)
+    if (run === undefined || run.id === this.running?.id || this.waiting.some(({ id }) => id === run.id)) return
+    const due = makeDue(this.job, run.scheduled, this.job.options.input, run.triggered)
+    this.waiting = [{ ...due, id: run.id, isGoingOn: true }, ...this.waiting]
     this.changed.openUnsafe()
   }
 
-  /** Queues a run, if the overlap policy has room for it. */
+  /** Skips the ticks whose place a triggered run is about to take. Missed ticks keep theirs. */
+  readonly beforeTrigger: JobChange = (state, skips) => {
+    const { overlap = "skip" } = this.job.options
+    const isHeldBack = state.run === undefined && state.backoffUntil > this.job.now()
+    const takesPlace = overlap === "cancel" || (overlap === "skip" && isHeldBack)
+    return takesPlace && state.behind !== true && !this.shared.isStopped
+      ? dropTicks(this.job, state, skips, "replaced", this.job.now())
+      : state
+  }
+
+  /** Queues a triggered run, if the overlap policy has room for it. */
   offer(due: Due): boolean {
     if (!this.makeRoom(due)) return false
-    this.waiting = [...this.waiting, due]
+    this.waiting = [...this.waiting, due].toSorted(
+      (one, other) => Number(other.isGoingOn) - Number(one.isGoingOn) || timeOf(one) - timeOf(other)
+    )
     return true
   }
 
-  /** Queues a run again that could not begin, because another process has changed the state of the job. */
+  /** Queues a triggered run again that could not begin, because another process has changed the state of the job. */
   putBack(due: Due): void {
-    const hasRoom = (due.triggered || this.shared.isTicking()) && this.offer(due)
+    const hasRoom = this.offer(due)
     Deferred.doneUnsafe(due.accepted, Exit.succeed(hasRoom))
-    if (!hasRoom) this.lose(due)
-    this.waiting = this.waiting.toSorted(
-      (one, other) =>
-        Number(other.isGoingOn) - Number(one.isGoingOn) ||
-        DateTime.toEpochMillis(one.scheduled) - DateTime.toEpochMillis(other.scheduled)
-    )
+    if (!hasRoom) lose(due)
   }
 
-  /** Drops queued runs. */
+  /** Ends the runs that were due before a queued tick, if the overlap policy says so. */
+  giveWay(): void {
+    const tick = overtaking(this.job, this.shared.state)
+    if (tick === undefined || this.shared.isStopped) return
+    this.drop((due) => timeOf(due) < tick)
+    const { current } = this
+    if (current !== undefined && timeOf(current) < tick) endRun(this.job, current)
+  }
+
+  /** Drops triggered runs. */
   drop(which: (due: Due) => boolean): void {
     const [kept, dropped] = Array.partition(this.waiting, (due) =>
       which(due) && !due.isGoingOn ? Result.fail(due) : Result.succeed(due)
     )
     this.waiting = kept
-    for (const due of dropped) this.lose(due)
+    for (const due of dropped) lose(due)
   }
 
   private makeRoom(due: Due): boolean {
@@ -114,38 +134,22 @@ export class RunQueue {
       if (this.current !== undefined) endRun(this.job, this.current)
       return true
     }
-    if (overlap !== "skip") {
-      const waiting = [...this.waiting, due]
-      // A run that begins at once takes no place in the queue.
-      const places = queueOf(overlap) + (!this.isBusy() && this.ready(waiting) !== undefined ? 1 : 0)
-      // A run that was accepted keeps its place.
-      return Deferred.isDoneUnsafe(due.accepted) || waiting.filter(({ isGoingOn }) => !isGoingOn).length <= places
-    }
-    if (this.isBusy()) return false
+    const { backoffUntil, run } = this.shared.state
     // A tick that waits for the end of the backoff does not prevent a triggered run.
-    if (due.triggered) this.drop(({ triggered }) => !triggered)
-    return this.waiting.every(({ isGoingOn }) => isGoingOn)
+    if (overlap === "skip")
+      return run === undefined && (backoffUntil > this.job.now() ? this.triggered : this.length) === 0
+    // A run that was accepted keeps its place. A run that begins at once takes none.
+    return Deferred.isDoneUnsafe(due.accepted) || this.length < queueOf(overlap) + Number(run === undefined)
   }
 
-  /** Reports to the callers of a run that it will never begin. Counts a dropped tick as missed. */
-  private lose({ accepted, exit, triggered }: Due): void {
-    if (!triggered) this.miss()
-    Deferred.doneUnsafe(accepted, Exit.succeed(true))
-    Deferred.doneUnsafe(exit, Exit.succeed(Exit.interrupt()))
+  /** Whether the state of the job has, or has had, a run. A job in memory does not remember its ended runs. */
+  private hasBegun(id: string): boolean {
+    return isKnown(this.shared.state, id) || (this.job.durable === undefined && id === this.running?.id)
   }
+}
 
-  /** Returns the run that may begin next. Ticks wait for the end of the backoff, but triggered runs do not. */
-  private ready(waiting: ReadonlyArray<Due>): Due | undefined {
-    const isHeldBack = this.shared.state.backoffUntil > this.job.now()
-    return isHeldBack ? waiting.find((due) => due.triggered || due.isGoingOn) : waiting[0]
-  }
-
-  /**
-   * Returns whether a run is in progress. A run does not count if another process has already seen its end. This also holds while this
-   * process still waits for it.
-   */
-  private isBusy(): boolean {
-    const { ended, run } = this.shared.state
-    return run !== undefined || (this.running !== undefined && !ended.includes(this.running.id))
-  }
+/** Reports to the callers of a triggered run that it will never begin. */
+const lose = ({ accepted, exit }: Due): void => {
+  Deferred.doneUnsafe(accepted, Exit.succeed(true))
+  Deferred.doneUnsafe(exit, Exit.succeed(Exit.interrupt()))
 }

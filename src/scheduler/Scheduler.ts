@@ -63,8 +63,8 @@ export interface StopOptions {
  * A job executes one run at a time. A failed run is logged, added to the history, and counted for `backoff` and `trip`. So is a run that
  * died with a defect. It never ends the scheduler. An interrupted run is not a failure.
  *
- * A tick comes late if the machine has slept, or if the job was busy or held back. Its run still gets the time at which it was due. Ticks
- * do not pile up: when a machine wakes up after several ticks, only the last one counts. When the clock is set back, ticks continue in the
+ * A tick comes late if the machine has slept, or if the job was busy or held back. Its run still gets the time at which it was due. If
+ * several ticks are due at once, `missed` decides. When the clock is set back, ticks continue in the
  * new time. Ticks that were already taken are skipped, unless they span more than an hour.
  */
 export interface Scheduler<in out Name extends string, in out Entries extends JobRecord> {
@@ -152,8 +152,8 @@ export interface Scheduler<in out Name extends string, in out Entries extends Jo
   ): Effect.Effect<void, never, SchedulerServiceOf<S>>
 
   /**
-   * Stops the scheduler for good. No further run starts, and queued runs are dropped. Runs in progress have until the deadline to end.
-   * After it, `stop` interrupts them and waits for their finalizers, however long they take.
+   * Stops the scheduler for good. No further run starts. Queued runs are dropped, except the ticks of a durable job. Runs in progress have
+   * until the deadline to end. After it, `stop` interrupts them and waits for their finalizers, however long they take.
    */
   stop<S extends AnyScheduler>(this: S, options?: StopOptions): Effect.Effect<void, never, SchedulerServiceOf<S>>
 }

@@ -37,15 +37,15 @@ export interface Status<out Id extends string, out D extends AnyDefinition> {
   readonly next: Option.Option<DateTime.DateTime>
   /** The run in progress. */
   readonly running: Option.Option<RunInProgress>
-  /** Number of runs that are due and have not started. */
+  /** Number of runs that are due and have not started. Of the missed ticks outside the queue, at most 1,000 count. */
   readonly waiting: number
   /** End of the backoff after a failure. Until then, no tick starts a run. */
   readonly backoffUntil: Option.Option<DateTime.Utc>
   /** Number of failed runs in a row. */
   readonly failures: number
   /**
-   * Number of ticks that started no run although the job was neither paused, tripped nor stopped. Either the overlap policy skipped the
-   * tick, or a later tick was due when the machine woke up. A tick that was still queued when the scheduler ended counts, too.
+   * Number of skipped ticks, each of which is logged with its reason. A durable job counts them for all processes. Ticks that come while
+   * the job is paused, tripped or stopped do not count.
    */
   readonly missed: number
   /** The last run that ended. */

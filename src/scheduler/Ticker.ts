@@ -1,14 +1,12 @@
-/** Waits for the ticks of a job, and offers a run to the queue for each one. */
-import { Effect } from "effect"
+/** Waits for the ticks of a job, and takes them into its state. */
+import { Deferred, Duration, Effect } from "effect"
 import { sleepTowards } from "../core/engine/time.ts"
-import { makeDue } from "./Due.ts"
 import type { JobSetup } from "./JobSetup.ts"
 import type { RunQueue } from "./RunQueue.ts"
 import type { SharedState } from "./SharedState.ts"
+import { type JobChange, Skips } from "./Skips.ts"
 import { Ticks } from "./Ticks.ts"
-
-/** Delay up to which a tick counts as taken in time, in milliseconds. */
-export const late = 60_000
+import { afterHeadStart, takeTicks } from "./tickQueue.ts"
 
 export class Ticker {
   private readonly job: JobSetup
@@ -22,8 +20,8 @@ export class Ticker {
     this.shared = shared
     this.queue = queue
     // Ticks that were due while no process was up have been missed, or are due now.
-    this.course = new Ticks(job.timetable, shared.lastTick)
-    this.next = this.course.after(shared.lastTick)
+    this.course = new Ticks(job.timetable, shared.state.last)
+    this.next = this.course.after(shared.state.last)
   }
 
   /** Next tick that will start a run, in milliseconds since the epoch. */
@@ -33,45 +31,47 @@ export class Ticker {
 
   /** Takes the ticks of the timetable. It is interrupted when the scheduler stops. */
   readonly ticks: Effect.Effect<void> = Effect.gen({ self: this }, function* () {
+    const [{ current }, start] = [this.queue, this.job.now()]
+    if (current !== undefined && this.next !== undefined && this.next <= start)
+      yield* Effect.timeoutOption(
+        Deferred.await(current.exit),
+        Duration.millis(afterHeadStart(this.job, start) - start)
+      )
+    this.queue.giveWay()
     while (this.next !== undefined) {
       const now = this.job.now()
       if (this.course.isSetBack(now)) yield* this.planFrom(now)
       else if (this.next > now) yield* sleepTowards(this.next)
-      else yield* this.tick(this.next)
+      else {
+        yield* this.take
+        this.next = this.course.after(now)
+      }
     }
+  })
+
+  /** Takes the ticks that are due, unless another process has taken them. */
+  readonly take: Effect.Effect<void> = Effect.gen({ self: this }, function* () {
+    const { course, job, queue, shared } = this
+    const now = job.now()
+    const taken: JobChange = (state, skips) =>
+      shared.isStopped && !state.paused && !state.tripped
+        ? state
+        : takeTicks(job, state, skips, { now, ticks: course, triggered: queue.triggered })
+    while ((yield* shared.change(taken)) && taken(shared.state, new Skips()) !== shared.state) yield* Effect.yieldNow
+    if (shared.state.last <= now) course.take(shared.state.last)
+    queue.giveWay()
+    queue.changed.openUnsafe()
   })
 
   /** Plans the next tick and the end of the backoff again, after the clock was set back. */
   private planFrom(now: number): Effect.Effect<void> {
-    this.next = this.course.after(now)
+    const next = this.course.after(now)
+    this.next = next
     const planned = this.shared.change((state) => {
       const backoffUntil = Math.min(state.backoffUntil, now + state.delay)
-      return backoffUntil === state.backoffUntil ? state : { ...state, backoffUntil }
+      const last = next !== undefined && next <= state.last ? next - 1 : state.last
+      return backoffUntil === state.backoffUntil && last === state.last ? state : { ...state, backoffUntil, last }
     })
     return Effect.map(planned, () => this.queue.changed.openUnsafe())
-  }
-
-  /** Takes a due tick. If several ticks are due because the machine has slept, only the last one counts, unless `missed` is `"all"`. */
-  private tick(first: number): Effect.Effect<void> {
-    return Effect.gen({ self: this }, function* () {
-      yield* this.shared.refresh
-      let tick = first
-      let following = this.course.after(tick)
-      const { missed = "last" } = this.job.options
-      while (missed !== "all" && following !== undefined && following <= this.job.now()) {
-        if (this.shared.isTicking()) this.queue.miss()
-        tick = following
-        following = this.course.after(tick)
-        yield* Effect.yieldNow
-      }
-      this.course.take(tick)
-      this.shared.lastTick = tick
-      this.next = following
-      const due = makeDue(this.job, tick, this.job.options.input, false)
-      const isWanted = missed !== "none" || this.job.now() - tick < late
-      if (this.shared.isTicking() && !this.shared.isKnown(due) && !(isWanted && this.queue.offer(due)))
-        this.queue.miss()
-      this.queue.changed.openUnsafe()
-    })
   }
 }

@@ -15,6 +15,10 @@ export type Trigger =
   | { readonly _tag: "interval"; readonly every: Duration.Input }
   | { readonly _tag: "manual" }
 
+/** Returns the trigger that the state of a job has as JSON. A `Duration` is no longer one there. */
+export const storedTrigger = (text: string): Trigger =>
+  JSON.parse(text, (_, value) => (value?._id === "Duration" ? (value.millis ?? Number(value.nanos) / 1e6) : value))
+
 /** Timetable of a trigger. */
 export interface Timetable {
   /** Returns the first tick after an instant, both in milliseconds since the epoch; `undefined` if there is no further tick. */

@@ -1,18 +1,20 @@
 /**
  * Starts the jobs of a scheduler, and stops them.
  */
-import { Clock, type Duration, Effect, Exit, Result, Scope } from "effect"
+import { Clock, type Duration, Effect, Exit, Function, Result, Scope } from "effect"
 import { countProblems, durationProblems } from "../core/base/numbersAndTimes.ts"
 import { Invocation } from "../durable/worker/Invocation.ts"
 import { refuse } from "../durable/worker/work.ts"
 import { durableJobOf } from "./DurableJob.ts"
 import type { JobValue } from "./Job.ts"
 import type { JobSetup, Runnable } from "./JobSetup.ts"
-import { initial, withTimetable } from "./JobState.ts"
+import { initial, type JobState } from "./JobState.ts"
 import { OneCallJob } from "./OneCallJob.ts"
 import { Runner } from "./Runner.ts"
 import type { SchedulerOptions } from "./Scheduler.ts"
 import { SchedulerDefinitionError } from "./schedulerErrors.ts"
+import { withSkips } from "./Skips.ts"
+import { withTimetable } from "./tickQueue.ts"
 import { timetable } from "./Trigger.ts"
 
 /** Service that the Layer of a scheduler provides. */
@@ -44,15 +46,12 @@ export const start = Effect.fnUntraced(function* (
         refuse(
           `job '${id}' of scheduler '${scheduler}' has its runs in memory, and no call would know the ticks of the last one: provide its workflow with \`Durable.layer\``
         )
-      let state = initial(now)
       const of = JSON.stringify(entry.trigger)
-      yield* durable?.change(
-        state,
-        (kept) => withTimetable(kept, of, now),
-        (kept) => {
-          state = kept
-        }
-      ) ?? Effect.void
+      let state: JobState = { ...initial(now), of }
+      const onState = (kept: JobState) => {
+        state = kept
+      }
+      yield* durable?.change(state, Function.identity, onState) ?? Effect.void
       const job: JobSetup = {
         scheduler,
         id,
@@ -65,6 +64,12 @@ export const start = Effect.fnUntraced(function* (
         historyLength: history,
         durable
       }
+      if (durable !== undefined && state.of !== of)
+        yield* withSkips(
+          job,
+          (kept, skips) => withTimetable(job, kept, skips, of, now),
+          (change) => durable.change(state, change, onState)
+        )
       return { job, state }
     })
   )
@@ -80,7 +85,7 @@ export const start = Effect.fnUntraced(function* (
   }
   const stop = (within: Duration.Input = untilStopped) =>
     Effect.gen(function* () {
-      for (const runner of runners) runner.close()
+      yield* Effect.all(runners.map((runner) => runner.close()))
       yield* Scope.close(ticking, Exit.void)
       yield* Effect.forEach(runners, (runner) => runner.settle(within), { concurrency: "unbounded", discard: true })
     })

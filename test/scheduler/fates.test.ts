@@ -1,0 +1,270 @@
+/** Each tick starts one run, still waits, or is counted and logged as skipped. */
+import { describe, expect, it } from "@effect/vitest"
+import { Array, Clock, DateTime, Duration, Effect, Exit, Layer, Logger, Schedule, Schema, Scope } from "effect"
+import { TestClock } from "effect/testing"
+import fc from "fast-check"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Scheduler from "sluice/scheduler"
+import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import type { JobOptions, TimeOptions } from "../../src/scheduler/Job.ts"
+import { MortalProcess } from "../../src/testing/MortalProcess.ts"
+import { patientClock } from "../support/processes.ts"
+
+class Bill extends Workflow.define("Bill")
+  .failure(Schema.String)
+  .state("Charge", Schema.Number, ["Wait"])
+  .state("Wait", Schema.Number, ["Done"])
+  .exit("Done", Schema.Void)
+  .start("Charge") {}
+
+const minute = 60_000
+
+type Options = Pick<JobOptions<typeof Bill, number, number>, "overlap" | "missed" | "backoff" | "trip"> &
+  TimeOptions<string>
+
+/** A journal, and processes with a job that ticks every ten minutes. The input of a run is the minute of its tick. */
+const business = (takes: Duration.Input, fails: (tick: number) => boolean = () => false) => {
+  const memory = new Memory()
+  const charges = new Map<string, number>()
+  const warnings: Array<string> = []
+  const logger = Logger.layer([
+    Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+  ])
+  const bill = Bill.implement({
+    Charge: ({ payload, run, to }) =>
+      Effect.sync(() => {
+        charges.set(run.idempotencyKey, payload)
+        return to.Wait.after(takes, payload)
+      }),
+    Wait: ({ payload, to }) => (fails(payload) ? Effect.fail("declined") : Effect.succeed(to.Done()))
+  })
+  const deploy = (options: Options) => {
+    class Jobs extends Scheduler.define("Jobs", {
+      bill: Scheduler.job(Bill, {
+        every: "10 minutes",
+        ...options,
+        input: ({ time }) => DateTime.toEpochMillis(time) / minute
+      })
+    }) {}
+    const on = (journal: Durable.Journal) =>
+      Layer.fresh(Layer.provideMerge(Jobs.layer(), Durable.layer(bill))).pipe(
+        Layer.provide([Layer.succeed(Durable.Journal, journal), logger])
+      )
+    const live = Layer.suspend(() => on(make(memory)))
+    return {
+      Jobs,
+      on,
+      inMemory: Layer.provide(Jobs.layer(), [Workflow.layer(bill), logger]),
+      /** Keeps a process up until a minute, and returns the status of the job at that time. */
+      upUntil: (end: number) =>
+        Effect.provide(Effect.andThen(TestClock.setTime(end * minute), Jobs.status("bill")), Layer.merge(live, logger)),
+      up: Effect.provide(Layer.merge(live, logger)),
+      work: Durable.work(live).pipe(Effect.provide(logger))
+    }
+  }
+  return { memory, warnings, deploy, billed: () => [...charges.values()] }
+}
+
+const downUntil = (end: number) => TestClock.setTime(end * minute)
+
+const ticksUpTo = (last: number) => Array.makeBy(Math.floor(last / 10) + 1, (n) => 10 * n).slice(1)
+
+const overlaps = ["skip", "cancel", "queue", { queue: 1 }] as const
+
+describe('`missed: "all"`', () => {
+  it.effect.each(overlaps)("makes up for more ticks than any queue holds, with the overlap policy %j", (overlap) =>
+    Effect.gen(function* () {
+      const { billed, deploy, warnings } = business("1 minute")
+      const { upUntil } = deploy({ missed: "all", overlap })
+      yield* upUntil(15)
+      yield* downUntil(305)
+      expect(yield* upUntil(310.5)).toMatchObject({ waiting: 24, missed: 0 })
+      expect(yield* upUntil(355)).toMatchObject({ waiting: 0, missed: 0 })
+      expect([billed(), warnings]).toEqual([ticksUpTo(355), []])
+    })
+  )
+
+  it.effect.each(overlaps)("does so in calls of `work`, with the overlap policy %j", (overlap) =>
+    Effect.gen(function* () {
+      const { billed, deploy } = business("1 minute")
+      const { work } = deploy({ missed: "all", overlap })
+      yield* work
+      const calls: Array<number> = []
+      for (let at = 205 * minute; at < 235 * minute && calls.length < 50; ) {
+        calls.push(at / minute)
+        yield* TestClock.setTime(at)
+        at = DateTime.toEpochMillis((yield* work)!)
+      }
+      expect(billed()).toEqual(ticksUpTo(235))
+      expect(calls).toEqual([...Array.range(205, 227), 230, 231])
+    })
+  )
+
+  it.effect("keeps missed ticks through a backoff and a trigger, and then skips overlaps again", () =>
+    Effect.gen(function* () {
+      const { billed, deploy } = business("1 minute", (tick) => tick === 10 || tick === 70)
+      const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
+      yield* upUntil(5)
+      yield* downUntil(35)
+      yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
+      expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
+      expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
+    })
+  )
+})
+
+describe("a deploy", () => {
+  it.effect("keeps the queued ticks of a durable job, for a process that stays and for `work`", () =>
+    Effect.gen(function* () {
+      const { billed, deploy } = business("25 minutes")
+      const { upUntil, work } = deploy({ overlap: "queue" })
+      expect(yield* upUntil(41)).toMatchObject({ waiting: 2 })
+      yield* Effect.andThen(downUntil(61), work)
+      expect(yield* upUntil(111)).toMatchObject({ missed: 1 })
+      expect(billed()).toEqual([10, 20, 30, 40, 60])
+    })
+  )
+
+  it.effect.each([
+    { missed: "all", every: "10 minutes", expected: [10, 20, 30, 60] },
+    { missed: "last", every: Duration.minutes(10), expected: [10, 30, 60] }
+  ] as const)("that changes the timetable makes up for '$missed' of the old ticks", ({ every, expected, missed }) =>
+    Effect.gen(function* () {
+      const { billed, deploy } = business("1 minute")
+      yield* deploy({ missed, every }).upUntil(15)
+      yield* downUntil(35)
+      yield* deploy({ missed, every: "1 hour" }).upUntil(65)
+      expect(billed()).toEqual(expected)
+    })
+  )
+
+  it.effect("does not skip a tick for a run that only was late, too", () =>
+    Effect.gen(function* () {
+      const { billed, deploy } = business("3 minutes")
+      const { up, upUntil } = deploy({})
+      yield* upUntil(11)
+      yield* downUntil(22)
+      yield* up(Effect.andThen(TestClock.adjust("1 second"), TestClock.adjust("1 second")))
+      expect(billed()).toEqual([10, 20])
+    })
+  )
+})
+
+describe("a skipped tick", () => {
+  const skips = (what: string) => expect.stringContaining(`Job 'bill' of scheduler 'Jobs' skips ${what}`)
+  const tick = (at: number) => `the tick of ${new Date(at * minute).toISOString()}`
+
+  it.effect.each([
+    { options: { overlap: "skip" }, line: `${tick(20)}: another run is in progress` },
+    { options: { overlap: { queue: 1 } }, line: `${tick(30)}: the queue is full` },
+    {
+      options: { overlap: "queue", trip: 1 },
+      line: "each of 2 ticks from 1970-01-01T00:20:00.000Z to 1970-01-01T00:30:00.000Z: the job has stopped"
+    }
+  ] as const)("is logged with its reason: $line", ({ line, options }) =>
+    Effect.gen(function* () {
+      const { deploy, warnings } = business("25 minutes", () => true)
+      yield* deploy(options).upUntil(36)
+      expect(warnings[0]).toEqual(skips(line))
+    })
+  )
+
+  it.effect.each([
+    { missed: "last", line: `${tick(10)}: a later tick was due` },
+    { missed: "none", line: "each of 2 ticks" }
+  ] as const)("is logged by `work` for '$missed', and counted for other processes", ({ line, missed }) =>
+    Effect.gen(function* () {
+      const { billed, deploy, warnings } = business("1 minute")
+      const { upUntil, work } = deploy({ missed })
+      yield* Effect.all([work, downUntil(25), work])
+      expect(warnings).toEqual([skips(line)])
+      expect((yield* upUntil(26)).missed + billed().length).toBe(2)
+    })
+  )
+
+  it.effect.each(["pause", "cancel"] as const)("is logged if `%s` drops missed ticks", (operation) =>
+    Effect.gen(function* () {
+      const { billed, deploy, warnings } = business("1 minute")
+      const { Jobs, up, upUntil } = deploy({ missed: "all" })
+      yield* upUntil(5)
+      yield* downUntil(55)
+      yield* up(Effect.all([TestClock.adjust("1 second"), Jobs[operation]("bill"), Jobs.resume("bill")]))
+      expect(yield* upUntil(61)).toMatchObject({ missed: 4, waiting: 0 })
+      expect([billed(), warnings]).toEqual([[10, 60], [skips("each of 4 ticks")]])
+    })
+  )
+
+  it.effect("is logged if a scheduler in memory stops, and so is a triggered run", () =>
+    Effect.gen(function* () {
+      const { deploy, warnings } = business("25 minutes")
+      const { inMemory, Jobs } = deploy({ overlap: "queue" })
+      const { id } = yield* Effect.provide(
+        Effect.andThen(downUntil(21), Jobs.trigger("bill")).pipe(Effect.tap(Jobs.stop({ shutdownTimeout: 0 }))),
+        [inMemory, Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))])]
+      )
+      expect(warnings).toEqual([
+        expect.stringContaining(`drops the triggered run '${id}'`),
+        skips(`${tick(20)}: the scheduler has stopped`)
+      ])
+    })
+  )
+})
+
+const life = fc.record({
+  overlap: fc.constantFrom("skip" as const, "queue" as const, { queue: 1 } as const),
+  missed: fc.constantFrom("all" as const, "last" as const, "none" as const),
+  takes: fc.constantFrom(1, 14, 27),
+  failing: fc.subarray(ticksUpTo(100)),
+  steps: fc.array(
+    fc.record({
+      process: fc.nat(1),
+      does: fc.constantFrom("begin", "begin", "stop", "crash", "work"),
+      /** Number of boundaries of writes that a process survives. */
+      writes: fc.nat(30),
+      minutes: fc.constantFrom(0, 3, 10, 32)
+    }),
+    { maxLength: 10 }
+  )
+})
+
+it("gives each tick one fate, whichever processes begin, stop, crash or only work", async () => {
+  const seen = { billed: 0, missed: 0 }
+  const play = ({ failing, missed, overlap, steps, takes }: typeof life extends fc.Arbitrary<infer A> ? A : never) =>
+    Effect.gen(function* () {
+      const { billed, deploy, memory } = business(takes * minute, (tick) => failing.includes(tick))
+      const { Jobs, on, up, work } = deploy({ missed, overlap, backoff: Schedule.spaced("12 minutes") })
+      const processes = new Map<number, readonly [MortalProcess, Scope.Closeable]>()
+      yield* work
+      for (const { does, minutes, process, writes } of steps) {
+        const [one, scope] = processes.get(process) ?? []
+        if (does === "work") {
+          // In this journal, a call waits while another process executes the runs.
+          for (const [other] of processes.values()) other.die()
+          yield* work
+        } else if (does === "stop" && one !== undefined) yield* one.run(Scope.close(scope!, Exit.void))
+        else one?.die()
+        if (does === "begin") {
+          let left = writes
+          const next = new MortalProcess(make(memory), yield* Effect.context(), { diesAt: () => left-- === 0 })
+          const scope = yield* Scope.make()
+          processes.set(process, [next, scope])
+          yield* next.run(Layer.buildWithScope(on(next.journal), scope))
+        }
+        yield* TestClock.adjust(minutes * minute)
+      }
+      for (const [one] of processes.values()) one.die()
+      const status = yield* up(Effect.andThen(TestClock.adjust("15 seconds"), Jobs.status("bill")))
+      const due = ticksUpTo((yield* Clock.currentTimeMillis) / minute)
+      expect(billed()).toEqual(due.filter((tick) => billed().includes(tick)))
+      expect(billed().length + status.waiting + status.missed).toBe(due.length)
+      if (missed === "all" && takes === 1 && failing.length === 0) expect(status.missed).toBe(0)
+      seen.billed += billed().length
+      seen.missed += status.missed
+    }).pipe(Effect.provide([patientClock, Logger.layer([])]))
+  await fc.assert(
+    fc.asyncProperty(life, (life) => Effect.runPromise(play(life))),
+    { numRuns: 40 }
+  )
+  expect(Math.min(seen.billed, seen.missed)).toBeGreaterThan(20)
+})
