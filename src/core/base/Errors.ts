@@ -154,6 +154,19 @@ export class RunTimeout extends Schema.TaggedError<RunTimeout>()("RunTimeout", {
 }
 
 /**
+ * Failure of a call whose durable child workflow an operator has cancelled. A join rule counts it, and a catch receives it, as any other
+ * failure of the child. No `.retry` repeats the call. The type of the call has it only if the child declares `.failure(RunCancelled)`.
+ */
+export class RunCancelled extends Schema.TaggedError<RunCancelled>()("RunCancelled", {
+  workflow: Schema.String,
+  runId: Schema.String
+}) {
+  override get message(): string {
+    return `Run '${this.runId}' of workflow '${this.workflow}' was cancelled`
+  }
+}
+
+/**
  * Failure of a poll whose schedule ended before there was an answer. `asked` is the number of its calls. `failure` is the last error of
  * these calls, if one of them failed. It is missing if a durable run has waited in its journal since then.
  */

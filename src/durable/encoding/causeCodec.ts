@@ -1,7 +1,7 @@
 /** Writes the causes of failures as texts, and reads them. */
 import { Cause, Record, Schema } from "effect"
 import { AnyError } from "../../core/base/causeJson.ts"
-import { CompensationFailed, RunTimeout } from "../../core/base/Errors.ts"
+import { CompensationFailed, RunCancelled, RunTimeout } from "../../core/base/Errors.ts"
 import { errorToJson, isJsonObject, limits, listingTags } from "../../core/base/errorJson.ts"
 import { causeLine, errorLine } from "../../core/base/errorLine.ts"
 import { orWithoutRules } from "../../core/graph/rules/rules.ts"
@@ -53,7 +53,7 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
 
 const jsonOfCauses = (declared: ReadonlyArray<Schema.Codec<unknown, unknown>>) => {
   // A declared schema may accept any JSON, so it comes after the errors of this library.
-  const error = Schema.Union([RunTimeout, CompensationFailed, ...declared, AnyError])
+  const error = Schema.Union([RunTimeout, RunCancelled, CompensationFailed, ...declared, AnyError])
   return Schema.toCodecJson(Schema.Cause(error, Schema.Union([CompensationFailed, AnyError])))
 }
 

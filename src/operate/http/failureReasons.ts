@@ -2,7 +2,7 @@
  * Reasons of failed runs for clients. The message of an undeclared error may name servers and users.
  */
 import { Cause, Predicate, Schema } from "effect"
-import { CompensationFailed, PollExhausted, Rejected, RunTimeout } from "../../core/base/Errors.ts"
+import { CompensationFailed, PollExhausted, Rejected, RunCancelled, RunTimeout } from "../../core/base/Errors.ts"
 import { errorToJson, isJsonObject, listingTags } from "../../core/base/errorJson.ts"
 import { causeLine, errorLine, messageOf, nameOf, readProperty } from "../../core/base/errorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
@@ -17,7 +17,11 @@ const unexpected = "unexpected error"
  */
 export const reasonOf = ({ failure }: Graph): ((cause: Cause.Cause<unknown>) => string) => {
   // The type of the definition ensures that failures have a schema.
-  const declared = Schema.Union([RunTimeout, ...(failure === undefined ? [] : [orWithoutRules(failure as Schema.Top)])])
+  const declared = Schema.Union([
+    RunTimeout,
+    RunCancelled,
+    ...(failure === undefined ? [] : [orWithoutRules(failure as Schema.Top)])
+  ])
   const isDeclared = Schema.is(declared)
   return (cause) =>
     causeLine(cause, (error) => {

@@ -1,5 +1,6 @@
 /** Starts the work of branches, with their policies. It registers their compensations, and stores their values in the journal. */
 import { Cause, Effect, Exit, Option } from "effect"
+import { RunCancelled } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { covered, isAwaited, type Late, withinUnfinished } from "../call/Awaiting.ts"
 import { isExit } from "../effectInternals.ts"
@@ -69,7 +70,9 @@ export class BranchWork {
     const begun = this.unfinished.get(branch)
     this.hasLate ||= isLate
     if (begun === undefined) return
-    if (Exit.isSuccess(exit)) this.unfinished.delete(branch)
+    // A cancelled callee has undone its steps, or shows itself what it owes. That is no reason to undo the other branches.
+    const isCancelled = Exit.isFailure(exit) && !branch.kind.unfinished && exit.cause.reasons.some(isCancellation)
+    if (Exit.isSuccess(exit) || isCancelled) this.unfinished.delete(branch)
     else this.unfinished.set(branch, { ...begun, cause: exit.cause })
   }
 
@@ -213,6 +216,9 @@ export class BranchWork {
       : Effect.map(claim(this.claims!, visit, branch), ({ value }) => value)
   }
 }
+
+const isCancellation = (reason: Cause.Reason<unknown>): boolean =>
+  Cause.isFailReason(reason) && reason.error instanceof RunCancelled
 
 const nameOfWork = ({ named }: Branch): string => ofBranch(named.name, "work", 0)
 

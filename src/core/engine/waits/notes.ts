@@ -96,6 +96,8 @@ export interface NotesData {
   readonly failures?: string | undefined
   /** Present if the run has parked in its rollback, and has taken its cancellation. */
   readonly isCancelled?: true | undefined
+  /** Present if a callee was cancelled, and has ended as `failed` because of a compensation. */
+  readonly wasCancelled?: true | undefined
   /** Present if an operator has ordered the rollback by `undoAgain`. */
   readonly isOrdered?: true | undefined
   /** Present if the run was being undone when it was blocked, with the reason of the rollback. */

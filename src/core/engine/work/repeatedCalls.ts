@@ -1,6 +1,12 @@
 /** Calls that start a new run in place of an earlier one. They are refused if that run has final steps. */
 import { Effect } from "effect"
-import { AllBranchesFailed, CompensationFailed, QuorumNotReached, ToleranceExceeded } from "../../base/Errors.ts"
+import {
+  AllBranchesFailed,
+  CompensationFailed,
+  QuorumNotReached,
+  RunCancelled,
+  ToleranceExceeded
+} from "../../base/Errors.ts"
 import type { AnyEffect, Callee, RetryOptions } from "../../graph/Spec.ts"
 import { generationOfCallee, type WorkId } from "../keys/idempotencyKeys.ts"
 import type { Run, Visit } from "../model.ts"
@@ -17,11 +23,11 @@ export const refusedCall = (run: Run, callee: Callee, generation: WorkId | undef
   return finalCalls!.recovered.delete(repeated) ? Effect.andThen(callee.failAgain(repeated), refused) : refused
 }
 
-/** Makes a retry end with the failure of its attempt, if the next attempt would repeat final steps, or steps that could not be undone. */
+/** Makes a retry end with the failure of its attempt, if the next attempt would repeat final steps, or its failure forbids it. */
 export const unlessFinal = (visit: Visit, options: RetryOptions): RetryOptions => ({
   ...options,
   until: (failure) => {
-    if (isNotUndone(failure)) return true
+    if (forbidsRetry(failure)) return true
     const { runtime: run } = visit
     const repeated = repeatedByRetry(visit)
     const isOver = options.until?.(failure) ?? false
@@ -35,13 +41,14 @@ export const unlessFinal = (visit: Visit, options: RetryOptions): RetryOptions =
   }
 })
 
-/** Whether a failure is the failed rollback of a callee, or that of a join which contains one. */
-const isNotUndone = (failure: unknown): boolean =>
+/** Whether a failure is the failed rollback of a callee, its cancellation, or that of a join which contains one. */
+const forbidsRetry = (failure: unknown): boolean =>
   failure instanceof CompensationFailed ||
+  failure instanceof RunCancelled ||
   ((failure instanceof AllBranchesFailed ||
     failure instanceof QuorumNotReached ||
     failure instanceof ToleranceExceeded) &&
-    failure.failures.some(({ error }) => isNotUndone(error)))
+    failure.failures.some(({ error }) => forbidsRetry(error)))
 
 /** Returns the id of a callee whose final steps the next attempt of a state, or of a branch, would repeat. */
 export const repeatedByRetry = ({ frame, named, runtime: { keys } }: Visit): string | undefined => {

@@ -9,7 +9,7 @@ import type { CompletedStep, Node, RunJournal, Transition } from "../../../core/
 import { Run } from "../../../core/engine/run/Run.ts"
 import { start, startUnwinding } from "../../../core/engine/run/start.ts"
 import { reportFailed } from "../../../core/engine/run/unhandledFailures.ts"
-import { Parked } from "../../../core/engine/waits/notes.ts"
+import { type NotesData, Parked, readNotes } from "../../../core/engine/waits/notes.ts"
 import type { Address } from "../../../core/graph/Spec.ts"
 import type { RunResumed } from "../../../core/types/Event.ts"
 import { AcceptedValues, storedValues } from "../../encoding/AcceptedValues.ts"
@@ -20,7 +20,7 @@ import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { withinSpan } from "../../encoding/startSpan.ts"
 import { StepsNotKept } from "../../journal/durableErrors.ts"
 import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
-import { isWorkedOn } from "../../journal/runStatus.ts"
+import { isCallee, isWorkedOn } from "../../journal/runStatus.ts"
 import type { ReadableRun } from "../../versions/Reader.ts"
 import type { Host } from "../Host.ts"
 import { markRecorded } from "../once/OnceResults.ts"
@@ -34,7 +34,7 @@ import { DurableTiming } from "./DurableTiming.ts"
 import { Inbox } from "./Inbox.ts"
 import { joined } from "./joined.ts"
 import { KeptEvents } from "./KeptEvents.ts"
-import { statusAfter, statusOfFailure, statusRecord } from "./nextStatus.ts"
+import { isCompensationFailed, statusAfter, statusOfFailure, statusRecord } from "./nextStatus.ts"
 import { Parking } from "./Parking.ts"
 import { inputReader, ReadBack } from "./ReadBack.ts"
 import { noteRepeats } from "./repeatedVisits.ts"
@@ -209,10 +209,12 @@ export class Execution implements RunJournal {
     const isAtExit = this.run.node.edges === undefined && !this.visit.notes.isPostponed
     const status = statusOfFailure(exit.cause, isAtExit, this.stop.isToEnd)
     const reason = this.host.code.codecs.cause.encode(exit.cause)
-    const ended = this.write({
-      standing: this.standing(status, { reason, notes: this.visit.notesOfEnd }),
-      taken: this.inbox.commands
-    })
+    const wasCancelled = this.stop.isToEnd && isCallee(this.loaded) && exit.cause.reasons.some(isCompensationFailed)
+    const { notesOfEnd } = this.visit
+    const notes = wasCancelled
+      ? JSON.stringify({ ...readNotes(notesOfEnd), wasCancelled } satisfies NotesData)
+      : notesOfEnd
+    const ended = this.write({ standing: this.standing(status, { reason, notes }), taken: this.inbox.commands })
     return status === "failed" ? Effect.andThen(ended, reportFailed(this.run, exit.cause)) : ended
   }
 
