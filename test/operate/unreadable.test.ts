@@ -8,11 +8,11 @@ import * as Durable from "sluice/durable"
 import * as Http from "sluice/http"
 import * as Page from "sluice/page"
 import { make } from "../../src/durable/backends/memory/MemoryJournal.ts"
-import { showSetAside } from "../../src/durable/client/signalsSetAside.ts"
+import { showUntaken } from "../../src/durable/client/untakenSignals.ts"
 import { textCodec } from "../../src/durable/encoding/codecs.ts"
 import { fingerprintName } from "../../src/durable/journal/names.ts"
 import { fingerprint } from "../../src/durable/versions/fingerprint.ts"
-import { asideLines } from "../../src/operate/cli/describeRun.ts"
+import { untakenLines } from "../../src/operate/cli/describeRun.ts"
 import { storedGraph } from "../../src/operate/cli/storedGraphs.ts"
 import { readPayload } from "../../src/operate/page/payloadFields.ts"
 import { until } from "../durable/postgres.ts"
@@ -43,8 +43,8 @@ it.live("HTTP rejects such a signal, and HTTP, the page and the command show tho
     expect(page).toMatch(/Signals set aside.*Pay.*ten.*Expected number.*Card/s)
     expect(page).not.toMatch(/4242 4242|<b>ten/)
     const stored = (yield* storedGraph(journal, "Invoice", 1))!
-    const shown = yield* showSetAside(journal, stored, (yield* journal.find("Invoice", "i"))!)
-    expect(asideLines(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
+    const shown = yield* showUntaken(journal, stored, (yield* journal.find("Invoice", "i"))!)
+    expect(untakenLines(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
       'signal Pay set aside  "<b>ten"  Expected number',
       "signal Card set aside  <redacted>  its payload does not match its schema"
     ])

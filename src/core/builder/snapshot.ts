@@ -1,9 +1,10 @@
 /** Snapshot of a forked run, made from its events, with the statuses of durable runs. */
 import { Cause, DateTime, Effect, Equal, Exit, Option } from "effect"
 import { causeLine } from "../base/errorLine.ts"
-import type { RunStatus } from "../base/status.ts"
+import { isEnded, type RunStatus } from "../base/status.ts"
 import type { Transition, Wait } from "../engine/model.ts"
 import type { Run } from "../engine/run/Run.ts"
+import { leftOverOf } from "../engine/signals/leftOver.ts"
 import { valuesOf } from "../graph/Store.ts"
 import type { RunEvent } from "../types/Event.ts"
 import type { Snapshot } from "../types/Snapshot.ts"
@@ -100,6 +101,11 @@ export class Snapshots {
     const isOpen = status === "running" || status === "waiting"
     // A run that waits to enter a place already has that place in its snapshot, as in a journal.
     const { _tag: state, payload } = next ?? { _tag: run.state, payload: this.payload }
+    const leftOver = (isEnded(status) ? leftOverOf(run) : []).map(({ at, name, payload }) => ({
+      signal: name,
+      at: DateTime.makeUnsafe(at),
+      payload
+    }))
     const snapshot = {
       id,
       version: machine.graph.version,
@@ -121,6 +127,7 @@ export class Snapshots {
       reason: cause === undefined ? undefined : causeLine(cause),
       events,
       store: Object.fromEntries(Effect.runSync(valuesOf(run.store))),
+      ...(leftOver.length > 0 && { leftOver }),
       ...(status === "done" || status === "undone" ? { outcome: { _tag: state, payload } } : {})
     }
     // The status says whether there is an outcome.

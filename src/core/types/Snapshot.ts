@@ -59,6 +59,14 @@ export interface RunData<D extends AnyDefinition> extends AnyRun<D> {
     /** The payload as JSON; `"<redacted>"` if its schema has `Redacted` values, or no codec of the journal can read it. */
     readonly payload: unknown
   }>
+  /** Signals that the run has accepted, and has not taken before its end, the oldest first. Absent if there are none, and in lists. */
+  readonly leftOver?: ReadonlyArray<{
+    readonly signal: string
+    /** Time at which the signal was sent. */
+    readonly at: DateTime.Utc
+    /** The payload, as in `setAside`. For a run in memory, the value that was sent. */
+    readonly payload: unknown
+  }>
 }
 
 /** A run without an outcome: it has not ended yet, or it has failed or was cancelled. */

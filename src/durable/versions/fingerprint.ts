@@ -35,6 +35,8 @@ export interface Fingerprint {
   }>
   /** A signal has the properties `reply` and `early` only if the definition has them, and `codecs` only if it has known ones. */
   readonly signals: Schemas<{
+    /** Earlier releases do not write it. */
+    readonly redacted?: boolean
     readonly reply?: { readonly redacted: boolean }
     readonly early?: "keep" | "drop"
     readonly codecs?: Outline | undefined
@@ -97,6 +99,7 @@ export const fingerprint = ({
       name,
       {
         schema: jsonSchema(payload),
+        redacted: hasRedacted(payload),
         ...(reply === undefined ? {} : { reply: { redacted: hasRedacted(reply) } }),
         ...(early && { early }),
         ...codecsIn(payload)

@@ -6,11 +6,12 @@ import { cellOfMessage } from "../encoding/actions.ts"
 import type { Migrated } from "../encoding/migratedRun.ts"
 import { undecidedOf } from "../encoding/onceRecords.ts"
 import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
-import type { Change, Created, LoadedRun, Message, NewRun, StatusRecord } from "../journal/Journal.ts"
-import { blocked, delayed, queued, terminated, unblocked, woken } from "../journal/runStatus.ts"
+import type { Change, Created, LoadedRun, NewRun, StatusRecord } from "../journal/Journal.ts"
+import { blocked, delayed, isSignal, queued, terminated, unblocked, woken } from "../journal/runStatus.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
 import { type Admission, decide } from "./admission.ts"
 import type { Host } from "./Host.ts"
+import { reportLeftOver } from "./leftOver.ts"
 import { catchUp, mayBeOvertaken } from "./overtakenRuns.ts"
 import type { PoisonRuns } from "./PoisonRuns.ts"
 import type { Admitted, RunConsumer } from "./Poller.ts"
@@ -206,9 +207,11 @@ export class Intake implements RunConsumer {
     const since = this.now()
     const isTerminated = run.inbox.some(({ kind }) => kind === "terminate")
     if (isTerminated) {
-      this.worker.fork(
-        Effect.map(terminateCallees(this.worker, run.key), () => this.leave(run, terminated(since), run.inbox))
-      )
+      const commands = run.inbox.filter((message) => !isSignal(message))
+      const cells = Object.fromEntries(commands.flatMap((message) => Object.entries(cellOfMessage(message))))
+      const ending = this.write(run, { standing: terminated(since), taken: commands.map(({ n }) => n), cells })
+      const ended = this.transfer(Effect.andThen(ending, reportLeftOver(this.worker, run)))
+      this.worker.fork(Effect.andThen(terminateCallees(this.worker, run.key), ended))
       return
     }
     this.leave(run, blocked(run, since, reason))
@@ -222,11 +225,9 @@ export class Intake implements RunConsumer {
     )
   }
 
-  /** Returns a run to the journal with a new status, and takes the messages that it has obeyed. */
-  private leave(run: LoadedRun, standing: StatusRecord, messages: ReadonlyArray<Message> = []): void {
-    const taken = messages.map(({ n }) => n)
-    const cells = Object.fromEntries(messages.flatMap((message) => Object.entries(cellOfMessage(message))))
-    this.worker.fork(this.write(run, { standing, taken, cells }))
+  /** Returns a run to the journal with a new status. */
+  private leave(run: LoadedRun, standing: StatusRecord): void {
+    this.worker.fork(this.write(run, { standing }))
   }
 
   /** Writes a change that returns a run to the journal. The run may be due again, or another run may be due in its place. */

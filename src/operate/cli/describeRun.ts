@@ -5,7 +5,7 @@ import { Rejected } from "../../core/base/Errors.ts"
 import { causeLine, messageOf, nameOf } from "../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { visible } from "../../core/base/visible.ts"
-import type { ShownAside } from "../../durable/client/signalsSetAside.ts"
+import type { Untaken } from "../../durable/client/untakenSignals.ts"
 import type { WhyStill } from "../../durable/client/whyStalled.ts"
 import { describeAction, type OperatorAction } from "../../durable/encoding/actions.ts"
 import { causeCodec } from "../../durable/encoding/causeCodec.ts"
@@ -123,11 +123,16 @@ export const dataLines = ({ events, store }: ShownData): ReadonlyArray<string> =
     Object.entries(values).map(([name, value]) => `  ${kind} ${visible(name)}  ${valueText(value)}`)
   )
 
-export const asideLines = ({ setAside = [] }: ShownAside): ReadonlyArray<string> =>
-  setAside.map(
+export const untakenLines = ({ leftOver = [], setAside = [] }: Untaken): ReadonlyArray<string> => [
+  ...setAside.map(
     ({ at, payload, reason, signal }) =>
       `  ${DateTime.formatIso(at)}  signal ${visible(signal)} set aside  ${valueText(payload)}  ${visible(reason)}`
+  ),
+  ...leftOver.map(
+    ({ at, payload, signal }) =>
+      `  ${DateTime.formatIso(at)}  signal ${visible(signal)} left over  ${valueText(payload)}`
   )
+]
 
 const valueText = (value: unknown): string => (value === hidden ? hidden : visible(JSON.stringify(value)))
 

@@ -14,7 +14,7 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import { fromRequest } from "../../core/graph/requests.ts"
 import { Client } from "../../durable/client/Client.ts"
 import * as operations from "../../durable/client/operations.ts"
-import { showSetAside } from "../../durable/client/signalsSetAside.ts"
+import { showUntaken } from "../../durable/client/untakenSignals.ts"
 import { whyStill } from "../../durable/client/whyStalled.ts"
 import { actionsOf, Operator } from "../../durable/encoding/actions.ts"
 import { asNew, type Codecs, codecsOf, textCodec } from "../../durable/encoding/codecs.ts"
@@ -23,7 +23,16 @@ import { hidden } from "../../durable/encoding/redaction.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import { type Checked, checkRuns, type Stranded } from "../../durable/versions/checkRuns.ts"
 import { heardByWorkers } from "../../durable/worker/maintenance/waking.ts"
-import { actionLine, asideLines, dataLines, readData, runJson, runLine, visitLine, visitReader } from "./describeRun.ts"
+import {
+  actionLine,
+  dataLines,
+  readData,
+  runJson,
+  runLine,
+  untakenLines,
+  visitLine,
+  visitReader
+} from "./describeRun.ts"
 import { type Located, locate, place, readUrl, workflow } from "./journal.ts"
 import { source } from "./loadModule.ts"
 import { choose, findIn } from "./moduleExports.ts"
@@ -112,16 +121,16 @@ const show = Command.make(
     const why = (yield* refusing(whyStill(journal, [run])))(run)
     const data = yield* refusing(readData(journal, run))
     const actions = yield* refusing(actionsOf(journal, run))
-    const aside = yield* refusing(showSetAside(journal, client.graph, run))
+    const untaken = yield* refusing(showUntaken(journal, client.graph, run))
     const failure = failureDetails(run)
     yield* Console.log(
       json
-        ? JSON.stringify({ ...runJson(run, why), failure, ...data, ...aside, path, actions }, null, 2)
+        ? JSON.stringify({ ...runJson(run, why), failure, ...data, ...untaken, path, actions }, null, 2)
         : [
             runLine(run, why),
             ...path.map(visitLine),
             ...dataLines(data),
-            ...asideLines(aside),
+            ...untakenLines(untaken),
             ...actions.map(actionLine),
             ...(failure === undefined ? [] : [indented(visibleLines(failure))])
           ].join("\n")

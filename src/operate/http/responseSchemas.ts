@@ -40,9 +40,11 @@ export const runOf = (graph: Graph): Schema.Top => {
   const { name: workflow, places, start } = graph
   const input = shownPayloadOf(graph, start)
   const signal = Schema.Struct({ signal: Schema.String, at: Time, reason: Schema.String, payload: Schema.Json })
+  const left = Schema.Struct({ signal: Schema.String, at: Time, payload: Schema.Json })
   const data = {
     ...dataFields(graph),
-    setAside: Schema.optionalKey(Schema.Array(named(`${workflow}SignalSetAside`, signal)))
+    setAside: Schema.optionalKey(Schema.Array(named(`${workflow}SignalSetAside`, signal))),
+    leftOver: Schema.optionalKey(Schema.Array(named(`${workflow}SignalLeftOver`, left)))
   }
   const run = (name: string, where: Schema.Struct.Fields) =>
     named(`${workflow}${name}`, Schema.Struct(runFields(graph, { ...where, ...data })))

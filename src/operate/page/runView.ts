@@ -26,8 +26,8 @@ const mostVisits = 100
 /** Number of operator actions shown, the last ones. */
 const mostActions = 20
 
-/** Number of signals shown that are set aside, the last ones. */
-const mostSetAside = 20
+/** Number of signals shown that are set aside or left over, the last ones. */
+const mostUntaken = 20
 
 /** Returns the view of a run. `refused` is a form that was rejected. */
 export const runView = (site: Site, workflow: Shown, id: string, refused?: Filled): Asking<View> =>
@@ -132,11 +132,12 @@ const drawStanding = (workflow: Shown, run: Run<AnyDefinition>, now: number): Ht
   return html`<p id="standing" data-live>${parts}</p>`
 }
 
-/** Returns the stored events of a run and its store: each name with its value as JSON, without `Redacted` values. Adds the signals set aside. */
-const dataOf = ({ graph }: Shown, { events, setAside = [], store }: Run<AnyDefinition>) => ({
+/** Returns the stored events of a run and its store: each name with its value as JSON, without `Redacted` values. Adds the signals that it has not taken. */
+const dataOf = ({ graph }: Shown, { events, leftOver = [], setAside = [], store }: Run<AnyDefinition>) => ({
   events: textsOf(events, eventWriter(graph)),
   store: textsOf(store, storeWriter(graph)),
-  setAside: setAside.slice(-mostSetAside)
+  setAside: setAside.slice(-mostUntaken),
+  leftOver: leftOver.slice(-mostUntaken)
 })
 
 const textsOf = (values: Readonly<Record<string, unknown>>, write: (name: string, value: unknown) => string) =>
@@ -152,7 +153,7 @@ const drawFacts = (
 ): Html => {
   const { graph } = workflow
   const tags = tagsOf(run)
-  const { events, setAside, store } = dataOf(workflow, run)
+  const { events, leftOver, setAside, store } = dataOf(workflow, run)
   const drawValue = ([name, text]: readonly [string, string]) => html`<b>${name}</b> ${short(text)}`
   const facts: ReadonlyArray<readonly [name: string, said: ReadonlyArray<Content>]> = [
     ["Started", [moment(run.startedAt)]],
@@ -165,6 +166,12 @@ const drawFacts = (
       setAside.map(
         ({ at, payload, reason, signal }) =>
           html`<b>${signal}</b> ${short(JSON.stringify(payload))} ${ago(at, now)}: ${reason}`
+      )
+    ],
+    [
+      "Signals left over",
+      leftOver.map(
+        ({ at, payload, signal }) => html`<b>${signal}</b> ${short(JSON.stringify(payload))} ${ago(at, now)}`
       )
     ],
     ["Undone", undone.filter(({ isUndone }) => isUndone).map(({ state }) => state)],

@@ -1,9 +1,10 @@
 /** Each message to a durable run is taken, refused or left over, and its sender or an operator can see which. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Latch, Layer, Logger, Schema } from "effect"
-import { Workflow } from "sluice"
+import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Journal } from "../../../src/durable/journal/Journal.ts"
+import { newRun } from "../journal/journal.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
 import { postgresJournal, serverOfTests, until } from "../postgres.ts"
 
@@ -16,6 +17,19 @@ class Payment extends Workflow.define("Payment")
   .state("Pending", Schema.Void, ["Closed"])
   .exit("Closed")
   .start("Create") {}
+
+class Order extends Workflow.define("Order")
+  .signal("Paid", Schema.Int)
+  .signal("Expire")
+  .state("Reserve", Schema.Void, ["Await"])
+  .state("Await", Schema.Void, ["Ship", "Expired"])
+  .state("Ship", Schema.Void, ["Shipped"])
+  .exit("Shipped")
+  .exit("Expired", Schema.Void, { rollback: true })
+  .failure(CompensationFailed)
+  .start("Reserve") {}
+
+const isWaiting = ({ status }: { readonly status: string }): boolean => status === "waiting"
 
 describe.each([
   ["memory", memoryJournal],
@@ -57,11 +71,63 @@ describe.each([
         yield* creating.await
         expect([yield* webhook, yield* webhook]).toEqual(["refused", "refused"])
         yield* created.open
-        yield* until(Durable.get(Payment, "p"), ({ status }) => status === "waiting")
+        yield* until(Durable.get(Payment, "p"), isWaiting)
         expect(yield* Effect.all([webhook, webhook, webhook], { concurrency: 3 })).toEqual([100, 100, 100])
         yield* Payment.signal("p", "Close")
         yield* Durable.wait(Payment, "p")
         expect([yield* webhook, balance]).toEqual([100, 100])
+      })
+    )
+  })
+
+  it.live.each([
+    {
+      name: "during a rollback",
+      first: { signal: "Expire", payload: undefined },
+      isCancelled: false,
+      status: "undone"
+    },
+    { name: "in the last step", first: { signal: "Paid", payload: 1 }, isCancelled: false, status: "done" },
+    { name: "before a cancellation", first: { signal: "Paid", payload: 1 }, isCancelled: true, status: "cancelled" }
+  ] as const)("a signal that comes $name is left over, and logged once", ({ first, isCancelled, status }) => {
+    const [begun, ended] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+    const slow = Effect.andThen(begun.open, ended.await)
+    const order = Order.implement({
+      Reserve: Order.task("Reserve", ({ to }) => to.Await()).compensate({ Await: () => slow }),
+      Await: Order.wait("Await", { Paid: ({ to }) => to.Ship(), Expire: ({ to }) => to.Expired() }),
+      Ship: ({ to }) => Effect.as(slow, to.Shipped())
+    })
+    return inProcess(Durable.layer(order), (warnings) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, undefined, { id: "o" })
+        yield* Durable.signal(Order, "o", first)
+        yield* begun.await
+        yield* Order.signal("o", "Paid", 4711)
+        expect((yield* Durable.get(Order, "o")).leftOver).toBeUndefined()
+        if (isCancelled) yield* Durable.cancel(Order, "o")
+        yield* ended.open
+        yield* until(Effect.succeed(warnings), ({ length }) => length > 0)
+        expect(yield* Durable.get(Order, "o")).toMatchObject({ status, leftOver: [{ signal: "Paid", payload: 4711 }] })
+        expect(warnings).toEqual([expect.stringMatching(/^Run 'o' of workflow 'Order' .* 1 signal left over: 'Paid'/)])
+      })
+    )
+  })
+
+  it.live("the signals of a blocked run are left over when it is terminated", () => {
+    const order = Order.implement({
+      Reserve: ({ to }) => to.Await(),
+      Await: Order.wait("Await", { Paid: ({ to }) => to.Ship(), Expire: ({ to }) => to.Expired() }),
+      Ship: ({ to }) => to.Shipped()
+    })
+    return inProcess(Durable.layer(order), (warnings) =>
+      Effect.gen(function* () {
+        const stored = yield* Durable.Journal
+        yield* stored.create(newRun("o", { place: "Removed", wakeAt: 0 }))
+        yield* Order.signal("o", "Paid", 4711)
+        yield* until(Durable.get(Order, "o"), ({ status }) => status === "blocked")
+        yield* Durable.cancel(Order, "o", { compensate: false })
+        yield* until(Effect.succeed(warnings), (lines) => lines.some((line) => line.includes("left over")))
+        expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "cancelled", leftOver: [{ payload: 4711 }] })
       })
     )
   })

@@ -4,6 +4,7 @@
 import { type Cause, Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Machine } from "../model.ts"
+import { leftOverOf, warnOfLeftOver } from "../signals/leftOver.ts"
 import { isFound, listed } from "../signals/signalDelivery.ts"
 import { warnOfStepsInMemory } from "./durableCaller.ts"
 import { bounded, undoable } from "./lifetime.ts"
@@ -45,7 +46,7 @@ const startBare = (run: Run, payload: unknown): AnyEffect => {
     run,
     Effect.suspend(() => advance(run, node, entered))
   )
-  return found ? listed(run, all) : all
+  return found ? listed(run, all, () => warnOfLeftOver(run.workflow, run.id, leftOverOf(run))) : all
 }
 
 /** Executes the work of the present state, and returns its transition. */

@@ -42,6 +42,11 @@ export class Mailbox {
     return [...this.queues].flatMap(([name, { first }]) => (first === undefined ? [] : name))
   }
 
+  /** The stored signals, name by name. */
+  get all(): ReadonlyArray<Received> {
+    return [...this.queues.values()].flatMap(({ all }) => all)
+  }
+
   /** Puts a taken signal back at its former position. */
   putBack(signal: Received): void {
     this.add(signal)

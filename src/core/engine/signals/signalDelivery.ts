@@ -19,8 +19,8 @@ export const isFound = ({ machine, settings }: Startable): boolean =>
   settings?.journal === undefined &&
   (machine.graph.signals.length > 0 || (settings?.id !== undefined && settings.caller === undefined))
 
-/** Lists a run by its id as long as it lasts. */
-export const listed = (run: Startable, effect: AnyEffect): AnyEffect => {
+/** Lists a run by its id as long as it lasts. `ended` is called when no signal can find it any more. */
+export const listed = (run: Startable, effect: AnyEffect, ended?: () => Effect.Effect<void> | undefined): AnyEffect => {
   const { runs } = run.machine
   const listed = Effect.suspend(() => {
     if (runs.has(run.id)) {
@@ -34,7 +34,7 @@ export const listed = (run: Startable, effect: AnyEffect): AnyEffect => {
   })
   return Effect.onExitPrimitive(listed, () => {
     if (isListed(run)) runs.delete(run.id)
-    return undefined
+    return ended?.()
   })
 }
 
@@ -68,8 +68,8 @@ export const deliver = (run: Run, name: string, payload: unknown, id?: string): 
     if (known !== undefined) return known
     const sent = { name, payload: ownValue(signal.payload, payload), at: clock.currentTimeMillisUnsafe() }
     if (signal.reply !== undefined) return ask(run, sent, key)
-    if (key !== undefined) deliveries.set(key, Exit.void)
     if (!run.signals.keeps(name)) return Exit.void
+    if (key !== undefined) deliveries.set(key, Exit.void)
     run.hooks?.signalled(name, sent.payload)
     run.signals.mailbox.put(sent)
     return Exit.void

@@ -23,6 +23,7 @@ import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
 import { isCallee, isWorkedOn } from "../../journal/runStatus.ts"
 import type { ReadableRun } from "../../versions/Reader.ts"
 import type { Host } from "../Host.ts"
+import { reportLeftOver } from "../leftOver.ts"
 import { markRecorded } from "../once/OnceResults.ts"
 import { Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
 import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
@@ -145,7 +146,7 @@ export class Execution implements RunJournal {
       return Effect.uninterruptibleMask((restore) =>
         Effect.flatMap(Effect.exit(restore(traced)), (exit) =>
           // Another process may own the run by then.
-          Effect.map(Effect.exit(this.end(exit)), () => {
+          Effect.map(Effect.exit(Effect.flatMap(this.end(exit), () => this.reportEnd())), () => {
             if (this.isOver) this.outcome ??= exit
             over()
           })
@@ -216,6 +217,13 @@ export class Execution implements RunJournal {
       : notesOfEnd
     const ended = this.write({ standing: this.standing(status, { reason, notes }), taken: this.inbox.commands })
     return status === "failed" ? Effect.andThen(ended, reportFailed(this.run, exit.cause)) : ended
+  }
+
+  /** Logs the signals that are left over. A completed run that its caller undoes has logged them at its first end. */
+  private reportEnd(): Effect.Effect<void> {
+    const { host, loaded, run } = this
+    const hadEnded = loaded.status === "undoing" && run.node.edges === undefined && loaded.reason !== undefined
+    return this.isOver && !hadEnded ? reportLeftOver(host, loaded) : Effect.void
   }
 
   /** Time at which the parked run is due again. If messages have arrived here meanwhile, it may be due at once. */

@@ -1,0 +1,77 @@
+/** Signals that a run in memory has accepted and not taken. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Logger, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Workflow } from "sluice"
+
+class Order extends Workflow.define("Order")
+  .signal("Paid", Schema.Int)
+  .signal("Skip", Schema.Void, { early: "drop" })
+  .signal("Ask", Schema.Void, { reply: Schema.Int, early: "keep" })
+  .state("Reserve", Schema.Void, ["Await"])
+  .state("Await", Schema.Void, ["Shipped", "Expired"])
+  .exit("Shipped")
+  .exit("Expired", Schema.Void, { rollback: true })
+  .failure(CompensationFailed)
+  .start("Reserve") {}
+
+const handlers = {
+  Reserve: Order.task("Reserve", ({ to }) => Effect.delay(Effect.succeed(to.Await()), "1 minute")).compensate({
+    Await: () => Effect.sleep("1 hour")
+  }),
+  Await: Order.wait("Await", {
+    Paid: ({ signal, to }) => (signal < 0 ? Effect.die("negative") : Effect.succeed(to.Shipped()))
+  }).after("1 day", ({ to }) => to.Expired())
+}
+
+const order = Order.implement(handlers)
+
+const warningsOf = <A, E, R>(effect: Effect.Effect<A, E, R>) => {
+  const warnings: Array<string> = []
+  const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+  return Effect.as(Effect.provide(effect, Logger.layer([logger])), warnings)
+}
+
+it.effect.each([
+  { name: "one that is taken", after: "1 hour", sent: [1], left: undefined },
+  { name: "one that no later state takes", after: 0, sent: [1, 2], left: [2] },
+  { name: "those that come during the rollback", after: "24.5 hours", sent: [1, 2], left: [1, 2] },
+  { name: "one whose handler has failed", after: "1 hour", sent: [-1], left: [-1] }
+] as const)("shows and logs what is left over: $name", ({ after, left, sent }) =>
+  Effect.gen(function* () {
+    const playing = Effect.gen(function* () {
+      const run = yield* order.fork(undefined, { id: "o" })
+      yield* TestClock.adjust(after)
+      yield* Effect.forkChild(Effect.ignore(run.signal("Ask")), { startImmediately: true })
+      yield* run.signal("Skip")
+      for (const amount of sent) yield* run.signal("Paid", amount)
+      expect((yield* run.snapshot).leftOver).toBeUndefined()
+      yield* TestClock.adjust("2 days")
+      expect((yield* run.snapshot).leftOver?.map(({ payload }) => payload)).toEqual(left)
+    })
+    const warning = /^Run 'o' of workflow 'Order' has ended with \d signals? left over: 'Paid'\./
+    expect(yield* warningsOf(playing)).toEqual(left === undefined ? [] : [expect.stringMatching(warning)])
+  })
+)
+
+it.effect("logs what is left over in a child", () =>
+  Effect.gen(function* () {
+    class Cart extends Workflow.define("Cart")
+      .state("Buy", Schema.Void, ["Over"])
+      .exit("Over")
+      .failure(CompensationFailed)
+      .start("Buy") {}
+    const cart = Cart.implement({
+      Buy: Cart.task(
+        "Buy",
+        Workflow.call(Order, () => undefined, { Shipped: ({ to }) => to.Over(), Expired: ({ to }) => to.Over() })
+      )
+    })
+    const playing = Effect.gen(function* () {
+      yield* cart.fork(undefined, { id: "c" })
+      for (const amount of [1, 2]) yield* Order.signal("c/Buy", "Paid", amount)
+      yield* TestClock.adjust("1 hour")
+    }).pipe(Effect.provide(Order.layer(handlers)))
+    expect(yield* warningsOf(playing)).toEqual([expect.stringMatching(/^Run 'c\/Buy' .* 1 signal left over/)])
+  })
+)

@@ -1,0 +1,53 @@
+/** Signals that are left over, as operators meet them: over HTTP, on the page, and in the command. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Logger } from "effect"
+import { HttpClient } from "effect/http"
+import { HttpApi, HttpApiBuilder } from "effect/http-api"
+import * as Durable from "sluice/durable"
+import * as Http from "sluice/http"
+import * as Page from "sluice/page"
+import { make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { showUntaken } from "../../src/durable/client/untakenSignals.ts"
+import { untakenLines } from "../../src/operate/cli/describeRun.ts"
+import { storedGraph } from "../../src/operate/cli/storedGraphs.ts"
+import { invoices, sendJson } from "../support/invoices.ts"
+import { send, served } from "./http/shop.ts"
+
+const { Invoice, client, worker, workflow } = invoices(10)
+
+it.live("HTTP, the page and the command show them, without secrets", () =>
+  Effect.gen(function* () {
+    class Api extends HttpApi.make("Invoices").add(Http.group(Invoice, { path: "/invoices" })) {}
+    const journal = make()
+    const routes = Layer.merge(
+      Layer.provide(HttpApiBuilder.layer(Api), Http.layer(Api, Invoice)),
+      Page.layer({ workflows: [workflow] })
+    )
+    yield* Effect.provide(Durable.start(Invoice, [], { id: "i" }), client(journal))
+    yield* sendJson(journal, "Close", null)
+    yield* sendJson(journal, "Pay", 7)
+    yield* sendJson(journal, "Card", { number: "4242 4242", until: "2026-12-31T00:00:00.000Z" })
+    yield* sendJson(journal, "Unknown", "4242 4242")
+    const runs = worker(journal)
+    yield* Effect.gen(function* () {
+      yield* Durable.wait(Invoice, "i")
+      expect((yield* send("GET", "/invoices/i")).body).toMatchObject({
+        leftOver: [
+          { signal: "Pay", payload: 7, at: expect.any(String) },
+          { signal: "Card", payload: "<redacted>" },
+          { signal: "Unknown", payload: "<redacted>" }
+        ]
+      })
+      const page = yield* Effect.flatMap(HttpClient.get("/runs/Invoice/i"), ({ text }) => text)
+      expect(page).toMatch(/Signals left over.*Pay.*7.*Card/s)
+      expect(page).not.toContain("4242 4242")
+    }).pipe(Effect.provide(Layer.provideMerge(served(Layer.provide(routes, runs)), runs)))
+    const stored = (yield* storedGraph(journal, "Invoice", 1))!
+    const shown = yield* showUntaken(journal, stored, (yield* journal.find("Invoice", "i"))!)
+    expect(untakenLines(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
+      "signal Pay left over  7",
+      "signal Card left over  <redacted>",
+      "signal Unknown left over  <redacted>"
+    ])
+  }).pipe(Effect.provide(Logger.layer([])))
+)
