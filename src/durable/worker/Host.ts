@@ -8,6 +8,7 @@ import type { Change, Committed, Journal, Message } from "../journal/Journal.ts"
 import type { EventWriter } from "./EventWriter.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { Invocation } from "./Invocation.ts"
+import type { LeftFunctions } from "./LeftFunctions.ts"
 import type { UnreadableSignals } from "./UnreadableSignals.ts"
 import type { WorkflowCode } from "./WorkflowCode.ts"
 
@@ -16,6 +17,8 @@ export interface Host {
   readonly code: WorkflowCode
   readonly options: WorkerOptions
   readonly eventWriter: EventWriter
+  /** `undefined` if the workflow has no limit of concurrency. */
+  readonly leftFunctions: LeftFunctions | undefined
   /** Whether the process is about to end, so that no visit may start. */
   readonly isStopping: boolean
   /** The call of `work` for which the worker lives; `undefined` in a process that stays. */

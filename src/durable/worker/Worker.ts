@@ -32,6 +32,7 @@ import { OldVisits } from "./maintenance/retention.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { Poller } from "./Poller.ts"
 import { lastEnd, Invocation, WithinRun } from "./Invocation.ts"
+import { LeftFunctions } from "./LeftFunctions.ts"
 import { Transfers } from "./Transfers.ts"
 import { WorkerGroup } from "./WorkerGroup.ts"
 import { compileCode, type WorkflowCode } from "./WorkflowCode.ts"
@@ -57,6 +58,7 @@ export class Worker implements Host {
   readonly transfers: Transfers
   readonly active: ActiveRuns = new ActiveRuns()
   readonly eventWriter: EventWriter = new EventWriter()
+  readonly leftFunctions: LeftFunctions | undefined
   readonly oldVisits: OldVisits | undefined
   /** Observers of single runs, by run id. They receive the events of a run from the next time that this process takes it. */
   readonly observers = new Listeners<string, Observe>()
@@ -92,6 +94,8 @@ export class Worker implements Host {
     this.due = this.workers.searchBy(clock)
     this.intake = new Intake(this, this.workers)
     this.transfers = new Transfers((first) => this.fork(this.waitFor(this.workers.readMessages(first))))
+    const hasSlots = this.code.graph.tags.some(({ concurrency }) => concurrency !== undefined)
+    this.leftFunctions = hasSlots ? new LeftFunctions(() => this.now()) : undefined
     this.oldVisits = options.visits === undefined ? undefined : new OldVisits(options.visits)
   }
 

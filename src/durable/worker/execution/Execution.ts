@@ -4,6 +4,7 @@
 
 import { Cause, Duration, Effect, Exit, Function } from "effect"
 import { isEnded, type RunStatus } from "../../../core/base/status.ts"
+import { OnLeftBehind } from "../../../core/engine/call/Awaiting.ts"
 import type { Named, WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { CompletedStep, Node, RunJournal, Transition } from "../../../core/engine/model.ts"
 import { Run } from "../../../core/engine/run/Run.ts"
@@ -140,7 +141,14 @@ export class Execution implements RunJournal {
     // The context of the Layer has the services that handlers need.
     const begun = Effect.suspend(() => this.begin()) as Effect.Effect<unknown, unknown>
     const { trace } = this.loaded
-    const traced = trace === undefined ? begun : withinSpan(begun, trace)
+    const { leftFunctions } = this.host
+    const watched =
+      leftFunctions === undefined
+        ? begun
+        : Effect.provideService(begun, OnLeftBehind, (promise) =>
+            leftFunctions.add(this.key, this.run.node.name, promise)
+          )
+    const traced = trace === undefined ? watched : withinSpan(watched, trace)
     return Effect.withFiber((fiber) => {
       this.stop.fiber = fiber
       return Effect.uninterruptibleMask((restore) =>
@@ -386,6 +394,10 @@ export class Execution implements RunJournal {
     if (stop.reason === "lost") return Effect.interrupt
     const { writing } = this.waits
     if (writing !== undefined) return Effect.flatMap(writing, () => this.writeThen(change, then))
+    const isEnd = change.standing !== undefined && isEnded(change.standing.status)
+    const holding = isEnd && !stop.isSuspended ? host.leftFunctions?.waitFor(key, run) : undefined
+    if (holding !== undefined)
+      return Effect.flatMap(Effect.exit(stop.whileKept(holding)), () => this.writeThen(change, then))
     const { forgotten, next } = change
     noteRepeats(host.code, run, this.earlier, next)
     if (next !== undefined) markRecorded(this)

@@ -1,6 +1,5 @@
 /** Early end of an execution, before its run parks or ends. */
 import { Effect, type Fiber, Latch } from "effect"
-import type { AnyEffect } from "../../../core/graph/Spec.ts"
 import type { StatusRecord } from "../../journal/Journal.ts"
 
 const reasons = { cancel: "cancelled", terminate: "terminated", pause: "paused" } as const
@@ -12,7 +11,7 @@ export class Stop {
   fiber: Fiber.Fiber<unknown, unknown> | undefined
   /** Turns the status from which the visit would restart into that of a blocked run. Present if the run is left for an operator. */
   asBlocked: ((due: StatusRecord) => StatusRecord) | undefined
-  /** Opened when the run is left to another process. It is created when the first compensation starts. */
+  /** Opened when the run is left to another process. It is created at its first use. */
   private leaving: Latch.Latch | undefined
 
   /** Whether the run was cancelled or terminated. */
@@ -40,9 +39,9 @@ export class Stop {
     this.leaving?.openUnsafe()
   }
 
-  /** Executes a compensation as long as the run is not left to another process. */
-  whileKept(undo: AnyEffect): AnyEffect {
+  /** Executes a compensation, or a wait, as long as the run is not left to another process. */
+  whileKept<A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> {
     this.leaving ??= Latch.makeUnsafe()
-    return Effect.raceFirst(undo, Effect.andThen(this.leaving.await, Effect.interrupt))
+    return Effect.raceFirst(effect, Effect.andThen(this.leaving.await, Effect.interrupt))
   }
 }
