@@ -4,7 +4,7 @@ import { setImmediate } from "node:timers/promises"
 import { Clock, Context, Duration, Effect, type Exit, Fiber, Logger, Scheduler } from "effect"
 
 /** Number of turns without time passing after which the fibers count as spinning. */
-const mostTurns = 200_000
+const usualTurns = 200_000
 
 /** Real time after which a query counts as hanging, in milliseconds. */
 const longestQuery = 300_000
@@ -87,7 +87,7 @@ export class Simulation {
   }
 
   /** Lets time pass until an Effect has ended. Returns `undefined` if the fibers spin, or if all of them wait without a timer. */
-  async run<A, E>(effect: Effect.Effect<A, E>): Promise<Exit.Exit<A, E> | undefined> {
+  async run<A, E>(effect: Effect.Effect<A, E>, mostTurns = usualTurns): Promise<Exit.Exit<A, E> | undefined> {
     const fiber = this.fork(effect)
     for (let turns = 0; fiber.pollUnsafe() === undefined && turns < mostTurns; turns++) {
       if (this.tasks.length > 0) for (const task of this.tasks.splice(0)) task()

@@ -28,12 +28,12 @@ const hasRoom = (folder: string) => {
 /** No play cuts off the machine, so a file in memory spares the wait for the disk at each commit. */
 const fastFolder = existsSync("/dev/shm") && hasRoom("/dev/shm") ? "/dev/shm" : tmpdir()
 
-const folder = Effect.acquireRelease(
+export const folder = Effect.acquireRelease(
   Effect.sync(() => mkdtempSync(join(fastFolder, "sluice-laws-"))),
   (folder) => Effect.sync(() => rmSync(folder, { recursive: true }))
 )
 
-const server = Effect.acquireRelease(
+export const server = Effect.acquireRelease(
   Effect.promise(() => startServer()),
   ({ end }) => Effect.promise(end)
 )

@@ -1,0 +1,122 @@
+/** Reads what the API says about an order. No outage hits these reads. */
+import { Effect, Fiber, Layer } from "effect"
+import { allSteps } from "./life/Life.ts"
+import type { Order } from "./oracle/Order.ts"
+import type { Cluster } from "./Cluster.ts"
+import { billing, defineBill } from "./program/billing.ts"
+import { defineChild, defineOrder, tagsOf } from "./program/definitions.ts"
+import { type Business, Program } from "./program/Program.ts"
+import { type Call, type Definition, Durable, type Run, type StepToUndo } from "./program/untyped.ts"
+import type { Network } from "./world/Network.ts"
+import type { Journal } from "./world/storages.ts"
+import { Process } from "./world/World.ts"
+
+export interface Statement {
+  readonly definition: Definition
+  readonly run: Run
+  readonly toUndo: ReadonlyArray<StepToUndo>
+}
+
+/** The run of an order, and those of its durable children. */
+export interface Report extends Statement {
+  readonly children: ReadonlyArray<Statement>
+}
+
+export interface JobReport {
+  readonly runs: ReadonlyArray<Run>
+  readonly missed: number
+}
+
+export class Auditor {
+  private readonly business: Business
+  private readonly cluster: Cluster
+  private readonly network: Network
+  private readonly journal: Layer.Layer<Journal>
+  private readonly definitions = new Map<object, Definition>()
+
+  constructor(business: Business, cluster: Cluster, network: Network) {
+    this.business = business
+    this.cluster = cluster
+    this.network = network
+    this.journal = network.connect()
+  }
+
+  /** Returns `undefined` if the order has no run. */
+  run({ runId }: Order): Effect.Effect<Run | undefined> {
+    return Effect.suspend(() =>
+      this.ask(
+        this.root,
+        Effect.orElseSucceed(Durable.get(this.root, runId), () => undefined)
+      )
+    )
+  }
+
+  report(order: Order): Effect.Effect<Report | undefined> {
+    return Effect.gen({ self: this }, function* () {
+      const run = yield* this.run(order)
+      return run && { ...(yield* this.statement(this.root, run)), children: yield* this.children(order) }
+    })
+  }
+
+  /** Returns the number of actions of operators on a run; -1 if there is no such run. */
+  actions(runId: string): Effect.Effect<number> {
+    const counting = Effect.map(Durable.actions(this.root, runId), ({ length }) => length)
+    return this.ask(
+      this.root,
+      Effect.orElseSucceed(counting, () => -1)
+    )
+  }
+
+  children({ id }: Order): Effect.Effect<ReadonlyArray<Statement>> {
+    return Effect.gen({ self: this }, function* () {
+      const { world } = this.business
+      const all: Array<Statement> = []
+      for (const step of allSteps(world.life.steps).filter(({ child }) => child)) {
+        const definition = this.defined(step, () => defineChild(world, step))
+        for (const run of yield* this.ask(definition, Durable.list(definition, { limit: 10_000 })))
+          if (run.input?.path.startsWith(`${id}/`)) all.push(yield* this.statement(definition, run))
+      }
+      return all
+    })
+  }
+
+  /** The status of a job needs a scheduler, so this starts one more worker. */
+  readonly job = Effect.gen({ self: this }, function* () {
+    const { world } = this.business
+    if (world.life.job === undefined) return undefined
+    const process = new Process(this.cluster.slots.length - 1)
+    const { Jobs, layer } = billing(new Program(this.business, this.cluster.release, process), world.life.job)
+    const status = Effect.provide(
+      Effect.delay(Jobs.status("bill"), "1 second"),
+      Layer.provide(layer, this.network.connect(process))
+    )
+    const { missed } = yield* Fiber.join(world.fork(status, process))
+    // The definition has the same name as the one of the workers.
+    const Bill = defineBill(world.suffix) as unknown as Definition
+    return { missed, runs: yield* this.ask(Bill, Durable.list(Bill)) }
+  })
+
+  /** Makes a call with a client of a definition. */
+  ask<A>(definition: Definition, call: Call<A>): Effect.Effect<A> {
+    const client = Durable.client(definition, definition === this.root ? tagsOf(this.business.world.life) : {})
+    return Effect.orDie(Effect.provide(call, Layer.provide(client, this.journal)))
+  }
+
+  private get root(): Definition {
+    const { release } = this.cluster
+    return this.defined(release, () => defineOrder(this.business.world, release))
+  }
+
+  private defined(by: object, define: () => Definition): Definition {
+    if (!this.definitions.has(by)) this.definitions.set(by, define())
+    return this.definitions.get(by)!
+  }
+
+  private statement(definition: Definition, run: Run): Effect.Effect<Statement> {
+    return Effect.map(this.ask(definition, Durable.toUndo(definition, run.id)), (toUndo) => ({
+      definition,
+      run,
+      toUndo
+    }))
+  }
+}

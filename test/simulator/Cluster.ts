@@ -1,0 +1,181 @@
+/** The processes of a life: one or two workers, and a client. */
+import { Cause, type Context, Effect, Exit, Fiber, Layer, Option, Scope } from "effect"
+import type { Act } from "./life/Life.ts"
+import { application } from "./program/application.ts"
+import { billing } from "./program/billing.ts"
+import { defineOrder, tagsOf } from "./program/definitions.ts"
+import { type Business, Program } from "./program/Program.ts"
+import { nextRelease, type Release } from "./program/releases.ts"
+import { type AnyLayer, type Call, type Definition, Durable } from "./program/untyped.ts"
+import type { Network } from "./world/Network.ts"
+import { clientSlot, type Journal } from "./world/storages.ts"
+import { Process } from "./world/World.ts"
+
+interface Member {
+  readonly process: Process
+  readonly scope: Scope.Closeable
+  readonly Order: Definition
+  /** Absent while the process starts or stops, and if it only calls `Durable.work`. */
+  services?: Context.Context<never> | undefined
+}
+
+/** `unknown` if the call may have had its effect. Otherwise the tag of its failure. */
+export type Answer = "accepted" | "unknown" | (string & {})
+
+export type Operation = (Order: Definition, release: Release) => Call
+
+export class Cluster {
+  /** Newest release that a process has. */
+  release: Release
+  private readonly business: Business
+  private readonly network: Network
+  private readonly workers: Array<Member> = []
+  private client: Member | undefined
+  private isChanging = false
+
+  constructor(business: Business, network: Network) {
+    this.business = business
+    this.network = network
+    this.release = { steps: business.world.life.steps, version: 1 }
+  }
+
+  get slots(): ReadonlyArray<number> {
+    return this.business.world.life.twoWorkers ? [0, 1] : [0]
+  }
+
+  readonly start = Effect.suspend(() => Effect.forEach(this.slots, (slot) => this.boot(slot)))
+
+  /** Ends all fibers, and leaves the database to the next life. */
+  readonly end = Effect.suspend(() => {
+    for (const { process } of [...this.workers, ...(this.client ? [this.client] : [])]) process.isAlive = false
+    return this.network.releaseAll
+  })
+
+  worker(slot: number): Process {
+    return (this.workers[slot] ?? this.workers[0]!).process
+  }
+
+  /** Kills or stops a worker, and starts another one. A deploy replaces the workers one after the other. Returns whether it did. */
+  replace(act: Act, slot: number): Effect.Effect<boolean> {
+    if (this.isChanging) return Effect.succeed(false)
+    this.isChanging = true
+    const [first, ...others] = act.act === "deploy" ? this.slots : [this.worker(slot).slot]
+    // A kill comes at this very moment.
+    const ended = this.stop(first!, act)
+    return Effect.gen({ self: this }, function* () {
+      yield* ended
+      if (act.act === "deploy") this.release = nextRelease(this.release, act.change, act.of)
+      yield* this.boot(first!)
+      for (const slot of others) {
+        yield* Effect.sleep("3 seconds")
+        yield* this.stop(slot, act)
+        yield* this.boot(slot)
+      }
+      this.isChanging = false
+      return true
+    })
+  }
+
+  /** Calls the API in a worker, in the client, or in a transaction of the client. */
+  call(
+    label: string,
+    { local, transaction }: Pick<Act, "local" | "transaction">,
+    operation: Operation
+  ): Effect.Effect<Answer> {
+    const { world } = this.business
+    return Effect.gen({ self: this }, function* () {
+      const worker = local && !transaction ? this.workers.find(({ services }) => services) : undefined
+      const { Order, process, services } = worker ?? this.client!
+      const calling = Effect.suspend(() => operation(Order, this.release))
+      const joined =
+        transaction &&
+        this.network.transaction((journal) => Effect.provide(calling, this.clientOf(Order, journal)), transaction)
+      const fiber = joined ? world.fork(joined) : world.fork(Effect.provide(calling, services!), process)
+      const exit = Option.getOrUndefined(yield* Effect.timeoutOption(Fiber.await(fiber), "150 seconds"))
+      const [answer, message] = answerOf(exit)
+      world.log(`${label}${joined ? " in a transaction" : ""}: ${answer} ${message}`)
+      if (answer === "defect") world.violate("a call dies", `${label}: ${message}`)
+      return answer
+    })
+  }
+
+  private clientOf(Order: Definition, journal: Layer.Layer<Journal>): AnyLayer {
+    return Layer.provide(Durable.client(Order, tagsOf(this.business.world.life)), journal)
+  }
+
+  private boot(slot: number): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      const { world } = this.business
+      const { job, work } = world.life
+      world.log(`worker ${slot} starts with version ${this.release.version}`)
+      const process = new Process(slot)
+      const program = new Program(this.business, this.release, process)
+      const { layer, Order } = application(program)
+      const all = Layer.provide(
+        job ? Layer.merge(layer, billing(program, job).layer) : layer,
+        this.network.connect(process)
+      )
+      const worker: Member = { process, scope: Scope.makeUnsafe(), Order }
+      this.workers[slot] = worker
+      const staying = Effect.map(Layer.buildWithScope(all, worker.scope), (services) => {
+        if (this.workers[slot] === worker && process.isAlive) worker.services = services
+      })
+      const executing = Effect.tapDefect(work ? this.calls(all, work) : staying, (defect) =>
+        Effect.sync(() => world.violate("a worker dies", String(defect)))
+      )
+      world.fork(Effect.forkIn(executing, worker.scope), process)
+
+      const client = {
+        process: this.client?.process ?? new Process(clientSlot),
+        scope: Scope.makeUnsafe(),
+        Order: defineOrder(world, this.release)
+      }
+      const services = yield* Effect.orDie(
+        Layer.buildWithScope(this.clientOf(client.Order, this.network.connect(client.process)), client.scope)
+      )
+      this.client = { ...client, services }
+    })
+  }
+
+  /** Calls `work` when it asks for that, and at least every 15 s. */
+  private calls(layer: AnyLayer, timeout: number): Effect.Effect<never> {
+    const { world } = this.business
+    const call = Effect.orElseSucceed(Durable.work(layer, { timeout }), () => undefined)
+    return Effect.forever(
+      Effect.flatMap(call, (next) =>
+        Effect.sleep(Math.max(200, Math.min(15_000, (next?.epochMilliseconds ?? Number.POSITIVE_INFINITY) - world.now)))
+      )
+    )
+  }
+
+  private stop(slot: number, { act, down = 1000, hard }: Act): Effect.Effect<void> {
+    const { world } = this.business
+    const worker = this.workers[slot]!
+    const { process, scope } = worker
+    const die = () => {
+      process.isAlive = false
+      process.losses.push({ from: this.network.unwrittenSince, to: Number.POSITIVE_INFINITY })
+      world.log(`worker ${slot} has ended`)
+    }
+    worker.services = undefined
+    if (act === "kill" || hard) die()
+    return Effect.gen({ self: this }, function* () {
+      if (process.isAlive) {
+        yield* Effect.timeoutOption(Fiber.await(world.fork(Scope.close(scope, Exit.void), process)), "40 seconds")
+        die()
+      }
+      yield* Effect.sleep(200)
+      yield* this.network.release(process)
+      yield* Effect.sleep(down)
+    })
+  }
+}
+
+const answerOf = (exit: Exit.Exit<unknown, unknown> | undefined): readonly [Answer, message: string] => {
+  if (exit === undefined || Exit.hasInterrupts(exit)) return ["unknown", ""]
+  if (Exit.isSuccess(exit)) return ["accepted", ""]
+  // Each failure of the API has a tag.
+  const { _tag, message = "" } = Cause.squash(exit.cause) as { readonly _tag?: string; readonly message?: string }
+  if (_tag === undefined || Exit.hasDies(exit)) return ["defect", Cause.pretty(exit.cause)]
+  return [_tag === "JournalUnavailable" ? "unknown" : _tag, message]
+}

@@ -1,0 +1,254 @@
+/** Performs the acts of a life, and tells the oracle what the API has answered. */
+import { Cause, Effect, Exit } from "effect"
+import type { Auditor, Report } from "./Auditor.ts"
+import type { Cluster } from "./Cluster.ts"
+import { type Act, needsApproval } from "./life/Life.ts"
+import type { Money } from "./oracle/Money.ts"
+import type { Order } from "./oracle/Order.ts"
+import { framesOf } from "./program/businessIds.ts"
+import type { Business } from "./program/Program.ts"
+import { dateOf, deadlineOf, plannedStart } from "./program/route.ts"
+import { Durable } from "./program/untyped.ts"
+import { endedStatuses, type Network } from "./world/Network.ts"
+
+interface Parts {
+  readonly business: Business
+  readonly network: Network
+  readonly cluster: Cluster
+  readonly auditor: Auditor
+  readonly money: Money
+  readonly orders: ReadonlyArray<Order>
+}
+
+type Manner = Pick<Act, "local" | "transaction" | "again">
+
+const signals = { tip: "Tip", move: "Move", halt: "Halt" }
+
+export class Operator {
+  /** Number of acts that have begun and not ended. */
+  pending = 0
+  private readonly parts: Parts
+  private messages = 0
+
+  constructor(parts: Parts) {
+    this.parts = parts
+  }
+
+  spawn(effect: Effect.Effect<unknown>): void {
+    const { world } = this.parts.business
+    this.pending++
+    world.fork(effect).addObserver((exit) => {
+      this.pending--
+      if (Exit.isFailure(exit)) world.violate("the simulator fails", Cause.pretty(exit.cause))
+    })
+  }
+
+  /** Starts the run of an order. A start that is rolled back must leave nothing. */
+  open(order: Order): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      const { auditor, business } = this.parts
+      const { localStart, startInTransaction } = business.world.life
+      if (
+        startInTransaction &&
+        (yield* this.start(order, { transaction: "rollback" })) === "RolledBack" &&
+        (yield* auditor.run(order))
+      )
+        business.world.violate("start rolled back, and a run exists", order.id)
+      const manner: Manner = startInTransaction ? { transaction: "commit" } : localStart ? { local: true } : {}
+      let answer = yield* this.start(order, manner)
+      while (answer === "unknown") answer = yield* Effect.delay(this.start(order, {}), "5 seconds")
+      if (answer === "accepted" && !(yield* auditor.run(order)))
+        business.world.violate("started, and no run exists", order.id)
+      this.approve(order)
+    })
+  }
+
+  /** `slot` is that of the worker at whose moment the act comes. */
+  act(act: Act, slot = 0): Effect.Effect<unknown> {
+    const { business, cluster, network, orders } = this.parts
+    const order = orders[act.order ?? 0] ?? orders[0]!
+    const manner: Manner = act.local ? { local: true } : {}
+    const steer = (name: "pause" | "undoAgain") =>
+      cluster.call(`${name} ${order.id}`, manner, (Order) => Durable[name](Order, order.runId))
+    if (business.world.isOver.isOpen()) return Effect.void
+    business.world.log(`-- ${act.act} ${act.change ?? ""} ${act.of ?? ""}`)
+    switch (act.act) {
+      case "kill":
+      case "stop":
+        return cluster.replace(act, slot)
+      case "deploy":
+        return Effect.flatMap(cluster.replace(act, slot), (isDeployed) => (isDeployed ? this.deployed : Effect.void))
+      case "cutOff":
+        return network.cutOff(cluster.worker(slot))
+      case "outage":
+        return network.fail(act.down ?? 1000)
+      case "start":
+        return Effect.map(this.start(order, manner), (answer) => {
+          if (answer === "RunIdInUse" && cluster.release.version === 1)
+            business.world.violate("the same start is refused", order.id)
+        })
+      case "tip":
+      case "move":
+      case "halt":
+        return this.send(order, signals[act.act], `${act.act}${++this.messages}`, act)
+      case "cancel":
+        return this.cancel(order, act)
+      case "cancelChild":
+        return this.cancelChild(order)
+      case "pause":
+        return Effect.andThen(steer("pause"), Effect.delay(this.resume(order), "20 seconds"))
+      case "undoAgain":
+        return steer("undoAgain")
+      default:
+        return Effect.flatMap(this.parts.auditor.report(order), (report) => {
+          if (report === undefined) return Effect.void
+          return act.act === "resolve" ? this.resolve(order, report) : this.repeat(order, report, act)
+        })
+    }
+  }
+
+  resume({ id, runId }: Order): Effect.Effect<unknown> {
+    return this.parts.cluster.call(`resume ${id}`, {}, (Order) => Durable.resume(Order, runId))
+  }
+
+  private start(order: Order, manner: Manner) {
+    const { business, cluster } = this.parts
+    const { callerMutates, runTimeout, startAt, undoTimeout } = business.world.life
+    const options = {
+      id: order.id,
+      timeout: runTimeout,
+      compensationTimeout: undoTimeout && 3000,
+      at: startAt && new Date(plannedStart)
+    }
+    return cluster.call(`start ${order.id}`, manner, (Order, release) => {
+      const input = {
+        path: order.id,
+        looped: [],
+        fee: 0,
+        rows: business.table.all(release),
+        ...(release.field && { currency: "EUR" })
+      }
+      return Effect.map(Durable.start(Order, input, options), () => {
+        if (!callerMutates) return
+        input.path = "other"
+        for (const row of input.rows) row.account = "other"
+      })
+    })
+  }
+
+  private send(
+    order: Order,
+    signal: string,
+    payload: string,
+    { again, local, transaction }: Manner
+  ): Effect.Effect<void> {
+    const { business, cluster } = this.parts
+    const { world } = business
+    const once = (manner: Manner) =>
+      Effect.gen(function* () {
+        const { attempt, runId } = order
+        const answer = yield* cluster.call(`signal ${payload} to ${order.id}`, manner, (Order) =>
+          Durable.signal(Order, runId, { signal, payload, id: payload })
+        )
+        order.sent.push({ signal, payload, answer, at: world.now, attempt })
+      })
+    // A reply would come only after the commit.
+    const isJoined = transaction && signal === "Tip" && !world.life.tipReply
+    const plain: Manner = local ? { local } : {}
+    if (again && !isJoined) this.spawn(Effect.delay(once(plain), again))
+    return isJoined
+      ? Effect.andThen(once({ transaction }), again ? Effect.delay(once(plain), again) : Effect.void)
+      : once(plain)
+  }
+
+  /** Sends an approval for each round of each wait: early, in time, twice, or too late. */
+  private approve(order: Order): void {
+    const { world } = this.parts.business
+    const { approve, steps } = world.life
+    for (const step of steps.filter(needsApproval)) {
+      const at = approve === "early" ? 0 : approve === "late" ? deadlineOf(step) + 500 : dateOf(step) + 5000
+      const loops = steps.filter(({ back, id }) => back !== undefined && id >= step.id).length
+      for (let round = 0; round <= loops; round++) {
+        const sending = Effect.suspend(() =>
+          this.send(order, `Ok${step.id}`, `ok${++this.messages}`, approve === "twice" ? { again: 3000 } : {})
+        )
+        this.spawn(Effect.andThen(world.sleepUntil(Math.max(at, world.now) + 1000 * round), sending))
+      }
+    }
+  }
+
+  private cancel(order: Order, manner: Manner): Effect.Effect<void> {
+    const { business, cluster } = this.parts
+    const { attempt, runId } = order
+    return Effect.map(
+      cluster.call(`cancel ${order.id}`, manner, (Order) => Durable.cancel(Order, runId)),
+      (answer) => {
+        if (answer === "accepted") attempt.cancelledAt ??= business.world.now
+        if (answer === "accepted" || answer === "unknown") attempt.mayBeCancelled = true
+      }
+    )
+  }
+
+  private cancelChild(order: Order): Effect.Effect<void> {
+    const { auditor, business } = this.parts
+    return Effect.gen(function* () {
+      const child = (yield* auditor.children(order)).findLast(({ run }) => !endedStatuses.has(run.status))
+      if (child === undefined) return
+      business.world.log(`cancel ${child.run.input?.path}`)
+      order.attempt.mayBeCancelled = true
+      yield* auditor.ask(child.definition, Effect.ignore(Durable.cancel(child.definition, child.run.id)))
+    })
+  }
+
+  /** Notes the compensations that a deploy has brought for runs that still go forward. */
+  private readonly deployed = Effect.gen({ self: this }, function* () {
+    const { auditor, cluster, money, orders } = this.parts
+    for (const order of orders) {
+      const report = yield* auditor.report(order)
+      const goesForward =
+        report && [report, ...report.children].every(({ run }) => ["running", "waiting", "done"].includes(run.status))
+      if (goesForward) money.deployed(order, cluster.release)
+    }
+  })
+
+  /** Refunds by hand what a run has failed to undo, and tells the run. */
+  private resolve(order: Order, report: Report): Effect.Effect<unknown> {
+    const { business, cluster, money } = this.parts
+    return Effect.map(
+      cluster.call(`resolve ${order.id}`, {}, (Order) => Durable.resolve(Order, order.runId, "Refunded by hand")),
+      (answer) => {
+        if (answer !== "accepted" && answer !== "unknown") return
+        for (const { key } of money.named(order, report))
+          business.bank.reverse({ of: order.id, payment: key, key: "by hand", isSure: false })
+      }
+    )
+  }
+
+  /** Retries or forks a run. */
+  private repeat(order: Order, report: Report, { act, local }: Act): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      const { auditor, business, cluster, money } = this.parts
+      const { payload, seq, state, status } = report.run
+      const before = Math.max(0, seq - 1)
+      if ((act === "retryFrom" && !state?.startsWith("S")) || (act === "fork" && !endedStatuses.has(status))) return
+      const options =
+        act === "retryFrom" ? { from: { [state!]: payload } } : act === "retryVisit" ? { visit: before } : {}
+      const runId = act === "fork" ? `${order.runId}-fork` : order.runId
+      const [inForce, owed, since] = [money.inForce(order), money.owed(order, report), business.world.now]
+      const actions = yield* auditor.actions(runId)
+      const answer = yield* cluster.call(`${act} ${order.id}`, local ? { local } : {}, (Order) =>
+        act === "fork"
+          ? Durable.fork(Order, order.runId, { from: before, id: runId })
+          : Durable.retry(Order, runId, options)
+      )
+      if (answer === "unknown" ? (yield* auditor.actions(runId)) === actions : answer !== "accepted") return
+      order.runId = runId
+      order.attempts.push({ since })
+      // A fork leaves the failed run as it is, with what it owes. A retry must not forget that.
+      if (act !== "retry")
+        money.moved(order, act === "fork" ? inForce : inForce.filter((payment) => !owed.includes(payment)))
+      else if (status === "blocked") money.accept(inForce.filter(({ id }) => state?.startsWith(framesOf(id)[0]!.step)))
+      this.approve(order)
+    })
+  }
+}

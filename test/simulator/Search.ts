@@ -1,0 +1,89 @@
+/** Plays lives, shrinks those that fail, and groups them by their signatures. */
+import { Array } from "effect"
+import { type Choices, generate } from "./life/generate.ts"
+import type { Life } from "./life/Life.ts"
+import { featuresOf, shrink } from "./life/shrink.ts"
+import { play } from "./play.ts"
+import type { Storages } from "./world/storages.ts"
+
+/** Failing lives with one signature: the law, and the features of the shrunk life. One cause may have several signatures. */
+export interface Finding {
+  readonly seed: number
+  readonly law: string
+  readonly features: ReadonlyArray<string>
+  readonly life: Life
+  count: number
+}
+
+export const describeFinding = ({ law, life, seed }: Finding): string =>
+  `seed ${seed}: ${law}\n  npm run simulate -- --life '${JSON.stringify(life)}'`
+
+export class Search {
+  readonly findings: Array<Finding> = []
+  /** The journal of each life. */
+  readonly journals: Array<string> = []
+  /** The reason of each life that has ended blocked. */
+  readonly blocked: Array<string> = []
+  payments = 0
+  private readonly storages: Storages
+  private readonly choices: Choices
+
+  constructor(storages: Storages, choices: Choices = {}) {
+    this.storages = storages
+    this.choices = choices
+  }
+
+  /** Plays the life of a seed. Returns a finding if its signature is new. */
+  async try(seed: number): Promise<Finding | undefined> {
+    const life = generate(seed, this.choices)
+    const { blocked, payments, violation } = await play(life, this.storages)
+    this.journals.push(life.database ?? "memory")
+    this.payments += payments
+    if (blocked !== undefined) this.blocked.push(blocked)
+    if (violation === undefined) return undefined
+    const { law } = violation
+    const fails = async (smaller: Life) => (await play(smaller, this.storages)).violation?.law === law
+    // To shrink takes about a hundred lives. A life with all features of a known signature is counted there without that.
+    const small = this.known(law, life) ? life : await shrink(life, fails, this.choices.without)
+    const known = this.known(law, small)
+    if (known === undefined) this.findings.push({ seed, law, features: featuresOf(small), life: small, count: 1 })
+    else known.count++
+    return known ? undefined : this.findings.at(-1)
+  }
+
+  get summary(): string {
+    const { blocked, findings, journals, payments } = this
+    const failing = findings.reduce((sum, { count }) => sum + count, 0)
+    const reasons = blocked.map((reason) =>
+      reason
+        .replace(/'[^']*'|"[^"]*"/g, "…")
+        .replace(/\d+/g, "n")
+        .slice(0, 140)
+    )
+    const row = (count: number, text: string) => `${String(count).padStart(6)}  ${text}`
+    return [
+      `${journals.length} lives (${tally(journals)
+        .map(([name, count]) => `${count} ${name}`)
+        .join(", ")}), ${payments} payments`,
+      `${failing} with a fault, in ${findings.length} signatures`,
+      ...findings
+        .toSorted((one, other) => one.law.localeCompare(other.law))
+        .map(({ count, features, law }) => row(count, `${law}: ${features.join(" ")}`)),
+      `${blocked.length} ended blocked (${((100 * blocked.length) / journals.length).toFixed(1)} %)`,
+      ...tally(reasons)
+        .slice(0, 5)
+        .map(([reason, count]) => row(count, reason))
+    ].join("\n")
+  }
+
+  private known(law: string, life: Life): Finding | undefined {
+    const has = featuresOf(life)
+    return this.findings.find((finding) => finding.law === law && finding.features.every((name) => has.includes(name)))
+  }
+}
+
+/** Counts equal texts, the commonest first. */
+const tally = (texts: ReadonlyArray<string>) =>
+  Object.entries(Array.groupBy(texts, String))
+    .map(([text, { length }]) => [text, length] as const)
+    .sort(([, one], [, other]) => other - one)

@@ -1,0 +1,146 @@
+/** The laws of money. A payment that stays, or is made twice, needs a run that names it, or the decision of an operator. */
+import type { Report, Statement } from "../Auditor.ts"
+import { allSteps, type Step } from "../life/Life.ts"
+import { type Frame, framesOf, orderOf } from "../program/businessIds.ts"
+import type { Business } from "../program/Program.ts"
+import type { Release } from "../program/releases.ts"
+import { dateOf, plannedStart } from "../program/route.ts"
+import type { StepToUndo } from "../program/untyped.ts"
+import type { Payment } from "../world/Bank.ts"
+import { endedStatuses } from "../world/Network.ts"
+import type { Order } from "./Order.ts"
+import { Wishes } from "./Wishes.ts"
+
+export class Money {
+  private readonly business: Business
+  private readonly wishes: Wishes
+  /** Payments that an operator has chosen to leave behind, or to repeat. */
+  private readonly written = new Set<Payment>()
+  /** Payments for which a deploy has brought a compensation, before their rollback began. */
+  private readonly covered = new Set<Payment>()
+
+  constructor(business: Business, present: () => Release, orders: ReadonlyArray<Order>) {
+    this.business = business
+    this.wishes = new Wishes(business, present)
+    business.bank.onPayment = (payment) => {
+      const order = orders.find(({ id }) => id === orderOf(payment.id))
+      if (order === undefined && !payment.id.startsWith("bills/"))
+        business.world.violate("payment to another account", payment.id)
+      if (order !== undefined && !order.isMoved) this.checkNew(order, payment)
+    }
+  }
+
+  /** Returns the payments of an order that are in force. */
+  inForce(order: Order): ReadonlyArray<Payment> {
+    return this.business.bank.payments.filter(
+      ({ id, refundedBy }) => orderOf(id) === order.id && refundedBy === undefined
+    )
+  }
+
+  /** Returns the payments that a run has failed to undo, by its own account. */
+  owed(order: Order, report: Report): ReadonlyArray<Payment> {
+    const hasFailed = /CompensationFailed|could not be (undone|rolled back)/.test(report.run.reason ?? "")
+    return hasFailed ? this.named(order, report) : []
+  }
+
+  /** Returns the payments that a rollback has to undo, and that the run names. */
+  named(order: Order, report: Report): ReadonlyArray<Payment> {
+    return this.inForce(order).filter((payment) => this.isOwed(order, payment) && this.isNamed(report, payment))
+  }
+
+  /** An operator has chosen where a run continues, and so has accepted that these payments stay or are repeated. */
+  moved(order: Order, accepted: ReadonlyArray<Payment>): void {
+    order.isMoved = true
+    this.wishes.forget(order)
+    this.accept(accepted)
+  }
+
+  accept(payments: ReadonlyArray<Payment>): void {
+    for (const payment of payments) this.written.add(payment)
+  }
+
+  /** All workers have a release, and the run of an order has not begun to roll back. */
+  deployed(order: Order, release: Release): void {
+    const undone = new Set(allSteps(release.steps).flatMap(({ id, undo }) => (undo ? id : [])))
+    for (const payment of this.inForce(order)) {
+      const { part, step } = framesOf(payment.id).at(-1)!
+      const isWork = part !== "voucher" && part !== "reminder"
+      if (isWork && undone.has(step) && this.wishes.isChosen(payment)) this.covered.add(payment)
+    }
+  }
+
+  judge(order: Order, report: Report): void {
+    const { bank, world } = this.business
+    const { status } = report.run
+    const own = this.inForce(order).filter((payment) => !this.written.has(payment))
+    for (const payment of own)
+      if (own.find(({ id }) => id === payment.id) !== payment) world.violate("paid twice", payment.id)
+    const isPaid = (id: string) => bank.inForce(id).length > 0
+    if (!order.isMoved)
+      for (const id of this.wishes.permanent)
+        if (orderOf(id) === order.id && !isPaid(id)) world.violate("final payment refunded", id)
+    if (!endedStatuses.has(status)) return
+
+    const isDone = status === "done"
+    const { gap, ids } = this.wishes.along(order.id)
+    if (isDone && !order.isMoved) {
+      if (gap !== undefined) world.violate("done, and a step was left out", gap)
+      for (const id of ids) if (!isPaid(id)) world.violate("done, and not paid", id)
+    }
+    for (const payment of own) {
+      if (!this.isOwed(order, payment)) continue
+      if (!isDone && !this.isNamed(report, payment)) world.violate("rolled back, and a payment stays", payment.id)
+      const isRemoved = this.wishes.step(framesOf(payment.id)[0]!.step) === undefined
+      const isWanted = order.isMoved || isRemoved ? this.wishes.isChosen(payment) : ids.includes(payment.id)
+      if (isDone && !isWanted) world.violate("done, and an abandoned payment stays", payment.id)
+    }
+  }
+
+  private checkNew(order: Order, { account, at, id }: Payment): void {
+    const { diary, world } = this.business
+    const frames = framesOf(id)
+    if (frames[0]!.step === "tip") return
+    if (world.life.startAt && at < plannedStart) world.violate("paid before the start", id)
+    for (const { visit } of frames) {
+      const step = diary.decisions.findLast(({ next }) => next?.visit === visit)?.next?.step
+      if (step?.date && at < dateOf(step)) world.violate("paid before its date", id)
+    }
+    const began = diary.beginnings.find(({ visit }) => visit === frames[0]!.visit)?.at ?? 0
+    const isMoved = order.sent.some((sent) => sent.signal === "Move" && sent.answer === "accepted" && sent.at < began)
+    if (account === "other" || (account === "first" && isMoved))
+      world.violate("payment to another account", `${id} to ${account}`)
+  }
+
+  /** Whether a rollback has to undo a payment. Without `unfinished`, its answer must have reached a process that could write it down. */
+  private isOwed(order: Order, payment: Payment): boolean {
+    const isKnown = payment.answers.some(({ at, by }) => by.losses.every(({ from, to }) => at < from || at > to))
+    const hasCompensation =
+      payment.undo === "unfinished" || (isKnown && (payment.undo === "finished" || this.covered.has(payment)))
+    return hasCompensation && !this.wishes.mayBeFinal(order, payment)
+  }
+
+  /** Whether the run of an order has a payment among its steps to undo, by itself or through a child. */
+  private isNamed(report: Report, payment: Payment): boolean {
+    const frames = framesOf(payment.id)
+    const names = ({ run, toUndo }: Statement, level: number): boolean => {
+      const frame = frames[level]
+      if (frame === undefined || (run.status === "done" && level === 0)) return false
+      const step = this.wishes.original(frame.step)!
+      const path = `${frame.visit}/${frame.part}`
+      return toUndo.some((entry) => {
+        if (entry.kind !== "run")
+          return means(entry, step, frame) || frames.slice(level + 1).some(({ step }) => entry.name.includes(step))
+        const child = report.children.find(({ run }) => run.id === entry.name)
+        return child?.run.input?.path === path && (!endedStatuses.has(child.run.status) || names(child, level + 1))
+      })
+    }
+    return names(report, 0)
+  }
+}
+
+/** An item without a name has only an index, which need not be that of its row. */
+const means = ({ kind, name, state }: StepToUndo, step: Step, { part }: Frame): boolean => {
+  if (state.replaceAll("_", "") !== step.id) return false
+  if (kind === "branch") return name === `p${part}`
+  return kind !== "item" || !step.name || step.child !== undefined || name.includes(part)
+}

@@ -1,0 +1,56 @@
+/** The laws of signals and cancellations: each is obeyed once, or refused, or shown as left over. */
+import { stepOf } from "../program/businessIds.ts"
+import type { Business } from "../program/Program.ts"
+import { deadlineOf } from "../program/route.ts"
+import type { Run } from "../program/untyped.ts"
+import { endedStatuses } from "../world/Network.ts"
+import type { Order } from "./Order.ts"
+
+const isShown = ({ leftOver = [], setAside = [] }: Run, payload: string): boolean =>
+  [...leftOver, ...setAside].some((signal) => signal.payload === payload)
+
+const judgeTips = ({ world }: Business, order: Order, run: Run): void => {
+  // An operator who goes back to a visit gets the store of that time. A run forgets the ids of signals with its old visits.
+  if (run.state === undefined || order.isMoved) return
+  const tips = order.sent.filter(({ signal }) => signal === "Tip")
+  for (const { answer, payload } of tips) {
+    const count = run.store.tips?.filter((tip) => tip === payload).length ?? 0
+    const isRefused = tips.every(
+      (other) => other.payload !== payload || !["accepted", "unknown"].includes(other.answer)
+    )
+    if (count > 1 && !world.life.keepVisits) world.violate("signal obeyed twice", payload)
+    if (count > 0 && isRefused) world.violate("signal refused, and obeyed", payload)
+    if (count > 0 || answer !== "accepted") continue
+    if (world.life.tipReply) world.violate("signal answered, and not obeyed", payload)
+    if (endedStatuses.has(run.status) && !isShown(run, payload))
+      world.violate("signal accepted, and shown nowhere", payload)
+  }
+}
+
+const judgeApprovals = ({ diary, world }: Business, order: Order, run: Run): void => {
+  for (const { answer, at, attempt, payload, signal } of order.sent) {
+    if (!signal.startsWith("Ok") || answer !== "accepted" || diary.heard.has(payload)) continue
+    const step = world.life.steps.find(({ id }) => signal === `Ok${id}`)!
+    const hasExpired = diary.expired.some(
+      (wait) => wait.path === order.id && stepOf(wait.visit) === step.id && order.attemptAt(wait.at) === attempt
+    )
+    if (hasExpired && at < deadlineOf(step)) world.violate("approved in time, and expired", payload)
+    // A branch may have taken an approval that no join has seen.
+    if (step.kind !== "wait" || order.isMoved) continue
+    if (run.status === "waiting" && run.waitsFor.includes(signal)) world.violate("approved, and still waiting", payload)
+    if (endedStatuses.has(run.status) && run.state !== undefined && !isShown(run, payload))
+      world.violate("signal accepted, and shown nowhere", payload)
+  }
+}
+
+export const judgeMessages = (business: Business, order: Order, run: Run): void => {
+  const { world } = business
+  const { attempt, id, sent } = order
+  const isHalted = sent.some((one) => one.signal === "Halt" && one.answer === "accepted" && one.attempt === attempt)
+  if (run.status === "done" && attempt.cancelledAt !== undefined) world.violate("cancelled, and done", id)
+  if (run.status === "done" && isHalted && order.attempts.length === 1) world.violate("halted, and done", id)
+  if (run.status === "cancelled" && !order.attempts.some(({ mayBeCancelled }) => mayBeCancelled))
+    world.violate("cancelled without a cancellation", id)
+  judgeTips(business, order, run)
+  judgeApprovals(business, order, run)
+}

@@ -1,0 +1,30 @@
+/** The law of progress: at rest, a run has ended, or says what it waits for. */
+import type { Report } from "../Auditor.ts"
+import { endedStatuses } from "../world/Network.ts"
+import type { World } from "../world/World.ts"
+import type { Order } from "./Order.ts"
+
+/** Returns the reason for which the run of an order is blocked, or one of its children. */
+export const whyBlocked = (report: Report): string | undefined => {
+  const blocked = endedStatuses.has(report.run.status)
+    ? undefined
+    : [report, ...report.children].find(({ run }) => run.status === "blocked")
+  return blocked && (blocked.run.reason ?? "")
+}
+
+/** Returns how often a warning has said that a step does not fit into a call of `work`. */
+export const timesTooSlow = ({ warnings }: World): number =>
+  warnings.filter((text) => text.includes("did not end within the `timeout` of `work`")).length
+
+export const judgeProgress = (world: World, order: Order, report: Report, all: ReadonlyArray<Report>): void => {
+  const { queuedFor, state, status, waitsFor } = report.run
+  const { limit } = world.life
+  const reason = whyBlocked(report)
+  if (reason === "") world.violate("blocked without a reason", order.id)
+  if (endedStatuses.has(status) || reason !== undefined || timesTooSlow(world) > 0) return
+  const ahead = all.filter(({ run }) => !endedStatuses.has(run.status) && run.status !== "queued").length
+  const isInLine = status === "queued" && queuedFor !== undefined && typeof limit === "number" && ahead >= limit
+  const wantsApproval = (status === "waiting" || status === "running") && waitsFor.some((name) => name.startsWith("Ok"))
+  if (order.attempt.cancelledAt !== undefined || !(isInLine || wantsApproval))
+    world.violate("never ends", `${order.id} is ${status} in ${state}`)
+}

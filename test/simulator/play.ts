@@ -1,0 +1,122 @@
+/** Plays one life, and judges it each time that its runs have come to rest. */
+import { Cause, Effect, Exit } from "effect"
+import { Auditor } from "./Auditor.ts"
+import { Cluster } from "./Cluster.ts"
+import { allSteps, type Life, type Moment } from "./life/Life.ts"
+import { Operator } from "./Operator.ts"
+import { judgeLimits } from "./oracle/limits.ts"
+import { Money } from "./oracle/Money.ts"
+import { judgeMessages } from "./oracle/messages.ts"
+import { Order } from "./oracle/Order.ts"
+import { judgeProgress, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
+import { judgeTicks } from "./oracle/ticks.ts"
+import { ticks } from "./program/billing.ts"
+import { Diary } from "./program/Diary.ts"
+import { Table } from "./program/Table.ts"
+import { Bank } from "./world/Bank.ts"
+import { Books } from "./world/Books.ts"
+import { endedStatuses, Network } from "./world/Network.ts"
+import type { Storages } from "./world/storages.ts"
+import { type Process, type Violation, World } from "./world/World.ts"
+
+export interface Outcome {
+  readonly violation: Violation | undefined
+  /** Reason for which a run was blocked at the end. */
+  readonly blocked: string | undefined
+  readonly payments: number
+  readonly trace: ReadonlyArray<string>
+}
+
+/** Time between two looks at the runs, in milliseconds. */
+const look = 16_000
+
+/** Time without an entry in the trace after which an open run is at rest, in milliseconds. No date of a life is further away. */
+const longestWait = 320_000
+
+/** Time after which runs that still work never end, in milliseconds. */
+const longestWork = 3_600_000
+
+/** Number of turns without time passing after which the fibers spin. */
+const mostTurns = 20_000
+
+export const play = async (life: Life, storages: Storages): Promise<Outcome> => {
+  const world = new World(life)
+  const bank = new Bank(world)
+  const business = { world, bank, books: new Books(bank), table: new Table(life), diary: new Diary() }
+  const network = new Network(world, await Effect.runPromise(storages(life)))
+  const cluster = new Cluster(business, network)
+  const auditor = new Auditor(business, cluster, network)
+  const orders = Array.from({ length: life.orders ?? 1 }, (_, index) => new Order(`o-${index + 1}`))
+  const money = new Money(business, () => cluster.release, orders)
+  const operator = new Operator({ business, network, cluster, auditor, money, orders })
+  let blocked: string | undefined
+
+  const counts = new Map<string, number>()
+  world.time.hasPromises = allSteps(life.steps).some(({ async }) => async)
+  world.onMoment = (moment: Moment, step: string, by?: Process) => {
+    const count = (counts.get(moment + step) ?? 0) + 1
+    counts.set(moment + step, count)
+    for (const event of life.events ?? []) {
+      if (event.step !== step || (event.on ?? "begin") !== moment || (event.nth ?? 1) !== count) continue
+      const act = () => operator.act(event, by?.slot)
+      operator.spawn(event.after ? Effect.delay(Effect.suspend(act), event.after) : act())
+    }
+  }
+
+  const rest = Effect.gen(function* () {
+    for (
+      let [quiet, until] = [0, world.now + longestWork];
+      quiet < longestWait && world.now < until && timesTooSlow(world) < 20;
+    ) {
+      const { length } = world.trace
+      yield* Effect.sleep(look)
+      quiet = operator.pending === 0 && world.trace.length === length ? quiet + look : 0
+      if (quiet < 2 * look || (life.job && world.now < ticks.at(-1)! + 4 * look)) continue
+      const runs = yield* Effect.forEach(orders, (order) => auditor.run(order))
+      for (const [index, run] of runs.entries()) if (run?.status === "paused") yield* operator.resume(orders[index]!)
+      if (runs.every((run) => run === undefined || run.status === "blocked" || endedStatuses.has(run.status))) return
+    }
+  })
+
+  const judge = Effect.gen(function* () {
+    const reports = yield* Effect.forEach(orders, (order) => auditor.report(order))
+    const all = reports.filter((report) => report !== undefined)
+    for (const [index, report] of reports.entries()) {
+      if (report === undefined) continue
+      const order = orders[index]!
+      for (const { run, toUndo } of [report, ...report.children])
+        world.log(
+          `== ${run.input?.path ?? run.id} is ${run.status} in ${run.state}, to undo ${JSON.stringify(toUndo)} ${run.reason ?? ""}`
+        )
+      money.judge(order, report)
+      judgeMessages(business, order, report.run)
+      judgeProgress(world, order, report, all)
+    }
+    judgeLimits(business, orders)
+    blocked = all.map(whyBlocked).find((reason) => reason !== undefined)
+  })
+
+  const story = Effect.gen(function* () {
+    yield* cluster.start
+    for (const order of orders) yield* Effect.delay(operator.open(order), 100)
+    world.onMoment("begin", "start")
+    yield* Effect.andThen(rest, judge)
+    for (const act of life.acts ?? []) {
+      world.isMended ||= !act.stillDown
+      yield* operator.act(act)
+      yield* Effect.andThen(rest, judge)
+    }
+    yield* cluster.end
+    const job = yield* auditor.job
+    if (job !== undefined) judgeTicks(business, job)
+  })
+
+  const exit = await world.time.run(Effect.raceFirst(story, world.isOver.await), mostTurns)
+  if (exit === undefined) world.violate("spins", "no time passes")
+  else if (Exit.isFailure(exit)) world.violate("the simulator fails", Cause.pretty(exit.cause))
+  const outcome = { violation: world.violation, blocked, payments: bank.payments.length, trace: [...world.trace] }
+  world.isOver.openUnsafe()
+  await world.time.run(cluster.end)
+  business.books.close()
+  return outcome
+}

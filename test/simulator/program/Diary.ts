@@ -1,0 +1,41 @@
+/** What the functions of the program have seen and decided. With the ledger, it tells the oracle what the business wants. */
+import type { Step } from "../life/Life.ts"
+
+/** End of a visit. A later one for the same visit replaces it. */
+export interface Decision {
+  readonly visit: string
+  readonly path: string
+  readonly at: number
+  /** Parts that the program takes for paid. */
+  readonly paid: ReadonlyArray<string>
+  /** Absent for an exit. */
+  readonly next?: { readonly step: Step; readonly visit: string } | undefined
+}
+
+/** Start of a function of a step. */
+export interface Beginning {
+  readonly visit: string
+  readonly path: string
+  readonly at: number
+}
+
+export class Diary {
+  readonly beginnings: Array<Beginning> = []
+  readonly decisions: Array<Decision> = []
+  /** Calls of signal handlers, by the payload of the signal. */
+  readonly heard = new Map<string, number>()
+  /** Waits whose deadline has passed. */
+  readonly expired: Array<Beginning> = []
+  onBegin: (beginning: Beginning) => void = () => {}
+  onDecision: (decision: Decision) => void = () => {}
+
+  begin(beginning: Beginning): void {
+    this.beginnings.push(beginning)
+    this.onBegin(beginning)
+  }
+
+  decide(decision: Decision): void {
+    this.decisions.push(decision)
+    this.onDecision(decision)
+  }
+}

@@ -1,0 +1,110 @@
+/** One release in one process: what all its functions have in common. */
+import { Effect, Exit } from "effect"
+import type { Step } from "../life/Life.ts"
+import type { Bank, Request } from "../world/Bank.ts"
+import type { Books } from "../world/Books.ts"
+import type { Process, World } from "../world/World.ts"
+import { visitOf } from "./businessIds.ts"
+import type { Diary } from "./Diary.ts"
+import type { Release } from "./releases.ts"
+import type { Table } from "./Table.ts"
+import type { Context } from "./untyped.ts"
+
+/** What outlives the processes. */
+export interface Business {
+  readonly world: World
+  readonly bank: Bank
+  readonly books: Books
+  readonly table: Table
+  readonly diary: Diary
+}
+
+/** A request to an external service, or an operation of the store. */
+type Operation = { readonly request: Effect.Effect<unknown, unknown> } | Effect.Effect<unknown>
+
+/** Code of a function, from which both an Effect and an async function can be made. */
+export type Body = (context: Context) => Generator<Operation, unknown, string>
+
+export const retries = { short: { times: 2, delay: "300 millis" }, long: { times: 2, delay: "7 seconds" } }
+
+export const undoOf = ({ undo, unfinished }: Step): Request["undo"] => undo && (unfinished ? "unfinished" : "finished")
+
+export const visitIn = ({ payload }: Context, step: Step): string => visitOf(payload.path, step.id, payload.looped)
+
+export class Program {
+  readonly business: Business
+  readonly release: Release
+  readonly process: Process
+
+  constructor(business: Business, release: Release, process: Process) {
+    this.business = business
+    this.release = release
+    this.process = process
+  }
+
+  /** Makes a function in the style of a step. */
+  function({ async }: Pick<Step, "async">, body: Body): (context: Context) => unknown {
+    if (async === undefined)
+      return Effect.fnUntraced(function* (context: Context) {
+        const code = body(context)
+        let at = code.next()
+        while (!at.done) at = code.next(String(yield* "request" in at.value ? at.value.request : at.value))
+        return at.value
+      })
+    return async (context) => {
+      const code = body(context)
+      const signal = async === "aborts" ? context.abortSignal : undefined
+      let at = code.next()
+      while (!at.done)
+        at = code.next(String(await ("request" in at.value ? this.promise(at.value.request, signal) : at.value)))
+      return at.value
+    }
+  }
+
+  /** Whether the result of a function can still count. */
+  counts(step: Pick<Step, "async">, context: Context): boolean {
+    return this.process.isAlive && !this.process.isOut && !(step.async && context.abortSignal.aborted)
+  }
+
+  /** Notes that a function of a step has begun, and returns the id of its visit. */
+  begin(step: Step, context: Context): string {
+    const { diary, world } = this.business
+    const visit = visitIn(context, step)
+    if (!this.counts(step, context)) return visit
+    diary.begin({ visit, path: context.payload.path, at: world.now })
+    world.step = step.id
+    world.onMoment("begin", step.id, this.process)
+    return visit
+  }
+
+  pay(request: Omit<Request, "by">): Operation {
+    return { request: this.business.bank.pay({ ...request, by: this.process }) }
+  }
+
+  /** Makes a compensation. `of` returns the start of the business id that it means. */
+  refund(
+    step: Step,
+    of: (context: Context) => string,
+    isSure: (context: Context) => boolean,
+    payment = ({ run }: Context) => run.workKey
+  ) {
+    const { business, process } = this
+    return this.function(step, function* (context) {
+      const refund = {
+        of: of(context),
+        payment: payment(context),
+        key: context.run.idempotencyKey,
+        isSure: isSure(context)
+      }
+      yield { request: business.bank.refund(refund, process) }
+    })
+  }
+
+  private promise(request: Effect.Effect<unknown, unknown>, signal: AbortSignal | undefined): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const fiber = this.business.world.fork(request, this.process)
+      signal?.addEventListener("abort", () => fiber.interruptUnsafe())
+      fiber.addObserver((exit) => (Exit.isSuccess(exit) ? resolve(exit.value) : reject(new Error("The bank is down"))))
+    })
+  }
+}

@@ -1,0 +1,78 @@
+/** One step of a release, as the functions of its state see it. */
+import { hasBranches, type Step } from "../life/Life.ts"
+import { visitOf } from "./businessIds.ts"
+import { type Program, visitIn } from "./Program.ts"
+import { choose, dateOf, nameOf } from "./route.ts"
+import type { Context, Definition, Payload } from "./untyped.ts"
+
+export class State {
+  readonly program: Program
+  readonly definition: Definition
+  /** All steps of the workflow. */
+  readonly steps: ReadonlyArray<Step>
+  readonly step: Step
+  /** Definition of the workflow that the step calls. */
+  readonly child: Definition | undefined
+
+  constructor(program: Program, definition: Definition, steps: ReadonlyArray<Step>, step: Step, child?: Definition) {
+    this.program = program
+    this.definition = definition
+    this.steps = steps
+    this.step = step
+    this.child = child
+  }
+
+  get name(): string {
+    return nameOf(this.step)
+  }
+
+  /** Whether a result is one that its schema refuses. */
+  get isRefused(): boolean {
+    return this.step.refused === true && !this.program.business.world.isMended
+  }
+
+  /** Only the order has a store. */
+  *account({ payload, store }: Context) {
+    // The result is the value of the store.
+    return payload.path.includes("/") ? "child" : ((yield store.get("account")) as string)
+  }
+
+  /** Returns the input of the child for a part. */
+  inputOf(context: Context, part: string): Payload {
+    const path = `${this.program.begin(this.step, context)}/${part}`
+    return { path, looped: [], fee: 0, rows: context.item ? [context.item] : context.payload.rows }
+  }
+
+  /** Makes the transition to the next step, and notes which parts the program takes for paid. */
+  leave(context: Context, outcome: "paid" | "caught", paid: ReadonlyArray<string>, receipt?: string) {
+    const { program, step } = this
+    const { diary, table, world } = program.business
+    const { path } = context.payload
+    const visit = visitIn(context, step)
+    const { looped, next } = choose(this.steps, step, context.payload.looped, outcome)
+    if (program.counts(step, context)) {
+      world.log(`${visit} has paid [${paid}], and chooses ${nameOf(next)}`)
+      diary.decide({
+        visit,
+        path,
+        at: world.now,
+        paid,
+        next: next && { step: next, visit: visitOf(path, next.id, looped) }
+      })
+    }
+    const changes = {
+      looped,
+      fee: this.isRefused && outcome === "paid" && !hasBranches(step) ? 0.5 : 0,
+      ...(next?.source === "loaded" && { rows: table.all(program.release) }),
+      ...(step.receipt && receipt !== undefined && { receipt })
+    }
+    // The id of a visit comes from `looped`, which other functions of the visit still read.
+    if (step.mutates && looped === context.payload.looped) Object.assign(context.payload, changes)
+    const payload =
+      step.mutates && looped === context.payload.looped ? context.payload : { ...context.payload, ...changes }
+    const to = context.to[nameOf(next)]!
+    return next?.date ? to.after(new Date(dateOf(next)), payload) : to(payload)
+  }
+}
+
+export const refuse = ({ payload, to }: Context) => to.Refused!(payload.path)

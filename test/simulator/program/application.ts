@@ -1,0 +1,62 @@
+/** Puts the workflows of a release together, as the Layer of a worker. */
+import { Cause, Layer } from "effect"
+import type { Step } from "../life/Life.ts"
+import { defineChild, defineOrder, reacts, tagsOf } from "./definitions.ts"
+import { migrationsTo } from "./migrations.ts"
+import type { Program } from "./Program.ts"
+import { sharedSignals, withPolicies } from "./policies.ts"
+import type { Release } from "./releases.ts"
+import { nameOf } from "./route.ts"
+import { State } from "./State.ts"
+import { type AnyLayer, type Definition, Durable, type Handler, Workflow } from "./untyped.ts"
+import { workOf } from "./work.ts"
+
+const rollbacks = {
+  never: () => false,
+  unlessTyped: (cause: Cause.Cause<unknown>) => !Cause.hasFails(cause)
+}
+
+/** Returns the steps that deploys have removed. */
+const removedFrom = ({ before, steps }: Release): ReadonlyArray<Step> =>
+  before === undefined
+    ? []
+    : [...before.steps.filter(({ id }) => steps.every((step) => step.id !== id)), ...removedFrom(before)]
+
+export const application = (program: Program): { readonly Order: Definition; readonly layer: AnyLayer } => {
+  const { business, process, release } = program
+  const { world } = business
+  const { life } = world
+  const options = { shutdownTimeout: life.grace, ...(life.keepVisits && { keep: { visits: 2 } }) }
+
+  /** Returns the handlers of a workflow, and a function that gives its Layer those of its children. */
+  const assemble = (definition: Definition, steps: ReadonlyArray<Step>, removed: ReadonlyArray<Step> = []) => {
+    const children = new Map([...steps, ...removed].filter(({ child }) => child).map((step) => [step, childOf(step)]))
+    const handlers = steps.map((step) => {
+      const state = new State(program, definition, steps, step, children.get(step)?.definition)
+      return [nameOf(step), withPolicies(state, workOf(state))]
+    })
+    const provide = (layer: AnyLayer) =>
+      [...children.values()].reduce((all, child) => Layer.provideMerge(all, child.layer), layer)
+    return { handlers: Object.fromEntries(handlers), provide }
+  }
+  const childOf = (step: Step): { readonly definition: Definition; readonly layer: AnyLayer } => {
+    const definition = defineChild(world, step)
+    const { handlers, provide } = assemble(definition, step.child!.steps)
+    const workflow = definition.implement(handlers)
+    return {
+      definition,
+      layer: provide(step.child!.inMemory ? Workflow.layer(workflow) : Durable.layer(workflow, options))
+    }
+  }
+
+  const Order = defineOrder(world, release)
+  // The child of a removed state stays deployed, to undo its runs.
+  const { handlers, provide } = assemble(Order, release.steps, removedFrom(release))
+  const signals = sharedSignals(program)
+  const order = Order.implement(handlers, {
+    ...(reacts(life) && { policy: (handler: Handler) => handler.on(signals) }),
+    ...(life.rollback && { rollback: rollbacks[life.rollback] })
+  })
+  const layer = Durable.layer(order, { ...options, ...tagsOf(life), migrations: migrationsTo(program, release, Order) })
+  return { Order, layer: Layer.provide(provide(layer), business.books.layer(process)) }
+}

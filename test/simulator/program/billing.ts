@@ -1,0 +1,44 @@
+/** The job of a life: a scheduler that sends a bill for each of a few ticks. */
+import { Effect, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Scheduler from "sluice/scheduler"
+import type { Job } from "../life/Life.ts"
+import type { Program } from "./Program.ts"
+
+/** Times of all ticks, in milliseconds. */
+export const ticks = [0, 1, 2].flatMap((minute) => [10, 30, 50].map((second) => (minute * 60 + second) * 1000))
+
+export const billOf = (tick: number): string => `bills/bill:/t${tick}`
+
+export const defineBill = (suffix: number) =>
+  class extends Workflow.define(`Bill${suffix}` as "Bill")
+    .state("Bill", Schema.Int, ["Billed"])
+    .exit("Billed")
+    .start("Bill") {}
+
+export const billing = ({ business, process }: Program, { missed, overlap, slow }: Job) => {
+  const { bank, diary, world } = business
+  const Bill = defineBill(world.suffix)
+  const bill = Bill.implement({
+    *Bill({ payload, run, to }) {
+      const id = billOf(payload)
+      const note = () => process.isOut || diary.beginnings.push({ visit: id, path: "bills", at: world.now })
+      note()
+      if (slow) yield* Effect.sleep("25 seconds")
+      note()
+      yield* Effect.orDie(bank.pay({ id, key: run.idempotencyKey, account: "bills", by: process }))
+      return to.Billed()
+    }
+  })
+  class Jobs extends Scheduler.define(`Jobs${world.suffix}` as "Jobs", {
+    bill: Scheduler.job(Bill, {
+      cron: "10,30,50 0-2 0 1 1 *",
+      input: ({ time }) => time.epochMilliseconds,
+      ...(missed && { missed }),
+      ...(overlap && { overlap })
+    })
+  }) {}
+  const { grace } = world.life
+  return { Jobs, layer: Layer.provide(Jobs.layer(), Durable.layer(bill, { shutdownTimeout: grace })) }
+}

@@ -1,0 +1,132 @@
+/** The work of a split or a forEach, with its join. */
+import { Effect, Stream } from "effect"
+import { Join } from "sluice"
+import { needsApproval, type Step } from "../life/Life.ts"
+import { Down } from "../world/Bank.ts"
+import { framesOf } from "./businessIds.ts"
+import { schemasOf } from "./definitions.ts"
+import { retries, undoOf, visitIn } from "./Program.ts"
+import type { State } from "./State.ts"
+import { parts, readsTable, readsUnpaid } from "./Table.ts"
+import { type Context, type Handler, type Result, type Value, Workflow } from "./untyped.ts"
+
+type PartOf = (context: Context) => string
+
+export const joinPays = ({ child, join, joinPays, list }: Step): boolean =>
+  joinPays === true && !join && !child && !list
+
+const rules = {
+  all: Join.all,
+  any: Join.any,
+  allSettled: Join.allSettled,
+  within: Join.allSettled({ within: "6 seconds" })
+}
+
+const branch = (state: State, partOf: PartOf): unknown => {
+  const { child, program, step } = state
+  if (child) return Workflow.call(child, (context: Context) => state.inputOf(context, partOf(context)))
+  return program.function(step, function* (context) {
+    const { item, run } = context
+    const id = `${program.begin(step, context)}/${partOf(context)}`
+    if (step.mutates && item) item.note = "sent"
+    const account = item?.account ?? (yield* state.account(context))
+    const receipt = yield program.pay({ id, key: run.idempotencyKey, account, undo: undoOf(step) })
+    return { receipt, fee: state.isRefused && partOf(context) === "1" ? 0.5 : 1 }
+  })
+}
+
+const items = ({ program, step }: State, context: Context) => {
+  const { bank, diary, table } = program.business
+  const visit = visitIn(context, step)
+  const isPaid = (part: string) => {
+    const id = `${visit}/${part}`
+    if (!step.child) return bank.inForce(id).length > 0
+    const own = bank.payments.filter((payment) => payment.id.startsWith(`${id}/`))
+    const hasEnded = diary.decisions.some(({ next, path }) => path === id && next === undefined)
+    return hasEnded && own.length > 0 && own.every(({ refundedBy }) => refundedBy === undefined)
+  }
+  const read = readsTable(step) ? table.items(program.release, step, visit, isPaid) : context.payload.rows
+  const rows = step.reversed ? read.toReversed() : read
+  return step.source === "stream" ? Stream.fromIterable(rows) : rows
+}
+
+/** The join rule determines the form of the results. */
+const successesOf = ({ join, kind }: Step, results: unknown): ReadonlyArray<Result> => {
+  if (join === "any") return [results as Result]
+  if (join !== undefined) return (results as { readonly successes: ReadonlyArray<Result> }).successes
+  return Object.entries(results as Record<string, Value>).map(([branch, value]) => ({
+    value,
+    ...(kind === "split" && { branch })
+  }))
+}
+
+/** Checks that each result belongs to its branch and is in force. Returns the parts that are paid. */
+const paidParts = ({ program, step }: State, context: Context): ReadonlyArray<string> => {
+  const { bank, diary, world } = program.business
+  const violate = (law: string, id: string) => program.counts(step, context) && world.violate(law, id)
+  const refused = new Set<string>()
+  const paid = successesOf(step, context.results).flatMap(({ branch, item, value }) => {
+    if (typeof value === "string") {
+      diary.heard.set(value, world.now)
+      return []
+    }
+    const payment = "receipt" in value ? bank.find(value.receipt) : undefined
+    const id = "receipt" in value ? payment!.id : typeof value.payload === "string" ? value.payload : value.payload.path
+    const { part, visit } = framesOf(id).at(-1)!
+    if (payment?.refundedBy !== undefined) violate("join is told of a refunded payment", id)
+    if (visit !== visitIn(context, step) || (branch?.slice(1) ?? item?.id ?? part) !== part)
+      violate("join is told of another payment", id)
+    if ("_tag" in value && value._tag === "Refused") refused.add(part)
+    return [part]
+  })
+  return [...new Set([...paid, ...(readsUnpaid(step) ? parts : [])])].filter((part) => !refused.has(part))
+}
+
+export const branches = (state: State): Handler => {
+  const { child, definition, name, program, step } = state
+  const ordered = step.reversed ? parts.toReversed() : parts
+  /** Returns one value for each branch of a split, or the one for all items. */
+  const each = <A>(make: (partOf: PartOf) => A) =>
+    step.kind === "split"
+      ? Object.fromEntries(ordered.map((part) => [`p${part}`, make(() => part)]))
+      : make(({ item }) => item!.id)
+  const work = each((partOf) => branch(state, partOf))
+  const limit = step.concurrency ? { concurrency: step.concurrency } : {}
+  let all =
+    step.kind === "split"
+      ? definition.split(
+          name,
+          { ...(work as object), ...(needsApproval(step) && { approval: Workflow.signal(`Ok${step.id}`) }) },
+          limit
+        )
+      : definition.forEach(name, (context: Context) => items(state, context), work, {
+          ...limit,
+          ...(step.name && { name: ({ item }: Context) => item!.id })
+        })
+  if (step.each) {
+    const retry = retries[step.each]
+    all = all.policy(each(() => (one: Handler) => (child ? one : one.timeout("5 seconds")).retry(retry)))
+  }
+  if (!child && (step.journal || step.undo)) all = all.journal(each(() => schemasOf(program.business.world.life).value))
+  if (!child && step.undo)
+    all = all.compensate(
+      each((partOf) =>
+        program.refund(
+          step,
+          (context) => `${visitIn(context, step)}/${partOf(context)}`,
+          (context) => "value" in context
+        )
+      ),
+      { ...(step.unfinished && { unfinished: true }), ...(step.undoRetry && { retry: retries[step.undoRetry] }) }
+    )
+  const join = program.function(step, function* (context) {
+    const paid = paidParts(state, context)
+    if (!joinPays(step)) return state.leave(context, "paid", paid)
+    const id = `${visitIn(context, step)}/join`
+    yield program.pay({ id, key: context.run.idempotencyKey, account: "fees", undo: undoOf(step) })
+    return state.leave(context, "paid", [...paid, "join"])
+  })
+  const joined = all.join(rules[step.join ?? "all"], join)
+  // A durable run cannot store this failure.
+  return step.join === "any" ? joined.catchTag("AllBranchesFailed", () => Effect.fail(new Down())) : joined
+}

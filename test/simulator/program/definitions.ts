@@ -1,0 +1,88 @@
+/** The definitions of a release: that of the order, and those of its children. */
+import { Schema } from "effect"
+import * as Sluice from "sluice"
+import { z } from "zod"
+import { type Life, needsApproval, type Step } from "../life/Life.ts"
+import { Down } from "../world/Bank.ts"
+import type { World } from "../world/World.ts"
+import type { Release } from "./releases.ts"
+import { nameOf, targetsOf } from "./route.ts"
+import { type Builder, type Definition, Workflow } from "./untyped.ts"
+
+type Fields = Pick<Release, "field" | "rowField">
+
+const withSchema = ({ field, rowField }: Fields) => {
+  const { BigInt, Date, Int, String: text, optional } = Schema
+  const row = Schema.Struct({
+    id: text,
+    account: text,
+    cents: BigInt,
+    since: Date,
+    note: optional(text),
+    ...(rowField && { bic: text })
+  })
+  const fields = { path: text, looped: Schema.Array(text), rows: Schema.Array(row), fee: Int, receipt: optional(text) }
+  const payload = Schema.Struct({ ...fields, ...(field && { currency: text }) })
+  return { text, texts: Schema.Array(text), payload, value: Schema.Struct({ receipt: text, fee: Int }) }
+}
+
+const withZod = ({ field, rowField }: Fields) => {
+  const text = z.string()
+  const columns = { id: text, account: text, cents: z.coerce.bigint(), since: z.coerce.date(), note: text.optional() }
+  const row = z.object({ ...columns, ...(rowField && { bic: text }) })
+  const fields = { path: text, looped: z.array(text), rows: z.array(row), fee: z.int(), receipt: text.optional() }
+  const payload = z.object({ ...fields, ...(field && { currency: text }) })
+  return { text, texts: z.array(text), payload, value: z.object({ receipt: text, fee: z.int() }) }
+}
+
+export const schemasOf = ({ zod }: Life, fields: Fields = {}) => (zod ? withZod(fields) : withSchema(fields))
+
+/** Whether each state of the order takes the signals `Tip`, `Move` and `Halt`. */
+export const reacts = ({ acts = [], events = [] }: Life): boolean =>
+  [...events, ...acts].some(({ act }) => act === "tip" || act === "move" || act === "halt")
+
+const failures = [
+  ...[Down, Sluice.CompensationFailed, Sluice.Rejected, Sluice.RunCancelled],
+  ...[Sluice.StateTimeout, Sluice.JoinTimeout, Sluice.BranchTimeout]
+]
+
+const finish = (
+  start: Builder,
+  life: Life,
+  steps: ReadonlyArray<Step>,
+  fields: Fields,
+  finalExit?: true
+): Definition => {
+  const { payload, text } = schemasOf(life, fields)
+  const final = (isFinal: true | undefined) => (isFinal ? [{ final: true }] : [])
+  let builder = failures.reduce((builder, failure) => builder.failure(failure), start)
+  for (const step of steps)
+    builder = builder.state(nameOf(step), payload, [...targetsOf(steps, step), "Refused"], ...final(step.final))
+  builder = builder.exit("Done", payload, ...final(finalExit)).exit("Refused", text, { rollback: true })
+  return class extends builder.start(nameOf(steps[0])) {} as Definition
+}
+
+export const defineOrder = ({ life, suffix }: World, release: Release): Definition => {
+  const { text, texts } = schemasOf(life)
+  let builder = Workflow.define(`Order${suffix}`, { version: release.version })
+    .store({ account: text, tips: texts }, { account: "first", tips: [] })
+    .signal("Tip", text, ...(life.tipReply ? [{ reply: text }] : []))
+    .signal("Move", text, { reply: text })
+    .signal("Halt", text, { reply: text })
+  if (reacts(life)) builder = builder.fallback(["Refused"])
+  if (life.limit)
+    builder = builder.tag(
+      "customer",
+      text,
+      life.limit === "rate" ? { rate: { limit: 1, window: "1 minute" } } : { concurrency: life.limit }
+    )
+  for (const { id, request } of release.steps.filter(needsApproval))
+    builder = builder.signal(`Ok${id}`, text, ...(request ? [{ reply: text, early: request }] : []))
+  return finish(builder, life, release.steps, release)
+}
+
+export const defineChild = ({ life, suffix }: World, { child, id }: Step): Definition =>
+  finish(Workflow.define(`Child${id}_${suffix}`), life, child!.steps, {}, child!.finalExit)
+
+/** Option `tags` of the Layers of the order. */
+export const tagsOf = ({ limit }: Life): object => (limit ? { tags: () => ({ customer: "c-1" }) } : {})

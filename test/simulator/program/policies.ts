@@ -1,0 +1,94 @@
+/** The policies around the work of a state, and the signal handlers that all states of the order share. */
+import { Effect } from "effect"
+import { hasBranches, needsApproval } from "../life/Life.ts"
+import { enter } from "../world/Books.ts"
+import { joinPays } from "./branches.ts"
+import { type Program, retries, visitIn } from "./Program.ts"
+import { targetsOf } from "./route.ts"
+import { refuse, type State } from "./State.ts"
+import { type Context, Durable, type Handler } from "./untyped.ts"
+
+type Work = Effect.Effect<unknown, unknown>
+
+const guards = {
+  delay: (work: Work) => Effect.delay(work, 500),
+  hedge: (work: Work) => Effect.race(work, Effect.delay(work, 150)),
+  again: (work: Work) => Effect.retry(work, { times: 1 })
+}
+
+const compensated = ({ program, step, steps }: State, handler: Handler): Handler => {
+  if (!step.undo || step.child || (hasBranches(step) && !joinPays(step))) return handler
+  const of = ({ payload }: Context) => `${payload.path}/${step.id}:`
+  const credit = (isSure: boolean) => (context: Context) =>
+    Effect.andThen(
+      program.business.bank.hesitate(`${of(context)}/x`, "refund"),
+      enter({ credit: { of: of(context), payment: context.run.workKey, key: context.run.idempotencyKey, isSure } })
+    )
+  const byKey = (isSure: boolean) =>
+    step.kind === "once" && step.undoOnce ? Durable.once(credit(isSure)) : program.refund(step, of, () => isSure)
+  const done =
+    step.receipt && !step.kind
+      ? program.refund(
+          step,
+          of,
+          () => true,
+          ({ payload }) => payload.receipt!
+        )
+      : byKey(true)
+  return handler.compensate(Object.fromEntries(targetsOf(steps, step).map((target) => [target, done])), {
+    ...(step.unfinished && { unfinished: byKey(false) }),
+    ...(step.undoRetry && { retry: retries[step.undoRetry] })
+  })
+}
+
+export const withPolicies = (state: State, work: Handler): Handler => {
+  const { program, step } = state
+  const isLimited = !needsApproval(step)
+  /** A voucher and a reminder have no compensation, and are sent at most once. */
+  const send = (context: Context, part: string) =>
+    program.pay({
+      id: `${visitIn(context, step)}/${part}`,
+      key: `${context.run.idempotencyKey}/${part}`,
+      account: part
+    })
+
+  let handler = step.undoFirst ? compensated(state, work) : work
+  if (step.timeout === "attempt" && isLimited)
+    handler = handler.timeout(step.child || step.kind === "poll" ? "14 seconds" : "5 seconds")
+  if (step.guard && isLimited) handler = handler.guard(guards[step.guard])
+  if (step.retry) handler = handler.retry(retries[step.retry])
+  if (step.timeout === "all" && isLimited) handler = handler.timeout(step.kind === "poll" ? "20 seconds" : "10 seconds")
+  if (!step.undoFirst) handler = compensated(state, handler)
+  if (step.catch)
+    handler = handler.catch(
+      program.function(step, function* (context) {
+        if (step.voucher && !step.undo) yield send(context, "voucher")
+        return step.catch === "next" ? state.leave(context, "caught", []) : refuse(context)
+      })
+    )
+  if (!step.remind) return handler
+  return handler.after(
+    "2 seconds",
+    program.function(step, function* (context) {
+      yield send(context, "reminder")
+      return context.stay()
+    })
+  )
+}
+
+/** `Tip` pays and stores, `Move` changes the account of later payments, and `Halt` rolls the order back. */
+export const sharedSignals = (program: Program) => {
+  const { diary, world } = program.business
+  return {
+    Tip: program.function({}, function* ({ payload, run, signal, stay, store }) {
+      yield program.pay({ id: `${payload.path}/tip:/${signal}`, key: run.idempotencyKey, account: "tips" })
+      yield store.update("tips", (tips) => [...tips, signal])
+      return world.life.tipReply ? stay("ok") : stay()
+    }),
+    Move: ({ signal, stay, store }: Context) => Effect.as(store.set("account", signal), stay("ok")),
+    Halt: (context: Context) => {
+      diary.heard.set(context.signal, world.now)
+      return refuse(context).reply("ok")
+    }
+  }
+}

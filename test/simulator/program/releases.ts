@@ -1,0 +1,50 @@
+/** The code of a program, and what a deploy changes in it. */
+import type { Change, Step } from "../life/Life.ts"
+
+export interface Release {
+  readonly steps: ReadonlyArray<Step>
+  readonly version: number
+  /** Whether payloads, and rows, have a further field. */
+  readonly field?: true
+  readonly rowField?: true
+  /** Last release with another version. */
+  readonly before?: Release
+}
+
+const edit = (steps: ReadonlyArray<Step>, id: string, change: (step: Step) => Step): ReadonlyArray<Step> =>
+  steps.map((step) => {
+    if (step.id === id) return change(step)
+    return step.child ? { ...step, child: { ...step.child, steps: edit(step.child.steps, id, change) } } : step
+  })
+
+/** Returns the next release. A change of the root's definition gets a version. */
+export const nextRelease = (release: Release, change: Change | undefined, id = ""): Release => {
+  const { steps } = release
+  const edited = (change: (step: Step) => Step) => ({ ...release, steps: edit(steps, id, change) })
+  const versioned = (next: Release) => ({ ...next, version: release.version + 1, before: release })
+  const ofRoot = steps.find((step) => step.id === id)
+  switch (change) {
+    case undefined:
+      return release
+    case "rename":
+      return ofRoot ? versioned(edited((step) => ({ ...step, renamed: `${step.renamed ?? ""}_` }))) : release
+    case "remove":
+      // The way of a run through a step that branches would be the choice of the migration.
+      return ofRoot && steps.length > 1 && !ofRoot.back && !ofRoot.skip
+        ? versioned({ ...release, steps: steps.filter((step) => step !== ofRoot) })
+        : release
+    case "field":
+    case "rowField":
+      return versioned({ ...release, [change]: true })
+    case "durable":
+      return edited((step) => {
+        if (step.child === undefined) return step
+        const { inMemory: _, ...child } = step.child
+        return { ...step, child }
+      })
+    case "retry":
+      return edited((step) => ({ ...step, retry: step.retry === "long" ? "short" : "long" }))
+    default:
+      return edited((step) => ({ ...step, [change]: true }))
+  }
+}

@@ -1,0 +1,123 @@
+/** The API for workflows that are made at run time, and so have no static type. The type tests cover the types. */
+import type { DateTime, Effect, Layer } from "effect"
+import * as Sluice from "sluice"
+import * as DurableApi from "sluice/durable"
+
+export interface Row {
+  readonly id: string
+  account: string
+  note?: string | undefined
+}
+
+export interface Payload {
+  path: string
+  /** Steps that have gone back. */
+  readonly looped: ReadonlyArray<string>
+  readonly rows: ReadonlyArray<Row>
+  /** A whole number, or the schema refuses the payload. */
+  readonly fee: number
+  readonly receipt?: string
+}
+
+interface Transition {
+  reply(value: string): unknown
+}
+
+/** Value of a branch: a receipt, the outcome of a child, or an approval. */
+export type Value =
+  | { readonly receipt: string }
+  | { readonly _tag: string; readonly payload: Payload | string }
+  | string
+
+export interface Result {
+  readonly branch?: string
+  readonly item?: Row
+  readonly value: Value
+}
+
+/** All that any context has. */
+export interface Context {
+  readonly input: Payload
+  readonly payload: Payload
+  readonly run: { readonly idempotencyKey: string; readonly workKey: string }
+  readonly to: Record<string, ((payload: unknown) => Transition) & { after(date: Date, payload: unknown): Transition }>
+  readonly store: {
+    get(key: "account"): Effect.Effect<string>
+    set(key: "account", value: string): Effect.Effect<void>
+    update(key: "tips", change: (tips: ReadonlyArray<string>) => ReadonlyArray<string>): Effect.Effect<void>
+  }
+  readonly abortSignal: AbortSignal
+  readonly item?: Row
+  readonly results: unknown
+  readonly signal: string
+  readonly pending: unknown
+  stay(reply?: string): unknown
+}
+
+type Method<A> = (...args: ReadonlyArray<unknown>) => A
+
+export interface Handler
+  extends Record<
+    "timeout" | "retry" | "guard" | "catch" | "catchTag" | "compensate" | "on" | "after",
+    Method<Handler>
+  > {}
+
+export interface Branches extends Record<"policy" | "journal" | "compensate", Method<Branches>> {
+  readonly join: Method<Handler>
+}
+
+export interface Definition
+  extends Record<"task" | "wait" | "poll", Method<Handler>>,
+    Record<"split" | "forEach", Method<Branches>> {
+  new (): object
+  readonly implement: Method<unknown>
+}
+
+export interface Builder
+  extends Record<"state" | "exit" | "signal" | "store" | "tag" | "failure" | "fallback", Method<Builder>> {
+  readonly start: Method<Definition>
+}
+
+export interface Run {
+  readonly id: string
+  readonly status: DurableApi.RunStatus
+  readonly state: string | undefined
+  readonly seq: number
+  readonly payload?: Payload
+  readonly input?: Payload
+  readonly reason: string | undefined
+  readonly stalled: string | undefined
+  readonly queuedFor?: string
+  readonly waitsFor: ReadonlyArray<string>
+  readonly wakeAt: DateTime.Utc | undefined
+  readonly store: { readonly tips?: ReadonlyArray<string> }
+  readonly leftOver?: ReadonlyArray<{ readonly payload: unknown }>
+  readonly setAside?: ReadonlyArray<{ readonly payload: unknown }>
+}
+
+export interface StepToUndo {
+  readonly state: string
+  readonly kind: string
+  readonly name: string
+}
+
+/** The services that these need are provided at run time. */
+export type Call<A = unknown> = Effect.Effect<A, { readonly _tag: string; readonly message?: string }>
+export type AnyLayer = Layer.Layer<never, unknown>
+
+type Operation = "start" | "signal" | "cancel" | "pause" | "resume" | "retry" | "fork" | "undoAgain" | "resolve"
+
+// The casts only remove types.
+export const Workflow = Sluice.Workflow as unknown as {
+  readonly define: Method<Builder>
+  readonly layer: Method<AnyLayer>
+} & Record<"call" | "signal", Method<unknown>>
+
+export const Durable = DurableApi as unknown as Record<Operation, Method<Call>> & {
+  readonly get: Method<Call<Run>>
+  readonly list: Method<Call<ReadonlyArray<Run>>>
+  readonly toUndo: Method<Call<ReadonlyArray<StepToUndo>>>
+  readonly actions: Method<Call<ReadonlyArray<unknown>>>
+  readonly work: Method<Call<DateTime.Utc | undefined>>
+} & Record<"layer" | "client", Method<AnyLayer>> &
+  Record<"migrate" | "once", Method<unknown>>

@@ -1,0 +1,98 @@
+/** The work of a state without branches: a task, a call, a wait, a poll, or SQL by `Durable.once`. */
+import { Effect } from "effect"
+import { enter } from "../world/Books.ts"
+import { branches } from "./branches.ts"
+import { undoOf, visitIn } from "./Program.ts"
+import { deadlineOf } from "./route.ts"
+import { refuse, type State } from "./State.ts"
+import { type Context, Durable, type Handler, Workflow } from "./untyped.ts"
+
+/** Makes a function that pays one part, and then continues. */
+const paying = (
+  state: State,
+  partOf: (context: Context) => string,
+  then: (context: Context, part: string, receipt: string) => unknown
+) => {
+  const { program, step } = state
+  return program.function(step, function* (context) {
+    const part = partOf(context)
+    const id = `${program.begin(step, context)}/${part}`
+    const account = yield* state.account(context)
+    return then(context, part, yield program.pay({ id, key: context.run.idempotencyKey, account, undo: undoOf(step) }))
+  })
+}
+
+const task = (state: State): Handler =>
+  state.definition.task(
+    state.name,
+    paying(
+      state,
+      () => "x",
+      (context, part, receipt) => state.leave(context, "paid", [part], receipt)
+    )
+  )
+
+const call = (state: State): Handler =>
+  state.definition.task(
+    state.name,
+    Workflow.call(state.child, (context: Context) => state.inputOf(context, "x"), {
+      Done: (context: Context) => state.leave(context, "paid", ["x"]),
+      Refused: refuse
+    })
+  )
+
+/** Each approval is an order to pay, so it is part of the business id. */
+const wait = (state: State): Handler => {
+  const { definition, name, program, step } = state
+  const { diary, world } = program.business
+  const hear = ({ signal }: Context) => {
+    diary.heard.set(signal, world.now)
+    return signal
+  }
+  const approved = paying(state, hear, (context, part) => {
+    const transition = state.leave(context, "paid", [part])
+    return step.request ? transition.reply("ok") : transition
+  })
+  const waiting = definition.wait(name, { [`Ok${step.id}`]: approved })
+  if (!step.deadline) return waiting
+  return waiting.after(new Date(deadlineOf(step)), (context: Context) => {
+    if (program.counts({}, context))
+      diary.expired.push({ visit: visitIn(context, step), path: context.payload.path, at: world.now })
+    return refuse(context)
+  })
+}
+
+/** Each call repeats the payment under its key. The bank has settled it after 8 s. */
+const poll = (state: State): Handler => {
+  const { bank, world } = state.program.business
+  const ask = paying(
+    state,
+    () => "x",
+    (context, part, receipt) => {
+      const payment = bank.find(receipt)!
+      if (world.now >= payment.at + 8000) return state.leave(context, "paid", [part])
+      // This answer does not complete the work.
+      payment.answers.pop()
+      return context.pending
+    }
+  )
+  return state.definition.poll(state.name, ask, { schedule: "6 seconds" })
+}
+
+const once = (state: State): Handler => {
+  const { definition, name, program, step } = state
+  const debit = Effect.fnUntraced(function* (context: Context) {
+    const id = `${program.begin(step, context)}/x`
+    yield* program.business.bank.hesitate(id, "pay")
+    yield* enter({ debit: { id, key: context.run.idempotencyKey, account: "books", undo: undoOf(step) } })
+    return state.leave(context, "paid", ["x"])
+  })
+  return definition.task(name, Durable.once(debit))
+}
+
+const kinds = { wait, poll, once, split: branches, forEach: branches }
+
+export const workOf = (state: State): Handler => {
+  const { kind } = state.step
+  return kind ? kinds[kind](state) : state.child ? call(state) : task(state)
+}

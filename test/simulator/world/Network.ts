@@ -1,0 +1,229 @@
+/** The way from each process to its journal. Queries are real. Latency, outages and notifications are simulated, in virtual time. */
+import { Deferred, Effect, Exit, Fiber, Latch, Layer, Record, Scope, Semaphore } from "effect"
+import * as Durable from "sluice/durable"
+import { clientSlot, type Journal, type Storage } from "./storages.ts"
+import type { Process, World } from "./World.ts"
+
+type Method = (...args: ReadonlyArray<unknown>) => Effect.Effect<unknown, unknown>
+type Change = Parameters<Journal["commit"]>[0]
+
+/** Callers of `own` in a process, and the scope of its real ownership. */
+interface Membership {
+  readonly owners: Set<{ readonly changed: (blocked?: number) => void; readonly lost: (() => void) | undefined }>
+  scope: Scope.Closeable
+}
+
+const writes = new Set(["create", "commit", "revise", "send", "withdraw"])
+export const endedStatuses: ReadonlySet<string> = new Set(["done", "undone", "failed", "cancelled"])
+
+/** Time after which the others declare a silent process dead, in milliseconds. */
+const lease = 10_000
+
+export class Network {
+  private readonly world: World
+  private readonly storage: Storage
+  private readonly members = new Map<Process, Membership>()
+  /** A database gets one query at a time, so that each play of a life has the same order. */
+  private readonly turn = Semaphore.makeUnsafe(1)
+  private readonly oneTransaction = Semaphore.makeUnsafe(1)
+  private readonly ending = Latch.makeUnsafe()
+  private outage = { from: 0, to: Number.NEGATIVE_INFINITY }
+
+  constructor(world: World, storage: Storage) {
+    this.world = world
+    this.storage = storage
+  }
+
+  /** Time from which a process that ends now may not have written what it knows. */
+  get unwrittenSince(): number {
+    return this.isRecovering ? this.outage.from : this.world.now - 1000
+  }
+
+  /** Returns the journal as a process sees it. Without a process, it is one that no outage hits. */
+  connect(process?: Process): Layer.Layer<Journal> {
+    const real = this.storage.journals[process?.slot ?? clientSlot]!
+    const { address: _, inTransaction: __, within: ___, ...members } = real
+    const wrap = (member: unknown, name: string): unknown => {
+      if (Effect.isEffect(member)) return this.read(process, member as Effect.Effect<unknown>)
+      if (typeof member !== "function") return Record.map(member as Record<string, unknown>, wrap)
+      return (...args: ReadonlyArray<unknown>) => {
+        // The members of a journal are Effects without services, functions that return one, or records of these.
+        const call = (member as Method)(...args)
+        return writes.has(name) ? this.write(process, name, args[0], call) : this.read(process, call)
+      }
+    }
+    return Layer.succeed(Durable.Journal, {
+      // Each member has the arguments and the result of the real one.
+      ...(Record.map<string, unknown, unknown>(members, wrap) as unknown as Journal),
+      awaitEnd: (run) => this.awaitEnd(real, run),
+      own: (changed, lost) => this.own(process!, { changed, lost })
+    })
+  }
+
+  /** Frees the runs of a process, as a server does when the connection ends. */
+  release(process: Process): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      const member = this.members.get(process)
+      this.members.delete(process)
+      process.isOut = true
+      if (this.isRecovering) process.losses.push({ from: this.outage.from, to: this.world.now })
+      return member === undefined ? Effect.void : this.leave(member)
+    })
+  }
+
+  /** Frees all runs, and waits for the end of an open transaction. */
+  readonly releaseAll = this.oneTransaction.withPermits(1)(
+    Effect.suspend(() => Effect.forEach([...this.members.keys()], (process) => this.release(process)))
+  )
+
+  /** No process reaches the journal for some time. All keep their runs. */
+  fail(millis: number): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      const { now } = this.world
+      this.outage = { from: this.unwrittenSince, to: Math.max(this.outage.to, now + millis) }
+      yield* Effect.sleep(millis)
+      this.notify()
+    })
+  }
+
+  /** One process loses the journal for longer than its lease. Its functions continue while others take its runs. */
+  cutOff(process: Process): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      const member = this.members.get(process)
+      if (member === undefined || process.isCutOff) return
+      process.isCutOff = true
+      process.losses.push({ from: this.unwrittenSince, to: this.world.now + 2 * lease })
+      yield* Effect.sleep(lease)
+      process.isOut = true
+      yield* this.leave(member)
+      yield* Effect.sleep(lease)
+      const isMember = process.isAlive && this.members.get(process) === member
+      if (isMember) for (const { lost } of member.owners) lost?.()
+      if (isMember) yield* this.join(process, member)
+      process.isCutOff = process.isOut = false
+      this.notify()
+    })
+  }
+
+  /** Makes a call in a transaction of the program, which stays open for 700 ms. Returns `undefined` if the journal has none. */
+  transaction<A, E>(
+    call: (journal: Layer.Layer<Journal>) => Effect.Effect<A, E>,
+    end: "commit" | "rollback"
+  ): Effect.Effect<A, unknown> | undefined {
+    const { database, journals } = this.storage
+    if (database === undefined) return undefined
+    const { time } = this.world
+    const [called, mayEnd] = [Deferred.makeUnsafe<void>(), Deferred.makeUnsafe<void>()]
+    const whole = call(Layer.succeed(Durable.Journal, journals[clientSlot]!)).pipe(
+      Effect.tap(() => Effect.andThen(Deferred.succeed(called, undefined), Deferred.await(mayEnd))),
+      Effect.tap(() => (end === "commit" ? Effect.void : Effect.fail({ _tag: "RolledBack" }))),
+      database.sql.withTransaction,
+      Effect.ensuring(Deferred.succeed(called, undefined))
+    )
+    const query = <B, F>(effect: Effect.Effect<B, F>) =>
+      database.isExclusive ? time.query(effect) : this.query(effect)
+    const held = Effect.gen({ self: this }, function* () {
+      const fiber = yield* query(Effect.tap(Effect.forkDetach(whole), () => Deferred.await(called)))
+      yield* Effect.sleep(700)
+      const ending = Effect.andThen(Deferred.succeed(mayEnd, undefined), Fiber.join(fiber))
+      return yield* query(Effect.tap(ending, () => database.settle))
+    })
+    return this.oneTransaction.withPermits(1)(
+      Effect.ensuring(
+        database.isExclusive ? this.turn.withPermits(1)(held) : held,
+        Effect.sync(() => this.notify())
+      )
+    )
+  }
+
+  /** After an outage, a write waits up to a second for its retry. */
+  private get isRecovering(): boolean {
+    return this.world.now < this.outage.to + 2000
+  }
+
+  /** Executes a query that ends even if its caller dies. */
+  private query<A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> {
+    const { time } = this.world
+    if (this.storage.database === undefined) return Effect.andThen(Effect.yieldNow, Effect.uninterruptible(effect))
+    return Effect.suspend(() => Fiber.join(time.fork(this.turn.withPermits(1)(time.query(effect)))))
+  }
+
+  private reach(process: Process | undefined): Effect.Effect<void, Durable.JournalUnavailable> {
+    return Effect.suspend(() =>
+      process !== undefined && (process.isCutOff || this.world.now < this.outage.to)
+        ? Effect.fail(new Durable.JournalUnavailable({ reason: "The network is down" }))
+        : Effect.void
+    )
+  }
+
+  private read(process: Process | undefined, call: Effect.Effect<unknown, unknown>) {
+    return Effect.andThen(this.reach(process), this.query(call))
+  }
+
+  private write(process: Process | undefined, name: string, argument: unknown, call: Effect.Effect<unknown, unknown>) {
+    const { world } = this
+    const isByWorker = process !== undefined && process.slot !== clientSlot
+    const lag = world.life.lag ? Effect.sleep(world.life.lag) : Effect.yieldNow
+    // The first argument of these two is a change.
+    const change = name === "commit" || name === "revise" ? (argument as Change) : undefined
+    const settle = (name === "revise" && this.storage.database?.settle) || Effect.void
+    const written = Effect.sync(() => this.notify(process, change))
+    return Effect.gen({ self: this }, function* () {
+      if (isByWorker) world.onMoment("write", world.step, process)
+      yield* lag
+      yield* this.reach(process)
+      const result = yield* Fiber.join(world.fork(Effect.tap(this.query(Effect.tap(call, settle)), written)))
+      if (isByWorker) world.onMoment("written", world.step, process)
+      yield* lag
+      return result
+    }).pipe(Effect.uninterruptible)
+  }
+
+  private notify(writer?: Process, change?: Change): void {
+    const status = change?.standing?.status
+    if (change !== undefined && status === undefined) return
+    for (const [process, { owners }] of this.members)
+      if (process !== writer && process.isAlive && !process.isCutOff)
+        for (const { changed } of owners) changed(status === "blocked" ? change?.run : undefined)
+    if (!endedStatuses.has(status ?? "")) return
+    this.ending.openUnsafe()
+    this.ending.closeUnsafe()
+  }
+
+  private own(process: Process, owner: Membership["owners"] extends Set<infer Owner> ? Owner : never) {
+    return Effect.gen({ self: this }, function* () {
+      yield* this.reach(process)
+      const member = this.members.get(process) ?? { owners: new Set(), scope: Scope.makeUnsafe() }
+      this.members.set(process, member)
+      process.isOut = false
+      yield* Effect.addFinalizer(() => {
+        member.owners.delete(owner)
+        return member.owners.size === 0 ? this.release(process) : Effect.void
+      })
+      if (member.owners.add(owner).size === 1) yield* this.join(process, member)
+    }).pipe(Effect.uninterruptible)
+  }
+
+  private join({ slot }: Process, member: Membership): Effect.Effect<void> {
+    member.scope = Scope.makeUnsafe()
+    const owning = this.storage.journals[slot]!.own(() => {})
+    // Finalizers have the scheduler of the fiber that has added them, which must outlive the process.
+    return Effect.orDie(Fiber.join(this.world.fork(this.query(Scope.provide(owning, member.scope)))))
+  }
+
+  private leave({ scope }: Membership): Effect.Effect<void> {
+    const leaving = Effect.map(this.query(Scope.close(scope, Exit.void)), () => this.notify())
+    return Effect.suspend(() => Fiber.join(this.world.fork(leaving)))
+  }
+
+  private awaitEnd(real: Journal, run: number): ReturnType<Journal["awaitEnd"]> {
+    return Effect.gen({ self: this }, function* () {
+      while (true) {
+        const ending = yield* Effect.forkChild(this.ending.await, { startImmediately: true })
+        const [found] = yield* this.query(real.list({}, run + 1, 1))
+        if (found?.key !== run || endedStatuses.has(found.status)) return
+        yield* Fiber.join(ending)
+      }
+    })
+  }
+}

@@ -1,0 +1,79 @@
+/** Where the runs of a life are kept. A database is opened for the first life that needs it, and serves all later ones. */
+import { join } from "node:path"
+import { setTimeout } from "node:timers/promises"
+import { PgClient } from "@effect/sql-pg"
+import { Context, Effect, Layer, Redacted, Scope } from "effect"
+import { SqlClient } from "effect/sql"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as PostgresJournal from "sluice/durable/postgres"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { folder, type Journal, server } from "../../laws/journals.ts"
+import type { Life } from "../life/Life.ts"
+import { manyOwners } from "./manyOwners.ts"
+
+export type { Journal }
+
+export interface Storage {
+  /** One journal for each of two workers, and one for clients. */
+  readonly journals: ReadonlyArray<Journal>
+  readonly database?: {
+    /** Client whose transactions the journal of the clients takes part in. */
+    readonly sql: SqlClient.SqlClient
+    /** Whether an open transaction keeps all other processes from writing. */
+    readonly isExclusive: boolean
+    /** Completes what the server does in real time after a write of a client. */
+    readonly settle: Effect.Effect<void>
+  }
+}
+
+export const clientSlot = 2
+const slots = [0, 1, clientSlot]
+
+/** Real time never ends a lease, however busy the machine is. */
+const lease = "1 hour"
+
+const build = <A, E>(layer: Layer.Layer<A, E>) => Effect.orDie(Layer.build(layer))
+const shared = (services: Context.Context<Journal>) => slots.map(manyOwners(Context.get(services, Durable.Journal)))
+
+const memory = Effect.map(
+  Effect.scoped(build(MemoryJournal.layer)),
+  (services): Storage => ({ journals: shared(services) })
+)
+
+const sqlite = Effect.gen(function* () {
+  const filename = join(yield* folder, "runs.db")
+  const services = yield* build(
+    Layer.merge(SqliteJournal.layer({ filename, lease }), SqliteJournal.sqlClient({ filename }))
+  )
+  const database = { sql: Context.get(services, SqlClient.SqlClient), isExclusive: true, settle: Effect.void }
+  return { journals: shared(services), database }
+})
+
+const postgres = Effect.gen(function* () {
+  const client = yield* build(PgClient.layer({ url: Redacted.make((yield* server).url) }))
+  const sql = Context.get(client, SqlClient.SqlClient)
+  const open = () => build(Layer.provide(PostgresJournal.layer({ lease }), Layer.succeedContext(client)))
+  const journals = (yield* Effect.forEach(slots, open)).map(Context.get(Durable.Journal))
+  // Workers would call this function when a notification arrives, and virtual time does not wait for that.
+  const look = sql<{ is_left: boolean }>`select sluice.sluice_look() as is_left`
+  const settle = Effect.repeat(
+    Effect.andThen(
+      Effect.promise(() => setTimeout(10)),
+      look
+    ),
+    { while: ([row]) => row!.is_left, times: 500 }
+  )
+  return { journals, database: { sql, isExclusive: false, settle: Effect.asVoid(Effect.orDie(settle)) } }
+})
+
+export type Storages = (life: Life) => Effect.Effect<Storage>
+
+export const storages: Effect.Effect<Storages, never, Scope.Scope> = Effect.gen(function* () {
+  const scope = yield* Effect.scope
+  const databases = {
+    SQLite: yield* Effect.cached(Scope.provide(sqlite, scope)),
+    PostgreSQL: yield* Effect.cached(Scope.provide(postgres, scope))
+  }
+  return ({ database }) => (database === undefined ? memory : databases[database])
+})
