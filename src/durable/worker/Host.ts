@@ -39,6 +39,8 @@ export interface Host {
     watching: Pick<Hooks, "stalled"> | undefined,
     then: (committed: Committed) => Effect.Effect<A>
   ): Effect.Effect<A>
+  /** Waits until no open transaction has sent a run a message. */
+  whenSent(run: number): Effect.Effect<void>
   /** Reads all messages that a run has not taken. */
   inboxOf(run: number): Effect.Effect<ReadonlyArray<Message>>
   /** Writes that a run does not take a signal. */

@@ -120,7 +120,8 @@ export class Worker implements Host {
     then: (committed: Committed) => Effect.Effect<A>
   ): Effect.Effect<A> {
     const writing = this.journal.commit(change)
-    const onSuccess = (committed: Committed) => {
+    const onSuccess = (committed: Committed): Effect.Effect<A> => {
+      if (committed === "Held") return Effect.flatMap(this.commitHeld(change), onSuccess)
       // A change that only takes messages is no progress.
       if (change.next ?? change.standing ?? change.parts ?? change.settled) this.clear(change.run)
       if (change.next !== undefined) this.oldVisits?.note(change.run, change.seq + 1)
@@ -141,6 +142,24 @@ export class Worker implements Host {
           onSuccess
         )
     })
+  }
+
+  /** Repeats a change until no open transaction holds it back. It is not written if the run has to leave this process first. */
+  private commitHeld(change: Change): Effect.Effect<Committed> {
+    const isKept = () => !(this.active.all.get(change.run)?.stop.isSuspended ?? this.isClosed)
+    const writing = Effect.repeat(this.waitFor(Effect.suspend(() => this.journal.commit(change))), {
+      schedule: backoff,
+      while: (committed) => committed === "Held" && isKept()
+    })
+    return Effect.map(this.whileIdle(change.run, writing), (committed) => (committed === "Held" ? "Told" : committed))
+  }
+
+  whenSent(run: number): Effect.Effect<void> {
+    const { isBeingSent } = this.journal
+    if (isBeingSent === undefined) return Effect.void
+    const asking = this.waitFor(Effect.suspend(() => isBeingSent(run)))
+    const waiting = this.whileIdle(run, Effect.repeat(asking, { schedule: backoff, while: (isOpen) => isOpen }))
+    return Effect.flatMap(asking, (isOpen) => (isOpen ? Effect.asVoid(waiting) : Effect.void))
   }
 
   clear(key: number): void {

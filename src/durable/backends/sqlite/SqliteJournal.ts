@@ -110,6 +110,9 @@ const make = (
       ...methodsOf({ database, ends, join, rules, turns }),
       address: filename,
 
+      // A transaction has the lock of the file, so a write waits for its end.
+      isBeingSent: () => database.write(Function.constFalse),
+
       hasWorkers: database.read(() => turns.hasOwner),
       awaitEnd: (run) =>
         Effect.andThen(

@@ -65,7 +65,7 @@ export class Inbox implements JournalInbox {
   private readonly loaded: number
   /** Number of the last kept signal that was loaded with the run. */
   private readonly lastLoaded: number
-  /** Time at which the inbox was last read, in milliseconds since the epoch. */
+  /** Time until which the run has all signals that were sent, in milliseconds since the epoch. */
   private readAt: number
   private settled: Settled | undefined
   /** Keys of the store whose changes by a function and by the work cannot be merged. */
@@ -150,11 +150,12 @@ export class Inbox implements JournalInbox {
   loadBefore(happening: Happening): Effect.Effect<void> | undefined {
     if ("signal" in happening)
       return this.hasMoreSignals && happening.signal.number > this.lastLoaded ? this.readSignals : undefined
-    // A signal that another process has sent in time may not have been delivered yet.
+    // A signal that another process has sent in time may not have been delivered or committed yet.
     const { at } = happening.time
     if (this.owner.run.node.acceptedSignals.size === 0 || (!this.hasMoreSignals && at <= this.readAt)) return undefined
-    return Effect.map(this.readSignals, () => {
-      this.readAt = Math.max(this.readAt, at)
+    const until = Math.max(this.readAt, at, this.host.now())
+    return Effect.map(Effect.andThen(this.host.whenSent(this.owner.key), this.readSignals), () => {
+      this.readAt = until
     })
   }
 
@@ -168,12 +169,8 @@ export class Inbox implements JournalInbox {
   }
 
   get readInbox(): Effect.Effect<void> {
-    return Effect.suspend(() => {
-      const now = this.host.now()
-      return Effect.map(this.host.inboxOf(this.owner.key), (inbox) => {
-        this.readAt = now
-        for (const message of inbox) this.receive(message)
-      })
+    return Effect.map(this.host.inboxOf(this.owner.key), (inbox) => {
+      for (const message of inbox) this.receive(message)
     })
   }
 

@@ -1,0 +1,197 @@
+/** A message in an open transaction counts from its call. Only its own run waits for the commit. */
+import { PgClient } from "@effect/sql-pg"
+import { describe, expect, it } from "@effect/vitest"
+import { Clock, Effect, Exit, Fiber, Latch, Layer, Logger, Redacted, Schema, Scope } from "effect"
+import { SqlClient } from "effect/sql"
+import { CompensationFailed, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as PostgresJournal from "sluice/durable/postgres"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import type { Journal } from "../../../src/durable/journal/Journal.ts"
+import { newFile } from "../files.ts"
+import { newSchema, serverOfTests, until } from "../postgres.ts"
+
+const server = serverOfTests()
+
+const Way = Schema.Literals(["Charge", "Seal", "Await", "Pack"])
+
+class Order extends Workflow.define("Order")
+  .signal("Paid")
+  .state("Begin", Way, ["Charge", "Seal", "Await", "Pack"])
+  .state("Charge", Schema.Void, ["Shipped"])
+  .state("Seal", Schema.Void, ["Sealed"])
+  .state("Sealed", Schema.Void, ["Shipped"], { final: true })
+  .state("Await", Schema.Void, ["Shipped", "Expired"])
+  .state("Pack", Schema.Void, ["Shipped", "Expired"])
+  .exit("Shipped")
+  .exit("Expired")
+  .failure(CompensationFailed)
+  .start("Begin") {}
+
+/** A workflow whose charges end when `charged` opens, and whose deadlines come when the clock is set ahead. */
+const makeShop = Effect.gen(function* () {
+  const real = yield* Clock.Clock
+  const [charging, charged] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+  const shop = { charging, charged, balance: 0, ahead: 0 }
+  const now = () => real.currentTimeMillisUnsafe() + shop.ahead
+  // Each sleep ends when the clock is set ahead.
+  const clock: Clock.Clock = Object.assign(Object.create(real), {
+    currentTimeMillisUnsafe: now,
+    currentTimeMillis: Effect.sync(now),
+    sleep: (duration: Parameters<Clock.Clock["sleep"]>[0]) =>
+      Effect.suspend(() => {
+        const ahead = shop.ahead
+        const moved = Effect.provideService(
+          until(
+            Effect.sync(() => shop.ahead),
+            (one) => one !== ahead
+          ),
+          Clock.Clock,
+          real
+        )
+        return Effect.raceFirst(real.sleep(duration), Effect.ignore(moved))
+      })
+  })
+  const book = (amount: number) =>
+    Effect.sync(() => {
+      shop.balance += amount
+    })
+  const charge = Effect.all([charging.open, charged.await, book(1)])
+  const order = Order.implement({
+    Begin: ({ payload, to }) => to[payload](),
+    Charge: Order.task("Charge", ({ to }) => Effect.as(charge, to.Shipped())).compensate({ Shipped: () => book(-1) }),
+    Seal: Order.task("Seal", ({ to }) => Effect.as(charge, to.Sealed())).compensate({ Sealed: () => book(-1) }),
+    Sealed: ({ to }) => to.Shipped(),
+    Await: Order.wait("Await", { Paid: ({ to }) => to.Shipped() }).after("1 hour", ({ to }) => to.Expired()),
+    Pack: Order.task("Pack", () => Effect.andThen(charging.open, Effect.never))
+      .on({ Paid: ({ to }) => to.Shipped() })
+      .after("1 hour", ({ to }) => to.Expired())
+  })
+  return Object.assign(shop, { order, clock })
+})
+
+/** Executes a call in a transaction, which stays open until the returned Effect ends it. */
+const leaveOpen = <E, R>(call: Effect.Effect<unknown, E, R>) =>
+  Effect.gen(function* () {
+    const sql = yield* SqlClient.SqlClient
+    const [called, ended] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+    const fiber = yield* Effect.forkChild(sql.withTransaction(Effect.all([call, called.open, ended.await])))
+    yield* Effect.raceFirst(called.await, Fiber.join(fiber))
+    return { commit: Effect.andThen(ended.open, Fiber.join(fiber)), rollback: Fiber.interrupt(fiber) }
+  })
+
+const ended = (id: string) => until(Durable.get(Order, id), ({ status }) => status === "done" || status === "cancelled")
+
+const inPostgres = Effect.sync(() =>
+  Layer.provideMerge(
+    PostgresJournal.layer({ schema: newSchema() }),
+    PgClient.layer({ url: Redacted.make(server().url) })
+  )
+)
+
+const inSqlite = Effect.map(newFile, (filename) =>
+  Layer.merge(SqliteJournal.layer({ filename }), SqliteJournal.sqlClient({ filename }))
+)
+
+type Shop = Effect.Success<typeof makeShop>
+
+const journals = {
+  PostgreSQL: inPostgres,
+  SQLite: inSqlite
+} satisfies Record<string, Effect.Effect<Layer.Layer<Journal | SqlClient.SqlClient, unknown>, never, Scope.Scope>>
+
+describe.each(["PostgreSQL", "SQLite"] as const)("in %s", (kind) => {
+  /** `restart` ends the worker, which executes one run at a time, and starts another one. */
+  const withShop = <E>(
+    test: (
+      shop: Shop,
+      restart: Effect.Effect<void>
+    ) => Effect.Effect<void, E, Layer.Success<typeof client> | SqlClient.SqlClient>
+  ) =>
+    Effect.gen(function* () {
+      const shop = yield* makeShop
+      const below: Layer.Layer<Journal | SqlClient.SqlClient, unknown> = yield* journals[kind]
+      const worker = Layer.fresh(Durable.layer(shop.order, { concurrency: 1, stopWithin: 0 }))
+      yield* Effect.gen(function* () {
+        const [first, services] = [
+          yield* Scope.fork(yield* Effect.scope),
+          yield* Effect.context<Journal | Scope.Scope>()
+        ]
+        yield* Layer.buildWithScope(worker, first)
+        const restart = Effect.andThen(Scope.close(first, Exit.void), Effect.orDie(Layer.build(worker)))
+        yield* test(shop, Effect.asVoid(Effect.provideContext(restart, services)))
+      }).pipe(
+        Effect.scoped,
+        Effect.provide(Layer.provideMerge(client, below)),
+        Effect.provideService(Clock.Clock, shop.clock)
+      )
+    }).pipe(Effect.provide(Logger.layer([])), Effect.scoped)
+  const client = Durable.client(Order)
+
+  /** Lets the run come to the point at which it has to wait. In a server, a later run ends meanwhile. */
+  const meanwhile =
+    kind === "SQLite"
+      ? Effect.sleep(100)
+      : Effect.gen(function* () {
+          yield* Durable.start(Order, "Await", { id: "other" })
+          yield* Order.signal("other", "Paid")
+          expect((yield* ended("other")).state).toBe("Shipped")
+        })
+
+  it.live.each([
+    { way: "Charge", end: "commit", status: "cancelled", balance: 0 },
+    { way: "Seal", end: "commit", status: "cancelled", balance: 0 },
+    { way: "Charge", end: "rollback", status: "done", balance: 1 }
+  ] as const)("a cancellation during $way, with a $end, leaves the run $status", ({ balance, end, status, way }) =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, way, { id: "o" })
+        yield* shop.charging.await
+        const transaction = yield* leaveOpen(Durable.cancel(Order, "o"))
+        yield* Effect.andThen(shop.charged.open, meanwhile)
+        yield* Effect.asVoid<unknown, unknown, never>(transaction[end])
+        expect([(yield* ended("o")).status, shop.balance]).toEqual([status, balance])
+      })
+    )
+  )
+
+  it.live("a signal before the end is left over", () =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, "Charge", { id: "o" })
+        yield* shop.charging.await
+        const { commit } = yield* leaveOpen(Order.signal("o", "Paid"))
+        yield* Effect.andThen(shop.charged.open, meanwhile)
+        expect((yield* Durable.get(Order, "o")).status).toBe("running")
+        yield* commit
+        expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
+      })
+    )
+  )
+
+  it.live.each(["Await", "Pack"] as const)("a signal beats the deadline of %s", (way) =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, way, { id: "o" })
+        yield* way === "Pack" ? shop.charging.await : until(Durable.get(Order, "o"), (run) => run.status === "waiting")
+        const { commit } = yield* leaveOpen(Order.signal("o", "Paid"))
+        shop.ahead = 2 * 3_600_000
+        yield* Effect.andThen(meanwhile, commit)
+        expect((yield* ended("o")).state).toBe("Shipped")
+      })
+    )
+  )
+
+  if (kind === "PostgreSQL")
+    it.live.each(["Charge", "Seal"] as const)("a process stops meanwhile, and the next one undoes %s", (way) =>
+      withShop((shop, restart) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Order, way, { id: "o" })
+          yield* shop.charging.await
+          const { commit } = yield* leaveOpen(Durable.cancel(Order, "o"))
+          yield* Effect.all([shop.charged.open, meanwhile, restart, commit])
+          expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
+        })
+      )
+    )
+})
