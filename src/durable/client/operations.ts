@@ -12,8 +12,9 @@ import { readEarlier } from "../encoding/earlierVisits.ts"
 import { readFinalCalls } from "../encoding/finalCalls.ts"
 import { migratedCells } from "../encoding/migratedRun.ts"
 import { asUnwritten, undecidedOf } from "../encoding/onceRecords.ts"
+import { overOf } from "../encoding/overPart.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
-import type { Change, LoadedRun, Message, Over, Part, StatusRecord, Step } from "../journal/Journal.ts"
+import type { Change, LoadedRun, Message, Part, StatusRecord, Step } from "../journal/Journal.ts"
 import { metadataCell } from "../journal/names.ts"
 import { unblocked } from "../journal/runStatus.ts"
 import { readGeneration } from "../versions/completedParts.ts"
@@ -23,6 +24,7 @@ import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
 import { forAnotherRun, forSameRun, markOfLeft, metadataIn, valuesOfSignals } from "./earlierStore.ts"
 import { visitsOfRetry } from "./keptKeys.ts"
+import { refuseIfOwed, refuseIfUnfinished, withoutIdleCalls } from "./owedSteps.ts"
 
 type Failure = JournalUnavailable | RunNotFound
 
@@ -78,16 +80,10 @@ export const retry = (
         status: run.status,
         needs: `\`retry\` would repeat the final steps of the child workflow '${repeated}' under new keys. Use \`from\` to continue in a state after the call, or \`visit: ${first}\` to repeat them`
       })
-    if (first === run.visit.seq) return yield* retryHere(client, id, entry)
-    // Some steps are undone, and others are not. The run can neither repeat all of them nor rely on all of them.
-    if ((yield* client.journal.toUndo(run.key, undefined, 1)).length > 0)
-      return yield* new RunNotReady({
-        workflow: run.workflow,
-        runId: id,
-        status: run.status,
-        needs: "`retry` needs a run without steps to undo. Use `undoAgain` or `resolve` first"
-      })
-    if (entry !== undefined) return yield* retryHere(client, id, entry)
+    if (entry === undefined && first === run.visit.seq) return yield* retryHere(client, id, entry)
+    yield* refuseIfOwed(client, run)
+    if (entry !== undefined)
+      return yield* Effect.andThen(refuseIfUnfinished(run, entry.state), retryHere(client, id, entry))
     // The run has had this visit, so `VisitNotFound` is a defect.
     yield* Effect.catchTag(
       goBack(client, run, "retry", first, retryNeeds, ["failed", "cancelled"]),
@@ -115,11 +111,6 @@ const repeatedCallee = (run: LoadedRun, first: number): string | undefined => {
     const now = generations.now(branch, undefined)
     return now.state !== state || now.number !== number
   })
-}
-
-const overOf = ({ parts }: LoadedRun): Over | undefined => {
-  const over = parts.find(({ kind }) => kind === "over")
-  return over && JSON.parse(over.value)
 }
 
 const retryNeeds = "a run that is failed, blocked or cancelled"
@@ -167,7 +158,12 @@ export const rewind = (
   id: string,
   to: number
 ): Effect.Effect<void, Failure | RunNotReady | VisitNotFound> =>
-  Effect.flatMap(client.find(id), (run) => goBack(client, run, "rewind", to, "a run that no process executes", resting))
+  Effect.flatMap(client.find(id), (run) =>
+    Effect.andThen(
+      refuseIfOwed(client, run),
+      goBack(client, run, "rewind", to, "a run that no process executes", resting)
+    )
+  )
 
 /** Restarts an earlier visit of a run, if the status of the run is one of `from`. */
 const goBack = (
@@ -195,7 +191,8 @@ const goBack = (
 export const stepsLeft = (client: Client, id: string): Effect.Effect<ReadonlyArray<Step>, Failure> =>
   Effect.gen(function* () {
     const run = yield* client.find(id)
-    const steps = yield* client.journal.toUndo(run.key, undefined, Number.MAX_SAFE_INTEGER)
+    const stored = yield* client.journal.toUndo(run.key, undefined, Number.MAX_SAFE_INTEGER)
+    const steps = yield* withoutIdleCalls(client.journal, stored)
     const { place, seq } = client.views.present(run).visit
     const isFinal = client.graph.places.some(({ final, name }) => final && name === place)
     if (!isFinal || !beforeRollback.includes(run.status)) return steps

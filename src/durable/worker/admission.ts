@@ -1,8 +1,9 @@
 /** Decides what becomes of a run that this process has taken from its journal. */
 import { Result } from "effect"
 import { type Migrated, migratedCells } from "../encoding/migratedRun.ts"
-import type { Change, LoadedRun } from "../journal/Journal.ts"
+import type { Change, LoadedRun, Message } from "../journal/Journal.ts"
 import { hasToQueue, plannedStart } from "../journal/runStatus.ts"
+import { undoingParts } from "../encoding/overPart.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
 import type { Host } from "./Host.ts"
 import { describePoison } from "./PoisonRuns.ts"
@@ -34,7 +35,7 @@ export const decide = (
     return until > now ? { _tag: "Delay", until } : { _tag: "Queue" }
   }
   // A run that was cancelled or terminated does not restart its visit.
-  const isToEnd = status === "blocked" && inbox.some(({ kind }) => kind === "cancel" || kind === "terminate")
+  const isToEnd = status === "blocked" && inbox.some(endsRun)
   if (recoveries > options.maxRecoveries && !isToEnd) return { _tag: "Block", reason: describePoison(loaded) }
   const result = code.reader.read(loaded, given)
   if (Result.isFailure(result)) return { _tag: "Block", reason: result.failure }
@@ -42,7 +43,11 @@ export const decide = (
   const { hasMoreSignals, run } = read
   if (run.version === loaded.version) return { _tag: "Execute", read }
   const cells = migratedCells(loaded.cells, run.cells, code.graph)
-  if (code.machine.nodes.get(run.visit.place)!.edges === undefined) return { _tag: "MoveToExit", read, cells }
+  const { edges, rollsBack } = code.machine.nodes.get(run.visit.place)!
+  if (edges === undefined)
+    return rollsBack || status === "undoing" || inbox.some(endsRun) || !hasWorkToUndo(loaded)
+      ? { _tag: "MoveToExit", read, cells }
+      : { _tag: "Block", reason: describeOwed(loaded, run.visit.place) }
   if (hasMoreSignals && !isWhole) return { _tag: "LoadSignals" }
   const left = new Set(run.inbox.map(({ n }) => n))
   // The migration has dropped these signals, so no later version may take them.
@@ -50,3 +55,12 @@ export const decide = (
   const separateKeys = code.migrations.separateKeys(loaded.version)
   return { _tag: "Execute", read, migrated: { input: run.input, cells, taken, separateKeys } }
 }
+
+const endsRun = ({ kind }: Message): boolean => kind === "cancel" || kind === "terminate"
+
+/** Whether the present visit has work that is undone unless the visit continues it. */
+const hasWorkToUndo = (run: LoadedRun): boolean =>
+  run.parts.some(({ kind }) => kind === "unfinished") || undoingParts(run).length > 0
+
+const describeOwed = ({ visit }: LoadedRun, exit: string): string =>
+  `A migration would end the run at '${exit}', but state '${visit.place}' has work that is unfinished or not undone yet. Cancel the run, which undoes all its steps, or migrate it to a state`

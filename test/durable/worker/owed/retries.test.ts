@@ -1,0 +1,118 @@
+/** No operator and no migration moves a run away from a step that it has yet to undo. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Latch, Layer, Schedule, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Approve, Down, ended, layerOf, Order, openShop, Receipt, type Shop, start } from "./shop.ts"
+
+class Child extends Workflow.define("Child")
+  .state("Pay", Schema.Int, ["Approve"])
+  .state("Approve", Receipt, ["Done"])
+  .exit("Done", Schema.Void, { final: true })
+  .failure(CompensationFailed)
+  .failure(Down)
+  .start("Pay") {}
+
+const receipt = { cents: 1 }
+
+const unlessDown = ({ bank }: Shop) => Effect.suspend(() => (bank.isDown ? Effect.fail(new Down()) : Effect.void))
+
+const charging = (shop: Shop) =>
+  Order.task("Pay", (c) =>
+    Effect.as(Effect.andThen(shop.bank.pay("card", c), unlessDown(shop)), c.to.Approve(receipt))
+  ).compensate({}, { unfinished: (c) => shop.refund(c) })
+
+const calling = () =>
+  Order.implement({ Pay: Workflow.call(Child, () => 1, { Done: ({ to }) => to.Approve(receipt) }), Approve })
+
+const child = (shop: Shop) =>
+  Child.implement({
+    Pay: Child.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))).compensate({
+      Approve: (c) => shop.refund(c)
+    }),
+    Approve: ({ to }) => Effect.as(unlessDown(shop), to.Done())
+  })
+
+/** Orders that charge, fail in the same state, and cannot refund while the bank is down. */
+const kinds = {
+  "unfinished work": (shop: Shop) => layerOf(charging(shop)),
+  "a branch": (shop: Shop) =>
+    layerOf(
+      Order.split("Pay", { card: (c) => shop.bank.pay("card", c) })
+        .journal({ card: Schema.Void })
+        .compensate({ card: (c) => shop.refund(c) })
+        .join(Join.all, ({ to }) => Effect.as(unlessDown(shop), to.Approve(receipt)))
+    ),
+  "a durable child": (shop: Shop) => Layer.provide(Durable.layer(calling()), Durable.layer(child(shop))),
+  "a child in memory": (shop: Shop) => Layer.provide(Durable.layer(calling()), Workflow.layer(child(shop)))
+}
+
+const atApproval = Durable.wait(Order, "o", { until: "Approve" })
+
+describe.each(Object.entries(kinds))("after a failed refund of %s", (_, kind) => {
+  it.live.each([{ from: { Pay: 100 } }, { visit: 0 }])("a retry with %o waits for the refund", (options) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      shop.bank.isDown = true
+      const retry =
+        "from" in options ? Durable.retry(Order, "o", { from: options.from! }) : Durable.retry(Order, "o", { visit: 0 })
+      const operating = Effect.gen(function* () {
+        assert.deepStrictEqual(yield* Effect.andThen(start, ended), ["failed", 1])
+        shop.bank.isDown = false
+        assert.include((yield* Effect.flip(retry)).message, "Use `undoAgain` or `resolve` first")
+        assert.deepStrictEqual(yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended), ["failed", 0])
+        yield* Effect.andThen(retry, atApproval)
+      })
+      yield* shop.process(kind(shop), operating)
+      shop.bank.check("card")
+    })
+  )
+})
+
+it.live("a retry in place refunds before it charges again", () =>
+  Effect.gen(function* () {
+    for (const kind of [kinds["unfinished work"], kinds["a branch"], kinds["a child in memory"]]) {
+      const shop = yield* openShop()
+      shop.bank.isDown = true
+      yield* shop.process(kind(shop), Effect.andThen(start, ended))
+      shop.bank.isDown = false
+      yield* shop.process(kind(shop), Effect.andThen(Durable.retry(Order, "o"), atApproval))
+      shop.bank.check("card")
+    }
+  })
+)
+
+it.live("a migration does not end a run whose work is unfinished, and no retry repeats that work", () =>
+  Effect.gen(function* () {
+    class Order2 extends Workflow.define("Order", { version: 2 })
+      .state("Pay", Schema.Int, ["Done"])
+      .exit("Done")
+      .failure(CompensationFailed)
+      .start("Pay") {}
+    const shop = yield* openShop()
+    const hasCharged = Latch.makeUnsafe()
+    const hanging = Order.task("Pay", (c) =>
+      Effect.as(Effect.all([shop.bank.pay("card", c), hasCharged.open, Effect.never]), c.to.Approve(receipt))
+    ).compensate({}, { unfinished: (c) => shop.refund(c) })
+    const before = Durable.layer(Order.implement({ Pay: hanging, Approve }), { shutdownTimeout: 0 })
+    yield* shop.process(before, Effect.andThen(start, hasCharged.await))
+
+    const Pay = Order2.task("Pay", ({ to }) => to.Done()).compensate({}, { unfinished: (c) => shop.refund(c) })
+    const migrations = [
+      Durable.migrate(Order, Order2, { states: { Pay: ({ to }) => to.Done(), Approve: ({ to }) => to.Done() } })
+    ]
+    const operating = Effect.gen(function* () {
+      const { reason } = yield* Effect.repeat(Durable.get(Order2, "o"), {
+        until: ({ status }) => status !== "running",
+        schedule: Schedule.spaced(1),
+        times: 5000
+      })
+      assert.include(reason, "A migration would end the run at 'Done', but state 'Pay' has work that is unfinished")
+      const refusal = yield* Effect.flip(Durable.retry(Order2, "o", { from: { Pay: 100 } }))
+      assert.include(refusal.message, "would repeat the unfinished work of state 'Pay' under a new key")
+      yield* Effect.andThen(Durable.cancel(Order2, "o"), Effect.exit(Durable.wait(Order2, "o")))
+    })
+    yield* shop.process(Durable.layer(Order2.implement({ Pay }), { migrations }), operating)
+    shop.bank.check()
+  })
+)
