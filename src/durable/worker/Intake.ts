@@ -7,7 +7,7 @@ import type { Migrated } from "../encoding/migratedRun.ts"
 import { undecidedOf } from "../encoding/onceRecords.ts"
 import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
 import type { Change, Created, LoadedRun, NewRun, StatusRecord } from "../journal/Journal.ts"
-import { blocked, delayed, isSignal, queued, terminated, unblocked, woken } from "../journal/runStatus.ts"
+import { blocked, delayed, isSignal, queued, unblocked, woken } from "../journal/runStatus.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
 import { type Admission, decide } from "./admission.ts"
 import type { Host } from "./Host.ts"
@@ -16,6 +16,7 @@ import { catchUp, mayBeOvertaken } from "./overtakenRuns.ts"
 import type { PoisonRuns } from "./PoisonRuns.ts"
 import type { Admitted, RunConsumer } from "./Poller.ts"
 import { terminateCallees } from "./undo/stepsToUndo.ts"
+import { statusOfUnread } from "./undo/terminated.ts"
 import type { Transfers } from "./Transfers.ts"
 import { type SignalReader, UnreadableSignals } from "./UnreadableSignals.ts"
 
@@ -209,7 +210,9 @@ export class Intake implements RunConsumer {
     if (isTerminated) {
       const commands = run.inbox.filter((message) => !isSignal(message))
       const cells = Object.fromEntries(commands.flatMap((message) => Object.entries(cellOfMessage(message))))
-      const ending = this.write(run, { standing: terminated(since), taken: commands.map(({ n }) => n), cells })
+      const ending = Effect.flatMap(statusOfUnread(this.worker, run, since), (standing) =>
+        this.write(run, { standing, taken: commands.map(({ n }) => n), cells })
+      )
       const ended = this.transfer(Effect.andThen(ending, reportLeftOver(this.worker, run)))
       this.worker.fork(Effect.andThen(terminateCallees(this.worker, run.key), ended))
       return

@@ -221,6 +221,20 @@ const cancel = steer("cancel", "Cancels runs, and undoes their completed steps",
   operations.command(client, run.id, "cancel")
 )
 
+const terminate = steer(
+  "terminate",
+  "Ends runs, or their rollbacks, and undoes nothing more",
+  openStatuses,
+  ({ client, run }) => operations.command(client, run.id, "terminate")
+)
+
+const undoAgain = steer(
+  "undo-again",
+  "Retries the compensations that failed runs still owe",
+  ["failed"],
+  ({ client, run }) => operations.undoAgain(client, run.id)
+)
+
 const retry = steer(
   "retry",
   "Retries runs that are failed, cancelled or blocked",
@@ -379,6 +393,8 @@ export const runs = Command.make("runs").pipe(
     start,
     signal,
     cancel,
+    terminate,
+    undoAgain,
     retry,
     fork,
     check,

@@ -38,7 +38,12 @@ export interface HttpGroup<
 
 type Exposed<All, Names extends string> = string extends Names
   ? All
-  : Extract<All, { readonly identifier: IdentifierOf<Names> }>
+  : Extract<All | OnRequest, { readonly identifier: IdentifierOf<Names> }>
+
+/** The endpoints that a group has only if `endpoints` names them. */
+type OnRequest =
+  | Endpoint<"terminate", "POST", ById, never, never, void, RunNotFound | RunNotReady>
+  | Endpoint<"undoAgain", "POST", ById, never, never, void, RunNotFound | RunNotReady>
 
 type IdentifierOf<Name extends string> = Name extends "signals"
   ? `signal${string}`

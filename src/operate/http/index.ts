@@ -11,7 +11,7 @@ import type { AnyDefinition, ServiceOf, WorkflowName } from "../../core/types/Ta
 import { makeGroup } from "./endpoints.ts"
 import { type EndpointName, Exposure, warnIfOpen } from "./exposure.ts"
 import type { HttpGroup } from "./HttpGroup.ts"
-import { handlersOf } from "./handlers.ts"
+import { handlersOf, type WholeGroup } from "./handlers.ts"
 import { explainErrors, gate, type HttpOptions } from "./middleware.ts"
 import type { Served } from "./readRuns.ts"
 import { rejectWrongMethods } from "./wrongMethod.ts"
@@ -27,6 +27,8 @@ export type { HttpOptions } from "./middleware.ts"
  * such as `signalApproval`. Default: all of them. `layer` then logs a warning, once in a process, unless a middleware of the group has a
  * `security` scheme, or an error with the status 401 or 403. Give `retry` only to operators: it continues a run in any state with any
  * payload.
+ *
+ * `terminate` ends a run or its rollback, and `undoAgain` retries its compensations. A group has these two only if `endpoints` names them.
  *
  * With `showData: false`, responses and events contain no input, payload, progress or store of a run. Default: `true`.
  *
@@ -91,7 +93,7 @@ export const layer = <
 ): Layer.Layer<HttpApiGroup.Service<ApiId, NoInfer<Name>>, never, Needed<Groups, D, Name>> => {
   const { name = definition.graph.name } = options
   // The groups of all definitions are served in the same way.
-  const served = api as object as HttpApi.HttpApi<ApiId, HttpGroup<AnyDefinition>>
+  const served = api as object as HttpApi.HttpApi<ApiId, WholeGroup>
   const { annotations, endpoints } = served.groups[name]!
   const exposure = Context.get(annotations, Exposure)
   const routes: ReadonlyArray<Pick<HttpApiEndpoint.Top, "method" | "middlewares" | "path">> = Object.values(endpoints)

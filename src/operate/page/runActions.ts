@@ -167,7 +167,7 @@ ${
   canRetry &&
   ask("retry", "Retry", html`<p>The run continues in its present state, or in the first one that was undone.</p>`)
 }
-${!isEnded(status) && drawCancel(workflow, run, toUndo)}
+${status === "undoing" ? drawEndOfRollback(toUndo) : !isEnded(status) && drawCancel(workflow, run, toUndo)}
 ${(status === "done" || status === "undone") && html`<p class="soft">None: the run ended at ${placeOf(run)}.</p>`}
 </div>`
 }
@@ -189,6 +189,13 @@ ${run.callee !== undefined && html`<p>The run that it has called is cancelled, t
     { other: html`<button name="do" value="terminate">End without undoing</button>` }
   )
 }
+
+const drawEndOfRollback = (toUndo: ReadonlyArray<CompletedStep>): Html =>
+  ask(
+    "terminate",
+    "End the rollback",
+    html`<p>The run fails, and still owes the compensations of these steps. You can retry them later.</p>${drawSteps(toUndo)}`
+  )
 
 /** Draws a form that continues a run with another payload. */
 const drawRetry = (state: GraphPlace, filled: Filled): Html =>

@@ -136,6 +136,19 @@ describe.each(isLong ? kinds : kinds.slice(0, 1))("on a %s", (kind) => {
     expect(await runs("cancel d-4")).toEqual(success(""))
   })
 
+  it("terminates a run, and retries the compensations of one that has failed", async () => {
+    await order("t-1", "lamp")
+    expect(await runs("terminate t-1 --by Ada")).toEqual(success(""))
+    expect(await told("show t-1 --follow")).toMatch(/^t-1 \(Order, version 1\): cancelled at /m)
+    await order("t-2", "nothing")
+    await told("show t-2 --follow")
+    expect(await runs("undo-again t-2 --by Ada")).toEqual(success(""))
+    await told("show t-2 --follow")
+    expect(await told("show t-1")).toContain("terminated by Ada")
+    expect(await told("show t-2")).toContain("compensations retried by Ada")
+    for (const id of ["t-1", "t-2"]) await told(`purge ${id}`)
+  })
+
   it("cancels runs, and lets those go on that have failed", async () => {
     await order("c-1", "lamp")
     expect(await runs("cancel c-1 --by Ada")).toEqual(success(""))

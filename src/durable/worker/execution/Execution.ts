@@ -28,6 +28,7 @@ import { reportLeftOver } from "../leftOver.ts"
 import { markRecorded } from "../once/OnceResults.ts"
 import { Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
 import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
+import { rollbackOf } from "../undo/terminated.ts"
 import { VisitParts } from "../undo/VisitParts.ts"
 import { VisitUndoLog } from "../undo/VisitUndoLog.ts"
 import { CurrentVisit } from "./CurrentVisit.ts"
@@ -154,7 +155,7 @@ export class Execution implements RunJournal {
       return Effect.uninterruptibleMask((restore) =>
         Effect.flatMap(Effect.exit(restore(traced)), (exit) =>
           // Another process may own the run by then.
-          Effect.map(Effect.exit(Effect.flatMap(this.end(exit), () => this.reportEnd())), () => {
+          Effect.map(Effect.exit(Effect.flatMap(this.endWithCallees(exit), () => this.reportEnd())), () => {
             if (this.isOver) this.outcome ??= exit
             over()
           })
@@ -181,6 +182,11 @@ export class Execution implements RunJournal {
       return notes?.restartsTimeouts ? Effect.andThen(warnOfTimeouts(run), start(run, payload)) : start(run, payload)
     }
     return Effect.as(this.waits.parkAgain(), new Parked({ for: "time" }))
+  }
+
+  private endWithCallees(exit: Exit.Exit<unknown, unknown>): Effect.Effect<void> {
+    if (this.stop.reason !== "terminated" || this.isLeft) return this.end(exit)
+    return Effect.flatMap(terminateCallees(this.host, this.key), () => this.end(exit))
   }
 
   /** Writes the end of the run, if that is not written yet. */
@@ -341,10 +347,8 @@ export class Execution implements RunJournal {
       const { host, isLeft, key, parts, run, status, stop } = this
       const { notes } = this.visit
       if (isLeft) return false
-      if (stop.reason === "terminated") {
-        yield* terminateCallees(host, key)
-        return false
-      }
+      // A rollback that has begun continues, and each of its compensations fails at once.
+      if (stop.reason === "terminated" && !this.hasBegunUndo) return false
       if (status !== "undoing") yield* this.finality.beforeRollback ?? Effect.void
       const mayUndo = host.code.compensates || status === "undoing" || (run.rollback?.size ?? 0) > 0
       if (!mayUndo && (yield* stepsToUndo(host, key, run)).length === 0) return true
@@ -366,6 +370,13 @@ export class Execution implements RunJournal {
       if (left.length > 0) run.steps.restore(left)
       return true
     })
+  }
+
+  /** Whether the run owes compensations: its rollback has begun, or it undoes discarded work of its visit. */
+  private get hasBegunUndo(): boolean {
+    const { loaded, parts, status, stop } = this
+    const hadBegun = status === "undoing" || rollbackOf(loaded) !== undefined
+    return hadBegun || stop.hasEndedUndo || (parts.undoProgress.value?.parts.length ?? 0) > 0
   }
 
   private standing(status: RunStatus, rest?: Partial<StatusRecord>): StatusRecord {

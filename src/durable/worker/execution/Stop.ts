@@ -1,8 +1,11 @@
 /** Early end of an execution, before its run parks or ends. */
 import { Effect, type Fiber, Latch } from "effect"
+import type { AnyEffect } from "../../../core/graph/Spec.ts"
 import type { StatusRecord } from "../../journal/Journal.ts"
 
 const reasons = { cancel: "cancelled", terminate: "terminated", pause: "paused" } as const
+
+const undoEnded = "An operator has ended the rollback: continue it by `undoAgain`, or undo by hand and call `resolve`"
 
 export class Stop {
   /** Reason for the stop: the process stops, another process owns the run, or a message says so. `undefined` while the run continues. */
@@ -13,6 +16,10 @@ export class Stop {
   asBlocked: ((due: StatusRecord) => StatusRecord) | undefined
   /** Opened when the run is left to another process. It is created at its first use. */
   private leaving: Latch.Latch | undefined
+  /** The same for a termination. */
+  private ending: Latch.Latch | undefined
+  /** Whether a termination has cut off a compensation, or has kept one from starting. */
+  hasEndedUndo = false
 
   /** Whether the run was cancelled or terminated. */
   get isToEnd(): boolean {
@@ -25,10 +32,11 @@ export class Stop {
 
   /** Obeys a message. A cancellation or termination interrupts the run. A run that has to pause ends its visit first. */
   obey(kind: keyof typeof reasons): void {
-    // A run that has to end does not pause first.
-    if (kind === "pause" && this.isToEnd) return
+    // A run that has to end does not pause first, and nothing takes a termination back.
+    if (this.reason === "terminated" || (kind === "pause" && this.isToEnd)) return
     this.reason = reasons[kind]
     if (kind !== "pause") this.fiber?.interruptUnsafe()
+    if (kind === "terminate") this.ending?.openUnsafe()
   }
 
   /** Interrupts the run, because another process will continue it, or does so already. In the second case, nothing more is written. */
@@ -37,6 +45,17 @@ export class Stop {
     // In the other order, the run would continue behind its compensations before it is interrupted.
     this.fiber?.interruptUnsafe()
     this.leaving?.openUnsafe()
+  }
+
+  /** Executes a compensation, which fails as soon as the run is terminated. So its step stays to be undone, as after any other failure. */
+  unlessTerminated(undo: () => AnyEffect): AnyEffect {
+    const ended = Effect.suspend(() => {
+      this.hasEndedUndo = true
+      return Effect.fail(new Error(undoEnded))
+    })
+    if (this.reason === "terminated") return ended
+    this.ending ??= Latch.makeUnsafe()
+    return Effect.raceFirst(undo(), Effect.andThen(this.ending.await, ended))
   }
 
   /** Executes a compensation, or a wait, as long as the run is not left to another process. */

@@ -86,7 +86,7 @@ export class CalleeUndoLog implements UndoLog {
   }
 
   undo(_key: string, compensation: () => AnyEffect): AnyEffect {
-    const undo = compensation()
+    const undo = this.caller.stop.unlessTerminated(compensation)
     const written = this.all.write()
     return written === undefined ? undo : Effect.andThen(written, undo)
   }

@@ -38,7 +38,9 @@ export class VisitUndoLog implements UndoLog {
 
   get isOrdered(): boolean {
     const { loaded, run, stop, visit } = this.owner
-    return visit.loaded.isOrdered === true || (isCallee(loaded) && (stop.isToEnd || run.node.edges === undefined))
+    // The compensations of a terminated run only fail, so that the run lists them.
+    if (visit.loaded.isOrdered || stop.reason === "terminated") return true
+    return isCallee(loaded) && (stop.isToEnd || run.node.edges === undefined)
   }
 
   ofCallee(workflow: string, branch: Named | undefined): UndoLog {
@@ -87,7 +89,8 @@ export class VisitUndoLog implements UndoLog {
 
   undo(key: string, compensation: () => AnyEffect): AnyEffect {
     const before = this.owner.waits.notes.failures.take(ofUndo(key))
-    return this.owner.stop.whileKept(before === undefined ? compensation() : Effect.failCause(before))
+    const { stop } = this.owner
+    return stop.whileKept(before === undefined ? stop.unlessTerminated(compensation) : Effect.failCause(before))
   }
 
   undone(step: CompletedStep, key: string): Effect.Effect<void> {
