@@ -332,7 +332,10 @@ const placed = (
   timedOut: (duration) => new Timeout({ state, duration }),
   recover: (handle) => {
     const recovering = underPresentKey(finisherOf(undos)(registering(undos)(handle)))
-    return (visit, error) => recovering(failed(visit, error))
+    return (visit, error) => {
+      visit.runtime.undoLog?.choosesAside()
+      return recovering(failed(visit, error))
+    }
   }
 })
 

@@ -10,6 +10,7 @@ import { cellOf, Operator, type OperatorActionName, withoutActions } from "../en
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import { readEarlier } from "../encoding/earlierVisits.ts"
 import { readFinalCalls } from "../encoding/finalCalls.ts"
+import { writeLeft } from "../encoding/leftVisit.ts"
 import { migratedCells } from "../encoding/migratedRun.ts"
 import { asUnwritten, undecidedOf } from "../encoding/onceRecords.ts"
 import { overOf } from "../encoding/overPart.ts"
@@ -24,7 +25,7 @@ import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
 import { forAnotherRun, forSameRun, markOfLeft, metadataIn, valuesOfSignals } from "./earlierStore.ts"
 import { visitsOfRetry } from "./keptKeys.ts"
-import { refuseIfOwed, refuseIfUnfinished, withoutIdleCalls } from "./owedSteps.ts"
+import { addedStepsOf, refuseIfOwed, refuseIfUnfinished, withoutIdleCalls } from "./owedSteps.ts"
 
 type Failure = JournalUnavailable | RunNotFound
 
@@ -192,7 +193,9 @@ export const stepsLeft = (client: Client, id: string): Effect.Effect<ReadonlyArr
   Effect.gen(function* () {
     const run = yield* client.find(id)
     const stored = yield* client.journal.toUndo(run.key, undefined, Number.MAX_SAFE_INTEGER)
-    const steps = yield* withoutIdleCalls(client.journal, stored)
+    const added = beforeRollback.includes(run.status) ? yield* addedStepsOf(client, run) : []
+    const all = [...stored, ...added].sort((one, other) => other.seq - one.seq || other.n - one.n)
+    const steps = yield* withoutIdleCalls(client.journal, all)
     const { place, seq } = client.views.present(run).visit
     const isFinal = client.graph.places.some(({ final, name }) => final && name === place)
     if (!isFinal || !beforeRollback.includes(run.status)) return steps
@@ -322,7 +325,8 @@ const revise = (
     // A run whose deadline has passed gets the same time again.
     const longer = deadline !== undefined && deadline <= now ? { deadline: now + deadline - startedAt } : {}
     const changed = changeOf(run, now)
-    const cells = { ...changed?.cells, ...cellOf(action, yield* Operator, now) }
+    const left = changed?.next && writeLeft(run.key, run.visit.seq, "moved")
+    const cells = { ...changed?.cells, ...left, ...cellOf(action, yield* Operator, now) }
     const change = changed && { ...changed, ...longer, cells, run: run.key, seq: run.visit.seq }
     if (change !== undefined && (yield* client.journal.revise(change, from))) return client.wake(now)
     const { status, workflow } = yield* client.find(id)

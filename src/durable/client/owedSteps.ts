@@ -7,7 +7,11 @@ import type { Codecs } from "../encoding/codecs.ts"
 import { overOf, undoingParts } from "../encoding/overPart.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun, Step } from "../journal/Journal.ts"
+import { addedFor, readAdded } from "../versions/addedCompensations.ts"
+import { addedSteps } from "../versions/addedSteps.ts"
 import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
+import { readSince } from "../worker/undo/Finality.ts"
+import { workerOf } from "../worker/Worker.ts"
 
 /** Fails if a run has begun to undo steps, and has not undone all. After a move to another visit, nothing would undo the rest. */
 export const refuseIfOwed = (
@@ -53,10 +57,22 @@ const needsUndo = (journal: Journal, step: Step): Effect.Effect<boolean, Journal
     return run?.status !== "done" || (yield* hasStepsToUndo(journal, run))
   })
 
-/** Whether the rollback of a run that is done would call a compensation, its own or that of a run that it has called. */
+/** Whether the rollback of a run that is done may call a compensation, its own or that of a run that it has called. */
 export const hasStepsToUndo = (journal: Journal, run: LoadedRun): Effect.Effect<boolean, JournalUnavailable> =>
   Effect.gen(function* () {
     for (const step of yield* journal.toUndo(run.key, undefined, Number.MAX_SAFE_INTEGER))
       if (yield* needsUndo(journal, step)) return true
-    return false
+    return addedFor(yield* addedTo(journal, run), run).length > 0
   })
+
+/** Reads the steps that the rollback of a run would add, for compensations that deploys have added. */
+export const addedStepsOf = (
+  reading: Parameters<typeof addedSteps>[0],
+  run: LoadedRun
+): Effect.Effect<ReadonlyArray<Step>, JournalUnavailable> =>
+  Effect.flatMap(addedTo(reading.journal, run), (added) =>
+    Effect.map(addedSteps(reading, run, added, readSince(run)), ({ parts }) => parts)
+  )
+
+const addedTo = (journal: Journal, { workflow }: LoadedRun) =>
+  readAdded(journal, workflow, workerOf(journal, workflow)?.code.graph)

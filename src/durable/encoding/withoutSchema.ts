@@ -127,6 +127,9 @@ const mark = "!"
 /** Text in place of a value that is not known. */
 export const lostText: string = `${mark}{}`
 
+/** Text of a step whose work may or may not have happened. */
+export const unknownWork: string = `${mark}{"isUnknown":true}`
+
 export const isRefusedText = (text: string): boolean => text.startsWith(mark)
 
 /** Writes a value without the rules of its schema; `undefined` if the schema could not read it again. */

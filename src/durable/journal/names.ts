@@ -21,6 +21,9 @@ export const separateCell = "migrated store"
  */
 export const finalCell = "final visit"
 
+/** Entry with the key of a run, the number of its last visit whose own work has not chosen the transition, and what has. */
+export const leftCell = "left visit"
+
 /** Entry with the visits that a retry has gone behind, and the keys of their work. The retry copies their results of `once` into it. */
 export const earlierCell = "earlier visits"
 
@@ -47,7 +50,7 @@ export const actionCellPattern = /^action (\d+) (\w+)$/
 
 /** Whether an entry has neither a value of the store nor an event. */
 export const isReservedCell = (name: string): boolean =>
-  [metadataCell, separateCell, finalCell, earlierCell, onceCell, setAsideCell, requestCell].includes(name) ||
+  [metadataCell, separateCell, finalCell, leftCell, earlierCell, onceCell, setAsideCell, requestCell].includes(name) ||
   name.startsWith(finalCallCell("")) ||
   actionCellPattern.test(name)
 
@@ -134,6 +137,9 @@ export const fingerprintName = (workflow: string, version: number): string => `v
 
 /** Name of the note with the handlers of a workflow, as its last process to start had them. */
 export const handlersName = (workflow: string): string => `handlers of ${workflow}`
+
+/** Name of the note with the compensations that deploys have added to a workflow. */
+export const addedName = (workflow: string): string => `added compensations of ${workflow}`
 
 /** Name of the note with the searches for runs that wait for signals of older versions. */
 export const removedSignalsName = (workflow: string): string => `removed signals of ${workflow}`

@@ -19,7 +19,7 @@ import { acceptedBy } from "../encoding/AcceptedValues.ts"
 import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { type Codecs, textCodec, type ValueCodec, withName } from "../encoding/codecs.ts"
 import { hasValue, isDone, type KeptItem, readItem, textOf, writeItem } from "../encoding/keptItems.ts"
-import { readData, readResult, writeReadable, writeRefused } from "../encoding/withoutSchema.ts"
+import { readData, readResult, unknownWork, writeReadable, writeRefused } from "../encoding/withoutSchema.ts"
 import type { Part, PartKey, Step, Visit } from "../journal/Journal.ts"
 import type { MigratedUndo, Migrations } from "./Migrations.ts"
 import { undoOfCalleeStep } from "./undoCalleeStep.ts"
@@ -152,7 +152,7 @@ export class Parts {
 
   /** Throws if a rollback could not call the compensation of a step. It calls no function of a handler. */
   check(stored: Step, visit: Visit | undefined, format: RunFormat): void {
-    if (stored.kind === "run") return
+    if (stored.kind === "run" || stored.value === unknownWork) return
     const part = this.migrated(stored, visit)
     if ("produced" in part) return
     if (this.findUndoOf(part) === undefined || this.isBranchAmongItems(part, format)) throw new NoCompensation(part)
@@ -163,6 +163,7 @@ export class Parts {
   /** Reads a step in the present version: its compensation, and what it produced. */
   private readMigrated(stored: Step, visit: Visit | undefined, run: Run): Pick<CompletedStep, "undo" | "produced"> {
     const { kind } = stored
+    if (stored.value === unknownWork) throw new Error(describeUnknown(stored))
     const part = this.migrated(stored, visit)
     if ("produced" in part) {
       const { produced, undo } = part
@@ -276,6 +277,9 @@ export class NoCompensation extends Error {
   }
 }
 
+const describeUnknown = ({ seq, state }: Step): string =>
+  `State '${state}' has got a compensation since step ${seq}, and the journal does not show which work it would have to undo: undo that work by hand, and call \`resolve\``
+
 /** Throws if the present schema of a branch cannot read its stored value. A branch that has no schema any more is executed again. */
 export const checkValue = (part: Part, work: GraphWork | undefined): void => {
   const { name } = part
@@ -296,7 +300,10 @@ const isWhole = ({ kind, value }: Pick<Part, "kind" | "value">): boolean => kind
  * Writes the generation that a step belongs to; `undefined` for the first generation. The version of the step may follow it, and then the
  * name of its call.
  */
-const writeGeneration = ({ branch, call, number, state }: WorkId = first, version?: number): string | undefined => {
+export const writeGeneration = (
+  { branch, call, number, state }: WorkId = first,
+  version?: number
+): string | undefined => {
   if (call !== undefined) return `${state}.${number}.${version}.${call}`
   if (version !== undefined) return `${state}.${number}.${version}`
   if (state === 1 && number === 1) return undefined

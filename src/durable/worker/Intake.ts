@@ -6,6 +6,7 @@ import { cellOfMessage } from "../encoding/actions.ts"
 import type { Migrated } from "../encoding/migratedRun.ts"
 import { undecidedOf } from "../encoding/onceRecords.ts"
 import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
+import { writeLeft } from "../encoding/leftVisit.ts"
 import type { Change, Created, LoadedRun, NewRun, StatusRecord } from "../journal/Journal.ts"
 import { blocked, delayed, isSignal, queued, unblocked, woken } from "../journal/runStatus.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
@@ -196,7 +197,8 @@ export class Intake implements RunConsumer {
   private move(read: ReadableRun, cells: Change["cells"]): void {
     const { input, key, visit } = read.run
     const next = { ...visit, at: this.now() }
-    const moved = Effect.map(this.worker.commit({ run: key, seq: visit.seq, next, input, cells }), (committed) => {
+    const change = { run: key, seq: visit.seq, next, input, cells: { ...cells, ...writeLeft(key, visit.seq, "moved") } }
+    const moved = Effect.map(this.worker.commit(change), (committed) => {
       if (committed === "Lost") return
       this.execute({ ...read, run: { ...read.run, visit: { ...next, seq: visit.seq + 1 }, parts: [] } })
     })

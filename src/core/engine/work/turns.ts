@@ -67,6 +67,7 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
       if (outdated.length > 0) return journal!.inbox.restart(outdated)
       if (!(result instanceof StayResult)) {
         turn.draft = draft
+        if (call.name !== undefined) run.undoLog?.choosesAside()
         return Effect.succeed(isAnswered ? withoutReply(turn, result) : result)
       }
       turn.reply = isAnswered ? Option.some(result.reply) : Option.none()

@@ -43,6 +43,10 @@ export class StoredParts {
     return this.ordered.slice(this.indexOf(afterVisits))
   }
 
+  get branches(): ReadonlyArray<Part> {
+    return this.ordered.filter(({ kind }) => kind === "branch" || kind === "item")
+  }
+
   get over(): ReadonlyArray<Part> {
     return this.ordered.filter(({ kind }) => kind === "over")
   }

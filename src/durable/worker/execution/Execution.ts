@@ -15,6 +15,7 @@ import type { Address } from "../../../core/graph/Spec.ts"
 import type { RunResumed } from "../../../core/types/Event.ts"
 import { AcceptedValues, storedValues } from "../../encoding/AcceptedValues.ts"
 import { type EarlierVisits, readEarlier } from "../../encoding/earlierVisits.ts"
+import { writeLeft } from "../../encoding/leftVisit.ts"
 import { besideOldStore, type Migrated } from "../../encoding/migratedRun.ts"
 import { RunEncoder } from "../../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
@@ -366,6 +367,7 @@ export class Execution implements RunJournal {
       // A compensation sees what its step has stored. The journal does not get it, because the signal of the step is not taken.
       for (const { draft } of run.turns) draft?.commit()
       if (run.turns.length > 0) this.cells.settle()
+      yield* parts.writeAdded(this.finality.since)
       const left = yield* parts.toUndo
       if (left.length > 0) run.steps.restore(left)
       return true
@@ -422,7 +424,8 @@ export class Execution implements RunJournal {
       mayBeginAgain || change.cells !== undefined
         ? change.cells
         : cells.takeWritten((name, value) => this.encoder.value(name, value), next !== undefined, seq)
-    const stored = calls === undefined ? ofWork : { ...calls.cells, ...ofWork }
+    const left = next !== undefined && parts.isChosenAside ? writeLeft(key, seq, "aside") : undefined
+    const stored = (calls ?? left) === undefined ? ofWork : { ...calls?.cells, ...ofWork, ...left }
     const finished = parts.finished.take()
     const isOver = next !== undefined || (standing !== undefined && standing.status !== "running")
     const failed = isOver ? parts.undoProgress.takeFailed("all") : undefined

@@ -6,6 +6,7 @@ import type { Graph } from "../../../core/graph/Graph.ts"
 import { heardAtWork } from "../../../core/graph/heardSignals.ts"
 import type { Journal, Waiting } from "../../journal/Journal.ts"
 import { fingerprintName, handlersName, removedSignalsName } from "../../journal/names.ts"
+import { longestDeploy, noteAdded } from "../../versions/addedCompensations.ts"
 import { changes, type Fingerprint, fingerprint } from "../../versions/fingerprint.ts"
 import type { AnyMigration } from "../../versions/Migration.ts"
 
@@ -60,9 +61,6 @@ interface Searches {
   readonly last: number
 }
 
-/** Time for which a deploy may leave processes of an older version running, in milliseconds. */
-const longestDeploy = 24 * 3600 * 1000
-
 /**
  * Wakes the runs that wait for signals that only older versions have. Processes of these versions may park further runs during a deploy.
  * So each start searches again, until one has done so after the deploy. A start with other signals begins the next deploy.
@@ -103,7 +101,7 @@ export const heardByWorkers = (
 
 /**
  * Wakes the runs that wait in states whose handlers have changed since the last start. The journal has stored what they wait for as the old
- * handlers defined it.
+ * handlers defined it. Also stores which compensations are new.
  */
 export const wakeChanged = (journal: Journal, graph: Graph): Effect.Effect<void, JournalUnavailable> =>
   Effect.gen(function* () {
@@ -120,6 +118,7 @@ export const wakeChanged = (journal: Journal, graph: Graph): Effect.Effect<void,
     const text = JSON.stringify(now)
     const kept = yield* journal.note(note)
     if (kept === text) return
+    yield* noteAdded(journal, graph)
     const before: typeof now = kept === undefined ? now : JSON.parse(kept)
     const changed = Object.keys(before).filter((state) => before[state] !== now[state])
     if (changed.length > 0) yield* wakeAll(journal, { workflow, signals: [], states: changed })

@@ -65,6 +65,8 @@ export class CalleeUndoLog implements UndoLog {
 
   writeRepeated(): undefined {}
 
+  choosesAside(): void {}
+
   keyOfUndo(step: CompletedStep): string {
     return this.all.keyOfUndo(step)
   }

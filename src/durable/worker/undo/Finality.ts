@@ -39,7 +39,7 @@ export class Finality {
   /** Whether a retry may go behind a visit of the run, or a new callee may repeat the run. */
   readonly mayBeRepeated: boolean
   /** Number of the last visit before which the journal has no step to undo. */
-  private since: number
+  since: number
   /** Number of the visit in which the run was loaded, if its place is final. Later visits to final places need only their transitions. */
   private readonly loadedAtFinal: number | undefined
   /** Changes of the entries for callees with final steps, until they are written. */
@@ -140,7 +140,7 @@ const valueOf = (step: Part): ReadonlyArray<Part> =>
 export const hasFinalSteps = (run: LoadedRun): boolean => readSince(run) > 0 || readFinalCalls(run).length > 0
 
 /** Reads the entry `finalCell`. A fork has the entry of another run. Without the entry, all visits are searched for steps. */
-const readSince = ({ cells, key }: LoadedRun): number => {
+export const readSince = ({ cells, key }: LoadedRun): number => {
   const text = cells[finalCell]
   if (text === undefined) return 0
   const entry = Result.getSuccess(Result.try((): readonly [run: number, seq: number] => JSON.parse(text)))

@@ -15,6 +15,8 @@ import { isDone, isRefused } from "../../encoding/keptItems.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../../journal/Journal.ts"
 import { metadataCell, usedParts } from "../../journal/names.ts"
+import { readAdded } from "../../versions/addedCompensations.ts"
+import { addedSteps } from "../../versions/addedSteps.ts"
 import { readGeneration } from "../../versions/completedParts.ts"
 import type { CurrentVisit } from "../execution/CurrentVisit.ts"
 import { joined } from "../execution/joined.ts"
@@ -58,6 +60,8 @@ export class VisitParts implements PartJournal {
   /** Steps of any visit that this process has undone, or has tried to undo. */
   private tried: Set<string> | undefined
   private calleeSteps: CalleeSteps | undefined
+  /** Whether another function than the work of the state may have chosen the transition. */
+  isChosenAside = false
   /** Results of steps that their schemas have refused, by key. The journal may have less of them. */
   private readonly refused = new Map<string, unknown>()
 
@@ -110,6 +114,7 @@ export class VisitParts implements PartJournal {
   /** Removes the parts of the ended visit, because the next one has started. */
   clear(): void {
     this.count = 0
+    this.isChosenAside = false
     this.given = none
     this.recovered = undefined
     if (this.earlier.size > 0) this.earlier.clear()
@@ -324,6 +329,19 @@ export class VisitParts implements PartJournal {
         steps.filter(({ storedAs }) => names.has(nameOf(storedAs!))),
         cause
       )
+    )
+  }
+
+  /** Writes the steps of work that was completed before its state had a compensation, unless the rollback has its steps already. */
+  writeAdded(since: number): Effect.Effect<void> {
+    const { host, owner, undoProgress } = this
+    const { code, journal } = host
+    if (!code.machine.hasCompensations || (undoProgress.value?.from ?? owner.seq) < owner.seq) return Effect.void
+    const reading = Effect.flatMap(readAdded(journal, code.graph.name, code.graph), (added) =>
+      addedSteps({ ...code, journal }, owner.loaded, added, since)
+    )
+    return Effect.flatMap(host.waitFor(reading), (change) =>
+      change.parts.length > 0 ? owner.write(change) : Effect.void
     )
   }
 

@@ -78,6 +78,10 @@ export class VisitUndoLog implements UndoLog {
     return this.owner.parts.writeRepeated()
   }
 
+  choosesAside(): void {
+    this.owner.parts.isChosenAside = true
+  }
+
   keyOfUndo({ storedAs }: CompletedStep): string {
     const { n, seq } = storedAs ?? this.owner.parts.newKey()
     return keyOfUndo(this.owner.run.keys.origin, seq, n)

@@ -57,7 +57,10 @@ export class Shop {
   }
 
   /** Executes an Effect in a process of its own. */
-  process<S, A, E, F>(layer: Layer.Layer<S, F, Durable.Journal>, effect: Effect.Effect<A, E, NoInfer<S>>) {
+  process<S, A, E, F>(
+    layer: Layer.Layer<S, F, Durable.Journal>,
+    effect: Effect.Effect<A, E, NoInfer<S> | Durable.Journal>
+  ) {
     const journal = Layer.merge(Layer.effect(Durable.Journal, this.open), Logger.layer([]))
     return Effect.provide(effect, Layer.fresh(Layer.provideMerge(layer, journal)))
   }

@@ -1,0 +1,106 @@
+/** Compensations that deploys have added to a workflow. Work that was completed before such a deploy has no step in the journal. */
+import { Clock, Effect } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import type { Graph, GraphPolicy, GraphWork } from "../../core/graph/Graph.ts"
+import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { addedName, handlersName } from "../journal/names.ts"
+
+/** Time for which a deploy may leave processes of an older version running, in milliseconds. */
+export const longestDeploy: number = 24 * 3600 * 1000
+
+/** What a compensation undoes: the step to a target, a branch, or the items of a forEach, which have an empty name. */
+interface Compensated {
+  readonly kind: "target" | "branch"
+  readonly name: string
+}
+
+export interface Added extends Compensated {
+  readonly state: string
+  /** Time of the deploy. */
+  readonly at: number
+  /** Whether the state or the branch came with the same deploy. It may be an older one with another name. */
+  readonly isNewWork: boolean
+  /**
+   * Whether the compensation also undoes a transition that a catch or a handler has chosen, under the key of the visit. `unknown` if that
+   * depends on which one it was. Absent if the state has neither.
+   */
+  readonly aside?: "undone" | "kept" | "unknown" | undefined
+  /** Present if the branch had no `.journal`. `all` means that it has succeeded if its join was called. */
+  readonly unstored?: "all" | "some" | undefined
+}
+
+export interface AddedCompensations {
+  readonly all: ReadonlyArray<Added>
+  /** Time from which transitions have the entry `leftCell`. Releases up to e4a4cf55 do not write it. */
+  readonly markedSince: number
+}
+
+/** Reads the added compensations. `graph` has the handlers of this process, which may be newer than those of the journal. */
+export const readAdded = (
+  journal: Journal,
+  workflow: string,
+  graph: Graph | undefined
+): Effect.Effect<AddedCompensations, JournalUnavailable> =>
+  Effect.gen(function* () {
+    // A deploy writes these notes in the other order.
+    const handlers = graph && (yield* journal.note(handlersName(workflow)))
+    const text = yield* journal.note(addedName(workflow))
+    const now = yield* Clock.currentTimeMillis
+    const stored: AddedCompensations =
+      text === undefined ? { all: [], markedSince: handlers === undefined ? -1 : now } : JSON.parse(text)
+    if (graph === undefined || handlers === undefined) return stored
+    const before = new Map(Object.entries<string>(JSON.parse(handlers)))
+    const all = graph.places.flatMap(({ name: state, work }) => {
+      if (work === undefined) return []
+      const old: GraphWork | undefined = JSON.parse(before.get(state) ?? "null") ?? undefined
+      const had = old === undefined ? [] : compensatedBy(old)
+      return compensatedBy(work).flatMap((one): ReadonlyArray<Added> => {
+        const isSame = ({ kind, name }: Compensated) => kind === one.kind && name === one.name
+        const aside = asideOf(graph, work, one)
+        const isNewWork = old === undefined || (one.kind === "branch" && old.branches?.includes(one.name) === false)
+        if (!had.some(isSame))
+          return [{ ...one, state, at: now, isNewWork, aside, unstored: old && unstoredIn(old, one) }]
+        return stored.all.flatMap((added) => (added.state === state && isSame(added) ? { ...added, aside } : []))
+      })
+    })
+    return { ...stored, all }
+  })
+
+/** Stores which compensations the handlers of this process add to those of the journal. */
+export const noteAdded = (journal: Journal, graph: Graph): Effect.Effect<unknown, JournalUnavailable> =>
+  Effect.flatMap(readAdded(journal, graph.name, graph), (added) =>
+    journal.note(addedName(graph.name), JSON.stringify(added))
+  )
+
+/** Returns the compensations that code without them may have missed in a run. */
+export const addedFor = ({ all }: AddedCompensations, { startedAt }: LoadedRun): ReadonlyArray<Added> =>
+  all.filter(({ at }) => startedAt <= at + longestDeploy)
+
+const compensatedBy = ({ compensated = false, policies }: GraphWork): ReadonlyArray<Compensated> => {
+  const targets = policies.flatMap((policy) => (policy.kind === "compensate" ? policy.targets : []))
+  const branches = compensated === true ? [""] : compensated || []
+  return [
+    ...targets.map((name): Compensated => ({ kind: "target", name })),
+    ...branches.map((name): Compensated => ({ kind: "branch", name }))
+  ]
+}
+
+const chooses = ({ kind }: GraphPolicy): boolean => kind === "catch" || kind === "on" || kind === "after"
+
+const asideOf = ({ policies: shared = [] }: Graph, work: GraphWork, { kind, name }: Compensated): Added["aside"] => {
+  const { policies } = work
+  const index = policies.findIndex((policy) => policy.kind === "compensate" && policy.targets.includes(name))
+  const inner = policies.slice(0, kind === "target" ? index : undefined).filter(chooses)
+  const hasOuter = [...policies, ...shared].filter(chooses).length > inner.length
+  if (work.kind === "wait") return "unknown"
+  if (inner.length === 0) return hasOuter ? "kept" : undefined
+  return kind === "target" && !hasOuter && inner.every(({ kind }) => kind === "catch") ? "undone" : "unknown"
+}
+
+const unstoredIn = (old: GraphWork, { kind, name }: Compensated): Added["unstored"] => {
+  const { branches, journaled = false, strategy } = old
+  if (kind === "target") return undefined
+  if (name === "") return old.kind === "forEach" && journaled === false ? "some" : undefined
+  if (typeof journaled === "boolean" || journaled.includes(name) || !branches?.includes(name)) return undefined
+  return strategy?._tag === "all" && old.branchPolicies?.[name] === undefined ? "all" : "some"
+}
