@@ -42,7 +42,7 @@ export const Price = Order.forEach(
   "Price",
   ({ input }) => input.lines,
   ({ item }) => Stock.use((_) => _.price(item.sku)).pipe(Effect.map((price) => price * item.quantity)),
-  { concurrency: 4 }
+  { concurrency: 4, name: ({ item }) => item.sku }
 )
   .join(Join.all, ({ input, results, to }) =>
     to.Reserve({ total: results.reduce((total, price) => total + price, 0), wanted: input.lines, attempt: 1 })
@@ -56,7 +56,7 @@ export const Reserve = Order.forEach(
     const reservation = yield* Stock.use((_) => _.reserve(item))
     yield* store.append("reserved", reservation)
   },
-  { concurrency: 4 }
+  { concurrency: 4, name: ({ item }) => item.sku }
 ).join(Join.allSettled, ({ input, payload, results, to }) =>
   results.failures.length === 0
     ? to.Authorise({ total: payload.total, card: input.card, declined: [] })

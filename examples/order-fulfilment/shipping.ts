@@ -11,7 +11,7 @@ export const Pick = Order.forEach(
   "Pick",
   ({ payload }) => payload.lines,
   ({ item }) => Warehouse.use((_) => _.pick(item)),
-  { concurrency: 4 }
+  { concurrency: 4, name: ({ item }) => item.sku }
 ).join(Join.allSettled, ({ payload: { payment }, results, to }) =>
   results.failures.length === 0
     ? to.Pack(payment)
@@ -23,7 +23,8 @@ export const Replace = Order.forEach(
   ({ payload }) => payload.lines,
   function* ({ item, store }) {
     yield* store.append("reserved", yield* Stock.use((_) => _.reserve(item)))
-  }
+  },
+  { name: ({ item }) => item.sku }
 )
   .join(Join.all, ({ payload, to }) => to.Pick(payload))
   .catchTag("OutOfStock", ({ error, payload: { payment }, to }) =>
@@ -98,7 +99,8 @@ export const AwaitReturn = Order.task("AwaitReturn", function* ({ input, payload
 export const Inspect = Order.forEach(
   "Inspect",
   ({ input }) => input.lines,
-  ({ item }) => Warehouse.use((_) => _.inspect(item))
+  ({ item }) => Warehouse.use((_) => _.inspect(item)),
+  { name: ({ item }) => item.sku }
 ).join(Join.all, ({ payload, results, to }) =>
   results.every((sellable) => sellable) ? to.Restock(payload) : to.Refund(payload)
 )
@@ -106,7 +108,8 @@ export const Inspect = Order.forEach(
 export const Restock = Order.forEach(
   "Restock",
   ({ input }) => input.lines,
-  ({ item }) => Stock.use((_) => _.restock(item))
+  ({ item }) => Stock.use((_) => _.restock(item)),
+  { name: ({ item }) => item.sku }
 ).join(Join.all, ({ payload, to }) => to.Refund(payload))
 
 export const Refund = Order.task("Refund", ({ payload: { payment, reason }, to }) =>

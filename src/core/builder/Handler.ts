@@ -128,8 +128,8 @@ export interface Task<
    * Effect to Effect. It also receives the context. A guard inside a retry admits each attempt. A guard outside a retry admits all attempts
    * together.
    *
-   * The guard may interrupt the Effect, start it again, or start it several times. The result that the guard returns is kept. What the
-   * other starts have completed is undone.
+   * The guard may interrupt the Effect, or start it again. The result that the guard returns is kept. Repeat work that has a compensation by
+   * `retry`: a guard that starts it again logs a warning.
    *
    * The errors and services of the handler are those of the Effect that the guard returns.
    */

@@ -81,7 +81,7 @@ export interface ConcurrencyOptions<C> {
 
 /** Options for the number of items that run at once, and for their names. */
 export interface ItemOptions<C, Context> extends Partial<ConcurrencyOptions<C>> {
-  /** Name of an item. Several items may have the same one. */
+  /** Name of an item. In a durable run, each item that is an object needs a unique one. */
   readonly name?: ((context: Context) => string) | undefined
 }
 
@@ -142,7 +142,8 @@ export interface HandlerConstructors {
    * `concurrency` is the number of branches that run at a time. It is a whole number of at least 1, or a function of the context that
    * returns one. Default: all.
    *
-   * `name` returns the name of an item for events, diagrams and errors. Default: the index of the item.
+   * `name` returns the name of an item for its key, and for events, diagrams and errors. In a durable run, give each item that is an
+   * object a unique name.
    *
    * The items are in an iterable, an `AsyncIterable` or a `Stream`. They are read only when there is room for another branch. With
    * `concurrency`, a generator is therefore never ahead of the branches. A Stream is ahead by one chunk at most. Arrays, Sets and Maps

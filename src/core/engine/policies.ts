@@ -22,7 +22,7 @@ import {
 } from "./undo/compensations.ts"
 import { begunAround, type Frame, guardStartOf } from "./undo/frame.ts"
 import { withConditions } from "./waits/withConditions.ts"
-import { inTurns, type Start, Started } from "./work/concurrentStarts.ts"
+import { inTurns, type Start, Started, warnedIfRepeated } from "./work/concurrentStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
 
 /**
@@ -277,7 +277,9 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       })
     const start: Start = (takeTurn) =>
       Effect.suspend(() => (cutOff.length === 0 ? once(takeTurn) : Effect.andThen(throwAwayCutOff(), once(takeTurn))))
-    const given: unknown = guard(inTurns(visit, starts, start, ended?.hasChosen === true))
+    const given: unknown = guard(
+      warnedIfRepeated(visit, starts, inTurns(visit, starts, start, ended?.hasChosen === true))
+    )
     if (!Effect.isEffect(given)) throw invalidResult(run.workflow, node.name, "the guard", given)
     const settled = Effect.onExitPrimitive(given as AnyEffect, (exit) => {
       isOver = true

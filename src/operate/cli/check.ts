@@ -9,6 +9,7 @@ import { count } from "../../core/base/words.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { heardAtWork } from "../../core/graph/heardSignals.ts"
 import { checkAgainst } from "./checkAgainst.ts"
+import { discouragedForms } from "./discouragedForms.ts"
 import { growingLoops } from "./growingLoops.ts"
 import { placeIfGiven } from "./journal.ts"
 import { source } from "./loadModule.ts"
@@ -89,6 +90,7 @@ const remarksOn = (one: Found, found: ReadonlyArray<Found>): ReadonlyArray<strin
       (loop) =>
         `the loop through ${loop.map((name) => `'${visible(name)}'`).join(", ")} collects compensations, and a failure undoes all its rounds: if a round is settled, mark a state or exit with \`{ final: true }\``
     ),
+    ...discouragedForms(one, graphs),
     ...inMemory.map(
       ({ kind, name }) =>
         `the payload of ${kind} '${visible(name)}' has no schema: runs of this workflow cannot be durable`

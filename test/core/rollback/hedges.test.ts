@@ -28,15 +28,16 @@ const play = (undo: "nothing" | "completed work" | "unfinished work") =>
   })
 
 describe("two runs with a hedged charge", () => {
-  it.effect.each(["nothing", "unfinished work"] as const)("pay once each if the state undoes %s", (undo) =>
-    Effect.map(play(undo), (played) => expect(played).toEqual({ charges: 2, warnings: [] }))
+  it.effect.each([
+    ["nothing", 0],
+    ["unfinished work", 1]
+  ] as const)("pay once each if the state undoes %s", ([undo, warnings]) =>
+    Effect.map(play(undo), (played) => expect([played.charges, played.warnings.length]).toEqual([2, warnings]))
   )
 
   it.effect("are warned once if the state undoes only completed work", () =>
     Effect.map(play("completed work"), ({ warnings }) =>
-      expect(warnings).toEqual([
-        expect.stringMatching(/state 'Pay' in workflow 'Order' twice at once.* add `unfinished`/)
-      ])
+      expect(warnings).toEqual([expect.stringMatching(/state 'Pay' in workflow 'Order' starts work again.* `.retry`/)])
     )
   )
 })

@@ -141,6 +141,8 @@ export class CalleeKeys {
   readonly called: CalledVisits
   /** Tells the callers that the callee may act on an external service from now on. */
   readonly acts: () => void
+  /** Called when a function of the callee reads its key. */
+  onRead: (() => void) | undefined
   private readonly input: unknown
   private readonly findOrigin: () => string
   private origin: string | undefined

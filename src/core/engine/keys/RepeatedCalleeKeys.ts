@@ -70,6 +70,7 @@ export class RepeatedCalleeKeys extends RunKeys {
     const read = this.readerOf(use, named, frame)
     return () => {
       this.callee.acts()
+      this.callee.onRead?.()
       return read()
     }
   }

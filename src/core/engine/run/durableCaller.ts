@@ -1,6 +1,8 @@
 /** Callees in memory within a durable run. */
 import { Effect } from "effect"
-import type { Machine, Run as AnyRun } from "../model.ts"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import { warnOfChild } from "../discouragedForms.ts"
+import type { Run as AnyRun } from "../model.ts"
 import type { Run } from "./Run.ts"
 
 /** Returns the run that can repeat the steps of a run: the nearest one with a journal, or else the outermost caller. */
@@ -10,16 +12,30 @@ export const repeaterOf = (run: Run): Run => {
   return run.journal !== undefined || caller === undefined ? run : repeaterOf(caller)
 }
 
-const warned = new WeakSet<Machine>()
-
-/** Warns once for each workflow whose run may get steps to undo, if it lives in memory within a durable run; otherwise `undefined`. */
-export const warnOfStepsInMemory = (run: AnyRun): Effect.Effect<void> | undefined => {
-  const { journal, machine, workflow } = run
+/** Returns the durable run within which a run lives in memory, if there is one. */
+const durableCallerOf = (run: AnyRun): Run | undefined => {
   // Every run of the engine is a `Run`.
   const caller = repeaterOf(run as Run)
-  if (journal !== undefined || caller.journal === undefined || warned.has(machine)) return undefined
-  warned.add(machine)
-  return Effect.logWarning(
-    `Durable workflow '${caller.workflow}' calls '${workflow}', which lives in memory and has steps to undo. The run dies if such steps outlast its state, and after a crash a compensation gets only the values that the journal could store: provide '${workflow}' by \`Durable.layer\`, or by the \`layer\` that \`open\` returns for it`
-  )
+  return run.journal === undefined && caller.journal !== undefined ? caller : undefined
+}
+
+/** Warns of a run that may get steps to undo, if it lives in memory within a durable run; otherwise `undefined`. */
+export const warnOfStepsInMemory = (run: AnyRun): Effect.Effect<void> | undefined => {
+  const caller = durableCallerOf(run)
+  return caller && warnOfChild(caller, run.workflow, "has steps to undo")
+}
+
+/** Warns of such a run at its start if it has compensations, or else when it reads a key. Other effects cannot be seen. */
+export const warnOfEffectsInMemory = (run: Run): AnyEffect | undefined => {
+  if (run.machine.hasCompensations) return warnOfStepsInMemory(run)
+  const keys = run.settings?.calleeKeys
+  const caller = keys && durableCallerOf(run)
+  if (keys === undefined || caller === undefined) return undefined
+  // An async function reads its key outside of any fiber.
+  return Effect.map(Effect.context<never>(), (services) => {
+    keys.onRead = () => {
+      const warning = warnOfChild(caller, run.workflow, "uses an idempotency key")
+      if (warning !== undefined) Effect.runForkWith(services)(warning)
+    }
+  })
 }

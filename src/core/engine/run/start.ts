@@ -6,7 +6,7 @@ import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Machine } from "../model.ts"
 import { leftOverOf, warnOfLeftOver } from "../signals/leftOver.ts"
 import { isFound, listed } from "../signals/signalDelivery.ts"
-import { warnOfStepsInMemory } from "./durableCaller.ts"
+import { warnOfEffectsInMemory } from "./durableCaller.ts"
 import { bounded, undoable } from "./lifetime.ts"
 import { advance, step } from "./loop.ts"
 import type { Run } from "./Run.ts"
@@ -15,7 +15,7 @@ import type { Run } from "./Run.ts"
 export const start = (run: Run, payload: unknown): AnyEffect => {
   const calleeKeys = run.settings?.calleeKeys
   if (calleeKeys !== undefined && actsWithoutKey(run.machine)) calleeKeys.acts()
-  const warning = run.machine.hasCompensations && run.settings !== undefined ? warnOfStepsInMemory(run) : undefined
+  const warning = run.settings?.callingRun === undefined ? undefined : warnOfEffectsInMemory(run)
   return warning === undefined ? startWatched(run, payload) : Effect.flatMap(warning, () => startWatched(run, payload))
 }
 

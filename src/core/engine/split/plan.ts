@@ -1,9 +1,10 @@
 /** Makes the work of a split or a forEach: everything about its branches that is the same for all visits. */
-import { Effect, Function, Predicate } from "effect"
+import { type Context, Effect, Function, Predicate } from "effect"
 import { copyOf } from "../../base/copyOf.ts"
 import type { AnyEffect, BranchSignal, BranchWork, ForEachWork, SplitWork } from "../../graph/Spec.ts"
 import { asking, performing } from "../call/performing.ts"
 import { giving, ItemVisit } from "../contexts.ts"
+import { checkItem } from "../discouragedForms.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
 import { ItemName, ItemNames } from "../keys/itemNames.ts"
 import type { Label, Perform, Visit } from "../model.ts"
@@ -89,7 +90,7 @@ export const joinItems = (
       listens: signal !== undefined,
       canPark: signal !== undefined && kind.policies.length === 0
     },
-    (visit) => {
+    (visit, services) => {
       const { runtime: run } = visit
       const isDurable = run.journal !== undefined
       const names = new ItemNames(visit.node.repeats || isDurable ? run.keys.itemTexts : undefined)
@@ -101,6 +102,7 @@ export const joinItems = (
       return itemsFrom(visit, itemsOf(visit), (item, index) => {
         const label = labelItem(visit, name, item, index)
         const branch = { index, named: namedBy(label), label, kind }
+        if (isDurable) checkItem(run, label, branch.named, services)
         return isDurable && kind.undo !== undefined ? { ...branch, original: { ...label, item: copyOf(item) } } : branch
       })
     }
@@ -122,8 +124,11 @@ const bodyOf = (state: string, name: string | number, branch: BranchWork): Perfo
 const signalOf = (work: BranchWork): BranchSignal | undefined =>
   typeof work !== "function" && work._tag === "signal" ? work : undefined
 
-const fanOut = (plan: Plan, branchesOf: (visit: Visit) => Branches | Streamed): Perform => {
+const fanOut = (
+  plan: Plan,
+  branchesOf: (visit: Visit, services: Context.Context<never>) => Branches | Streamed
+): Perform => {
   const fan = (visit: Visit): AnyEffect =>
-    Effect.withFiber((parent) => new FanOut(plan, visit, parent, branchesOf(visit)).run())
+    Effect.withFiber((parent) => new FanOut(plan, visit, parent, branchesOf(visit, parent.context)).run())
   return plan.compensated || plan.listens ? (visit) => allOrNothing(visit, fan) : fan
 }

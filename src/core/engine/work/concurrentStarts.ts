@@ -7,7 +7,8 @@
  */
 import { Cause, Deferred, Effect, Exit } from "effect"
 import type { AnyEffect, Compensation, Spec, Work } from "../../graph/Spec.ts"
-import type { Node, Starts, Visit } from "../model.ts"
+import { warnOfGuard } from "../discouragedForms.ts"
+import type { Machine, Starts, Visit } from "../model.ts"
 import { calleesOf } from "../undo/compensations.ts"
 import type { Frame } from "../undo/frame.ts"
 import { repeatedByRetry } from "./repeatedCalls.ts"
@@ -99,7 +100,7 @@ export const inTurns = (visit: Visit, starts: Starts, start: Start, hasChosen: b
     const own = Deferred.makeUnsafe<StartExit>()
     const work = Effect.suspend(() => {
       if (present !== undefined)
-        return starts === "ownKeys" ? after(present) : Effect.andThen(warnOfTurns(visit, calls), after(present))
+        return Effect.andThen(warnOfGuard(visit, "has to wait for its earlier start"), after(present))
       if (starts === "untilCalleeActs") return race(own)
       present = own
       return start()
@@ -118,17 +119,16 @@ const overtakenError = ({ node, runtime: run }: Visit): Error =>
     `Another start of the guard in state '${node.name}' of workflow '${run.workflow}' has overtaken this one, which gets no idempotency key. Let this error end the function`
   )
 
-/** States for which the warning was logged. */
-const warned = new WeakSet<Node>()
-
-/** Warns once for each state that its hedge saves no time. */
-const warnOfTurns = ({ node, runtime: run }: Visit, calls: boolean): Effect.Effect<void> => {
-  if (warned.has(node)) return Effect.void
-  warned.add(node)
-  const advice = calls
-    ? "put the guard around the state of the child workflow that makes the request"
-    : "add `unfinished` to `.compensate`, for the guarded work and for each branch within it"
-  return Effect.logWarning(
-    `A guard starts the work of state '${node.name}' in workflow '${run.workflow}' twice at once. The start that loses could not be undone, so the later start waits for the earlier one. To let them race, ${advice}`
+/** Returns the work for a guard, which warns if the guard starts it a second time although it has compensations. */
+export const warnedIfRepeated = (visit: Visit, starts: Starts, work: AnyEffect): AnyEffect => {
+  if (starts === "oneKey") return work
+  const { named, node } = visit
+  const warning = warnOfGuard(visit, "has a compensation")
+  // Only the engine knows the form of a compiled workflow.
+  const ofCallees = Effect.forEach(node.callees, ({ machine }) =>
+    Effect.flatMap(machine, (known) => ((known as Machine | undefined)?.hasCompensations ? warning : Effect.void))
   )
+  const hasOwn = starts === "ownKeys" || starts === "inTurns" || node.hasCompensation(named)
+  let count = 0
+  return Effect.suspend(() => (++count === 2 ? Effect.andThen(hasOwn ? warning : ofCallees, work) : work))
 }

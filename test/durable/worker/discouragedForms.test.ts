@@ -1,0 +1,255 @@
+/** The three discouraged forms keep working. A state warns of them once, and `sluice check` remarks on what a module shows. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Function, Layer, Logger, Option, Schema, Stream } from "effect"
+import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Guard from "sluice/guard"
+import { z } from "zod"
+import type { Graph } from "../../../src/core/graph/Graph.ts"
+import { discouragedForms } from "../../../src/operate/cli/discouragedForms.ts"
+import { partsOf } from "../../../src/operate/cli/lostHandlers.ts"
+import { passing } from "../../support/processes.ts"
+
+class Line extends Schema.Class<Line>("Line")({ id: Schema.String }) {}
+
+const Batch = Schema.Struct({
+  ids: Schema.Array(Schema.String),
+  amounts: Schema.Array(Schema.Int),
+  rows: Schema.Array(Schema.Struct({ id: Schema.String, bank: Schema.String })),
+  order: Schema.Struct({ lines: Schema.Array(Line) })
+})
+
+const batch: typeof Batch.Type = {
+  ids: ["a", "a"],
+  amounts: [1, 2],
+  rows: [
+    { id: "a~2", bank: "north" },
+    { id: "b", bank: "north" }
+  ],
+  order: { lines: [new Line({ id: "a" })] }
+}
+
+class Pay extends Workflow.define("Pay")
+  .state("Work", Batch, ["Done"])
+  .exit("Done", Schema.Void, { final: true })
+  .failure(Schema.Union([Rejected, CompensationFailed]))
+  .start("Work") {}
+
+class Child extends Workflow.define("Child")
+  .state("Act", Schema.Void, ["Done"])
+  .exit("Done")
+  .failure(Schema.Union([Rejected, CompensationFailed]))
+  .start("Act") {}
+
+type AnyPay = Workflow.Workflow<typeof Pay, Rejected | CompensationFailed, Child>
+type AnyChild = Workflow.Workflow<typeof Child, Rejected | CompensationFailed, never>
+
+const reading = Child.implement({ Act: ({ to }) => to.Done() })
+
+/** Executes two runs, each in a worker of its own, and returns the warnings. */
+const warningsOf = (pay: AnyPay, child: AnyChild = reading, durable: ReadonlyArray<string> = ["Pay"]) =>
+  Effect.gen(function* () {
+    const warnings: Array<string> = []
+    const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+    const layer = (durable.includes("Pay") ? Durable.layer(pay) : Workflow.layer(pay)).pipe(
+      Layer.provide(durable.includes("Child") ? Durable.layer(child) : Workflow.layer(child)),
+      Layer.provide(MemoryJournal.layer),
+      Layer.provideMerge(Logger.layer([logger]))
+    )
+    const run = passing(Effect.provide(Pay.run(batch), Layer.fresh(layer)))
+    expect(yield* Effect.all([run, run])).toMatchObject([{ _tag: "Done" }, { _tag: "Done" }])
+    return warnings
+  })
+
+const remarksOn = (workflow: { readonly graph: Graph }, ...others: ReadonlyArray<{ readonly graph: Graph }>) => {
+  const parts = Option.getOrUndefined(partsOf(workflow))
+  const { graph } = workflow
+  return discouragedForms(
+    { graph, specs: parts?.specs, shared: parts?.shared.policies },
+    others.map(({ graph }) => graph)
+  )
+}
+
+describe("a forEach", () => {
+  type Given = { readonly payload: typeof Batch.Type; readonly input: typeof Batch.Type }
+  const over = <Item>(
+    items: (context: Given) => ReadonlyArray<Item> | Stream.Stream<Item>,
+    name?: (item: Item) => string
+  ) =>
+    Pay.implement({
+      Work: Pay.forEach("Work", items, Function.constVoid, name ? { name: ({ item }) => name(item) } : {}).join(
+        Join.all,
+        ({ to }) => to.Done()
+      )
+    })
+
+  it.effect.each([
+    ["objects", over(({ payload }) => payload.rows), "without a `name`", 1],
+    ["some objects", over((context) => context.input.rows.filter(({ id }) => id.length > 0)), "without a `name`", 1],
+    ["instances", over(({ payload: { order } }) => order.lines), "without a `name`", 1],
+    ["streamed objects", over(({ payload }) => Stream.fromIterable(payload.rows)), "without a `name`", 0],
+    [
+      "objects of one name",
+      over(
+        ({ payload }) => payload.rows,
+        ({ bank }) => bank
+      ),
+      "with the same `name`",
+      0
+    ]
+  ] as const)("warns once of %s, but not in memory", ([_, pay, what, remarks]) =>
+    Effect.gen(function* () {
+      expect(yield* warningsOf(pay, reading, [])).toEqual([])
+      expect(yield* warningsOf(pay)).toEqual([
+        expect.stringContaining(`The forEach of state 'Work' in durable workflow 'Pay' has objects ${what}`)
+      ])
+      expect(remarksOn(pay)).toHaveLength(remarks)
+    })
+  )
+
+  it.effect.each([
+    ["texts", over(({ payload }) => payload.ids)],
+    ["numbers", over(({ payload }) => payload.amounts)],
+    ["the ids of objects", over(({ payload }) => payload.rows.filter(({ id }) => id !== "").map(({ id }) => id))],
+    [
+      "objects with unique names",
+      over(
+        ({ payload }) => payload.rows,
+        ({ id }) => id
+      )
+    ]
+  ] as const)("says nothing of %s", ([_, pay]) =>
+    Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
+  )
+
+  it("is checked with Zod, too, and its function is not called if it may do something", () => {
+    const Rows = Workflow.define("Rows")
+      .state("Work", z.object({ ids: z.array(z.string()), rows: z.array(z.object({ id: z.string() })) }), ["Done"])
+      .exit("Done")
+      .start("Work")
+    let queries = 0
+    const query = () => [{ id: ++queries }]
+    const remarks = (items: (context: { payload: { ids: Array<string>; rows: Array<object> } }) => Array<unknown>) =>
+      remarksOn(
+        Rows.implement({ Work: Rows.forEach("Work", items, Function.constVoid).join(Join.all, ({ to }) => to.Done()) })
+      )
+    expect(remarks(({ payload }) => payload.rows)).toEqual([
+      expect.stringContaining("`{ name: ({ item }) => item.id }`")
+    ])
+    expect([remarks(({ payload }) => payload.ids), remarks(() => query()), queries]).toEqual([[], [], 0])
+  })
+})
+
+const calling = () => Pay.call("Work", Child, () => undefined, { Done: ({ to }) => to.Done() })
+
+const compensated = Child.implement({
+  Act: Child.task("Act", ({ to }) => to.Done()).compensate({ Done: Function.constVoid })
+})
+
+describe("a child in memory under a durable parent", () => {
+  it.effect.each([
+    ["has steps to undo", compensated],
+    [
+      "uses an idempotency key",
+      Child.implement({ Act: ({ run, to }) => Effect.as(Effect.succeed(run.idempotencyKey), to.Done()) })
+    ],
+    [
+      "uses an idempotency key",
+      Child.implement({
+        Act: ({ run, to }) =>
+          Promise.resolve()
+            .then(() => run.idempotencyKey)
+            .then(() => to.Done())
+      })
+    ]
+  ] as const)("warns once if it %s, unless both or none are durable", ([effect, child]) =>
+    Effect.gen(function* () {
+      const pay = Pay.implement({ Work: calling() })
+      for (const durable of [[], ["Pay", "Child"]]) expect(yield* warningsOf(pay, child, durable)).toEqual([])
+      expect(yield* warningsOf(pay, child)).toEqual([
+        expect.stringContaining(`'Pay' calls 'Child', which lives in memory and ${effect}, in state 'Work'`)
+      ])
+      expect(remarksOn(pay, child)).toEqual([])
+    })
+  )
+
+  it.effect("says nothing if it shows no effect", () =>
+    Effect.map(warningsOf(Pay.implement({ Work: calling() })), (warnings) => expect(warnings).toEqual([]))
+  )
+
+  it("gets a remark if it has compensations, and cannot be durable", () => {
+    const Local = Workflow.define("Local").state("Act", Workflow.type<number>(), ["Done"]).exit("Done").start("Act")
+    const local = Local.implement({
+      Act: Local.task("Act", ({ to }) => to.Done()).compensate({ Done: Function.constVoid })
+    })
+    const pay = Pay.implement({ Work: Pay.call("Work", Local, () => 1, { Done: ({ to }) => to.Done() }) })
+    expect(remarksOn(pay, local)).toEqual([expect.stringMatching(/state 'Work' calls 'Local'.* make it durable/)])
+  })
+})
+
+describe("a guard", () => {
+  const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
+  const again = <A, E, R>(work: Effect.Effect<A, E, R>) => work.pipe(Effect.repeat({ times: 2 }))
+  const slow = () => Effect.sleep("5 seconds")
+  const task = Pay.task("Work", ({ to }) => Effect.as(slow(), to.Done()))
+  const paying = task.compensate({ Done: Function.constVoid })
+  const split = Pay.split("Work", { charge: slow, look: slow })
+    .compensate({ charge: Function.constVoid })
+    .journal({ charge: Schema.Void })
+
+  it.effect.each([
+    ["hedges a task", Pay.implement({ Work: paying.guard(hedge) })],
+    ["repeats a task", Pay.implement({ Work: paying.guard(again) })],
+    ["is shared", Pay.implement({ Work: paying }, { policy: (step) => step.guard(again) })],
+    ["repeats a child", Pay.implement({ Work: calling().guard(again) })],
+    [
+      "hedges a branch",
+      Pay.implement({
+        Work: split.policy({ charge: (branch) => branch.guard(hedge) }).join(Join.all, ({ to }) => to.Done())
+      })
+    ]
+  ] as const)("warns once if it %s with a compensation", ([_, pay]) =>
+    Effect.gen(function* () {
+      expect(yield* warningsOf(pay, compensated, [])).toEqual([
+        expect.stringContaining("A guard of state 'Work' in workflow 'Pay' starts work again that has a compensation")
+      ])
+      expect(remarksOn(pay, compensated)).toEqual([
+        expect.stringContaining("Repeat such work by `.timeout` and `.retry`")
+      ])
+    })
+  )
+
+  let attempts = 0
+  const flaky = Pay.task("Work", ({ to }) =>
+    attempts++ % 2 === 0 ? Effect.fail(new Rejected({ cause: "down" })) : Effect.succeed(to.Done())
+  ).compensate({ Done: Function.constVoid })
+
+  it.effect.each([
+    ["hedges work without a compensation", Pay.implement({ Work: task.guard(hedge) })],
+    [
+      "hedges a branch beside a compensated one",
+      Pay.implement({
+        Work: split.policy({ look: (branch) => branch.guard(hedge) }).join(Join.all, ({ to }) => to.Done())
+      })
+    ],
+    [
+      "chooses how it starts the work once",
+      Pay.implement({
+        Work: paying.guard((work, { payload }) => (payload.ids.length > 0 ? work : Effect.delay(work, 1)))
+      })
+    ],
+    [
+      "is one of `sluice/guard` within a retry",
+      Pay.implement({
+        Work: flaky
+          .guard(Guard.circuitBreaker({ key: "bank" }))
+          .guard(Guard.rateLimiter({ key: "bank", limit: 10, window: "1 second" }))
+          .retry({ times: 1 })
+          .guard((work) => Effect.orDie(Effect.provide(work, Guard.layer())))
+      })
+    ]
+  ] as const)("says nothing if it %s", ([_, pay]) =>
+    Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
+  )
+})
