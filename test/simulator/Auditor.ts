@@ -46,7 +46,7 @@ export class Auditor {
     return Effect.suspend(() =>
       this.ask(
         this.root,
-        Effect.orElseSucceed(Durable.get(this.root, runId), () => undefined)
+        Effect.orElseSucceed(this.business.api.get(this.root, runId), () => undefined)
       )
     )
   }
@@ -113,7 +113,7 @@ export class Auditor {
   }
 
   private statement(definition: Definition, run: Run): Effect.Effect<Statement> {
-    return Effect.map(this.ask(definition, Durable.toUndo(definition, run.id)), (toUndo) => ({
+    return Effect.map(this.ask(definition, this.business.api.toUndo(definition, run.id)), (toUndo) => ({
       definition,
       run,
       toUndo

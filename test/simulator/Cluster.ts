@@ -32,6 +32,7 @@ export class Cluster {
   private readonly workers: Array<Member> = []
   private client: Member | undefined
   private isChanging = false
+  private isEnded = false
 
   constructor(business: Business, network: Network) {
     this.business = business
@@ -47,6 +48,7 @@ export class Cluster {
 
   /** Ends all fibers, and leaves the database to the next life. */
   readonly end = Effect.suspend(() => {
+    this.isEnded = true
     for (const { process } of [...this.workers, ...(this.client ? [this.client] : [])]) process.isAlive = false
     return this.network.releaseAll
   })
@@ -84,7 +86,10 @@ export class Cluster {
   ): Effect.Effect<Answer> {
     const { world } = this.business
     return Effect.gen({ self: this }, function* () {
-      const worker = local && !transaction ? this.workers.find(({ services }) => services) : undefined
+      // A function gets the answer of the bank before a call that this answer has caused.
+      yield* Effect.yieldNow
+      const worker =
+        (local && !transaction) || world.life.noJournal ? this.workers.find(({ services }) => services) : undefined
       const { Order, process, services } = worker ?? this.client!
       const calling = Effect.suspend(() => operation(Order, this.release))
       const joined =
@@ -107,6 +112,7 @@ export class Cluster {
     return Effect.gen({ self: this }, function* () {
       const { world } = this.business
       const { job, work } = world.life
+      if (this.isEnded) return
       world.log(`worker ${slot} starts with version ${this.release.version}`)
       const process = new Process(slot)
       const program = new Program(this.business, this.release, process)

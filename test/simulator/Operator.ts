@@ -128,7 +128,7 @@ export class Operator {
         rows: business.table.all(release),
         ...(release.field && { currency: "EUR" })
       }
-      return Effect.map(Durable.start(Order, input, options), () => {
+      return Effect.map(business.api.start(Order, input, options), () => {
         if (!callerMutates) return
         input.path = "other"
         for (const row of input.rows) row.account = "other"
@@ -148,7 +148,7 @@ export class Operator {
       Effect.gen(function* () {
         const { attempt, runId } = order
         const answer = yield* cluster.call(`signal ${payload} to ${order.id}`, manner, (Order) =>
-          Durable.signal(Order, runId, { signal, payload, id: payload })
+          business.api.signal(Order, runId, { signal, payload, id: payload })
         )
         order.sent.push({ signal, payload, answer, at: world.now, attempt })
       })
@@ -181,7 +181,7 @@ export class Operator {
     const { business, cluster } = this.parts
     const { attempt, runId } = order
     return Effect.map(
-      cluster.call(`cancel ${order.id}`, manner, (Order) => Durable.cancel(Order, runId)),
+      cluster.call(`cancel ${order.id}`, manner, (Order) => business.api.cancel(Order, runId)),
       (answer) => {
         if (answer === "accepted") attempt.cancelledAt ??= business.world.now
         if (answer === "accepted" || answer === "unknown") attempt.mayBeCancelled = true

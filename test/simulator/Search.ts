@@ -37,7 +37,7 @@ export class Search {
   async try(seed: number): Promise<Finding | undefined> {
     const life = generate(seed, this.choices)
     const { blocked, payments, violation } = await play(life, this.storages)
-    this.journals.push(life.database ?? "memory")
+    this.journals.push(life.noJournal ? "none" : (life.database ?? "memory"))
     this.payments += payments
     if (blocked !== undefined) this.blocked.push(blocked)
     if (violation === undefined) return undefined

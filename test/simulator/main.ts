@@ -1,11 +1,10 @@
 /**
- * `npm run simulate`: plays lives from the seed `--seed` on, for `--minutes`. `--journal` is `memory`, `SQLite` or `PostgreSQL` for all
+ * `npm run simulate`: plays lives from the seed `--seed` on, for `--minutes`. `--journal` is `none`, `memory`, `SQLite` or `PostgreSQL` for all
  * lives. `--without` leaves out features, with commas between them. `--life` prints the trace of one life, from its JSON or its seed.
  */
 import { parseArgs } from "node:util"
 import { Effect } from "effect"
-import { generate } from "./life/generate.ts"
-import { databases } from "./life/Life.ts"
+import { generate, journals } from "./life/generate.ts"
 import { play } from "./play.ts"
 import { describeFinding, Search } from "./Search.ts"
 import { type Storages, storages } from "./world/storages.ts"
@@ -21,9 +20,9 @@ const { values } = parseArgs({
 })
 
 const [first, minutes] = [Number(values.seed), Number(values.minutes)]
-const journal = (["memory", ...databases] as const).find((name) => name === values.journal)
+const journal = journals.find((name) => name === values.journal)
 if (journal !== values.journal)
-  throw new Error(`There is no journal '${values.journal}': use memory, ${databases.join(" or ")}`)
+  throw new Error(`There is no journal '${values.journal}': use one of ${journals.join(", ")}`)
 if (!Number.isInteger(first) || !(minutes > 0))
   throw new Error("`--seed` must be a whole number, and `--minutes` a number above 0")
 const choices = { journal, without: values.without?.split(",") ?? [] }

@@ -13,6 +13,8 @@ import { judgeTicks } from "./oracle/ticks.ts"
 import { ticks } from "./program/billing.ts"
 import { Diary } from "./program/Diary.ts"
 import { Table } from "./program/Table.ts"
+import { Durable } from "./program/untyped.ts"
+import { withoutJournal } from "./program/withoutJournal.ts"
 import { Bank } from "./world/Bank.ts"
 import { Books } from "./world/Books.ts"
 import { endedStatuses, Network } from "./world/Network.ts"
@@ -37,12 +39,19 @@ const longestWait = 320_000
 const longestWork = 3_600_000
 
 /** Number of turns without time passing after which the fibers spin. */
-const mostTurns = 20_000
+const mostTurns = 10_000
 
 export const play = async (life: Life, storages: Storages): Promise<Outcome> => {
   const world = new World(life)
   const bank = new Bank(world)
-  const business = { world, bank, books: new Books(bank), table: new Table(life), diary: new Diary() }
+  const business = {
+    world,
+    bank,
+    books: new Books(bank),
+    table: new Table(life),
+    diary: new Diary(),
+    api: life.noJournal ? withoutJournal() : Durable
+  }
   const network = new Network(world, await Effect.runPromise(storages(life)))
   const cluster = new Cluster(business, network)
   const auditor = new Auditor(business, cluster, network)
@@ -111,7 +120,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
     if (job !== undefined) judgeTicks(business, job)
   })
 
-  const exit = await world.time.run(Effect.raceFirst(story, world.isOver.await), mostTurns)
+  const exit = await world.time.run(Effect.raceFirst(Effect.timeout(story, "1 day"), world.isOver.await), mostTurns)
   if (exit === undefined) world.violate("spins", "no time passes")
   else if (Exit.isFailure(exit)) world.violate("the simulator fails", Cause.pretty(exit.cause))
   const outcome = { violation: world.violation, blocked, payments: bank.payments.length, trace: [...world.trace] }

@@ -14,7 +14,7 @@ it(`finds no fault in ${lives} lives`, () =>
           const search = new Search(storages)
           for (let seed = 1; seed <= lives && search.findings.length < 3; seed++) await search.try(seed)
           expect(search.findings.map(describeFinding)).toEqual([])
-          expect(new Set(search.journals)).toEqual(new Set(["memory", "SQLite", "PostgreSQL"]))
+          expect(new Set(search.journals)).toEqual(new Set(["none", "memory", "SQLite", "PostgreSQL"]))
           // An engine that blocks all runs, or pays nothing, breaks no law.
           expect(search.blocked.length).toBeLessThan(lives / 10)
           expect(search.payments).toBeGreaterThan(5 * lives)

@@ -144,8 +144,6 @@ export interface Job {
   readonly slow?: true
 }
 
-export const databases = ["SQLite", "PostgreSQL"] as const
-
 export interface Life {
   readonly steps: ReadonlyArray<Step>
   readonly faults?: ReadonlyArray<Fault>
@@ -153,9 +151,11 @@ export interface Life {
   /** Acts of an operator, each when all runs have come to rest. */
   readonly acts?: ReadonlyArray<Act>
 
+  /** Whether the runs have no journal. Such a life has only what these runs can do: see `withoutJournal` in generate.ts. */
+  readonly noJournal?: true
   /** Default: the journal in memory. */
-  readonly database?: (typeof databases)[number]
-  /** Time that a write takes each way, in milliseconds. */
+  readonly database?: "SQLite" | "PostgreSQL"
+  /** Time that a write takes each way, in milliseconds. The answer to a read takes a fifth of it. */
   readonly lag?: number
   readonly twoWorkers?: true
   /** `timeout` of the calls of `Durable.work` that execute the runs, in milliseconds. */

@@ -1,4 +1,5 @@
 /** Makes a life from a seed. */
+import { Struct } from "effect"
 import {
   type Act,
   allSteps,
@@ -163,20 +164,34 @@ const act = (dice: Dice, life: Life, among: ReadonlyArray<Act["act"]>, step: str
   }
 }
 
+export const journals = ["none", "memory", "SQLite", "PostgreSQL"] as const
+type Journal = (typeof journals)[number]
+
 /** Most lives have the journal in memory, which is many times as fast. */
-const databaseOf = (seed: number): Life["database"] =>
-  seed % 50 === 0 ? "PostgreSQL" : seed % 10 === 5 ? "SQLite" : undefined
+const journalOf = (seed: number): Journal =>
+  seed % 50 === 0 ? "PostgreSQL" : seed % 20 === 5 ? "SQLite" : seed % 10 === 3 ? "none" : "memory"
+
+/** Keeps what runs without a journal can do. Their refunds do not fail, because they have no `toUndo` that could name them. */
+const withoutJournal = ({ events = [], faults = [], ...life }: Life): Life => ({
+  ...Struct.pick(life, ["steps", "runTimeout", "tipReply", "zod", "extra", "keyOrder", "undefined"]),
+  ...(life.approve !== "twice" && Struct.pick(life, ["approve"])),
+  noJournal: true,
+  faults: faults.filter(({ refund }) => !refund),
+  events: events
+    .filter(({ act }) => ["tip", "move", "halt", "cancel"].includes(act))
+    .map((event) => Struct.omit(event, ["again"]))
+})
 
 export interface Choices {
   /** Features that no life has: names of properties, or `name=value`. `unnamed` gives all items a name. */
   readonly without?: ReadonlyArray<string>
   /** Journal of all lives. Default: it depends on the seed. */
-  readonly journal?: "memory" | Life["database"]
+  readonly journal?: Journal | undefined
 }
 
-export const generate = (seed: number, { journal, without = [] }: Choices = {}): Life => {
+export const generate = (seed: number, { journal = journalOf(seed), without = [] }: Choices = {}): Life => {
   const dice = new Dice(seed, without)
-  const database = journal === "memory" ? undefined : (journal ?? databaseOf(seed))
+  const database = journal === "none" || journal === "memory" ? undefined : journal
   const life: Life = {
     steps: steps(
       dice,
@@ -239,7 +254,7 @@ export const generate = (seed: number, { journal, without = [] }: Choices = {}):
       ...dice.features<Event>({ after: [0.5, 50, 500, 3000, 8000, 20_000] })
     }
   }
-  return {
+  const whole: Life = {
     ...life,
     ...(life.orders && dice.allows("limit") && { limit: dice.pick([1, 1, 2, "rate"]) }),
     faults: dice.some(0, 3, fault),
@@ -249,4 +264,5 @@ export const generate = (seed: number, { journal, without = [] }: Choices = {}):
       ...dice.features<Act>({ stillDown: [0.2] })
     }))
   }
+  return journal === "none" ? withoutJournal(whole) : whole
 }

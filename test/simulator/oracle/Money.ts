@@ -120,21 +120,19 @@ export class Money {
   }
 
   /** Whether the run of an order has a payment among its steps to undo, by itself or through a child. */
-  private isNamed(report: Report, payment: Payment): boolean {
-    const frames = framesOf(payment.id)
-    const names = ({ run, toUndo }: Statement, level: number): boolean => {
-      const frame = frames[level]
-      if (frame === undefined || (run.status === "done" && level === 0)) return false
-      const step = this.wishes.original(frame.step)!
-      const path = `${frame.visit}/${frame.part}`
-      return toUndo.some((entry) => {
-        if (entry.kind !== "run")
-          return means(entry, step, frame) || frames.slice(level + 1).some(({ step }) => entry.name.includes(step))
-        const child = report.children.find(({ run }) => run.id === entry.name)
-        return child?.run.input?.path === path && (!endedStatuses.has(child.run.status) || names(child, level + 1))
+  private isNamed(report: Report, { id, key }: Payment): boolean {
+    const frames = framesOf(id)
+    const names = ({ toUndo }: Statement, frame: Frame): boolean =>
+      toUndo.some((entry) => {
+        if (entry.kind !== "run") return means(entry, this.wishes.original(frame.step)!, frame)
+        // A step of a child in memory is named by its kind, and by its key or by the id of the run that it has called.
+        const name = entry.name.split(" ").at(-1)!
+        const child = report.children.find(({ run }) => run.id === name)
+        if (child === undefined) return name.startsWith(key) || key.startsWith(name.replace(/(\/[^/]+){2}$/, "/"))
+        const inner = frames.find(({ path }) => path === child.run.input?.path)
+        return inner !== undefined && (!endedStatuses.has(child.run.status) || names(child, inner))
       })
-    }
-    return names(report, 0)
+    return report.run.status !== "done" && names(report, frames[0]!)
   }
 }
 

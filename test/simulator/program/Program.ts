@@ -8,7 +8,7 @@ import { visitOf } from "./businessIds.ts"
 import type { Diary } from "./Diary.ts"
 import type { Release } from "./releases.ts"
 import type { Table } from "./Table.ts"
-import type { Context } from "./untyped.ts"
+import type { Context, Durable } from "./untyped.ts"
 
 /** What outlives the processes. */
 export interface Business {
@@ -17,6 +17,8 @@ export interface Business {
   readonly books: Books
   readonly table: Table
   readonly diary: Diary
+  /** The functions that start, signal and read runs. */
+  readonly api: typeof Durable
 }
 
 /** A request to an external service, or an operation of the store. */

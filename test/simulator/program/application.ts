@@ -45,7 +45,9 @@ export const application = (program: Program): { readonly Order: Definition; rea
     const workflow = definition.implement(handlers)
     return {
       definition,
-      layer: provide(step.child!.inMemory ? Workflow.layer(workflow) : Durable.layer(workflow, options))
+      layer: provide(
+        step.child!.inMemory || life.noJournal ? Workflow.layer(workflow) : Durable.layer(workflow, options)
+      )
     }
   }
 
@@ -57,6 +59,8 @@ export const application = (program: Program): { readonly Order: Definition; rea
     ...(reacts(life) && { policy: (handler: Handler) => handler.on(signals) }),
     ...(life.rollback && { rollback: rollbacks[life.rollback] })
   })
-  const layer = Durable.layer(order, { ...options, ...tagsOf(life), migrations: migrationsTo(program, release, Order) })
+  const layer = life.noJournal
+    ? Workflow.layer(order)
+    : Durable.layer(order, { ...options, ...tagsOf(life), migrations: migrationsTo(program, release, Order) })
   return { Order, layer: Layer.provide(provide(layer), business.books.layer(process)) }
 }

@@ -25,7 +25,8 @@ export const billing = ({ business, process }: Program, { missed, overlap, slow 
       const id = billOf(payload)
       const note = () => process.isOut || diary.beginnings.push({ visit: id, path: "bills", at: world.now })
       note()
-      if (slow) yield* Effect.sleep("25 seconds")
+      // No call of `work` is long enough for a slow bill.
+      if (slow && !world.life.work) yield* Effect.sleep("25 seconds")
       note()
       yield* Effect.orDie(bank.pay({ id, key: run.idempotencyKey, account: "bills", by: process }))
       return to.Billed()

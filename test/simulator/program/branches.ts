@@ -114,7 +114,7 @@ export const branches = (state: State): Handler => {
         program.refund(
           step,
           (context) => `${visitIn(context, step)}/${partOf(context)}`,
-          (context) => "value" in context
+          (context) => context.value !== undefined
         )
       ),
       { ...(step.unfinished && { unfinished: true }), ...(step.undoRetry && { retry: retries[step.undoRetry] }) }

@@ -48,6 +48,7 @@ export interface Context {
   }
   readonly abortSignal: AbortSignal
   readonly item?: Row
+  readonly value?: unknown
   readonly results: unknown
   readonly signal: string
   readonly pending: unknown

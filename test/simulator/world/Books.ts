@@ -59,10 +59,12 @@ export class Books {
       yield* Effect.acquireRelease(
         Effect.sync(() => {
           this.holder = process
+          process.isBooking = true
         }),
         () =>
           Effect.sync(() => {
             this.holder = undefined
+            process.isBooking = false
           })
       )
     })

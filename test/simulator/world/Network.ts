@@ -1,5 +1,5 @@
 /** The way from each process to its journal. Queries are real. Latency, outages and notifications are simulated, in virtual time. */
-import { Deferred, Effect, Exit, Fiber, Latch, Layer, Record, Scope, Semaphore } from "effect"
+import { Deferred, Effect, Exit, Fiber, Latch, Layer, Record, Schedule, Scope, Semaphore } from "effect"
 import * as Durable from "sluice/durable"
 import { clientSlot, type Journal, type Storage } from "./storages.ts"
 import type { Process, World } from "./World.ts"
@@ -157,7 +157,12 @@ export class Network {
   }
 
   private read(process: Process | undefined, call: Effect.Effect<unknown, unknown>) {
-    return Effect.andThen(this.reach(process), this.query(call))
+    // After a failed read, `Durable.once` pauses in real time, for which virtual time does not wait. So its read hangs instead.
+    const hanging = () => Fiber.join(this.world.fork(Effect.retry(this.reach(process), Schedule.spaced(500))))
+    const reached = Effect.catchIf(this.reach(process), () => process!.isBooking, hanging)
+    const lag = () =>
+      this.world.life.lag && process?.isBooking === false ? Effect.sleep(this.world.life.lag / 5) : Effect.void
+    return Effect.andThen(reached, Effect.tap(this.query(call), lag))
   }
 
   private write(process: Process | undefined, name: string, argument: unknown, call: Effect.Effect<unknown, unknown>) {

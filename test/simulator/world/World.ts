@@ -16,6 +16,8 @@ export class Process {
   isCutOff = false
   /** Whether it has left the owners, or its lease is over. Other processes may have its runs then. */
   isOut = false
+  /** Whether it has the connection to the books. */
+  isBooking = false
   /** Periods in which the process may have learnt things that it could never write. */
   readonly losses: Array<{ readonly from: number; readonly to: number }> = []
   /** Number of the connection to the journal. A worker has that of the worker that it replaces. */
