@@ -5,6 +5,8 @@ import type { AnyEffect } from "../../graph/Spec.ts"
 import { stopUnclaimed } from "../call/Awaiting.ts"
 import { isExit } from "../effectInternals.ts"
 import { callerIdsOf } from "../keys/idempotencyKeys.ts"
+import type { Transition } from "../model.ts"
+import { takeCommitted } from "../undo/committed.ts"
 import type { Rollback } from "../undo/rollback.ts"
 import { undoAtExit, undoFailed } from "../undo/rollbackTriggers.ts"
 import { OwnFiber, type Restore } from "./ownFiber.ts"
@@ -103,6 +105,7 @@ const ended = (run: Run, exit: Exit.Exit<unknown, unknown>): AnyEffect => {
   if (Exit.isSuccess(exit) && released === undefined) return exit
   return Effect.flatMap(Effect.exit(released ?? Effect.void), (released) => {
     if (Exit.isSuccess(exit)) return Exit.isSuccess(released) ? exit : Effect.failCause(run.annotate(released.cause))
+    registerCommitted(run)
     const own = withRefusal(run, exit.cause)
     const cause = run.annotate(Exit.isSuccess(released) ? own : Cause.combine(own, released.cause))
     const { journal } = run
@@ -111,6 +114,14 @@ const ended = (run: Run, exit: Exit.Exit<unknown, unknown>): AnyEffect => {
       isWanted ? unwound(run, run.rollback, cause) : Effect.failCause(cause)
     )
   })
+}
+
+/** Registers a step that has committed and never returned, if the state loop would have registered it. */
+const registerCommitted = (run: Run): void => {
+  // Only transitions are noted.
+  const committed = takeCommitted(run, undefined) as Transition | undefined
+  const undo = committed && run.node.edges?.get(committed._tag)?.undo
+  if (undo !== undefined) run.steps.complete(undo, committed!.payload, undefined)
 }
 
 /**

@@ -12,6 +12,7 @@ import { isClosed, isExit, isUnused } from "../effectInternals.ts"
 import type { Edge, Node, Transition, Visit } from "../model.ts"
 import { ignoreRejection, tagOf, toEffect, toEffectThen } from "../result.ts"
 import { endOf, sleepUntil } from "../time.ts"
+import { takeCommitted } from "../undo/committed.ts"
 import { endIfFailed } from "../undo/rollbackTriggers.ts"
 import { Parked } from "../waits/notes.ts"
 import { withRunScope } from "./lifetime.ts"
@@ -154,7 +155,10 @@ const next = (run: Run, result: unknown): AnyEffect =>
  */
 const resume = (run: Run, result: unknown): AnyEffect => {
   const edge = follow(run, result)
-  if (edge.undo !== undefined) run.steps.complete(edge.undo, (result as Transition).payload, undefined)
+  if (edge.undo !== undefined) {
+    takeCommitted(run, undefined)
+    run.steps.complete(edge.undo, (result as Transition).payload, undefined)
+  }
   const settled = settle(run, result)
   if (settled === undefined) return moveOn(run, edge, result)
   return Effect.flatMap(settled, () => withOpenScope(run, () => moveOn(run, edge, result)))

@@ -7,12 +7,14 @@ import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, S
 import type { AnyFunction } from "../../types/Result.ts"
 import { covered, isAwaited } from "../call/Awaiting.ts"
 import { performing } from "../call/performing.ts"
+import { isExit } from "../effectInternals.ts"
 import { generationOfCallee } from "../keys/idempotencyKeys.ts"
 import type { CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "../model.ts"
 import { tagOf, tapEffect, toEffect } from "../result.ts"
 import { runOf } from "../run/Run.ts"
 import { resumedFailure } from "../waits/failuresBefore.ts"
 import { Parked } from "../waits/notes.ts"
+import { takeCommitted } from "./committed.ts"
 import type { UnfinishedWork } from "./frame.ts"
 
 /** Turns a function that chooses the transition into the work of a state. */
@@ -24,8 +26,8 @@ export const undosOf = (state: string, policies: ReadonlyArray<Policy>): Undos |
     .filter((policy) => policy._tag === "compensate")
     .flatMap(({ cases }) => Object.entries(cases))
     .map(([target, compensation]): [string, Undo] => [target, { kind: "target", state, target, compensation }])
-  // `unfinished` covers the functions, too.
-  return undos.length === 0 && undoOfWork(state, policies) === undefined ? undefined : new Map(undos)
+  const hasUnfinished = undoOfWork(state, policies) !== undefined
+  return undos.length === 0 && !hasUnfinished ? undefined : Object.assign(new Map(undos), { hasUnfinished })
 }
 
 /** Compensation of a completed branch; `undefined` if the branch has none. */
@@ -106,7 +108,17 @@ export const registering =
   (choose) => {
     const perform = registeringLate(undos)(choose)
     if (undos === undefined) return perform
-    return (visit) => tapEffect(perform(visit), (result) => register(undos, visit, result))
+    return (visit) => {
+      const chosen = tapEffect(perform(visit), (result) => register(undos, visit, result))
+      if (isExit(chosen)) return chosen
+      return Effect.onExitPrimitive(chosen, (exit) => {
+        const committed = takeCommitted(visit.runtime, visit.frame)
+        // `unfinished` undoes the work that it covers, so such work needs no second compensation.
+        if (committed !== undefined && Exit.hasInterrupts(exit) && !undos.hasUnfinished)
+          register(undos, visit, committed)
+        return undefined
+      })
+    }
   }
 
 /** Makes an interruption wait for the Promise of a function that a compensation covers, and registers the target that it chooses then. */
@@ -122,6 +134,7 @@ export const registeringLate =
   }
 
 const register = (undos: Undos, { frame, named, runtime: run }: Visit, result: unknown): void => {
+  takeCommitted(run, frame)
   const undo = undos.get(tagOf(result))
   // Only a transition has the tag of a target.
   if (undo !== undefined)

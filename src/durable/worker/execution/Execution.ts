@@ -27,6 +27,7 @@ import type { ReadableRun } from "../../versions/Reader.ts"
 import type { Host } from "../Host.ts"
 import { reportLeftOver } from "../leftOver.ts"
 import { markRecorded } from "../once/OnceResults.ts"
+import { recoverCommitted } from "../once/onceRecovered.ts"
 import { Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
 import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
 import { rollbackOf } from "../undo/terminated.ts"
@@ -351,6 +352,7 @@ export class Execution implements RunJournal {
       // A rollback that has begun continues, and each of its compensations fails at once.
       if (stop.reason === "terminated" && !this.hasBegunUndo) return false
       if (status !== "undoing") yield* this.finality.beforeRollback ?? Effect.void
+      yield* recoverCommitted(this) ?? Effect.void
       const mayUndo = host.code.compensates || status === "undoing" || (run.rollback?.size ?? 0) > 0
       if (!mayUndo && (yield* stepsToUndo(host, key, run)).length === 0) return true
       const completed = parts.takeForRollback()

@@ -5,7 +5,6 @@
 import { Clock, Effect, Random } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
 import { copyOf } from "../../../core/base/copyOf.ts"
-import { identityOf } from "../../../core/base/sameValue.ts"
 import { isPromise } from "../../../core/engine/call/Awaiting.ts"
 import { innerStoreOf } from "../../../core/engine/call/callStore.ts"
 import { StayResult } from "../../../core/engine/contexts.ts"
@@ -13,22 +12,24 @@ import type { RunJournal, Targets } from "../../../core/engine/model.ts"
 import { ignoreRejection, tagOf, toEffect } from "../../../core/engine/result.ts"
 import { repeaterOf } from "../../../core/engine/run/durableCaller.ts"
 import { type Run, runOf } from "../../../core/engine/run/Run.ts"
+import { noteCommitted } from "../../../core/engine/undo/committed.ts"
 import { valuesOf } from "../../../core/graph/Store.ts"
 import type { RunInfo } from "../../../core/types/Context.ts"
 import type { IsUnchecked, Problem, Unchecked } from "../../../core/types/Problem.ts"
 import type { AnyEffect, Result } from "../../../core/types/Result.ts"
 import type { AnyStore } from "../../../core/types/Store.ts"
 import type { Fine } from "../../../core/types/Value.ts"
-import { type Codecs, codecsOf, type Write } from "../../encoding/codecs.ts"
+import { codecsOf, type Write } from "../../encoding/codecs.ts"
 import type { NotedResult } from "../../encoding/onceRecords.ts"
 import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../../encoding/onceResult.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { keptNameOf } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
-import { whenAvailable } from "../../journal/whenAvailable.ts"
+import { backoff, whenAvailable } from "../../journal/whenAvailable.ts"
 import type { Execution } from "../execution/Execution.ts"
 import { noteUse, OnceResults } from "./OnceResults.ts"
 import { isCountedTime, mayRepeat, needOf, type Progress, signalOfKey } from "./onceNeeds.ts"
+import { onceFunctions } from "./onceRecovered.ts"
 import { blockForDecision, earlierResult, workWithKey } from "./onceRepeated.ts"
 import {
   deleteEnded,
@@ -41,6 +42,8 @@ import {
   slotOf,
   slotsOf
 } from "./onceRows.ts"
+import { isChanged, restore } from "./onceStore.ts"
+import { undoOnce } from "./onceUndo.ts"
 
 /** Parts of a task's context that `once` reads. */
 interface OnceContext {
@@ -80,8 +83,11 @@ class Repeat {
 /** Longest time for which a transaction waits for the journal, in milliseconds. */
 const longestCheck = 3000
 
-/** Number of times that a transaction is repeated because others have written its row. */
+/** Number of times that a transaction is repeated because its row has been written meanwhile. */
 const mostConflicts = 3
+
+/** Number of times that an interrupted step repeats the question whether it has committed. They take about ten seconds. */
+const mostReads = 15
 
 /** Key of the last work whose changes the store of a run in memory has. A failed attempt leaves them there. */
 const applied = new WeakMap<Run, string>()
@@ -128,7 +134,7 @@ const checkStep = (
 }
 
 /**
- * Executes the function of a task, a signal or a time in one transaction of the `SqlClient`, which may belong to any database. The same transaction stores the
+ * Executes the function of a task, a signal, a time or a compensation in one transaction of the `SqlClient`, which may belong to any database. The same transaction stores the
  * result, and the changes to the store of the run. If the step restarts after a crash, it finds them, and continues without a call of
  * the function. So the SQL of the function is written exactly once.
  *
@@ -168,15 +174,24 @@ export const once = <Context extends object, Out = Unchecked>(
   Result<Out>["services"] | SqlClient.SqlClient
 >) => {
   noteUse()
-  return (context) => {
+  const inTransaction = (context: Context) => {
     // The types of the task describe what its function returns and needs. The context has these parts in every task.
     const { run, store, to } = context as unknown as OnceContext
-    const { key } = run
-    // The id alone is not unique: another workflow may have a run with it, and a deleted run may have had it.
     const running = runOf({ store })
+    const step = `State '${running.state}' of run '${running.id}' (workflow '${running.workflow}')`
+    const calling = Effect.suspend(() => {
+      const result =
+        Object.prototype.toString.call(work) === "[object AsyncFunction]" ? Promise.resolve() : work(context)
+      if (!isPromise(result)) return toEffect(result)
+      ignoreRejection(result)
+      throw new Error(`${step} gives \`Durable.once\` a function that returns a Promise, but ${notInTransaction}`)
+    })
+    if ("workKey" in run) return undoOnce({ run, store }, calling) as never
+    const { key } = run
     const { machine, seq } = running
     // The engine does not know the type of the journal of a run.
     const journal = running.journal as Execution | undefined
+    // The id alone is not unique: another workflow may have a run with it, and a deleted run may have had it.
     const origin = running.keys.workOrigin
     const codecs = codecsOf(machine.graph)
     const turn = running.turns.find((turn) => turn.isCalling && turn.store === innerStoreOf(store))
@@ -195,7 +210,6 @@ export const once = <Context extends object, Out = Unchecked>(
     const visitOfRepeater = repeater.seq
     const ofWork = turn === undefined ? results : undefined
     const slots = [{ origin, seq }, ...earlier.map(({ id, origin = id, seq }) => ({ origin, seq }))].flatMap(slotsOf)
-    const step = `State '${running.state}' of run '${running.id}' (workflow '${running.workflow}')`
     const write: Write = (codec, value) => journal?.accepted.encode(codec, value) ?? codec.encode(value)
     const textsOf = (values: ReadonlyMap<string, unknown>, names: ReadonlyArray<string>): Changes =>
       Object.fromEntries(
@@ -203,6 +217,26 @@ export const once = <Context extends object, Out = Unchecked>(
       )
     let hasRead = false
     let conflicts = 0
+    /** Result of the function, from the write of its row on. Only the database knows whether its commit has succeeded. */
+    let pending: { readonly row: string; readonly chosen: OnceResult } | undefined
+    const hasCommitted = (sql: SqlClient.SqlClient) =>
+      pending === undefined
+        ? Effect.succeed(false)
+        : Effect.map(readRows(sql, [pending.row]), ([row]) => row?.visit === key)
+    const keep = (chosen: OnceResult) => {
+      if (running.node.hasCompensation(undefined) && !(chosen instanceof StayResult))
+        noteCommitted(running, key, chosen)
+    }
+    /** Lets a step be undone that is interrupted during its commit, or after it. */
+    const afterInterruption = (sql: SqlClient.SqlClient) =>
+      Effect.matchEffect(realTime(Effect.retry(hasCommitted(sql), { schedule: backoff, times: mostReads })), {
+        onSuccess: (hasCommitted) => Effect.sync(() => hasCommitted && keep(pending!.chosen)),
+        onFailure: (error) =>
+          Effect.logError(
+            `${step} was interrupted, and its database does not say whether \`Durable.once\` has committed. If the table sluice_once has the key '${key}', undo the step by hand`,
+            error
+          )
+      })
     const replaying = Effect.fnUntraced(function* (stored: StoredResult, before: Changes | undefined) {
       const { changes, result } = readResult(stored, to, codecs, answered, journal?.accepted)
       if (applied.get(running) === key) return { chosen: result, stored, before }
@@ -274,13 +308,7 @@ export const once = <Context extends object, Out = Unchecked>(
         return { names, ...(yield* replaying(latest, undefined)) }
       }
       if (noted === "unknown") return undefined
-      const result =
-        Object.prototype.toString.call(work) === "[object AsyncFunction]" ? Promise.resolve() : work(context)
-      if (isPromise(result)) {
-        ignoreRejection(result)
-        throw new Error(`${step} gives \`Durable.once\` a function that returns a Promise, but ${notInTransaction}`)
-      }
-      const chosen = (yield* toEffect(result)) as OnceResult
+      const chosen = (yield* calling) as OnceResult
       if (!(chosen instanceof StayResult) && !machine.nodes.has(tagOf(chosen)))
         throw new Error(
           `${step} has written nothing: the function of \`Durable.once\` has returned no transition and no \`stay()\`. A branch has neither, so let the branch call a workflow whose task uses \`once\``
@@ -296,15 +324,11 @@ export const once = <Context extends object, Out = Unchecked>(
         write
       )
       ofWork?.expect(key, stored)
-      return {
-        ...(yield* writing(sql, row, kept, stored)),
-        chosen,
-        stored,
-        before: results && textsOf(before, written)
-      }
+      const rowsOfResult = yield* writing(sql, row, kept, stored)
+      pending = { row, chosen }
+      return { ...rowsOfResult, chosen, stored, before: results && textsOf(before, written) }
     })
-    return Effect.gen(function* () {
-      const sql = yield* SqlClient.SqlClient
+    const executing = Effect.fnUntraced(function* (sql: SqlClient.SqlClient) {
       yield* deleteEnded(sql)
       let noted: NotedResult | "unknown" | undefined = results?.get(key)
       if (journal !== undefined && results !== undefined && noted === undefined && earlier.length > 0) {
@@ -320,7 +344,13 @@ export const once = <Context extends object, Out = Unchecked>(
         (error) =>
           error instanceof Repeat
             ? error.wait.pipe(Effect.andThen(restore(store, before, codecs)), Effect.andThen(done))
-            : Effect.fail(error)
+            : // The connection may have broken after the commit. The next transaction then finds the row.
+              Effect.flatMap(
+                Effect.orElseSucceed(hasCommitted(sql), () => false),
+                (hasCommitted) => {
+                  return hasCommitted && ++conflicts <= mostConflicts ? done : Effect.fail(error)
+                }
+              )
       )
       // If the first statement fails, the table may be missing. The function was not called then.
       const found = yield* done.pipe(
@@ -340,28 +370,15 @@ export const once = <Context extends object, Out = Unchecked>(
         deleteLater(sql, { names, key, need: needOf(running, key, isOnlyRecord(key)) })
       if (moved !== undefined && repeater === running)
         deleteLater(sql, { ...moved, need: needOf(running, moved.key, isOnlyRecord(moved.key)) })
+      keep(chosen)
       return chosen
-    }) as never
+    })
+    return SqlClient.SqlClient.use((sql) =>
+      running.node.hasCompensation(undefined)
+        ? Effect.onInterrupt(executing(sql), () => afterInterruption(sql))
+        : executing(sql)
+    ) as never
   }
+  onceFunctions.add(inTransaction)
+  return inTransaction
 }
-
-type Values = ReadonlyMap<string, unknown>
-
-/** Whether a key of the store has another value than before. The store of a durable run gives copies, so these are compared as they are stored. */
-const isChanged = (codecs: Codecs, name: string, before: Values, now: Values): boolean => {
-  const [one, other] = [before.get(name), now.get(name)]
-  if (one === other) return false
-  try {
-    return codecs.cell(name).encode(one) !== codecs.cell(name).encode(other)
-  } catch {
-    return identityOf(one) !== identityOf(other)
-  }
-}
-
-/** Takes back the changes of a function to the store, after its transaction was rolled back. */
-const restore = (store: AnyStore, before: Values, codecs: Codecs): Effect.Effect<void> =>
-  Effect.gen(function* () {
-    const values = yield* valuesOf(store)
-    for (const name of values.keys()) if (!before.has(name)) yield* store.remove(name)
-    for (const [name, value] of before) if (isChanged(codecs, name, before, values)) yield* store.set(name, value)
-  })

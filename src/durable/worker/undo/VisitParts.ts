@@ -83,6 +83,13 @@ export class VisitParts implements PartJournal {
     for (const part of parts) this.recoverPart(part, visit)
   }
 
+  /** Writes a step that an earlier process has completed without writing it, and recovers it. */
+  addRecovered(step: CompletedStep): Effect.Effect<void> {
+    const { host, owner } = this
+    const part = host.code.parts.write(step, this.newKey(), owner.run, host.options.payloadLimit)
+    return Effect.map(owner.write({ parts: [part] }), () => this.recoverPart(part, owner.loaded.visit))
+  }
+
   private recoverPart(part: Part, visit: Visit): void {
     const { host, owner, undoProgress } = this
     const { run } = owner

@@ -1,5 +1,5 @@
 /** Undo log of a durable run: the parts of its visits, and the notes from which a parked rollback continues. */
-import { type Cause, type Duration, Effect, type Option } from "effect"
+import { type Cause, type Duration, Effect, type Option, Predicate } from "effect"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { BegunStep, CompletedStep, Retrying, UndoLog } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
@@ -10,6 +10,7 @@ import type { LoadedRun } from "../../journal/Journal.ts"
 import { isCallee } from "../../journal/runStatus.ts"
 import { resumedLimit, resumedRetry, type Timed } from "../execution/resumed.ts"
 import type { Stop } from "../execution/Stop.ts"
+import { recoverCommitted } from "../once/onceRecovered.ts"
 import { CalleeUndoLog } from "./CalleeUndoLog.ts"
 import type { Finality } from "./Finality.ts"
 import type { VisitParts } from "./VisitParts.ts"
@@ -58,8 +59,8 @@ export class VisitUndoLog implements UndoLog {
 
   beforeWork(): Effect.Effect<void> | undefined {
     const forgetting = this.finalAt === undefined ? this.writeFinal() : undefined
-    const rest = this.owner.parts.undoRest
-    return forgetting && rest ? Effect.andThen(forgetting, rest) : (forgetting ?? rest)
+    const all = [forgetting, recoverCommitted(this.owner), this.owner.parts.undoRest].filter(Predicate.isNotUndefined)
+    return all.length === 0 ? undefined : Effect.all(all, { discard: true })
   }
 
   register(step: BegunStep): Effect.Effect<void> {

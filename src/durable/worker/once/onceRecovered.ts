@@ -1,0 +1,111 @@
+/**
+ * Steps that `Durable.once` has committed in a process that died before their transition. Usually the step restarts, and finds its row. If a
+ * cancellation or a timeout comes first, only that row shows that there is something to undo.
+ */
+import { Effect, Option } from "effect"
+import { SqlClient } from "effect/sql"
+import { isSameGeneration, type WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
+import type { Undos } from "../../../core/engine/model.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import { callOfSignal } from "../../../core/engine/storedNames.ts"
+import { undosOf } from "../../../core/engine/undo/compensations.ts"
+import type { Policy, Spec } from "../../../core/graph/Spec.ts"
+import { codecsOf } from "../../encoding/codecs.ts"
+import type { LoadedRun } from "../../journal/Journal.ts"
+import { backoff } from "../../journal/whenAvailable.ts"
+import { readGeneration } from "../../versions/completedParts.ts"
+import type { Stop } from "../execution/Stop.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+import { onceTable, readRows, rowNameOf, slotsOf } from "./onceRows.ts"
+
+/** Functions that `once` has returned. */
+export const onceFunctions = new WeakSet<object>()
+
+/** Runs that need no further check. This process registers the steps that it commits itself. */
+const checked = new WeakSet<Run>()
+
+interface RecoveredRun {
+  readonly loaded: LoadedRun
+  readonly run: Run
+  readonly parts: VisitParts
+  readonly stop: Stop
+}
+
+/** Function of `once` that may have been executing, with the compensations that cover it. */
+interface Suspect {
+  readonly generation: WorkId | undefined
+  readonly undos: Undos
+}
+
+const hasOnce = (functions: ReadonlyArray<object | undefined>): boolean =>
+  functions.some((one) => one !== undefined && onceFunctions.has(one))
+
+const catchesOf = (policy: Policy): ReadonlyArray<object> => {
+  if (policy._tag === "catch") return [policy.handle]
+  return policy._tag === "catchTags" ? Object.values(policy.cases) : []
+}
+
+/** Functions of the work that have the key of its visit, and choose its target. */
+const choosersOf = ({ work }: Spec): ReadonlyArray<object | undefined> => {
+  if (work._tag === "task") return [work.run]
+  if (work._tag === "split" || work._tag === "forEach") return [work.join]
+  if (work._tag === "call") return Object.values(work.cases)
+  return work._tag === "wait" ? [...Object.values(work.cases), work.limit?.then] : []
+}
+
+const suspectsOf = ({ loaded, run }: RecoveredRun, spec: Spec): ReadonlyArray<Suspect> => {
+  const { policies, work } = spec
+  // A compensation covers only what is before it in the chain. `last` is the position of the policy, or -1 for the work.
+  const suspect = (generation: WorkId | undefined, last: number, isInWork: boolean): ReadonlyArray<Suspect> => {
+    const undos = last >= 0 || isInWork ? undosOf(run.state, policies.slice(last + 1)) : undefined
+    // The journal has work that `unfinished` covers.
+    return undos === undefined || undos.hasUnfinished ? [] : [{ generation, undos }]
+  }
+  const caught = policies.findLastIndex((policy) => hasOnce(catchesOf(policy)))
+  const ofSignals = loaded.inbox.flatMap(({ n, name }) => {
+    const call = callOfSignal(n)
+    const number = Math.max(run.keys.generations.numberOfCall(call), run.metadata.get(call) ?? 1)
+    const heard = policies.findLastIndex((policy) => policy._tag === "on" && hasOnce([policy.cases[name]]))
+    return suspect({ state: 1, call, number }, heard, work._tag === "wait" && hasOnce([work.cases[name]]))
+  })
+  const all = [...suspect(run.keys.generationOf(undefined, undefined), caught, hasOnce(choosersOf(spec))), ...ofSignals]
+  const stored = loaded.parts.filter(({ kind }) => kind === "target").map(readGeneration)
+  return all.filter(({ generation }) => !stored.some((one) => isSameGeneration(one, generation)))
+}
+
+/** Writes such steps of the visit in which a run was loaded as completed. Returns `undefined` if there can be none. */
+export const recoverCommitted = (owner: RecoveredRun): Effect.Effect<void> | undefined => {
+  const { loaded, parts, run, stop } = owner
+  if (loaded.recoveries === 0 || loaded.status === "undoing" || loaded.visit.seq !== run.seq || checked.has(run))
+    return undefined
+  const spec = run.machine.specs.get(run.state)
+  const suspects = spec === undefined || !run.node.hasCompensation(undefined) ? [] : suspectsOf(owner, spec)
+  if (suspects.length === 0) return void checked.add(run)
+  return Effect.gen(function* () {
+    const sql = Option.getOrUndefined(yield* Effect.serviceOption(SqlClient.SqlClient))
+    if (sql === undefined) return
+    const names = yield* Effect.forEach(slotsOf({ origin: run.keys.workOrigin, seq: run.seq }), (slot) =>
+      rowNameOf(sql, slot)
+    )
+    const reading = Effect.provideService(Effect.andThen(onceTable, readRows(sql, names)), SqlClient.SqlClient, sql)
+    const warning = `Run '${run.id}' of workflow '${run.workflow}' waits for its database, which shows whether \`Durable.once\` has committed in state '${run.state}'`
+    const rows = yield* reading.pipe(
+      Effect.catch((error) =>
+        Effect.andThen(
+          Effect.logWarning(warning, error),
+          Effect.retry(reading, { schedule: backoff, while: () => !stop.isSuspended && stop.reason !== "terminated" })
+        )
+      ),
+      Effect.orElseSucceed(() => [])
+    )
+    const steps = suspects.flatMap(({ generation, undos }) => {
+      const row = rows.find(({ visit }) => visit === run.keys.keyAt(run.seq, generation))
+      const undo = row && undos.get(row.target)
+      if (row === undefined || undo === undefined) return []
+      const produced = codecsOf(run.machine.graph).payload(row.target).decode(row.payload)
+      return { undo, produced, frame: undefined, generation }
+    })
+    const written = Effect.forEach(steps, (step) => parts.addRecovered(step))
+    yield* Effect.uninterruptible(Effect.map(written, () => checked.add(run)))
+  })
+}

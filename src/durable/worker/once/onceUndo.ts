@@ -1,0 +1,61 @@
+/**
+ * `Durable.once` in a compensation. Its row is named by the idempotency key of the compensation, and is never deleted: `undoAgain` may repeat
+ * it at any time.
+ */
+import { Effect } from "effect"
+import { SqlClient } from "effect/sql"
+import { copyOf } from "../../../core/base/copyOf.ts"
+import { invalidResult, isUsable } from "../../../core/engine/result.ts"
+import { runOf } from "../../../core/engine/run/Run.ts"
+import type { AnyEffect } from "../../../core/graph/Spec.ts"
+import { valuesOf } from "../../../core/graph/Store.ts"
+import type { RunInfo } from "../../../core/types/Context.ts"
+import type { AnyStore } from "../../../core/types/Store.ts"
+import { codecsOf } from "../../encoding/codecs.ts"
+import type { Changes } from "../../encoding/onceResult.ts"
+import { keptNameOf } from "../../journal/names.ts"
+import { withTransaction } from "../../journal/transaction.ts"
+import { onceTable, readRows, replaceRow, rowNameOf } from "./onceRows.ts"
+import { isChanged, restore } from "./onceStore.ts"
+
+/** Executes a compensation in a transaction, unless its row shows that it has been committed. */
+export const undoOnce = (
+  { run, store }: { readonly run: RunInfo; readonly store: AnyStore },
+  undo: AnyEffect
+): AnyEffect =>
+  Effect.gen(function* () {
+    const sql = yield* SqlClient.SqlClient
+    const { machine, state, workflow } = runOf({ store })
+    const codecs = codecsOf(machine.graph)
+    const key = run.idempotencyKey
+    const name = yield* rowNameOf(sql, keptNameOf(key))
+    const reading = readRows(sql, [name])
+    const before = copyOf(new Map(yield* valuesOf(store)))
+    const writing = Effect.gen(function* () {
+      const result = yield* undo
+      if (!isUsable(result)) throw invalidResult(workflow, state, "the function of `Durable.once`", result)
+      const values = yield* valuesOf(store)
+      const changes = Object.keys(machine.graph.cells)
+        .filter((cell) => isChanged(codecs, cell, before, values))
+        .map((cell) => [cell, values.has(cell) ? codecs.cell(cell).encode(values.get(cell)) : null])
+      const cells = JSON.stringify(Object.fromEntries(changes))
+      yield* replaceRow(sql, { run: name, visit: key, target: "", payload: "null", later: null, cells }, undefined)
+    })
+    // The row's name is unique, so only one of two transactions commits. The other one fails, as does one whose connection breaks.
+    const written = Effect.matchEffect(withTransaction(sql, writing), {
+      onSuccess: () => Effect.undefined,
+      onFailure: (error) =>
+        Effect.flatMap(
+          Effect.andThen(
+            restore(store, before, codecs),
+            Effect.orElseSucceed(reading, () => [])
+          ),
+          ([row]) => (row === undefined ? Effect.fail(error) : Effect.succeed(row))
+        )
+    })
+    const [found] = yield* Effect.catch(reading, () => Effect.andThen(onceTable, reading))
+    const row = found ?? (yield* written)
+    const changes: Changes = JSON.parse(row?.cells ?? "{}")
+    for (const [cell, text] of Object.entries(changes))
+      yield* text === null ? store.remove(cell) : store.set(cell, codecs.cell(cell).decode(text))
+  })
