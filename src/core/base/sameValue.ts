@@ -24,7 +24,9 @@ export const identityOf = (value: unknown, seen: WeakMap<object, string> = new W
 
 /** Returns the identity of a value as a number. */
 export const fingerprintOf = (value: unknown, seen?: WeakMap<object, string>): number =>
-  Number.parseInt(hash(identityOf(value, seen)).slice(-10), 36)
+  fingerprintOfIdentity(identityOf(value, seen))
+
+export const fingerprintOfIdentity = (identity: string): number => Number.parseInt(hash(identity).slice(-10), 36)
 
 const contentOf = (value: object, text: (inner: unknown) => string): ReadonlyArray<string> => {
   if (Redacted.isRedacted(value)) return [text(Redacted.value(value))]

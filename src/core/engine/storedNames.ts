@@ -75,11 +75,16 @@ export const useKinds = {
   input: "input",
   /** Fingerprint of the input of a child in memory. */
   call: "call",
+  /** Fingerprint of the attempt and the generation that have called that child. */
+  attempt: "attempt",
   /** Number of the generation whose key only a catch has read. */
   catch: "catch",
   /** Mark that a catch was the last to read the key. */
   caught: "caught"
 } as const
+
+/** Beginnings of the uses that have the fingerprints of items, by what names an item. Its name follows. */
+export const itemUses = { name: "named.", value: "value.", content: "item." } as const
 
 /** Beginning of the uses that are facts about children in memory. The fact follows as JSON, and begins with one of `factKinds`. */
 export const factPrefix = "callee "

@@ -153,6 +153,8 @@ export interface CallOptions extends RunOptions {
   readonly undoLog: unknown
   /** For a run in a journal: returns the ids that earlier callees of the same work may have had, the latest first. */
   readonly repeats: (() => Iterable<string>) | undefined
+  /** For a run in a journal: returns the earlier callees whose work it may repeat in another form. It is called after `adoptRun`. */
+  readonly resembles: () => ReadonlyArray<OtherCallee>
   /** Called before a run in memory starts to undo steps by itself. */
   readonly undoing: (cause: Cause.Cause<unknown>) => Effect.Effect<void> | undefined
   /** Passes the completed steps of the run to the caller when the run reaches an exit. The caller undoes them if it fails later. */
@@ -165,6 +167,13 @@ export interface CallOptions extends RunOptions {
   readonly isLeft: boolean
   /** Address of a durable caller. It can park until the end of a callee in the same journal. */
   readonly address: Address | undefined
+}
+
+/** Earlier callee that may have done the work of a new one, with another input or for another call. */
+export interface OtherCallee {
+  readonly id: string
+  /** Whether that includes the step in which it has failed. The next attempt of a call may replace that step, such as with another card. */
+  readonly isWhole: boolean
 }
 
 export interface UndoOptions extends Pick<CallOptions, "address"> {

@@ -4,31 +4,15 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isCallOfSignal } from "../../core/engine/storedNames.ts"
 import { changedIn } from "../encoding/changedBySignals.ts"
 import { type EarlierVisit, repeatingFirst, writeEarlier } from "../encoding/earlierVisits.ts"
-import { isRecordedSoFar } from "../encoding/onceRecords.ts"
+import { type Entries, markOfLeft, metadataIn } from "../encoding/metadata.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import {
-  metadataCell,
-  earlierCell,
-  isAboutKeys,
-  isAboutStore,
-  noMoreRepeats,
-  onceCell,
-  recordedVisit
-} from "../journal/names.ts"
-
-export type Entries = Readonly<Record<string, string>>
-
-export const metadataIn = (cells: Entries): Readonly<Record<string, number>> => JSON.parse(cells[metadataCell] ?? "{}")
+import { metadataCell, earlierCell, isAboutKeys, isAboutStore, noMoreRepeats, onceCell } from "../journal/names.ts"
 
 const withMetadata = (cells: Entries, metadata: Readonly<Record<string, number>>): Entries =>
   Record.isEmptyRecord(metadata)
     ? Record.remove(cells, metadataCell)
     : { ...cells, [metadataCell]: JSON.stringify(metadata) }
-
-/** Returns the metadata entry that says that the visit is recorded from which an operator moves a run, if it is. */
-export const markOfLeft = (run: LoadedRun): Readonly<Record<string, number>> =>
-  isRecordedSoFar(run, metadataIn(run.cells)) ? { [recordedVisit]: run.visit.seq } : {}
 
 /** Returns an earlier store for another run, which has its own signals and visits. */
 export const forAnotherRun = (cells: Entries): Entries =>
@@ -39,13 +23,15 @@ export const forAnotherRun = (cells: Entries): Entries =>
 
 /**
  * Returns an earlier store for the same run. The calls of its signals that were undone since then get new keys. The next visits repeat
- * `visits`. Without these, they all have new keys, and the run still knows which keys its completed steps had.
+ * `visits`. Without these, they all have new keys, and the run still knows which keys its completed steps had. `isMoved` says whether
+ * a migration has put another state in the place of the first of them.
  */
 export const forSameRun = (
   past: Entries,
   run: LoadedRun,
   to: number,
-  visits: ReadonlyArray<EarlierVisit> | undefined
+  visits: ReadonlyArray<EarlierVisit> | undefined,
+  isMoved: boolean
 ): Entries => {
   const present = metadataIn(run.cells)
   // A later retry may go behind the visit that the run leaves.
@@ -58,7 +44,7 @@ export const forSameRun = (
   if (visits !== undefined)
     return withMetadata(
       { ...cells, ...writeEarlier(run.origin ?? run.id, visits) },
-      { ...metadata, ...(visits[0]?.work.seq === to && repeatingFirst(run.visit.seq + 1)) }
+      { ...metadata, ...(!isMoved && visits[0]?.work.seq === to && repeatingFirst(run.visit.seq + 1)) }
     )
   const earlier = run.cells[earlierCell]
   if (earlier === undefined) return withMetadata(cells, metadata)

@@ -6,6 +6,7 @@ import { Generations } from "../../core/engine/keys/idempotencyKeys.ts"
 import { pieceOf, usesIn } from "../../core/engine/keys/keyUses.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
 import { type GraphWork, targetsOf } from "../../core/graph/Graph.ts"
+import type { OtherCallee } from "../../core/graph/Spec.ts"
 import {
   type EarlierVisit,
   type EarlierWork,
@@ -13,11 +14,11 @@ import {
   repeatingFirst,
   writeEarlier
 } from "../encoding/earlierVisits.ts"
+import { type Entries, metadataIn } from "../encoding/metadata.ts"
 import { joinRecords, recordOf } from "../encoding/onceRecords.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
-import { handlersName, metadataCell, pieces, unclaimedWait } from "../journal/names.ts"
-import { type Entries, metadataIn } from "./earlierStore.ts"
+import { doubtedVisit, handlersName, metadataCell, pieces, unclaimedWait } from "../journal/names.ts"
 import { type Starter, wasStartedWith } from "./repeatedStart.ts"
 
 /** Returns the earlier visits for a retry that goes back to the visit `from`. It fails if work might be repeated under another key. */
@@ -40,28 +41,39 @@ export const visitsOfRetry = (
   )
 
 /**
- * Returns the entries with which the new callee `id` repeats the first run of `ids` that had the same input; `undefined` if there is none.
- * What that run has undone is only known at its end, for which `awaitEnd` waits.
+ * Returns the entries with which the new callee `id` repeats the first run of `ids` that had the same input. If there is none, they have
+ * the visits of the first of `others`, which block work that may repeat them. What a run has undone is only known at its end, for which
+ * `awaitEnd` waits.
  */
 export const entriesOfCallee = (
   client: Starter,
-  id: string,
-  input: string,
+  { id, input }: { readonly id: string; readonly input: string },
   ids: Iterable<string>,
+  others: ReadonlyArray<OtherCallee>,
   awaitEnd: (run: LoadedRun) => Effect.Effect<void, JournalUnavailable>
 ): Effect.Effect<Entries | undefined, JournalUnavailable> =>
   Effect.gen(function* () {
     const find = (id: string) => client.journal.find(client.graph.name, id)
-    for (const earlier of ids) {
-      let run = yield* find(earlier)
-      if (run === undefined || !(yield* wasStartedWith(client, run, { input }))) continue
+    const candidates = [...Array.from(ids, (id) => ({ id, isWhole: true, isSame: true })), ...others]
+    for (const earlier of candidates) {
+      const isSame = "isSame" in earlier
+      let run = yield* find(earlier.id)
+      if (run === undefined || (isSame && !(yield* wasStartedWith(client, run, { input })))) continue
       // The caller continues after a wait or a crash.
       if ((yield* find(id)) !== undefined) return undefined
-      while (run !== undefined && !isEnded(run.status)) run = yield* Effect.andThen(awaitEnd(run), find(earlier))
+      while (run !== undefined && !isEnded(run.status)) run = yield* Effect.andThen(awaitEnd(run), find(earlier.id))
       if (run === undefined) continue
       const { visits } = yield* readVisits(client, run, 0)
+      if (!isSame) {
+        const last = earlier.isWhole ? undefined : run.visit.seq
+        const rest = visits.filter(({ work }) => work.id !== earlier.id || work.seq !== last)
+        return writeEarlier(
+          id,
+          rest.map((visit) => ({ ...visit, isOther: true }))
+        )
+      }
       const [first] = visits
-      const isSameStart = first?.work.seq === 0 && placeOf(client, first) === client.graph.start
+      const isSameStart = first?.work.seq === 0 && !first.isOther && placeOf(client, first) === client.graph.start
       return { ...writeEarlier(id, visits), ...(isSameStart && { [metadataCell]: JSON.stringify(repeatingFirst(0)) }) }
     }
     return undefined
@@ -106,6 +118,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
       const waits = handler ? handler.kind === "wait" && !!handler.signals?.length : client.graph.signals.length > 0
       const cells = seq < present.seq ? yield* journal.cellsAt(key, seq + 1) : run.cells
       const metadata = metadataIn(cells)
+      if (doubtedVisit(seq) in metadata) continue
       const once = recordOf(run, seq, cells, metadata)
       const signal = waits ? signalOf(run, seq, metadata, last) : undefined
       const work = { id, origin, seq, undone, signal, once, uses: usesOf(seq, metadata), before: earlier?.workOf(seq) }

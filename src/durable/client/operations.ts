@@ -8,22 +8,20 @@ import { Generations, generationOfCallee, originOf, visitOfCallee } from "../../
 import { afterPause, beginning, type NotesData, readNotes } from "../../core/engine/waits/notes.ts"
 import { cellOf, Operator, type OperatorActionName, withoutActions } from "../encoding/actions.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
-import { readEarlier } from "../encoding/earlierVisits.ts"
 import { readFinalCalls } from "../encoding/finalCalls.ts"
 import { writeLeft } from "../encoding/leftVisit.ts"
 import { migratedCells } from "../encoding/migratedRun.ts"
-import { asUnwritten, undecidedOf } from "../encoding/onceRecords.ts"
+import { asUnwritten } from "../encoding/onceRecords.ts"
 import { overOf } from "../encoding/overPart.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
 import type { Change, LoadedRun, Message, Part, StatusRecord, Step } from "../journal/Journal.ts"
-import { metadataCell } from "../journal/names.ts"
-import { unblocked } from "../journal/runStatus.ts"
+import { unblocked, undecidedOf } from "../journal/runStatus.ts"
 import { readGeneration } from "../versions/completedParts.ts"
 import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
-import { repeatSame } from "../worker/execution/repeatedVisits.ts"
+import { metadataFor } from "../worker/execution/repeatedVisits.ts"
 import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
-import { forAnotherRun, forSameRun, markOfLeft, metadataIn, valuesOfSignals } from "./earlierStore.ts"
+import { forAnotherRun, forSameRun, valuesOfSignals } from "./earlierStore.ts"
 import { visitsOfRetry } from "./keptKeys.ts"
 import { addedStepsOf, refuseIfOwed, refuseIfUnfinished, withoutIdleCalls } from "./owedSteps.ts"
 
@@ -126,7 +124,8 @@ const retryHere = (
     if (entry === undefined) {
       if (run.status === "blocked" && undecided === undefined) return { standing: unblocked(run, now) }
       const notes = run.notes && JSON.stringify({ ...readNotes(run.notes), undecided: undefined, endedAt: run.since })
-      return { cells: undecided && asUnwritten(run, undecided.key), standing: going(now, { notes }) }
+      const cells = undecided?.key === undefined ? undefined : asUnwritten(run, undecided.key)
+      return { cells, standing: going(now, { notes }) }
     }
     const { payload, state: place } = entry
     const { codecs, graph, migrations } = client
@@ -134,7 +133,7 @@ const retryHere = (
     const next = { place, payload: codecs.payload(place).encode(payload), at: now, version: graph.version }
     // The operator has said that the work is complete, so no rollback may undo it as unfinished.
     const settled = undecided?.isBeside === false ? run.parts.filter(isUnfinishedState) : undefined
-    const change = { next, settled, cells: metadataFor(client, run, next), standing: going(now) }
+    const change = { next, settled, cells: metadataFor(client, run, next, "operator"), standing: going(now) }
     if (run.version === graph.version) return change
     const { cells, input } = migrations.rest(run)
     return { ...change, input, cells: { ...migratedCells(run.cells, cells, graph), ...change.cells } }
@@ -143,14 +142,6 @@ const retryHere = (
 const isUnfinishedState = (part: Part): boolean => {
   const { branch, call } = readGeneration(part)
   return part.kind === "unfinished" && branch === undefined && call === undefined
-}
-
-/** Returns the entry with the metadata for a visit that an operator has chosen. It repeats an earlier visit as any other does. */
-const metadataFor = (client: Client, run: LoadedRun, next: NonNullable<Change["next"]>): Change["cells"] => {
-  const metadata = new Map(Object.entries({ ...metadataIn(run.cells), ...markOfLeft(run) }))
-  const earlier = readEarlier(run, { metadata })
-  if (earlier !== undefined) repeatSame(client, earlier, run.visit.seq + 1, next)
-  return { [metadataCell]: JSON.stringify(Object.fromEntries(metadata)) }
 }
 
 /** Moves a run back to an earlier visit, with the store as it was then. */
@@ -176,14 +167,16 @@ const goBack = (
   from: ReadonlyArray<RunStatus>
 ): Effect.Effect<void, Failure | RunNotReady | VisitNotFound> =>
   Effect.gen(function* () {
-    const { cells, visit } = yield* past(client, run, to)
+    const { cells, isMoved, visit } = yield* past(client, run, to)
     const emptied = Record.map(withoutActions(run.cells), () => null)
     const kept =
       action === "retry" ? yield* valuesOfSignals(client.journal, run, Object.keys(client.graph.cells), to) : {}
     const visits = action === "retry" ? yield* visitsOfRetry(client, run, to) : undefined
+    const same = forSameRun(cells, run, to, visits, isMoved)
+    const moved = isMoved ? metadataFor(client, { ...run, cells: same }, visit, "migration") : {}
     yield* revise(client, run.id, action, needs, from, (_, at) => ({
       next: { ...visit, at },
-      cells: { ...emptied, ...forSameRun(cells, run, to, visits), ...kept },
+      cells: { ...emptied, ...same, ...moved, ...kept },
       standing: going(at)
     }))
   })
@@ -294,7 +287,8 @@ const past = (client: Client, run: LoadedRun, seq: number) =>
     // If the visit was deleted, the journal returns the next one.
     if (visit?.seq !== seq) return yield* new VisitNotFound({ workflow, runId: id, visit: seq })
     const cells = withoutActions(yield* client.journal.cellsAt(key, seq))
-    return client.migrations.past(run, { visit, cells })
+    const converted = client.migrations.past(run, { visit, cells })
+    return { ...converted, isMoved: converted.visit.place !== visit.place && client.migrations.moves(visit) }
   })
 
 /** Statuses of runs without an owner. */

@@ -19,7 +19,7 @@ import { formatOf } from "../../core/engine/keys/RunFormat.ts"
 import type { CompletedStep } from "../../core/engine/model.ts"
 import { isCallOfSignal, useEntry } from "../../core/engine/storedNames.ts"
 import type { Over, RunRecord, Visit } from "../journal/Journal.ts"
-import { earlierCell, noMoreRepeats, pieces, repeatsName, repeatsPattern } from "../journal/names.ts"
+import { chosenState, earlierCell, noMoreRepeats, pieces, repeatsName, repeatsPattern } from "../journal/names.ts"
 import type { OnceRecord } from "./onceRecords.ts"
 
 /** What decides the keys that the work of a visit had. `id` and `origin` are those of its run. */
@@ -45,6 +45,8 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
 
 export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version"> {
   readonly work: EarlierWork
+  /** Present if the visit is that of a callee with another input, or of another call. It may be the same work or not. */
+  readonly isOther?: true
 }
 
 /** Returns the pieces that a rollback in the visit `seq` undoes in earlier visits. A callee stores itself what is undone in it. */
@@ -156,6 +158,26 @@ export class EarlierVisits {
     }
   }
 
+  /**
+   * Returns the visits to a state that no later visit repeats, if the visit `seq` to that state repeats none either. There are none once
+   * an operator has chosen the state.
+   */
+  othersAt(seq: number, state: string, stateOf: (visit: EarlierVisit) => string): ReadonlyArray<EarlierVisit> {
+    if (this.workOf(seq) !== undefined || this.metadata.has(chosenState(state))) return []
+    return this.rest.filter((visit) => stateOf(visit) === state)
+  }
+
+  /** Whether a piece of earlier work has a key that a repetition would keep. */
+  keeps(work: EarlierWork, piece: WorkId): boolean {
+    return this.find(work, piece, () => true) !== undefined
+  }
+
+  /** Whether the join of the repeated visit, or its function for an outcome, has used its key for another input. */
+  hadOtherInput(seq: number, input: number): boolean {
+    const inputs = this.usesAt(seq).filter(([name]) => name === useName("input"))
+    return inputs.length > 0 && inputs.every(([, earlier]) => earlier !== input)
+  }
+
   /** Returns the key that a generation keeps; `undefined` if it has its own. */
   keyAt(seq: number, generation: WorkId = first): string | undefined {
     const isOfState = pieceOf(generation) === pieces.state
@@ -215,7 +237,7 @@ export class EarlierVisits {
   }
 
   /** Returns the ids of the runs that a piece may have called, the latest first. */
-  private *calleesOf(work: EarlierWork | undefined, piece: WorkId): Generator<string> {
+  *calleesOf(work: EarlierWork | undefined, piece: WorkId): Generator<string> {
     if (work === undefined || this.isAmong(work.undone, piece)) return
     const last = this.lastOf(work, piece)
     let generation = last

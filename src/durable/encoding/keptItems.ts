@@ -2,6 +2,7 @@
  * Completed branches and items in a journal. An item is stored with its input, as the next process may receive another list of items.
  */
 
+import { generationOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
 import type { StoredItem } from "../../core/engine/keys/itemNames.ts"
 import type { CompletedBranch } from "../../core/engine/model.ts"
 import type { Part } from "../journal/Journal.ts"
@@ -24,34 +25,40 @@ export interface KeptItem {
   readonly refused?: true
   readonly index: number
   readonly item?: unknown
-  /** Any other input, if the item has a compensation. */
+  /** Any other input. */
   readonly stored?: StoredData | undefined
   /** Identity of an item that is named by its content. Releases up to e4a4cf55 neither write nor read it. */
   readonly identity?: string | undefined
   readonly value?: string
 }
 
-/** `limit` is the largest size of an item that is not plain JSON, in bytes. Without it, such an item is left out. */
+/** `limit` is the largest size of an item that is not plain JSON, in bytes. */
 export const writeItem = (
-  { label: { index = 0, item }, named }: CompletedBranch,
-  value?: string,
-  limit?: number
+  { label: { index = 0, item }, named }: Pick<CompletedBranch, "label" | "named">,
+  value: string | undefined,
+  limit: number
 ): string =>
   JSON.stringify({
     ...(value !== undefined && isRefusedText(value) && { refused: true }),
     index,
-    ...(isPlain(item) ? { item } : { stored: limit === undefined ? undefined : writeData(item, limit) }),
+    ...(isPlain(item) ? { item } : { stored: writeData(item, limit) }),
     identity: named?.identity,
     ...(value === undefined ? {} : { value })
   } satisfies KeptItem)
 
 export const readItem = (text: string): KeptItem => JSON.parse(text)
 
-/** Returns the items among the parts of a visit, completed or unfinished. */
+/** Whether a part has an item: one that is completed, is unfinished, or has called a run. */
+export const hasItem = ({ kind, value }: Part): boolean =>
+  kind === "item" || kind === "called" || (kind === "unfinished" && value.startsWith("{"))
+
+/** Returns the name of the branch or the item of a part that has one. */
+export const nameOfBranch = ({ kind, name }: Part): string =>
+  kind === "called" ? generationOfCallee(name).branch!.name : name
+
+/** Returns the items among the parts of a visit. */
 export const storedItems = (parts: ReadonlyArray<Part>): ReadonlyArray<StoredItem> =>
-  parts.flatMap(({ kind, name, value }) =>
-    kind === "item" || (kind === "unfinished" && value.startsWith("{")) ? { ...readItem(value), name } : []
-  )
+  parts.filter(hasItem).map((part) => ({ ...readItem(part.value), name: nameOfBranch(part) }))
 
 /** Whether JSON can restore a value exactly. */
 export const isPlain = (value: unknown, depth = 0): boolean => {

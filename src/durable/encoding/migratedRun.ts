@@ -9,6 +9,8 @@ import { type SeparateStore, storeChange } from "./runStore.ts"
 export interface Migrated extends Pick<Change, "input" | "cells" | "taken"> {
   /** Store keys whose values a process with the old version of the run cannot read. */
   readonly separateKeys: ReadonlySet<string>
+  /** State from which the migration has moved the run to another one, and whose work may have the keys of the visit. */
+  readonly movedFrom: string | undefined
 }
 
 /** Returns a migration's change of the store. It has no unchanged reserved entry, which could replace one that is written meanwhile. */

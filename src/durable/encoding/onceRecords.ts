@@ -2,7 +2,7 @@
  * What the journal knows about `Durable.once` in a visit. A visit is recorded if each transaction that was committed in it has its
  * result in the entry `onceCell`, or keeps its row. Earlier releases have not ensured that, so their visits lack the mark.
  */
-import { type NotesData, readNotes, type Undecided } from "../../core/engine/waits/notes.ts"
+import { readNotes } from "../../core/engine/waits/notes.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
 import { onceCell, recordedTimes, recordedVisit } from "../journal/names.ts"
 import type { Changes, StoredResult } from "./onceResult.ts"
@@ -54,14 +54,6 @@ export const joinRecords = (earlier: OnceRecord, later: OnceRecord): OnceRecord 
   results: (earlier.results ?? later.results) && { ...earlier.results, ...later.results },
   hasGaps: earlier.hasGaps ?? later.hasGaps
 })
-
-/** Returns the notes of a run that is blocked until an operator decides. */
-export const withUndecided = (notes: string | undefined, undecided: Undecided): string =>
-  JSON.stringify({ ...readNotes(notes), undecided } satisfies NotesData)
-
-/** Returns the function for which a run is blocked; `undefined` if it is not blocked for one. */
-export const undecidedOf = ({ notes, status }: Pick<LoadedRun, "notes" | "status">): Undecided | undefined =>
-  status === "blocked" ? readNotes(notes).undecided : undefined
 
 /** Returns the entry which says that the function with a key has written nothing so far. */
 export const asUnwritten = ({ cells, visit: { seq } }: LoadedRun, key: string): Entries => ({

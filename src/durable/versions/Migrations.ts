@@ -90,6 +90,17 @@ export class Migrations {
     return this.from(visit.version).reduce((visit, step) => step.visit(visit, way), visit)
   }
 
+  /** Whether the migrations move a run in this visit to another state. A state that only gets a new name stays the same one. */
+  moves(visit: Visit): boolean {
+    let now = visit
+    for (const step of this.from(visit.version)) {
+      const next = step.visit(now)
+      if (step.isMove(now.place, next.place)) return true
+      now = next
+    }
+    return false
+  }
+
   /** Returns the definition of an older version, if a migration leads from it. */
   definitionOf(version: number): Graph | undefined {
     return this.steps.get(version)?.migration.from
@@ -299,6 +310,12 @@ class VersionStep {
         } satisfies CompletedBranch
       }
     )
+  }
+
+  /** Whether two places are different ones, because one of the two versions has both. */
+  isMove(before: string, now: string): boolean {
+    const isKnown = this.migration.from.places.some(({ name }) => name === now)
+    return before !== now && (isKnown || Object.hasOwn(this.to, before))
   }
 
   /** States for which a function decides where their runs continue. */

@@ -106,7 +106,7 @@ export class Parts {
     const name = branch.named!.name
     const undo = findUndo(state, this.specs.get(state)!, "branch", name) !== undefined
     const kept = isItem(branch, run)
-      ? ({ kind: "item", value: writeItem(branch, text, undo ? limit : undefined) } as const)
+      ? ({ kind: "item", value: writeItem(branch, text, limit) } as const)
       : ({ kind: "branch", value: text } as const)
     return { ...kept, state, name, life: writeGeneration(generation), undo }
   }

@@ -4,11 +4,10 @@ import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { cellOfMessage } from "../encoding/actions.ts"
 import type { Migrated } from "../encoding/migratedRun.ts"
-import { undecidedOf } from "../encoding/onceRecords.ts"
 import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
 import { writeLeft } from "../encoding/leftVisit.ts"
 import type { Change, Created, LoadedRun, NewRun, StatusRecord } from "../journal/Journal.ts"
-import { blocked, delayed, isSignal, queued, unblocked, woken } from "../journal/runStatus.ts"
+import { blocked, delayed, isSignal, queued, unblocked, undecidedOf, woken } from "../journal/runStatus.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
 import { type Admission, decide } from "./admission.ts"
 import type { Host } from "./Host.ts"
@@ -147,6 +146,7 @@ export class Intake implements RunConsumer {
     else if (admission._tag === "Queue") this.queue(loaded)
     else if (admission._tag === "Delay") this.delay(loaded, admission.until)
     else if (admission._tag === "Block") this.block(loaded, admission.reason)
+    else if (admission._tag === "Move") this.worker.fork(this.write(loaded, admission.change))
     else if (admission._tag === "MoveToExit") this.move(admission.read, admission.cells)
     else this.beginWhole(loaded)
   }

@@ -1,10 +1,12 @@
 /** Decides what becomes of a run that this process has taken from its journal. */
 import { Result } from "effect"
+import { beginning, readNotes } from "../../core/engine/waits/notes.ts"
 import { type Migrated, migratedCells } from "../encoding/migratedRun.ts"
 import type { Change, LoadedRun, Message } from "../journal/Journal.ts"
-import { hasToQueue, plannedStart } from "../journal/runStatus.ts"
+import { hasToQueue, plannedStart, woken } from "../journal/runStatus.ts"
 import { undoingParts } from "../encoding/overPart.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
+import { metadataFor } from "./execution/repeatedVisits.ts"
 import type { Host } from "./Host.ts"
 import { describePoison } from "./PoisonRuns.ts"
 
@@ -17,6 +19,8 @@ export type Admission =
   | { readonly _tag: "Block"; readonly reason: string }
   /** A migration has to see all signals of the run. */
   | { readonly _tag: "LoadSignals" }
+  /** A migration has moved the run to another state before its work has had a key. `change` begins the visit to that state. */
+  | { readonly _tag: "Move"; readonly change: Omit<Change, "run" | "seq"> }
   /** A migration has changed the state of the run into an exit. */
   | { readonly _tag: "MoveToExit"; readonly read: ReadableRun; readonly cells: Change["cells"] }
   | { readonly _tag: "Execute"; readonly read: ReadableRun; readonly migrated?: Migrated }
@@ -52,8 +56,31 @@ export const decide = (
   const left = new Set(run.inbox.map(({ n }) => n))
   // The migration has dropped these signals, so no later version may take them.
   const taken = inbox.flatMap(({ n }) => (left.has(n) ? [] : n))
+  const { input, visit } = run
+  const isMoved = status !== "undoing" && code.migrations.moves(loaded.visit)
+  if (isMoved && !mayHaveWorked(loaded)) {
+    const next = { ...visit, at: now }
+    const all = { ...cells, ...metadataFor(code, run, next, "migration") }
+    // A delay stays. The deadline of a wait means nothing to other work.
+    const keepsTimes = readNotes(loaded.notes).begun === 0 || code.machine.specs.get(visit.place)!.work._tag === "wait"
+    const standing = { ...woken(loaded, now), notes: keepsTimes ? loaded.notes : undefined }
+    return { _tag: "Move", change: { next, input, cells: all, taken, standing } }
+  }
   const separateKeys = code.migrations.separateKeys(loaded.version)
-  return { _tag: "Execute", read, migrated: { input: run.input, cells, taken, separateKeys } }
+  const movedFrom = isMoved ? loaded.visit.place : undefined
+  return { _tag: "Execute", read, migrated: { input, cells, taken, separateKeys, movedFrom } }
+}
+
+/** Whether a function may have received a key of the present visit. That is not so if the visit has not begun, or only waits for signals. */
+const mayHaveWorked = ({ notes, parts, recoveries, since, visit }: LoadedRun): boolean => {
+  if (recoveries > 0 || parts.length > 0) return true
+  // An operator's retry leaves no notes, but a later status.
+  if (notes === undefined) return since > visit.at
+  const { attempt, begun, firstCall, hasRefused, heard, limits, positions, tries } = readNotes(notes)
+  const hasCalled = firstCall ?? hasRefused ?? Object.values(heard?.times ?? {}).find(({ calls }) => calls > 0)
+  if (attempt > 0 || hasCalled !== undefined || positions !== undefined || Object.keys(tries).length > 0) return true
+  // Only a run that parks notes that its attempt has begun.
+  return begun === 0 && limits[beginning] === undefined
 }
 
 const endsRun = ({ kind }: Message): boolean => kind === "cancel" || kind === "terminate"

@@ -1,6 +1,6 @@
 /** A retry that goes back repeats work under the key that it had, unless the work was undone. */
 import { assert, describe, it } from "@effect/vitest"
-import { Deferred, Effect, Layer, Schema } from "effect"
+import { Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -212,13 +212,6 @@ describe("a retry that goes back", () => {
       assert.isTrue(hasEnded)
     )
 
-  it.effect("gives another payload a new key, and remembers the key of the first one", () => {
-    const bank = new Bank()
-    const amounts = [1, 2, 1]
-    const layer = layerOf(bank, task(bank), { amount: () => amounts.shift()! })
-    return Effect.map(play(layer, retriedTwice(bank)), () => bank.check("reserve", "payout 1", "payout 2"))
-  })
-
   it.effect("keeps equal visits of a loop apart", () => {
     const bank = new Bank()
     let count = 0
@@ -261,36 +254,23 @@ describe("a retry that goes back", () => {
       })
   }
 
-  for (const [name, Pay] of Object.entries(afterInput)) {
-    it.effect(`keeps the key of ${name}, and of a callee in memory, only for the same input`, () => {
-      const [bank, inputs] = [new Bank(), [1, 2, 1]]
-      const quotes = name === "a join" ? [] : ["quote 1", "quote 2"]
-      return Effect.map(
-        play(
-          layerOf(
-            bank,
-            Pay(bank, () => inputs.shift()!)
-          ),
-          retriedTwice(bank)
-        ),
-        () => bank.check("reserve", "payout 1", "payout 2", ...quotes)
+  it.effect.each(Object.entries(afterInput))(
+    "keeps the key of %s for the same input, and blocks at another",
+    ([name, Pay]) => {
+      const [bank, inputs] = [new Bank(), [1, 1, 2]]
+      const blocked = Effect.all([Durable.retry(Order, id), Effect.sleep("1 minute")])
+      const steps = Effect.andThen(Effect.all([failed, retried, blocked]), Durable.get(Order, id)).pipe(
+        Effect.map(({ status }) => assert.strictEqual(status, "blocked"))
       )
-    })
-  }
-
-  it.effect("undoes a join with other results by its new key", () => {
-    const bank = new Bank()
-    let count = 0
-    const Pay = Order.split("Pay", { n: () => Effect.sync(() => ++count) })
-      .join(Join.all, (context) =>
-        Effect.andThen(
-          bank.pay(`payout ${context.results.n}`, context),
-          count === 1 ? Effect.fail("lost") : Effect.succeed(context.to.Ship())
-        )
+      const layer = layerOf(
+        bank,
+        Pay(bank, () => inputs.shift()!)
       )
-      .compensate({ Ship: bank.refund })
-    return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", "payout 1", "payout 3"))
-  })
+      return Effect.map(play(layer, steps), () => {
+        bank.check("reserve", "payout 1", ...(name === "a join" ? [] : ["quote 1"]))
+      })
+    }
+  )
 
   it.effect.each(["state", "branch"])("gives work a new key after the catch of its %s has used the key", (place) => {
     const bank = new Bank()
@@ -319,32 +299,6 @@ describe("a retry that goes back", () => {
     )
     return Effect.map(play(layerOf(bank, Pay), retriedTwice(bank)), () => bank.check("reserve", ...kept))
   })
-
-  it.effect("undoes a repeated join with other results by its new key after a death", () =>
-    Effect.gen(function* () {
-      const [bank, memory] = [new Bank(), new Memory()]
-      const paying = yield* Deferred.make<void>()
-      let count = 0
-      const Pay = Order.split("Pay", { n: () => Effect.sync(() => ++count) })
-        .join(Join.all, (context) =>
-          bank
-            .pay(`payout ${context.results.n}`, context)
-            .pipe(
-              Effect.andThen(
-                count === 1 ? Effect.void : Effect.andThen(Deferred.succeed(paying, undefined), Effect.never)
-              ),
-              Effect.as(context.to.Ship())
-            )
-        )
-        .compensate({}, { unfinished: bank.refund })
-      const journal = () => Layer.succeed(Journal, make(memory))
-      const first = Effect.andThen(failed, Effect.andThen(Durable.retry(Order, id), Deferred.await(paying)))
-      yield* play(layerOf(bank, Pay, { shutdownTimeout: 0 }), first, journal())
-      yield* Effect.provide(Durable.cancel(Order, id), Layer.provide(Durable.client(Order), journal()))
-      yield* play(layerOf(bank, Pay), ended, journal())
-      bank.check("payout 1")
-    })
-  )
 
   it.effect("keeps the key of work whose catch has not read it", () => {
     const bank = new Bank()

@@ -133,15 +133,17 @@ describe.each(kinds)("%s", (kind) => {
 
   if (kind === "deaths") return
 
-  it.effect("a callee with another input has other keys, and one with the first input has the first keys", () => {
-    const inputs = [1, 2, 1]
-    // A parked caller asks for the input again.
-    const given = kind === "journal" || kind === "retry" ? "branch" : "state"
-    const others = /in memory/.test(kind) ? once(2) : ["mail 2", "fee 2", "send 2"]
-    return Effect.map(play({ kind, place: given, trouble: "callee fails", input: () => inputs.shift()! }), (bank) =>
-      bank.check(...once(1), ...others, "receipt")
-    )
-  })
+  // After an operator's retry, another input blocks the run.
+  if (!kind.startsWith("retry"))
+    it.effect("a callee with another input has other keys, and one with the first input has the first keys", () => {
+      const inputs = [1, 2, 1]
+      // A parked caller asks for the input again.
+      const given = kind === "journal" ? "branch" : "state"
+      const others = /in memory/.test(kind) ? once(2) : ["mail 2", "fee 2", "send 2"]
+      return Effect.map(play({ kind, place: given, trouble: "callee fails", input: () => inputs.shift()! }), (bank) =>
+        bank.check(...once(1), ...others, "receipt")
+      )
+    })
 
   it.effect("all work has new keys after `unfinished` of the caller", () =>
     Effect.map(play({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {

@@ -1,5 +1,6 @@
 /** Keys of a callee in memory whose call may be repeated. A visit that repeats one of an earlier callee has the keys of that one. */
 
+import type { Call } from "../model.ts"
 import { isCallOfSignal } from "../storedNames.ts"
 import type { Frame } from "../undo/frame.ts"
 import { asData, type CalledVisits, type CalleeKeys, type KeptWork, type MatchedVisit } from "./CalleeKeys.ts"
@@ -85,8 +86,8 @@ export class RepeatedCalleeKeys extends RunKeys {
     }
   }
 
-  override keysOfCallee(input: unknown, generation: WorkId | undefined, acts: () => void): CalleeKeys | undefined {
-    return super.keysOfCallee(input, generation, () => {
+  override keysOfCallee(call: Call, acts: () => void): CalleeKeys | undefined {
+    return super.keysOfCallee(call, () => {
       this.callee.acts()
       acts()
     })

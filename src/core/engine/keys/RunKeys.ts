@@ -5,7 +5,8 @@
  * These are the keys of a run in memory. `RepeatedCalleeKeys` and `DurableKeys` add what an earlier callee or process has done.
  */
 import type { Cause, Effect } from "effect"
-import type { CompletedStep, Keys, Node, Signals } from "../model.ts"
+import type { OtherCallee } from "../../graph/Spec.ts"
+import type { Call, CompletedStep, Keys, Node, Signals } from "../model.ts"
 import { isCallOfSignal, keyOfWaiting } from "../storedNames.ts"
 import { type Frame, guardStartOf } from "../undo/frame.ts"
 import { CalledVisits, CalleeKeys, type KeptWork } from "./CalleeKeys.ts"
@@ -180,10 +181,15 @@ export class RunKeys implements Keys {
     return undefined
   }
 
-  keysOfCallee(input: unknown, generation: WorkId = first, acts: () => void): CalleeKeys | undefined {
+  keysOfCallee(call: Call, acts: () => void): CalleeKeys | undefined {
     if (!this.mayRepeatCalls) return undefined
+    const { generation, input } = call
     const oldest = generation.number === 1 ? generation : this.generations.firstOf(generation)
-    return new CalleeKeys(this.calledVisits, input, this.originOfCallee(input, generation, oldest), acts)
+    return new CalleeKeys(this.calledVisits, input, this.originOfCallee(call, oldest), acts)
+  }
+
+  beforeRun(_call: Call): ReadonlyArray<OtherCallee> {
+    return []
   }
 
   protected get mayRepeatCalls(): boolean {
@@ -191,7 +197,7 @@ export class RunKeys implements Keys {
   }
 
   /** Returns the function that gives the origin of a callee in memory. `oldest` is the first generation that has made the same call. */
-  protected originOfCallee(_input: unknown, _generation: WorkId, oldest: WorkId): () => string {
+  protected originOfCallee(_call: Call, oldest: WorkId): () => string {
     return this.laterCalleeIdOf(oldest)
   }
 

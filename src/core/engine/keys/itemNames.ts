@@ -4,7 +4,7 @@
  */
 import { Formatter, Predicate } from "effect"
 import { hash } from "../../base/hash.ts"
-import { identityOf } from "../../base/sameValue.ts"
+import { fingerprintOfIdentity, identityOf } from "../../base/sameValue.ts"
 import type { Named } from "./idempotencyKeys.ts"
 
 /** An item with its position, and with the name that the program gives it. */
@@ -20,17 +20,34 @@ export interface StoredItem extends Named {
   readonly item?: unknown
 }
 
+/** What names an item: the function `name`, the item itself if it is a text or a number, or the content of an object. */
+export type Naming = "name" | "value" | "content"
+
+export const namingOf = ({ item, name }: Item): Naming => {
+  if (name !== undefined) return "name"
+  return Predicate.isObjectKeyword(item) ? "content" : "value"
+}
+
+/** Returns the naming of a stored item; `undefined` if the journal does not show it. */
+export const namingOfStored = (stored: StoredItem): Naming | undefined => {
+  if (stored.identity !== undefined) return "content"
+  if (!("item" in stored)) return undefined
+  return withoutNumber(stored.name) === storable(contentOf(stored.item)) ? namingOf({ item: stored.item }) : "name"
+}
+
 /**
  * Texts that the objects among the items of one visit have had. An object that is the same value gets the same text again, also if its
  * properties come in another order.
  */
 export class ItemTexts {
-  private readonly texts = new Map<string, string>()
+  private readonly texts = new Map<number, string>()
   private readonly withoutIdentity = new Map<number | undefined, StoredItem>()
 
-  constructor(stored: ReadonlyArray<StoredItem> = []) {
+  /** `noted` has the names of items by the fingerprints of their contents. */
+  constructor(stored: ReadonlyArray<StoredItem> = [], noted: Iterable<readonly [number, string]> = []) {
+    for (const [fingerprint, name] of noted) this.texts.set(fingerprint, withoutNumber(name))
     for (const one of stored) {
-      if (one.identity !== undefined) this.texts.set(one.identity, withoutNumber(one.name))
+      if (one.identity !== undefined) this.texts.set(fingerprintOfIdentity(one.identity), withoutNumber(one.name))
       else if (Predicate.isObjectKeyword(one.item)) this.withoutIdentity.set(one.index, one)
     }
   }
@@ -39,8 +56,9 @@ export class ItemTexts {
     const earlier = this.withoutIdentity.get(index)
     // Those releases have named an item as it was passed, also with properties that its payload has not stored.
     if (earlier !== undefined && contains(earlier.item, item)) return withoutNumber(earlier.name)
-    const text = this.texts.get(identity) ?? contentOf(item)
-    this.texts.set(identity, text)
+    const fingerprint = fingerprintOfIdentity(identity)
+    const text = this.texts.get(fingerprint) ?? contentOf(item)
+    this.texts.set(fingerprint, text)
     return text
   }
 }

@@ -2,8 +2,9 @@
  * What a visit of a durable run has used its keys for, beside its payload. The metadata of the run has this until its next visit has
  * written something. A retry that goes back reads them, so that no other request gets a key that a partner knows.
  */
-import { readUse, useKinds } from "../storedNames.ts"
-import { first, type WorkId } from "./idempotencyKeys.ts"
+import { itemUses, readUse, useKinds } from "../storedNames.ts"
+import { first, type Named, type WorkId } from "./idempotencyKeys.ts"
+import type { Naming } from "./itemNames.ts"
 
 export type UseKind = keyof typeof useKinds
 
@@ -25,3 +26,14 @@ export const usesIn = (metadata: Iterable<readonly [string, number]>, seq: numbe
     const use = readUse(name)
     return use?.seq === seq ? [[use.name, value]] : []
   })
+
+/** Returns the name of the use that has the fingerprint of an item. */
+export const itemUse = (naming: Naming, { name }: Named): string => `${itemUses[naming]}${name}`
+
+const namings: ReadonlyArray<Naming> = ["name", "value", "content"]
+
+/** Reads the name of a use; `undefined` unless it is that of an item. */
+export const readItemUse = (use: string): (Named & { readonly naming: Naming }) | undefined => {
+  const naming = namings.find((naming) => use.startsWith(itemUses[naming]))
+  return naming && { naming, name: use.slice(itemUses[naming].length) }
+}

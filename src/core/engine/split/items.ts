@@ -15,6 +15,7 @@ import type { Claims, Produced } from "./branchSignals.ts"
 
 /** Branch that may start. */
 export interface Branch extends Pick<CompletedBranch, "label"> {
+  /** Position among the results. */
   readonly index: number
   /** Name that identifies the branch, whatever the order of the branches is. */
   readonly named: Named
@@ -40,8 +41,8 @@ export interface BranchKind {
 }
 
 /** Returns the name of a branch in events, and its index if it is an item. */
-export const nameInEvents = ({ index, label }: Pick<Branch, "index" | "label">): BranchOfEvent =>
-  label.branch === undefined ? { branch: label.name ?? index, index } : { branch: label.branch }
+export const nameInEvents = ({ label: { branch, index = 0, name } }: Pick<Branch, "label">): BranchOfEvent =>
+  branch === undefined ? { branch: name ?? index, index } : { branch }
 
 export const labelItem = (visit: Visit, naming: AnyFunction | undefined, item: unknown, index: number): Label => {
   if (naming === undefined) return { index, item }
@@ -135,6 +136,20 @@ export class Streamed {
   constructor(stream: Stream.Stream<unknown, unknown, unknown>, branchOf: BranchOf) {
     this.stream = stream
     this.branchOf = branchOf
+  }
+
+  /** Returns branches as a stream that reads each of them only when it is requested. */
+  static branchesOf(source: Branches | Streamed): Stream.Stream<Branch, unknown, unknown> {
+    if (source instanceof Streamed)
+      return Stream.mapEffect(source.stream, (item) => Effect.sync(() => source.branchOf(item, source.index++)))
+    const next = Effect.sync(() => {
+      const branch = source.next()
+      return branch && ([branch, undefined] as const)
+    })
+    return Stream.ensuring(
+      Stream.unfold(undefined, () => next),
+      Effect.sync(() => source.close())
+    )
   }
 
   /** Requests the next item. The stream runs in one fiber, which waits between two requests. */

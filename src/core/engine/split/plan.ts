@@ -7,7 +7,7 @@ import { giving, ItemVisit } from "../contexts.ts"
 import { checkItem } from "../discouragedForms.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
 import { ItemName, ItemNames } from "../keys/itemNames.ts"
-import type { Label, Perform, Visit } from "../model.ts"
+import type { ItemList, Label, Perform, Visit } from "../model.ts"
 import { isSurrounding } from "../policies.ts"
 import { allOrNothing, type Choosing, isCall, undoOfBegun, undoOfBranch } from "../undo/compensations.ts"
 import { callForBranch } from "../work/calling.ts"
@@ -71,8 +71,8 @@ export const joinItems = (
     undo: undoOfBranch(state, compensation),
     unfinished: undoOfBegun(state, compensation),
     policies: policies.filter(isSurrounding),
-    begin: (visit, { index, label, named }) =>
-      workOf(index)(new ItemVisit(visit, visit.frame, named, label.item, index)),
+    begin: (visit, { label: { index = 0, item }, named }) =>
+      workOf(index)(new ItemVisit(visit, visit.frame, named, item, index)),
     isStored: journal !== undefined,
     claim:
       signal &&
@@ -80,6 +80,8 @@ export const joinItems = (
         claims.claim(signal, named, (signal) => giving(visit, { item, index, signal }, named))),
     calls: isCall(each)
   }
+  // An item that only waits for a signal does no work, and so needs no key.
+  const list = signal ? undefined : { kind, isNamed: name !== undefined, showsItems: strategy._tag !== "all" }
   return fanOut(
     {
       rule: rulesOf(state, strategy, Function.identity),
@@ -105,7 +107,8 @@ export const joinItems = (
         if (isDurable) checkItem(run, label, branch.named, services)
         return isDurable && kind.undo !== undefined ? { ...branch, original: { ...label, item: copyOf(item) } } : branch
       })
-    }
+    },
+    list
   )
 }
 
@@ -126,9 +129,16 @@ const signalOf = (work: BranchWork): BranchSignal | undefined =>
 
 const fanOut = (
   plan: Plan,
-  branchesOf: (visit: Visit, services: Context.Context<never>) => Branches | Streamed
+  branchesOf: (visit: Visit, services: Context.Context<never>) => Branches | Streamed,
+  list?: ItemList
 ): Perform => {
   const fan = (visit: Visit): AnyEffect =>
-    Effect.withFiber((parent) => new FanOut(plan, visit, parent, branchesOf(visit, parent.context)).run())
+    Effect.withFiber((parent) => {
+      const { journal, keys } = visit.runtime
+      const branches = branchesOf(visit, parent.context)
+      if (journal === undefined || list === undefined || !keys.format.storesItems)
+        return new FanOut(plan, visit, parent, branches).run()
+      return Effect.flatMap(journal.continueItems(branches, list), (all) => new FanOut(plan, visit, parent, all).run())
+    })
   return plan.compensated || plan.listens ? (visit) => allOrNothing(visit, fan) : fan
 }

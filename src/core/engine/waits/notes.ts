@@ -102,15 +102,16 @@ export interface NotesData {
   readonly isOrdered?: true | undefined
   /** Present if the run was being undone when it was blocked, with the reason of the rollback. */
   readonly undoing?: { readonly reason?: string | undefined }
-  /** Present if the run is blocked for a function of `Durable.once`. */
+  /** Present if the run is blocked until an operator decides. */
   readonly undecided?: Undecided | undefined
 }
 
-/** Function of which only an operator can say whether it has written its SQL. */
+/** Work of which only an operator can say whether it has taken effect. */
 export interface Undecided {
-  readonly key: string
-  /** Whether the function executes beside the work of its state. */
-  readonly isBeside: boolean
+  /** Key of the work, if that is a function of `Durable.once`. */
+  readonly key?: string
+  /** Whether that function executes beside the work of its state. */
+  readonly isBeside?: boolean
 }
 
 /** Notes of the times that a visit hears during its work. */

@@ -3,9 +3,10 @@
  */
 import { Cause, Effect, Exit } from "effect"
 import { CompensationFailed } from "../../base/Errors.ts"
-import type { AnyEffect, BranchCall, CallOptions, CallWork, CompletedSteps } from "../../graph/Spec.ts"
+import type { AnyEffect, BranchCall, CallOptions, CallWork, CompletedSteps, OtherCallee } from "../../graph/Spec.ts"
 import { IsCovered } from "../call/Awaiting.ts"
 import { withResults } from "../contexts.ts"
+import { first } from "../keys/idempotencyKeys.ts"
 import type { BegunStep, Perform, Steps, Transition, Undo, Visit } from "../model.ts"
 import { invalidResult, isUsable, tagOf } from "../result.ts"
 import { warnOfStepsInMemory } from "../run/durableCaller.ts"
@@ -45,8 +46,15 @@ const running = (
   { isLeft, name, undo }: Pick<CallOptions, "isLeft"> & { readonly name: string; readonly undo: Undo }
 ): AnyEffect => {
   const { frame, named, payload, runtime: run } = visit
+  let isOfAttempt = false
+  const { attempt, context } = visit
+  const readAttempt = () => {
+    isOfAttempt = true
+    return attempt
+  }
+  if (run.journal !== undefined) Object.defineProperty(context, "attempt", { get: readAttempt })
   // The context has what its type promises.
-  const given: unknown = input(visit.context as never)
+  const given: unknown = input(context as never)
   if (!isUsable(given)) throw invalidResult(run.workflow, state, `the input of '${callee.name}'`, given)
   const generation = run.keys.generationOfCall(named, frame)
   const refused = refusedCall(run, callee, generation)
@@ -57,7 +65,9 @@ const running = (
   let called: CalledRun | undefined
   let step: BegunStep | undefined
   const undoLog = run.undoLog?.ofCallee(callee.name, named)
-  const calleeKeys = run.keys.keysOfCallee(given, generation, () => takeTurns(frame))
+  let others: ReadonlyArray<OtherCallee> = []
+  const call = { input: given, attempt, isOfAttempt, generation: generation ?? first }
+  const calleeKeys = run.keys.keysOfCallee(call, () => takeTurns(frame))
   const calling = callee.run(given, {
     isLeft,
     id: `${run.id}/${name}`,
@@ -68,6 +78,7 @@ const running = (
     calleeKeys,
     undoLog,
     repeats: run.keys.earlierCallees(named, generation),
+    resembles: () => others,
     caller: { workflow: run.workflow, runId: run.id, state },
     callingRun: run,
     compensationTimeout: run.compensationTimeout,
@@ -78,6 +89,7 @@ const running = (
     // call.
     adoptRun: (id) =>
       Effect.suspend(() => {
+        others = run.keys.beforeRun(call)
         // Such a callee has keys of its own, and may read them in any process.
         calleeKeys?.acts()
         called = { id, mayBeMissing: true }

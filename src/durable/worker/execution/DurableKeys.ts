@@ -1,5 +1,5 @@
 /** Keys of a durable run. They continue those of earlier processes, and those of the visits that a retry has gone behind. */
-import type { Effect } from "effect"
+import type { Cause, Effect } from "effect"
 import { fingerprintOf } from "../../../core/base/sameValue.ts"
 import { CalledVisits } from "../../../core/engine/keys/CalleeKeys.ts"
 import {
@@ -12,25 +12,30 @@ import {
   type WorkId
 } from "../../../core/engine/keys/idempotencyKeys.ts"
 import { ItemTexts } from "../../../core/engine/keys/itemNames.ts"
-import { type KeyUse, type UseKind, useName, usesIn } from "../../../core/engine/keys/keyUses.ts"
+import { type KeyUse, readItemUse, type UseKind, useName, usesIn } from "../../../core/engine/keys/keyUses.ts"
 import { formatOf, type RunFormat } from "../../../core/engine/keys/RunFormat.ts"
 import { type Keyed, RunKeys } from "../../../core/engine/keys/RunKeys.ts"
-import type { RunJournal } from "../../../core/engine/model.ts"
+import type { Call, RunJournal } from "../../../core/engine/model.ts"
 import { useEntry } from "../../../core/engine/storedNames.ts"
 import { begunAround, type Frame } from "../../../core/engine/undo/frame.ts"
+import type { OtherCallee } from "../../../core/graph/Spec.ts"
 import type { EarlierVisits } from "../../encoding/earlierVisits.ts"
 import { storedItems } from "../../encoding/keptItems.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import type { Finality } from "../undo/Finality.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
+import type { CurrentVisit } from "./CurrentVisit.ts"
+import type { Doubts } from "./Doubts.ts"
 
 /** The execution whose keys these are. */
-interface KeyOwner extends Pick<RunJournal, "resumed" | "visit"> {
+interface KeyOwner extends Pick<RunJournal, "resumed" | "stop"> {
+  readonly visit: CurrentVisit
   readonly loaded: LoadedRun
   readonly parts: VisitParts
   readonly finality: Finality
   /** `undefined` unless a retry has gone behind visits of the run, or of its caller. */
   readonly earlier: EarlierVisits | undefined
+  readonly doubts: Doubts
   readonly writeMetadata: Effect.Effect<void>
 }
 
@@ -50,7 +55,7 @@ export class DurableKeys extends RunKeys {
   }
 
   override get isWatched(): boolean {
-    return this.run.node.catches
+    return this.run.node.catches || this.owner.doubts.arePossible
   }
 
   protected override get mayRepeatCalls(): boolean {
@@ -66,8 +71,13 @@ export class DurableKeys extends RunKeys {
   }
 
   protected override makeItemTexts(): ItemTexts {
-    const { parts, visit } = this.owner.loaded
-    return new ItemTexts(visit.seq === this.run.seq ? storedItems(parts) : [])
+    const { earlier, loaded } = this.owner
+    const { metadata, seq } = this.run
+    const noted = [...(earlier?.usesAt(seq) ?? []), ...usesIn(metadata, seq)].flatMap(([use, fingerprint]) => {
+      const item = readItemUse(use)
+      return item?.naming === "content" ? [[fingerprint, item.name] as const] : []
+    })
+    return new ItemTexts(loaded.visit.seq === seq ? storedItems(loaded.parts) : [], noted)
   }
 
   override enter(seq: number, state: string, payload: unknown): void {
@@ -79,6 +89,9 @@ export class DurableKeys extends RunKeys {
     const { seq } = this.run
     const generation = this.generationOfKey(named, frame)
     return () => {
+      const { doubts } = this.owner
+      if (seq === this.run.seq && doubts.arePossible)
+        doubts.beforeKey(generation ?? first, typeof use === "string" ? undefined : fingerprintOf(use.input))
       this.noteUse(use, seq, generation)
       return this.keyAt(seq, generation)
     }
@@ -114,14 +127,29 @@ export class DurableKeys extends RunKeys {
     return this.owner.writeMetadata
   }
 
-  protected override originOfCallee(input: unknown, generation: WorkId, oldest: WorkId): () => string {
+  protected override originOfCallee(call: Call, oldest: WorkId): () => string {
+    const { generation, input } = call
     const { metadata, seq } = this.run
     const own = this.laterCalleeIdOf(oldest)
     return () => {
-      const fingerprint = fingerprintOf(input)
+      const [fingerprint, attempt] = [fingerprintOf(input), fingerprintOf([call.attempt, generation.number])]
+      if (seq === this.run.seq) this.owner.doubts.beforeCalleeInMemory(call, fingerprint, attempt)
+      metadata.set(useEntry(seq, useName("attempt", generation)), attempt)
       metadata.set(useEntry(seq, useName("call", generation)), fingerprint)
       return this.owner.earlier?.originAt(seq, oldest, fingerprint) ?? own()
     }
+  }
+
+  override beforeRun(call: Call): ReadonlyArray<OtherCallee> {
+    const { doubts, earlier, visit } = this.owner
+    const { generation } = call
+    doubts.beforeRun(generation)
+    if (!isFirstGeneration(generation)) {
+      const [id] = doubts.isSameCall(call) ? this.calleesBefore(generation.branch, generation) : []
+      return id === undefined ? [] : [{ id, isWhole: visit.migrated !== undefined }]
+    }
+    const work = earlier?.workOf(this.run.seq) ?? doubts.otherVisits()[0]?.work
+    return [...(earlier?.calleesOf(work, generation) ?? [])].map((id) => ({ id, isWhole: true }))
   }
 
   override get calledVisits(): CalledVisits {
@@ -171,7 +199,12 @@ export class DurableKeys extends RunKeys {
     this.owner.finality.called(id, replaced)
   }
 
+  override endGeneration(generation: WorkId | undefined, cause: Cause.Cause<unknown>): Effect.Effect<void> | undefined {
+    return this.owner.stop.blockedFor === undefined ? super.endGeneration(generation, cause) : undefined
+  }
+
   override failGeneration(generation: WorkId | undefined): void {
+    if (this.owner.stop.blockedFor !== undefined) return
     this.owner.parts.undoProgress.failed(generation?.branch, this.end(this.run.seq, generation, true))
   }
 }

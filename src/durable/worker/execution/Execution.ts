@@ -6,10 +6,11 @@ import { Cause, Duration, Effect, Exit, Function } from "effect"
 import { isEnded, type RunStatus } from "../../../core/base/status.ts"
 import { OnLeftBehind } from "../../../core/engine/call/Awaiting.ts"
 import type { Named, WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { CompletedStep, Node, RunJournal, Transition } from "../../../core/engine/model.ts"
+import type { CompletedStep, ItemList, Node, RunJournal, Transition } from "../../../core/engine/model.ts"
 import { Run } from "../../../core/engine/run/Run.ts"
 import { start, startUnwinding } from "../../../core/engine/run/start.ts"
 import { reportFailed } from "../../../core/engine/run/unhandledFailures.ts"
+import type { Branches, Streamed } from "../../../core/engine/split/items.ts"
 import { type NotesData, Parked, readNotes } from "../../../core/engine/waits/notes.ts"
 import type { Address } from "../../../core/graph/Spec.ts"
 import type { RunResumed } from "../../../core/types/Event.ts"
@@ -22,7 +23,7 @@ import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { withinSpan } from "../../encoding/startSpan.ts"
 import { StepsNotKept } from "../../journal/durableErrors.ts"
 import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
-import { isCallee, isWorkedOn } from "../../journal/runStatus.ts"
+import { awaitingDecision, isCallee, isWorkedOn } from "../../journal/runStatus.ts"
 import type { ReadableRun } from "../../versions/Reader.ts"
 import type { Host } from "../Host.ts"
 import { reportLeftOver } from "../leftOver.ts"
@@ -33,7 +34,9 @@ import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
 import { rollbackOf } from "../undo/terminated.ts"
 import { VisitParts } from "../undo/VisitParts.ts"
 import { VisitUndoLog } from "../undo/VisitUndoLog.ts"
+import { BegunItems } from "./BegunItems.ts"
 import { CurrentVisit } from "./CurrentVisit.ts"
+import { Doubts } from "./Doubts.ts"
 import { DurableKeys } from "./DurableKeys.ts"
 import { DurableTiming } from "./DurableTiming.ts"
 import { Inbox } from "./Inbox.ts"
@@ -64,6 +67,7 @@ export class Execution implements RunJournal {
   private readonly values: ReadBack
   readonly parts: VisitParts
   readonly earlier: EarlierVisits | undefined
+  readonly doubts: Doubts
   readonly inbox: Inbox
   readonly accepted: AcceptedValues
   readonly encoder: RunEncoder
@@ -98,6 +102,7 @@ export class Execution implements RunJournal {
     this.cells = cells
     this.values = new ReadBack(codecs, inputReader(codecs, graph.start, loaded.input), visit)
     this.earlier = readEarlier(loaded, cells)
+    this.doubts = new Doubts(host.code, this)
     this.payload = payload
     const timeout = deadline === undefined ? undefined : Duration.millis(deadline - startedAt)
     const settings = {
@@ -198,8 +203,8 @@ export class Execution implements RunJournal {
     if (stopped === "suspended") {
       const { parts, reason } = this
       const { held, rested } = this.waits
-      const { asBlocked } = this.stop
-      if (held !== undefined && rested === undefined && asBlocked === undefined) return this.write({ standing: held })
+      const { blockedFor } = this.stop
+      if (held !== undefined && rested === undefined && blockedFor === undefined) return this.write({ standing: held })
       const status = this.status === "undoing" ? "undoing" : "running"
       // The next process repeats the work, and with it the changes of the store. Those of stored branches are written already.
       if (status === "running") this.cells.settle()
@@ -210,8 +215,11 @@ export class Execution implements RunJournal {
       }
       const notes = this.visit.notesOfRestart
       const due = this.standing(status, { wakeAt: this.host.now(), notes, reason })
-      const standing = asBlocked?.(due) ?? due
-      return this.write({ standing, parts: completed })
+      if (blockedFor === undefined) return this.write({ standing: due, parts: completed })
+      return Effect.andThen(
+        this.write({ standing: awaitingDecision(due, blockedFor.reason, blockedFor.undecided), parts: completed }),
+        Effect.logWarning(`Run '${this.run.id}' of workflow '${this.run.workflow}' is blocked: ${blockedFor.reason}`)
+      )
     }
     if (Exit.isSuccess(exit)) {
       const standing = this.standing(this.run.node.rollsBack ? "undone" : "done")
@@ -315,6 +323,10 @@ export class Execution implements RunJournal {
       const isOnItsWay = standing === undefined || this.isOver || standing.status === "undoing"
       return isOnItsWay ? left : new Parked({ for: "transition", until: standing.wakeAt ?? at })
     })
+  }
+
+  continueItems(items: Branches | Streamed, list: ItemList): Effect.Effect<Branches | Streamed> {
+    return new BegunItems(this, list).continued(items)
   }
 
   get writeMetadata(): Effect.Effect<void> {

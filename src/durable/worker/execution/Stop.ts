@@ -1,7 +1,7 @@
 /** Early end of an execution, before its run parks or ends. */
 import { Effect, type Fiber, Latch } from "effect"
+import type { Undecided } from "../../../core/engine/waits/notes.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
-import type { StatusRecord } from "../../journal/Journal.ts"
 
 const reasons = { cancel: "cancelled", terminate: "terminated", pause: "paused" } as const
 
@@ -12,8 +12,8 @@ export class Stop {
   reason: "suspended" | "lost" | "paused" | "cancelled" | "terminated" | undefined
   /** Fiber that executes the run, once it has started. */
   fiber: Fiber.Fiber<unknown, unknown> | undefined
-  /** Turns the status from which the visit would restart into that of a blocked run. Present if the run is left for an operator. */
-  asBlocked: ((due: StatusRecord) => StatusRecord) | undefined
+  /** What an operator has to decide, if the run is left for that. */
+  blockedFor: { readonly reason: string; readonly undecided: Undecided } | undefined
   /** Opened when the run is left to another process. It is created at its first use. */
   private leaving: Latch.Latch | undefined
   /** The same for a termination. */
@@ -56,6 +56,16 @@ export class Stop {
     if (this.reason === "terminated") return ended
     this.ending ??= Latch.makeUnsafe()
     return Effect.raceFirst(undo(), Effect.andThen(this.ending.await, ended))
+  }
+
+  /**
+   * Leaves the run to an operator, unless it ends anyway. The visit stops as if its process did. A failure would reach the policies of the
+   * state, and its rollback would undo the steps around work that may have taken effect.
+   */
+  block(reason: string, undecided: Undecided): void {
+    if (this.isToEnd || this.isSuspended) return
+    this.blockedFor = { reason, undecided }
+    this.leave("suspended")
   }
 
   /** Executes a compensation, or a wait, as long as the run is not left to another process. */

@@ -3,10 +3,11 @@ import { Result } from "effect"
 import { useName } from "../../../core/engine/keys/keyUses.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { readUse } from "../../../core/engine/storedNames.ts"
-import type { EarlierVisit, EarlierVisits } from "../../encoding/earlierVisits.ts"
+import { type Entries, markOfLeft, metadataIn } from "../../encoding/metadata.ts"
+import { type EarlierVisit, type EarlierVisits, readEarlier } from "../../encoding/earlierVisits.ts"
 import { storedIdentityOf } from "../../encoding/storedIdentity.ts"
-import type { Change } from "../../journal/Journal.ts"
-import { unclaimedWait } from "../../journal/names.ts"
+import type { Change, LoadedRun } from "../../journal/Journal.ts"
+import { chosenState, metadataCell, unclaimedWait } from "../../journal/names.ts"
 import type { WorkflowCode } from "../WorkflowCode.ts"
 
 type Next = NonNullable<Change["next"]>
@@ -27,13 +28,30 @@ export const noteRepeats = (
 
 type Texts = Pick<WorkflowCode, "codecs" | "migrations">
 
-/** Lets the next visit, `seq`, repeat an earlier one with the same state and the same payload, if there is one. */
-export const repeatSame = (code: Texts, earlier: EarlierVisits, seq: number, next: Next): void => {
+/**
+ * Lets the next visit, `seq`, repeat an earlier one with the same state and the same payload, if there is one. Only a visit that an operator
+ * has chosen repeats one of a run with another input.
+ */
+const repeatSame = (code: Texts, earlier: EarlierVisits, seq: number, next: Next, isChosen = false): void => {
   let identity: string | undefined
   earlier.repeat(seq, (visit) => {
     identity ??= identityOfVisit(code, next)
-    return presentIdentityOf(code, visit) === identity
+    return (isChosen || !visit.isOther) && presentVisitOf(code, visit).identity === identity
   })
+}
+
+/**
+ * Returns the entry with the metadata for a next visit that the work of the run has not chosen. A visit that a migration has moved has
+ * repeated nothing.
+ */
+export const metadataFor = (code: Texts, run: LoadedRun, next: Next, by: "operator" | "migration"): Entries => {
+  const { seq } = run.visit
+  const metadata = new Map(Object.entries({ ...metadataIn(run.cells), ...markOfLeft(run) }))
+  const earlier = readEarlier(run, { metadata })
+  if (by === "migration") earlier?.takeBack(seq)
+  else if (earlier !== undefined) metadata.set(chosenState(next.place), 1)
+  if (earlier !== undefined) repeatSame(code, earlier, seq + 1, next, by === "operator")
+  return { [metadataCell]: JSON.stringify(Object.fromEntries(metadata)) }
 }
 
 /** Removes the uses of earlier visits, which the journal has with those. Those that decide `run.workKey` of a repeated visit stay. */
@@ -57,16 +75,25 @@ const isUnclaimedWait = ({ graph }: WorkflowCode, run: Run): boolean => {
 const identityOfVisit = ({ codecs }: Texts, { payload, place }: Pick<Next, "place" | "payload">): string =>
   `${place} ${storedIdentityOf(codecs.payload(place), payload)}`
 
-const identities = new WeakMap<EarlierVisit, string>()
+/** An earlier visit as the present code would write it. */
+interface PresentVisit {
+  readonly place: string
+  /** Absent if the present code cannot read the visit, or if its state is gone and its runs have moved to another one. */
+  readonly identity?: string
+}
 
-/** Returns the identity of a visit as the present code would write it; an empty text if that cannot read it. */
-const presentIdentityOf = (code: Texts, visit: EarlierVisit): string => {
-  const convert = () => {
-    const { payload, place } = code.migrations.visit({ ...visit, seq: visit.work.seq, at: 0 })
+const presentVisits = new WeakMap<EarlierVisit, PresentVisit>()
+
+export const presentVisitOf = (code: Texts, visit: EarlierVisit): PresentVisit => {
+  const convert = (): PresentVisit => {
+    const stored = { ...visit, seq: visit.work.seq, at: 0 }
+    const { payload, place } = code.migrations.visit(stored, "inPlace")
+    if (place !== visit.place && code.migrations.moves(stored)) return { place }
     const codec = code.codecs.payload(place)
-    return identityOfVisit(code, { place, payload: codec.rewrite(codec.decode(payload)) })
+    const identity = Result.try(() => identityOfVisit(code, { place, payload: codec.rewrite(codec.decode(payload)) }))
+    return Result.isSuccess(identity) ? { place, identity: identity.success } : { place }
   }
-  const identity = identities.get(visit) ?? Result.getOrElse(Result.try(convert), () => "")
-  identities.set(visit, identity)
-  return identity
+  const present = presentVisits.get(visit) ?? Result.getOrElse(Result.try(convert), () => ({ place: visit.place }))
+  presentVisits.set(visit, present)
+  return present
 }

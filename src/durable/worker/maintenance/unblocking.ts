@@ -2,10 +2,9 @@
 import { Clock, Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../../core/base/status.ts"
-import { undecidedOf } from "../../encoding/onceRecords.ts"
 import { forEachPage } from "../../journal/forEachPage.ts"
 import type { Counts, Journal, LoadedRun } from "../../journal/Journal.ts"
-import { unblocked } from "../../journal/runStatus.ts"
+import { unblocked, undecidedOf } from "../../journal/runStatus.ts"
 import type { Reader } from "../../versions/Reader.ts"
 
 /**

@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Undecided } from "../../../core/engine/waits/notes.ts"
 import type { EarlierWork } from "../../encoding/earlierVisits.ts"
-import { type NotedResult, type OnceRecord, recordOf, withUndecided } from "../../encoding/onceRecords.ts"
+import { type NotedResult, type OnceRecord, recordOf } from "../../encoding/onceRecords.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { earlierCell, metadataCell } from "../../journal/names.ts"
 import type { Execution } from "../execution/Execution.ts"
@@ -56,24 +56,12 @@ const readRecord = (
     return hasEndedThere ? { results: record.results } : record
   })
 
-/**
- * Blocks a run at a function that may have written its SQL. The visit stops as if its process did. A failure would reach the policies
- * of the state, and its rollback would undo the steps around SQL that may stand.
- */
-export const blockForDecision = ({ run, stop }: Execution, undecided: Undecided): Effect.Effect<never> =>
+/** Blocks a run at a function that may have written its SQL. */
+export const blockForDecision = ({ run, stop }: Execution, undecided: Required<Undecided>): Effect.Effect<never> =>
   Effect.suspend(() => {
-    if (stop.isToEnd || stop.isSuspended) return Effect.interrupt
-    const reason = `state '${run.state}' repeats \`Durable.once\` under the key '${undecided.key}', and an earlier release has not recorded whether its SQL was written. Check your data. If the SQL was written, use \`Durable.retry\` with \`from\` to continue in the next state. If not, \`Durable.retry\` without options executes it`
-    const warning = `Run '${run.id}' of workflow '${run.workflow}' is blocked: ${reason}`
-    return Effect.flatMap(Effect.logWarning(warning), () => {
-      stop.asBlocked = (due) => ({
-        ...due,
-        status: "blocked",
-        wakeAt: undefined,
-        notes: withUndecided(due.notes, undecided),
-        reason
-      })
-      stop.leave("suspended")
-      return Effect.interrupt
-    })
+    stop.block(
+      `state '${run.state}' repeats \`Durable.once\` under the key '${undecided.key}', and an earlier release has not recorded whether its SQL was written. Check your data. If the SQL was written, use \`Durable.retry\` with \`from\` to continue in the next state. If not, \`Durable.retry\` without options executes it`,
+      undecided
+    )
+    return Effect.interrupt
   })

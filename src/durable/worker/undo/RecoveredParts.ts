@@ -89,6 +89,11 @@ export class RecoveredParts {
     return undefined
   }
 
+  get branches(): ReadonlyArray<string> {
+    const begun = [...this.begun].flatMap(({ generation }) => generation?.branch?.name ?? [])
+    return [...Array.from(this.done.values(), ({ name }) => name), ...begun]
+  }
+
   /** Unfinished steps that no new step has continued. */
   get abandoned(): ReadonlyArray<BegunStep> {
     return [...this.begun].filter(

@@ -11,7 +11,7 @@ import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import { undoLeft } from "../../../core/engine/undo/rollbackTriggers.ts"
 import { isCalledRun, readCalleeStep } from "../../encoding/calleeSteps.ts"
 import { undoneBefore } from "../../encoding/earlierVisits.ts"
-import { isDone, isRefused } from "../../encoding/keptItems.ts"
+import { isDone, isRefused, writeItem } from "../../encoding/keptItems.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../../journal/Journal.ts"
 import { metadataCell, usedParts } from "../../journal/names.ts"
@@ -37,6 +37,7 @@ interface PartsRun {
   readonly visit: CurrentVisit
   readonly cells: StoreBuffer
   readonly stop: Stop
+  readonly doubts: { beforeWork(generation: WorkId): void }
   write(change: Pick<Change, "parts" | "settled" | "taken" | "cells">, branch?: Named): Effect.Effect<void>
 }
 
@@ -99,7 +100,8 @@ export class VisitParts implements PartJournal {
     this.count = Math.max(this.count, n + 1)
     const ofCallee = kind === "run" && !isCalledRun(part) ? readCalleeStep(part) : undefined
     if (ofCallee !== undefined) this.ofCallees.recover(ofCallee, readGeneration(part).branch)
-    if (kind === "over" || kind === "reply" || kind === "aside" || undoProgress.value?.parts.includes(n)) return
+    if (kind === "over" || kind === "reply" || kind === "aside" || kind === "called") return
+    if (undoProgress.value?.parts.includes(n)) return
     if (ofCallee?.work !== undefined && run.keys.calledVisits.hasEnded(ofCallee.work)) this.recovered.cutOff.add(n)
     else if (!isDone(part)) {
       // If work around this part is discarded before the part starts again, this part is undone with it.
@@ -159,12 +161,23 @@ export class VisitParts implements PartJournal {
     return state === undefined || this.owner.run.keys.generations.hasEnded({ state, number: state }) ? undefined : state
   }
 
+  /** Names of the branches that an earlier process has begun or completed, and that have not started again. */
+  get recoveredBranches(): ReadonlyArray<string> {
+    return this.recovered?.branches ?? none
+  }
+
+  /** Whether an earlier process has called a durable run for a branch, or for the state. */
+  hasCalledRun(branch: Named | undefined): boolean {
+    return this.recovered?.calleeOf(branch) !== undefined
+  }
+
   beginGeneration(generation: WorkId | undefined): void {
     this.recovered?.beginGeneration(generation)
   }
 
   valueOf(generation: WorkId | undefined): Option.Option<{ readonly value: unknown; readonly key: PartKey }> {
     const done = this.recovered?.takeDone(generation)
+    if (done !== undefined) this.owner.doubts.beforeWork(readGeneration(done))
     return done === undefined ? Option.none() : Option.some({ value: this.host.code.parts.valueOf(done), key: done })
   }
 
@@ -224,10 +237,19 @@ export class VisitParts implements PartJournal {
       // A branch whose value is stored does no work.
       if (before === undefined && step.undo.kind === "unfinished" && recovered?.hasDone(step.generation))
         return Effect.void
-      if (before === undefined) return owner.write({ parts: [this.partOf(step, step.storedAs)] })
+      if (before === undefined) return owner.write({ parts: this.withItem(step, this.partOf(step, step.storedAs)) })
       owner.run.steps.finish(before)
       return Effect.void
     })
+  }
+
+  /** Adds the item to the part of the run that it calls. The numbers of the other parts are in keys, so it has one below 0. */
+  private withItem({ generation }: BegunStep, part: Part): ReadonlyArray<Part> {
+    const { host, owner } = this
+    const item = generation?.branch && owner.visit.callingItems?.get(generation.branch.name)
+    if (item === undefined || part.kind !== "run") return [part]
+    const value = writeItem(item, undefined, host.options.payloadLimit)
+    return [part, { ...part, n: -1 - part.n, kind: "called", value, undo: false }]
   }
 
   ended(step: BegunStep, hasFinished: boolean): void {

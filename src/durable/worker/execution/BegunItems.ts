@@ -1,0 +1,201 @@
+/**
+ * Items of one attempt of a forEach, beside those that earlier attempts and processes have begun. `items` may return another list each time.
+ *
+ * - An item that has begun stays an item, also if it has left the list: a paid row is not among the unpaid ones any more.
+ * - A new item is in doubt if an earlier one is missing that may be the same, with other content or under another name.
+ *
+ * The metadata of the run has the items that are named by their content. Of the others, one is enough to show how they are named.
+ */
+import { Effect, Stream } from "effect"
+import { fingerprintOf } from "../../../core/base/sameValue.ts"
+import { generationOfCallee } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { type Naming, namingOf, namingOfStored } from "../../../core/engine/keys/itemNames.ts"
+import { itemUse, readItemUse, usesIn } from "../../../core/engine/keys/keyUses.ts"
+import type { ItemList, Label } from "../../../core/engine/model.ts"
+import { type Branch, type Branches, Listed, Streamed } from "../../../core/engine/split/items.ts"
+import { useEntry } from "../../../core/engine/storedNames.ts"
+import { hasItem, nameOfBranch, readItem, storedItems } from "../../encoding/keptItems.ts"
+import { readData } from "../../encoding/withoutSchema.ts"
+import type { Part } from "../../journal/Journal.ts"
+import type { Execution } from "./Execution.ts"
+
+/** Largest number of items that the metadata has. Each item of a stream needs a write of all of them. */
+const mostNoted = { list: 10_000, stream: 250 }
+
+/** Largest number of new items of a stream that wait for the earlier items to come. */
+const mostHeld = 1000
+
+/** An earlier item whose work may have taken effect. Parts of earlier releases do not always show its naming and its content. */
+interface Earlier {
+  readonly naming: Naming | undefined
+  readonly fingerprint: number | undefined
+}
+
+export class BegunItems {
+  private readonly owner: Execution
+  private readonly list: ItemList
+  /** Names of the items that the visit has had, or the one that it repeats. */
+  private readonly known = new Set<string>()
+  /** Earlier items that the list has not had so far, by their naming. */
+  private readonly missing = new Map<Naming | undefined, Set<string>>()
+  private readonly byContent = new Map<number, string>()
+  /** Items that an earlier process has begun and the list has not had so far, with the parts that have their content. */
+  private readonly begun: Map<string, Part | undefined>
+  /** Numbers of the items that the metadata has, by their naming. */
+  private readonly noted = { name: 0, value: 0, content: 0 }
+  private isUnwritten = false
+  /** Earlier item that has come under another name. All other names may have changed, too. */
+  private renamed: string | undefined
+  private held: Array<Branch> = []
+
+  constructor(owner: Execution, list: ItemList) {
+    const { doubts, earlier, run } = owner
+    this.owner = owner
+    this.list = list
+    this.begun = begunBefore(owner)
+    const repeated = earlier?.workOf(run.seq)
+    for (const [use, fingerprint] of earlier?.usesAt(run.seq) ?? []) {
+      const item = readItemUse(use)
+      if (item === undefined) continue
+      const remains = doubts.remains(repeated!, { state: 1, number: 1, branch: item })
+      this.add(item.name, remains ? { naming: item.naming, fingerprint } : undefined)
+    }
+    for (const [use, fingerprint] of usesIn(run.metadata, run.seq)) {
+      const item = readItemUse(use)
+      if (item === undefined) continue
+      this.noted[item.naming]++
+      // With `unfinished`, all work that was not undone has a part.
+      this.add(item.name, list.kind.unfinished === undefined ? { naming: item.naming, fingerprint } : undefined)
+    }
+    for (const [name, part] of this.begun) {
+      const [item] = storedItems(part === undefined ? [] : [part])
+      this.add(name, {
+        naming: item && namingOfStored(item),
+        fingerprint: item && "item" in item ? fingerprintOf(item.item) : undefined
+      })
+    }
+  }
+
+  private add(name: string, item: Earlier | undefined): void {
+    this.known.add(name)
+    if (item === undefined) return
+    this.missing.set(item.naming, (this.missing.get(item.naming) ?? new Set<string>()).add(name))
+    if (item.fingerprint !== undefined) this.byContent.set(item.fingerprint, name)
+  }
+
+  /** Returns the branches of the attempt. The journal has what it needs of each before that begins. */
+  continued(branches: Branches | Streamed): Effect.Effect<Branches | Streamed> {
+    if (branches.size === undefined) return Effect.succeed(this.streamed(branches))
+    const present = branches.rest()
+    for (const branch of present) this.see(branch)
+    for (const branch of present) this.repeatedBy(branch)
+    for (const branch of present) this.admit(branch, mostNoted.list)
+    const all = [...this.leftItems(), ...present]
+    return Effect.as(this.written, new Listed(all.length, (index) => all[index]!))
+  }
+
+  private streamed(branches: Branches | Streamed): Streamed {
+    const admitted = (branches: ReadonlyArray<Branch>) => {
+      for (const branch of branches) this.admit(branch, mostNoted.stream)
+      return Stream.fromIterableEffect(Effect.as(this.written, branches))
+    }
+    const present = Stream.flatMap(Streamed.branchesOf(branches), (branch) => {
+      this.see(branch)
+      if (this.repeatedBy(branch) === undefined || this.renamed !== undefined) return admitted([branch])
+      return admitted(this.held.push(branch) > mostHeld ? this.held.splice(0) : [])
+    })
+    const all = present.pipe(
+      Stream.concat(Stream.suspend(() => admitted(this.held))),
+      Stream.concat(Stream.suspend(() => Stream.fromIterable(this.leftItems())))
+    )
+    // The stream has only branches.
+    return new Streamed(all, (branch) => branch as Branch)
+  }
+
+  private see({ named: { name } }: Branch): void {
+    for (const names of this.missing.values()) names.delete(name)
+    this.begun.delete(name)
+  }
+
+  /** Returns the name of a missing item that may be the same as a new one. */
+  private repeatedBy({ label, named }: Branch): string | undefined {
+    if (this.known.has(named.name)) return undefined
+    if (this.renamed !== undefined) return this.renamed
+    const own = namingOf(label)
+    const mayChange = own === "content" || (own === "value" && this.owner.visit.migrated !== undefined)
+    for (const [naming = own, names] of this.missing) {
+      if (names.size === 0) continue
+      const [first] = names
+      if (mayChange || naming !== own) return first
+      const same = this.byContent.get(fingerprintOf(label.item))
+      if (same !== undefined && names.has(same)) this.renamed = same
+    }
+    return this.renamed
+  }
+
+  private admit(branch: Branch, most: number): void {
+    const { doubts, run, visit } = this.owner
+    const { kind, label, named } = branch
+    const repeated = this.repeatedBy(branch)
+    if (repeated !== undefined) {
+      const reason = `state '${run.state}' has begun item '${repeated}', which \`items\` does not return any more. The new item '${named.name}' may be the same, and would get another idempotency key. Restore the earlier items and their \`name\`, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
+      // The missing item would be undone, or be complete beside the new one.
+      if (kind.undo !== undefined && this.begun.size > 0) doubts.block(reason)
+      visit.doubtedItems = (visit.doubtedItems ?? new Map<string, string>()).set(named.name, reason)
+      this.begun.clear()
+      return
+    }
+    visit.doubtedItems?.delete(named.name)
+    if (kind.calls) visit.callingItems = (visit.callingItems ?? new Map()).set(named.name, branch)
+    const naming = namingOf(label)
+    const wanted = naming === "content" ? most : Number(kind.unfinished === undefined)
+    if (this.noted[naming] >= wanted) return
+    const entry = useEntry(run.seq, itemUse(naming, named))
+    if (run.metadata.has(entry)) return
+    run.metadata.set(entry, fingerprintOf(label.item))
+    this.noted[naming]++
+    this.isUnwritten = true
+  }
+
+  private get written(): Effect.Effect<void> {
+    if (!this.isUnwritten) return Effect.void
+    this.isUnwritten = false
+    return this.owner.writeMetadata
+  }
+
+  /** Returns the branches of the items that have begun, and have left the list. In the results, they come first. */
+  private leftItems(): ReadonlyArray<Branch> {
+    const labels = [...this.begun].map(([name, part]) => ({ name, label: this.labelOf(name, part) }))
+    return labels
+      .sort((one, other) => one.label.index - other.label.index)
+      .map(({ label, name }, at) => ({ index: at - labels.length, named: { name }, label, kind: this.list.kind }))
+  }
+
+  private labelOf(name: string, part: Part | undefined): Label & { readonly index: number } {
+    const { doubts, run } = this.owner
+    const kept = part && readItem(part.value)
+    const { index = 0, stored } = kept ?? {}
+    const label = (item: unknown) => (this.list.isNamed ? { index, item, name } : { index, item })
+    if (kept !== undefined && "item" in kept) return label(kept.item)
+    // Only unfinished work is executed again with its item.
+    if (stored !== undefined && (stored.isWhole || part?.kind !== "unfinished")) return label(readData(stored.data))
+    if (part?.kind === "item" && !this.list.showsItems) return label(undefined)
+    return doubts.block(
+      `state '${run.state}' has begun item '${name}', which \`items\` does not return any more, and which the journal cannot restore. Let \`items\` return it again, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
+    )
+  }
+}
+
+/** Returns the items that an earlier process has begun in the present visit, unless they were undone, or have started again. */
+const begunBefore = ({ loaded, parts, run }: Execution): Map<string, Part | undefined> => {
+  const begun = new Map<string, Part | undefined>(parts.recoveredBranches.map((name) => [name, undefined]))
+  for (const part of loaded.visit.seq === run.seq ? loaded.parts : []) {
+    // A branch of a split that a deploy has turned into a forEach is no item.
+    if (part.kind === "branch" || (part.kind === "unfinished" && !hasItem(part))) begun.delete(part.name)
+    if (!hasItem(part)) continue
+    // A child that has ended may have left nothing to undo, and so no other part.
+    const isCalled = part.kind === "called" && !run.keys.generations.hasEnded(generationOfCallee(part.name))
+    if (isCalled || begun.has(nameOfBranch(part))) begun.set(nameOfBranch(part), part)
+  }
+  return begun
+}

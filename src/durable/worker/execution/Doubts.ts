@@ -1,0 +1,151 @@
+/**
+ * Work of which only an operator can say whether it repeats earlier work. Under the earlier key it might never be done, and under a new key
+ * twice. So the run is blocked as soon as such work asks for a key, or calls a child. Work that needs no key is not held up.
+ */
+import type { WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { type UseKind, useName } from "../../../core/engine/keys/keyUses.ts"
+import type { Call } from "../../../core/engine/model.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import { isCallOfSignal, useEntry } from "../../../core/engine/storedNames.ts"
+import { findUndo } from "../../../core/engine/undo/compensations.ts"
+import type { EarlierVisit, EarlierVisits, EarlierWork } from "../../encoding/earlierVisits.ts"
+import { doubtedVisit, pieces } from "../../journal/names.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+import type { WorkflowCode } from "../WorkflowCode.ts"
+import type { CurrentVisit } from "./CurrentVisit.ts"
+import { presentVisitOf } from "./repeatedVisits.ts"
+import type { Stop } from "./Stop.ts"
+
+/** The execution whose work may be in doubt. */
+interface Doubted {
+  readonly run: Run
+  readonly visit: CurrentVisit
+  readonly earlier: EarlierVisits | undefined
+  readonly parts: VisitParts
+  readonly stop: Stop
+}
+
+const check = "Check what has taken effect, and use `Durable.retry` with `from`"
+
+export class Doubts {
+  private readonly code: WorkflowCode
+  private readonly owner: Doubted
+
+  constructor(code: WorkflowCode, owner: Doubted) {
+    this.code = code
+    this.owner = owner
+  }
+
+  /** Whether some work of the present visit may be in doubt. */
+  get arePossible(): boolean {
+    const { earlier, visit } = this.owner
+    return earlier !== undefined || visit.migrated?.movedFrom !== undefined || visit.doubtedItems !== undefined
+  }
+
+  /** Throws if a piece of work may not get its key. `input` is the fingerprint of what a join, or the function for an outcome, receives. */
+  beforeKey(generation: WorkId, input: number | undefined): void {
+    if (generation.call !== undefined && isCallOfSignal(generation.call)) return
+    this.beforeWork(generation)
+    const { earlier, run } = this.owner
+    if (earlier === undefined) return
+    const other = this.otherVisits().find(({ work }) => this.remains(work, generation))
+    if (other !== undefined) {
+      run.metadata.set(doubtedVisit(run.seq), 1)
+      this.block(
+        `state '${run.state}' is about to get a new idempotency key, but its work in step ${other.work.seq} of run '${other.work.id}' had another payload or input, and was not undone. ${check}: a later state skips the work, this state with the earlier payload keeps the key, and with another payload gets a new one`
+      )
+    }
+    const repeated = earlier.workOf(run.seq)
+    if (input !== undefined && earlier.hadOtherInput(run.seq, input) && this.remains(repeated!, generation))
+      this.block(
+        `the last function of state '${run.state}' is about to get a new idempotency key, because it has other results than in step ${repeated!.seq}, where it was not undone. ${check}: a later state skips the function, and this state repeats all its work under new keys`
+      )
+  }
+
+  /** Throws if a piece of work may neither get a key, nor call a child, nor take a stored result. */
+  beforeWork({ branch }: WorkId): void {
+    const { run, visit } = this.owner
+    const movedFrom = visit.migrated?.movedFrom
+    if (movedFrom !== undefined)
+      this.block(
+        `a migration has moved it to state '${run.state}', but state '${movedFrom}' may have begun its work under the same idempotency key. ${check}: '${run.state}' executes its work under a new key, and a later state skips it`
+      )
+    const reason = branch && visit.doubtedItems?.get(branch.name)
+    if (reason !== undefined) this.block(reason)
+  }
+
+  /** Throws if a durable child may not start. It cannot know which keys a child in memory has used for the same call. */
+  beforeRun(generation: WorkId): void {
+    const { earlier, run } = this.owner
+    this.beforeWork(generation)
+    const visits = [earlier?.workOf(run.seq), ...this.otherVisits().map(({ work }) => work)]
+    const hasUsedKeys = this.useOf("call", generation) ?? visits.find((work) => this.inputIn(work, generation))
+    if (hasUsedKeys !== undefined)
+      this.block(
+        `the child workflow of state '${run.state}' has begun in memory, and is durable now, so its work may get other idempotency keys. Deploy it in memory again, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
+      )
+  }
+
+  /**
+   * Whether a later attempt of a call means the same work, also with another input. It does for the same item, and after a migration. Any
+   * other attempt may choose its input, such as another card.
+   */
+  isSameCall({ generation, isOfAttempt }: Call): boolean {
+    const { run, visit } = this.owner
+    if (isOfAttempt || !run.keys.format.storesItems) return false
+    return visit.migrated !== undefined || (generation.branch !== undefined && visit.callingItems !== undefined)
+  }
+
+  /** Throws if a child in memory may not get its first key. `input` and `attempt` are the fingerprints of these uses. */
+  beforeCalleeInMemory(call: Call, input: number, attempt: number): void {
+    const { earlier, parts, run } = this.owner
+    const { generation } = call
+    this.beforeWork(generation)
+    if (parts.hasCalledRun(generation.branch))
+      this.block(
+        `the child workflow of state '${run.state}' has begun as a durable run, and is in memory now, so its work may get other idempotency keys. Deploy it as a durable workflow again, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
+      )
+    const own = this.useOf("call", generation)
+    const before = own ?? this.inputIn(earlier?.workOf(run.seq), generation)
+    const isRepeated = own === undefined ? !call.isOfAttempt : this.useOf("attempt", generation) === attempt
+    const isOtherInput = (before ?? input) !== input && (isRepeated || this.isSameCall(call))
+    if (isOtherInput || this.otherVisits().some(({ work }) => this.inputIn(work, generation) !== undefined))
+      this.block(
+        `the child workflow of state '${run.state}' is in memory, and has worked for another input or payload, so its work would get new idempotency keys. ${check}: a later state skips the call, and this state repeats it under new keys`
+      )
+  }
+
+  private useOf(kind: UseKind, generation: WorkId): number | undefined {
+    const { metadata, seq } = this.owner.run
+    return metadata.get(useEntry(seq, useName(kind, generation)))
+  }
+
+  /** Returns the fingerprint of the input for which a child in memory has used keys in an earlier visit. */
+  private inputIn(work: EarlierWork | undefined, generation: WorkId): number | undefined {
+    if (work === undefined || !this.owner.earlier!.keeps(work, generation)) return undefined
+    return work.uses?.[useName("call", generation)] ?? this.inputIn(work.before, generation)
+  }
+
+  /** Returns the earlier visits to the present state that the present one may repeat, although none is known to be the same. */
+  otherVisits(): ReadonlyArray<EarlierVisit> {
+    const { earlier, run } = this.owner
+    return earlier?.othersAt(run.seq, run.state, (visit) => presentVisitOf(this.code, visit).place) ?? []
+  }
+
+  /** Whether a piece of earlier work may have taken effect, and was not undone. `unfinished` has undone all that did not complete. */
+  remains(work: EarlierWork, piece: WorkId): boolean {
+    const { earlier, run } = this.owner
+    if (!earlier!.keeps(work, piece)) return false
+    if (piece.call !== undefined) return true
+    const hasUnfinished = (branch?: string) =>
+      findUndo(run.state, run.machine.specs.get(run.state)!, "unfinished", branch) !== undefined
+    if (piece.branch !== undefined && hasUnfinished(piece.branch.name)) return false
+    return work.lives?.[pieces.state] === undefined || !hasUnfinished()
+  }
+
+  /** Blocks the run. The error only ends the function that has asked for a key: no policy receives it. */
+  block(reason: string): never {
+    this.owner.stop.block(reason, {})
+    throw new Error(`Run '${this.owner.run.id}' of workflow '${this.owner.run.workflow}' is blocked: ${reason}`)
+  }
+}

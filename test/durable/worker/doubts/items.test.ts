@@ -1,0 +1,213 @@
+/** An item that has begun stays an item, and a new item that may be an earlier one blocks the run. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Schema, Stream } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { untyped } from "../../../support/loose.ts"
+import { assertBlocked, ends, Failure, minute, Office, options, Transfer } from "./office.ts"
+
+class Batch extends Workflow.define("Batch")
+  .failure(Failure)
+  .state("Pay", Schema.Void, ["Book"])
+  .state("Book", Schema.Array(Schema.String), ["Paid"])
+  .exit("Paid", Schema.Array(Schema.String))
+  .start("Pay") {}
+
+interface Row {
+  readonly id: string
+  readonly readAt?: number
+  readonly due?: Date
+}
+
+const sources = {
+  "a list": (rows: ReadonlyArray<Row>): Iterable<Row> | Stream.Stream<Row> => rows,
+  "an iterator": (rows: ReadonlyArray<Row>) => rows.values(),
+  "a stream": (rows: ReadonlyArray<Row>) => Stream.fromIterable(rows)
+}
+
+interface Program {
+  readonly rows: () => ReadonlyArray<Row>
+  readonly source?: keyof typeof sources
+  readonly name?: (row: Row) => string
+  readonly work?: "plain" | "stored" | "compensated" | "unfinished" | "child" | "no key"
+}
+
+const layerOf = (office: Office, { name, rows, source = "a list", work = "plain" }: Program) => {
+  const { refund } = office.bank
+  const items = () => sources[source](rows())
+  const settings = { concurrency: 1, ...(name && { name: ({ item }: { item: Row }) => name(item) }) }
+  const each = Batch.forEach(
+    "Pay",
+    items,
+    (c) => (work === "no key" ? Effect.delay(Effect.succeed(c.item.id), "25 seconds") : office.pay(c.item.id, c)),
+    settings
+  )
+  const stored = each.journal(Schema.String)
+  const paying = {
+    plain: each,
+    "no key": stored,
+    stored,
+    compensated: stored.compensate(refund),
+    unfinished: stored.compensate(refund, { unfinished: refund }),
+    child: Batch.forEach(
+      "Pay",
+      items,
+      Workflow.call(Transfer, ({ item }) => ({ to: item.id })),
+      settings
+    )
+  }[work]
+  const batch = Batch.implement({
+    Pay: untyped<typeof each>(paying).join(Join.allSettled, ({ results, to }) =>
+      to.Book(results.successes.map(({ item }) => item.id))
+    ),
+    Book: ({ payload, to }) => (office.failing.has("book") ? Effect.fail("down") : Effect.succeed(to.Paid(payload)))
+  })
+  return Layer.merge(Durable.layer(batch, options), Layer.empty).pipe(
+    Layer.provide(Durable.layer(office.transfer(), options))
+  )
+}
+
+const start = Durable.start(Batch, undefined, { id: "b" })
+const later = Effect.andThen(minute, Durable.get(Batch, "b"))
+const abc = (more: Omit<Row, "id"> = {}) => ["A", "B", "C"].map((id) => ({ id, ...more }))
+const byId = ({ id }: Row) => id
+
+/** Lets a first process pay A, and end while it pays B. Returns the run in the second process. */
+const restarted = (office: Office, before: Program, after: Program, end: "stop" | "crash" = "crash") => {
+  office.hanging.add("B")
+  return Effect.andThen(
+    office.process(layerOf(office, before), start, end),
+    office.process(layerOf(office, after), later)
+  )
+}
+
+describe.each(Object.keys(sources) as Array<keyof typeof sources>)("of %s", (source) => {
+  describe.each(["stored", "compensated", "unfinished", "child"] as const)("of unpaid rows, with %s work", (work) => {
+    const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
+    const program = (office: Office): Program => ({
+      rows: () => abc({ due: new Date(0) }).filter(({ id }) => !office.paid.has(id)),
+      name: byId,
+      source,
+      work
+    })
+    // Without `unfinished`, no record says that B has begun.
+    const known = work === "stored" || work === "compensated" ? ["A", "C"] : ["A", "B", "C"]
+
+    it.effect.each(ends)("the items that have left the list stay paid after a %s, and are in the results", (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const run = yield* restarted(office, program(office), program(office), end)
+        assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
+        office.bank.check("A", "B", "C", ...fees)
+      })
+    )
+
+    it.effect("a later rollback undoes them", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.failing.add("book")
+        assert.strictEqual((yield* restarted(office, program(office), program(office))).status, "failed")
+        office.bank.check(...(work === "stored" ? ["A", "B", "C"] : work === "compensated" ? ["B"] : fees))
+      })
+    )
+  })
+
+  describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)("with %s work", (work) => {
+    const kept = (...ids: Array<string>) => [...ids, ...(work === "child" ? ids.map((id) => `fee ${id}`) : [])]
+    const same: Program = { rows: abc, source, work }
+    const changes: Readonly<Record<string, readonly [Program, Program]>> = {
+      "another content": [same, { ...same, rows: () => abc({ readAt: 1 }) }],
+      "a name": [same, { ...same, name: byId }],
+      "no name any more": [
+        { ...same, name: byId },
+        { ...same, rows: () => abc({ readAt: 1 }) }
+      ],
+      "another name": [
+        { ...same, name: byId },
+        { ...same, name: ({ id }) => `row ${id}` }
+      ]
+    }
+
+    it.effect.each(Object.entries(changes))(
+      "items with %s block the run until they are restored",
+      ([, [before, after]]) =>
+        Effect.gen(function* () {
+          const office = new Office()
+          assertBlocked(yield* restarted(office, before, after), /has begun item .* may be the same/)
+          office.bank.check(...kept("A", "B"))
+          assert.match(office.warnings.join(), /Run 'b' of workflow 'Batch' is blocked/)
+          const again = Effect.andThen(Durable.retry(Batch, "b"), later)
+          assertBlocked(yield* office.process(layerOf(office, after), again), /may be the same/)
+          const run = yield* office.process(layerOf(office, before), again)
+          assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+          office.bank.check(...kept("A", "B", "C"))
+        })
+    )
+
+    it.effect("rows without a name may come in another order, with other order of columns, behind a new row", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
+        const run = yield* restarted(office, { ...same, rows: () => abc({ readAt: 0 }) }, { ...same, rows })
+        assert.strictEqual(run.status, "done")
+        office.bank.check(...kept("A", "B", "C", "D"))
+      })
+    )
+  })
+
+  it.effect("items that read no key are not held up by another content", () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const program: Program = { rows: abc, source, work: "no key" }
+      yield* restarted(office, program, { ...program, rows: () => abc({ readAt: 1 }) })
+      const run = yield* office.process(layerOf(office, program), later)
+      assert.strictEqual(run.status, "done")
+    })
+  )
+})
+
+it.effect("unpaid rows of a list need no name", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const program: Program = { rows: () => abc().filter(({ id }) => !office.paid.has(id)), work: "unfinished" }
+    const run = yield* restarted(office, program, program)
+    assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+    office.bank.check("A", "B", "C")
+  })
+)
+
+it.effect("an unfinished item that has left the list, and cannot be restored, blocks the run", () =>
+  Effect.gen(function* () {
+    class Invoice {
+      readonly id: string
+      constructor(id: string) {
+        this.id = id
+      }
+    }
+    const office = new Office()
+    const rows = () => ["A", "B", "C"].filter((id) => !office.paid.has(id)).map((id) => new Invoice(id))
+    const program: Program = { rows, name: byId, work: "unfinished" }
+    assertBlocked(yield* restarted(office, program, program), /item 'B', .* which the journal cannot restore/)
+    office.bank.check("A", "B")
+  })
+)
+
+it.effect("`retry` of a failed run blocks it if the rows have changed since", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    let readAt = 0
+    const batch = Batch.implement({
+      Pay: Batch.forEach(
+        "Pay",
+        () => abc({ readAt: readAt++ }),
+        (c) => office.pay(c.item.id, c)
+      ).join(Join.all, ({ results, to }) => to.Book(results)),
+      Book: ({ payload, to }) => to.Paid(payload)
+    })
+    office.failing.add("C")
+    const retried = Effect.all([start, minute, Durable.retry(Batch, "b"), later])
+    const [, , , run] = yield* office.process(Durable.layer(batch), retried)
+    assertBlocked(run, /may be the same/)
+    office.bank.check("A", "B", "C")
+  })
+)
