@@ -164,6 +164,23 @@ describe("a termination while no process runs", () => {
     })
   )
 
+  it.effect.each(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise")))(
+    "ends the refund of %s that a call of `work` has parked",
+    ([, pay]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const workers = Layer.provide(Durable.layer(orderOf(pay(bank))), Durable.layer(cardOf(bank)))
+        const scenario = Effect.gen(function* () {
+          yield* Effect.forkScoped(Effect.forever(Effect.delay(Durable.work(workers), "10 minutes")))
+          const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
+          yield* Effect.andThen(Durable.cancel(Order, id, { compensate: false }), hour)
+          return yield* owes(bank, id)
+        })
+        const client = Layer.provideMerge(Durable.client(Order), Layer.succeed(Durable.Journal, make()))
+        assert.deepStrictEqual(yield* passing(Effect.provide(Effect.scoped(scenario), client)), [])
+      })
+  )
+
   it.effect.each(cases.slice(0, 2))("keeps what %s owes, also by code that cannot read it", ([, pay]) =>
     Effect.gen(function* () {
       const bank = new Bank()
