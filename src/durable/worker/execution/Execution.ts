@@ -200,7 +200,9 @@ export class Execution implements RunJournal {
   private end(exit: Exit.Exit<unknown, unknown>): Effect.Effect<void> {
     const { reason: stopped } = this.stop
     if (this.releasedUntil !== undefined || stopped === "lost") return Effect.void
-    if (stopped === "suspended") {
+    // A run that is cancelled before it has started here has undone nothing. The process that takes it next does that.
+    const isTooEarly = this.stop.isToEnd && !this.run.hasFiber && Exit.hasInterrupts(exit)
+    if (stopped === "suspended" || isTooEarly) {
       const { parts, reason } = this
       const { held, rested } = this.waits
       const { blockedFor } = this.stop
