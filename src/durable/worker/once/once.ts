@@ -134,13 +134,14 @@ const checkStep = (
 }
 
 /**
- * Executes the function of a task, a signal, a time or a compensation in one transaction of the `SqlClient`, which may belong to any database. The same transaction stores the
- * result, and the changes to the store of the run. If the step restarts after a crash, it finds them, and continues without a call of
- * the function. So the SQL of the function is written exactly once.
+ * Executes the function of a task, a signal, a time or a compensation in one transaction of the `SqlClient`, which may belong to any
+ * database. The same transaction stores the result, and the changes to the store of the run. If the step restarts after a crash, it finds
+ * them, and continues without a call of the function. So the SQL of the function is written exactly once.
  *
  * If the function fails, nothing is written, and the task fails with the same error. The task can also fail with `SqlError`. The table
  * `sluice_once` is created if it is missing, and has a row for each result that may be needed again. When nothing can repeat the step, a
- * later `once` deletes the row. `Durable.retry` does not repeat the SQL, unless the step was undone. If an earlier release has left no
+ * later `once` deletes the row, unless it is that of a compensation.
+ * `Durable.retry` does not repeat the SQL, unless the step was undone. If an earlier release has left no
  * record of the step, the run is blocked until an operator decides. A branch cannot use `once`.
  *
  * ```ts
@@ -347,9 +348,7 @@ export const once = <Context extends object, Out = Unchecked>(
             : // The connection may have broken after the commit. The next transaction then finds the row.
               Effect.flatMap(
                 Effect.orElseSucceed(hasCommitted(sql), () => false),
-                (hasCommitted) => {
-                  return hasCommitted && ++conflicts <= mostConflicts ? done : Effect.fail(error)
-                }
+                (isWritten) => (isWritten && ++conflicts <= mostConflicts ? done : Effect.fail(error))
               )
       )
       // If the first statement fails, the table may be missing. The function was not called then.
