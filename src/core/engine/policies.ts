@@ -18,7 +18,8 @@ import {
   registering,
   undoneUnless,
   undoOfWork,
-  undosOf
+  undosOf,
+  warningOfUnfinished
 } from "./undo/compensations.ts"
 import { begunAround, type Frame, guardStartOf } from "./undo/frame.ts"
 import { withConditions } from "./waits/withConditions.ts"
@@ -307,7 +308,11 @@ export const ownPolicies = (state: string, { policies, work }: Spec): ReadonlyAr
   return policies.flatMap((policy, index) => {
     const surrounding = isSurrounding(policy) ? policy : aroundUnfinished(state, policy)
     const undos = undosOf(state, policies.slice(index + 1))
-    return surrounding === undefined ? [] : placed(state, surrounding, index + 1, Timeout, undos)
+    if (surrounding === undefined) return []
+    const own = placed(state, surrounding, index + 1, Timeout, undos)
+    if (undoOfWork(state, policies.slice(index + 1)) === undefined || undoOfWork(state, policies.slice(0, index)))
+      return own
+    return { ...own, recover: (handle) => warningOfUnfinished(undos!, own.recover(handle)) }
   })
 }
 

@@ -208,6 +208,27 @@ export const undoneUnless = (
   })
 
 /**
+ * Makes a catch before `unfinished` warn, once, if it chooses a target without a compensation. Nothing ever undoes the failed work then.
+ * Only the program knows whether that is right: the catch may have found that a payment has arrived after all.
+ */
+export const warningOfUnfinished = (
+  undos: Undos,
+  recover: (visit: Visit, error: unknown) => unknown
+): typeof recover => {
+  let hasWarned = false
+  return (visit, error) =>
+    Effect.onExitPrimitive(toEffect(recover(visit, error)), (exit) => {
+      const { node, runtime: run } = visit
+      const target = Exit.isSuccess(exit) ? tagOf(exit.value) : ""
+      if (hasWarned || !node.edges!.has(target) || undos.has(target)) return undefined
+      hasWarned = true
+      return Effect.logWarning(
+        `A catch of state '${node.name}' in workflow '${run.workflow}' has chosen '${target}' for run '${run.id}', so \`unfinished\` does not undo the work that has failed. To undo it, put the catch after \`.compensate\``
+      )
+    })
+}
+
+/**
  * Executes work that may fail after parts of it are completed. If it fails, these parts are undone. After an interruption, the code that
  * has interrupted the work undoes them.
  */

@@ -1,0 +1,31 @@
+/** A catch before `unfinished` keeps the work that has failed, and not in silence. */
+import { assert, it } from "@effect/vitest"
+import { Effect, Logger } from "effect"
+import { Down, Order } from "./shop.ts"
+
+const failing = Order.task("Pay", ({ to }) => Effect.as(Effect.fail(new Down()), to.Approve({ cents: 1 })))
+
+const recover = <A>({ to }: { readonly to: { readonly Approve: (payload: { cents: number }) => A } }) =>
+  to.Approve({ cents: 0 })
+
+it.effect("it warns once, unless its target has a compensation", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const options = { unfinished: () => void log.push("undone") }
+    const logger = Logger.layer([Logger.make(({ message }) => void log.push(String(message)))])
+    const handlers = [
+      failing.catch(recover).compensate({}, options),
+      failing.catch(recover).compensate({ Approve: () => {} }, options),
+      failing.compensate({}, options).catch(recover)
+    ]
+    for (const Pay of handlers) {
+      const order = Order.implement({ Pay, Approve: ({ to }) => to.Done() })
+      yield* Effect.provide(Effect.andThen(order.run(1, { id: "a" }), order.run(1, { id: "b" })), logger)
+    }
+    assert.deepStrictEqual(log, [
+      "A catch of state 'Pay' in workflow 'Order' has chosen 'Approve' for run 'a', so `unfinished` does not undo the work that has failed. To undo it, put the catch after `.compensate`",
+      "undone",
+      "undone"
+    ])
+  })
+)
