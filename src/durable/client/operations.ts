@@ -23,7 +23,7 @@ import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
 import { forAnotherRun, forSameRun, valuesOfSignals } from "./earlierStore.ts"
 import { visitsOfRetry } from "./keptKeys.ts"
-import { addedStepsOf, refuseIfOwed, refuseIfUnfinished, withoutIdleCalls } from "./owedSteps.ts"
+import { addedStepsOf, isOwing, refuseIfOwed, refuseIfUnfinished, withoutIdleCalls } from "./owedSteps.ts"
 
 type Failure = JournalUnavailable | RunNotFound
 
@@ -252,7 +252,9 @@ export const resolve = (client: Client, id: string, why: string): Effect.Effect<
     const run = yield* client.find(id)
     const settled = yield* client.journal.toUndo(run.key, undefined, Number.MAX_SAFE_INTEGER)
     const reason = client.codecs.cause.encode(Cause.fail(why))
-    yield* revise(client, id, "resolve", "a run that is failed", ["failed"], (_, now) => ({
+    // Releases up to e4a4cf55 have given this status to a run that was terminated in its rollback.
+    const from = run.status === "cancelled" && (yield* isOwing(client, run)) ? "cancelled" : "failed"
+    yield* revise(client, id, "resolve", "a run that is failed", [from], (_, now) => ({
       settled,
       standing: going(now, { status: "undone", wakeAt: undefined, reason })
     }))

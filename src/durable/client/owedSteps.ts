@@ -1,6 +1,7 @@
 /** Steps that a stored run still has to undo. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import type { RunStatus } from "../../core/base/status.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import type { Codecs } from "../encoding/codecs.ts"
@@ -13,25 +14,31 @@ import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
 import { readSince } from "../worker/undo/Finality.ts"
 import { workerOf } from "../worker/Worker.ts"
 
-/** Fails if a run has begun to undo steps, and has not undone all. After a move to another visit, nothing would undo the rest. */
-export const refuseIfOwed = (
-  { codecs, journal }: { readonly journal: Journal; readonly codecs: Codecs },
-  run: LoadedRun
-): Effect.Effect<void, JournalUnavailable | RunNotReady> =>
-  Effect.gen(function* () {
-    const { id: runId, notes, reason, status, visit, workflow } = run
-    const over = overOf(run)
-    const isRolledBack =
-      (over !== undefined && over.from < visit.seq) ||
-      readNotes(notes).undoing !== undefined ||
-      (status === "failed" && reason !== undefined && codecs.cause.decode(reason).reasons.some(isCompensationFailed))
-    const [owed] = isRolledBack ? yield* journal.toUndo(run.key, undefined, 1) : undoingParts(run)
-    if (owed === undefined) return
-    const advice =
-      status === "failed" || status === "cancelled" ? "Use `undoAgain` or `resolve` first" : "Let it undo them first"
-    const needs = `\`retry\` needs a run without steps to undo. ${advice}`
-    yield* new RunNotReady({ workflow, runId, status, needs })
+type Reading = { readonly journal: Journal; readonly codecs: Codecs }
+
+/** Whether a run has begun to undo steps, and has not undone all. */
+export const isOwing = ({ codecs, journal }: Reading, run: LoadedRun): Effect.Effect<boolean, JournalUnavailable> => {
+  const { key, notes, reason, status, visit } = run
+  const isRolledBack =
+    (overOf(run)?.from ?? visit.seq) < visit.seq ||
+    readNotes(notes).undoing !== undefined ||
+    (status === "failed" && reason !== undefined && codecs.cause.decode(reason).reasons.some(isCompensationFailed))
+  const steps = isRolledBack ? journal.toUndo(key, undefined, 1) : Effect.succeed(undoingParts(run))
+  return Effect.map(steps, ({ length }) => length > 0)
+}
+
+/** Fails if a run owes an undo. After a move to another visit, nothing would make it. */
+export const refuseIfOwed = (reading: Reading, run: LoadedRun): Effect.Effect<void, JournalUnavailable | RunNotReady> =>
+  Effect.flatMap(isOwing(reading, run), (owes) => {
+    const { id: runId, status, workflow } = run
+    const needs = `\`retry\` needs a run without steps to undo. ${advice[status] ?? "Let it undo them"} first`
+    return owes ? Effect.fail(new RunNotReady({ workflow, runId, status, needs })) : Effect.void
   })
+
+const advice: { readonly [S in RunStatus]?: string } = {
+  failed: "Use `undoAgain` or `resolve`",
+  cancelled: "Undo them by hand, and use `resolve`"
+}
 
 /** Fails if a blocked run would begin its state again, under a new key, beside work that `unfinished` has yet to undo. */
 export const refuseIfUnfinished = (run: LoadedRun, state: string): Effect.Effect<void, RunNotReady> => {

@@ -116,3 +116,24 @@ it.live("a migration does not end a run whose work is unfinished, and no retry r
     shop.bank.check()
   })
 )
+
+it.live("a run that an earlier release has terminated while it owed a refund is resolved before a retry", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    shop.bank.isDown = true
+    const operating = Effect.gen(function* () {
+      yield* Effect.andThen(start, ended)
+      const journal = yield* Durable.Journal
+      const run = (yield* journal.find("Order", "o"))!
+      yield* journal.revise({ run: run.key, seq: 0, standing: { ...run, status: "cancelled", reason: undefined } }, [
+        "failed"
+      ])
+      shop.bank.isDown = false
+      const refusal = yield* Effect.flip(Durable.retry(Order, "o", { visit: 0 }))
+      assert.include(refusal.message, "Undo them by hand, and use `resolve` first")
+      yield* Durable.resolve(Order, "o", "refunded by hand")
+      yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), atApproval)
+    })
+    yield* shop.process(kinds["unfinished work"](shop), operating)
+  })
+)
