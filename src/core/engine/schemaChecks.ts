@@ -6,7 +6,7 @@ import { Predicate, Record, Result, Schema } from "effect"
 import { match, P } from "ts-pattern"
 import { InvalidPayload } from "../base/Errors.ts"
 import type { Graph } from "../graph/Graph.ts"
-import type { Cases, Policy, Spec, Work } from "../graph/Spec.ts"
+import type { Cases, Compensation, Policy, Spec, Work } from "../graph/Spec.ts"
 import type { PayloadSchema } from "../types/Place.ts"
 import type { AnyFunction } from "../types/Result.ts"
 import { isPromise } from "./call/Awaiting.ts"
@@ -83,22 +83,35 @@ export class Checks {
         })
       }
     }
+    /** A branch with a compensation is checked later, so that it is undone. */
+    const checking = (compensation: Compensation, schema: PayloadSchema | undefined, what: string): Compensation => {
+      const check = schema && this.against(schema, what)
+      return check === undefined ? compensation : { ...compensation, check: (value) => check(state, value) }
+    }
     return match(work)
       .returnType<Work>()
-      .with({ _tag: "split" }, (split) => ({
-        ...split,
-        branches: Record.map(split.branches, (branch, name) => {
-          const schema = Object.hasOwn(split.journal, name) ? split.journal[name] : undefined
-          // A callee checks its own payloads.
-          return schema === undefined || typeof branch !== "function"
-            ? branch
-            : checked(branch, schema, `the value of branch '${name}'`)
-        })
-      }))
-      .with({ _tag: "forEach", journal: P.nonNullable, each: P.when(Predicate.isFunction) }, (forEach) => ({
-        ...forEach,
-        each: checked(forEach.each, forEach.journal, "the value of an item")
-      }))
+      .with({ _tag: "split" }, (split) => {
+        const schemaOf = (name: string) => (Object.hasOwn(split.journal, name) ? split.journal[name] : undefined)
+        const what = (name: string) => `the value of branch '${name}'`
+        return {
+          ...split,
+          branches: Record.map(split.branches, (branch, name) => {
+            const schema = Object.hasOwn(split.compensations, name) ? undefined : schemaOf(name)
+            // A callee checks its own payloads.
+            return schema === undefined || typeof branch !== "function" ? branch : checked(branch, schema, what(name))
+          }),
+          compensations: Record.map(split.compensations, (undo, name) =>
+            typeof split.branches[name] === "function" ? checking(undo, schemaOf(name), what(name)) : undo
+          )
+        }
+      })
+      .with({ _tag: "forEach", journal: P.nonNullable, each: P.when(Predicate.isFunction) }, (forEach) => {
+        const { compensation, each, journal } = forEach
+        const what = "the value of an item"
+        return compensation === undefined
+          ? { ...forEach, each: checked(each, journal, what) }
+          : { ...forEach, compensation: checking(compensation, journal, what) }
+      })
       .with({ _tag: "wait" }, (wait) => ({ ...wait, cases: this.signalled(state, wait.cases) }))
       .otherwise((work) => work)
   }

@@ -21,6 +21,8 @@ export interface Compensation {
   readonly undo: AnyFunction
   /** Undoes an unfinished branch. For a whole state, a policy has this function. */
   readonly unfinished?: AnyFunction | undefined
+  /** Throws if the option `check` refuses the value of a branch. It is called when the branch is registered. */
+  readonly check?: (value: unknown) => void
   readonly retry: RetryOptions | undefined
   /** Timeout of each attempt. */
   readonly timeout: Duration.Duration | undefined

@@ -181,10 +181,14 @@ export class BranchWork {
     const { kind, named, original: label = branch.label } = branch
     const { payload, runtime: run } = visit
     const { journal } = run
+    const check = kind.undo?.compensation.check
     if (journal === undefined || !kind.isStored) {
       const receive = (value: unknown) => void (isUsable(value) && complete(value, undefined))
       const logged = run.undoLog?.steps
-      const work = tapEffect(coveredBranch(branch, visit, this.beginning(branch, visit), receive), receive)
+      const work = tapEffect(coveredBranch(branch, visit, this.beginning(branch, visit), receive), (value) => {
+        receive(value)
+        check?.(value)
+      })
       return logged === undefined ? work : Effect.tap(work, () => logged.write() ?? Effect.void)
     }
     const known = journal.parts.valueOf(run.keys.generationOf(named, visit.frame))
@@ -198,6 +202,7 @@ export class BranchWork {
       const kept = journal.parts.keep(visit.node.name, { named, value, payload, label }, generation, signal)
       return Effect.flatMap(kept, ({ key, refusal, value }) => {
         complete(value, key)
+        check?.(value)
         return refusal === undefined ? Effect.succeed(value) : Effect.failCause(refusal)
       })
     }

@@ -1,7 +1,7 @@
 /** Work that has completed is undone, whatever a schema says of its result, and whatever its item is made of. */
 import { assert, describe, it } from "@effect/vitest"
-import { DateTime, Effect, Layer, Schema, Stream } from "effect"
-import { Join, Workflow } from "sluice"
+import { Cause, DateTime, Effect, Exit, Layer, Schema, Stream } from "effect"
+import { InvalidPayload, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { z } from "zod"
 import { untyped } from "../../../support/loose.ts"
@@ -109,6 +109,35 @@ it.live.each([0.5, 1e9])("a task is undone if the store cannot take its value: %
     const layer = Durable.layer(Order.implement({ Pay, Approve }), { payloadLimit: total > 1 ? 8 : 100 })
     assert.deepStrictEqual(yield* shop.process(layer, Effect.andThen(start, ended)), ["failed", 0])
     assert.deepStrictEqual(shop.seen, ["refund"])
+  })
+)
+
+it.live("a branch or an item is undone if the option `check` refuses its value, also in memory", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    const receipt = refused["a rule"]
+    const branch = split(shop, receipt)
+      .journal({ card: Receipt })
+      .compensate({ card: (c) => shop.refund(c) })
+    const item = Order.forEach(
+      "Pay",
+      () => [1],
+      (c) => Effect.as(shop.bank.pay("card", c), receipt)
+    )
+      .journal(Receipt)
+      .compensate((c) => shop.refund(c))
+    const orders = [
+      Order.implement({ Pay: branch.join(Join.all, ({ to }) => to.Approve(onward)), Approve }, { check: true }),
+      Order.implement({ Pay: item.join(Join.all, ({ to }) => to.Approve(onward)), Approve }, { check: true })
+    ] as const
+    const exits = [
+      yield* Effect.exit(orders[0].run(1)),
+      yield* Effect.exit(orders[1].run(1)),
+      yield* Effect.exit(shop.process(Durable.layer(orders[0]), Order.run(1)))
+    ]
+    for (const exit of exits) assert.instanceOf(Exit.isFailure(exit) && Cause.squash(exit.cause), InvalidPayload)
+    assert.lengthOf(shop.seen, 3)
+    shop.bank.check()
   })
 )
 
