@@ -106,11 +106,11 @@ export class Checks {
         }
       })
       .with({ _tag: "forEach", journal: P.nonNullable, each: P.when(Predicate.isFunction) }, (forEach) => {
-        const { compensation, each, journal } = forEach
+        const { compensation, each, journal: schema } = forEach
         const what = "the value of an item"
         return compensation === undefined
-          ? { ...forEach, each: checked(each, journal, what) }
-          : { ...forEach, compensation: checking(compensation, journal, what) }
+          ? { ...forEach, each: checked(each, schema, what) }
+          : { ...forEach, compensation: checking(compensation, schema, what) }
       })
       .with({ _tag: "wait" }, (wait) => ({ ...wait, cases: this.signalled(state, wait.cases) }))
       .otherwise((work) => work)
