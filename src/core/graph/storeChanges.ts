@@ -124,6 +124,11 @@ export class Draft implements Values {
     else this.changed.set(key, Option.none())
   }
 
+  /** Whether a new value depends on the one before it, so that a second call would change it again. */
+  get isCumulative(): boolean {
+    return [...this.own.changes.values()].some((change) => change !== "blind")
+  }
+
   /** Returns the function that makes the changes so far to another value of a key. */
   updateOf(key: string): Update {
     const [change, replaced] = [this.own.changes.get(key), this.changed?.get(key)]

@@ -1,6 +1,6 @@
 /** Operations on a run from outside: stop, continue, retry, rewind and fork. */
 
-import { Cause, Clock, Effect, Record } from "effect"
+import { Cause, Clock, Effect, Record, Struct } from "effect"
 import { CompensationFailed, RunIdInUse, type RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus, runStatuses } from "../../core/base/status.ts"
@@ -13,6 +13,7 @@ import { writeLeft } from "../encoding/leftVisit.ts"
 import { migratedCells } from "../encoding/migratedRun.ts"
 import { asUnwritten } from "../encoding/onceRecords.ts"
 import { overOf } from "../encoding/overPart.ts"
+import { behindEntry, lastVisitTo } from "../encoding/signalsBehind.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
 import type { Change, LoadedRun, Message, Part, StatusRecord, Step } from "../journal/Journal.ts"
 import { unblocked, undecidedOf } from "../journal/runStatus.ts"
@@ -176,6 +177,7 @@ const goBack = (
     const moved = isMoved ? metadataFor(client, { ...run, cells: same }, visit, "migration") : {}
     yield* revise(client, run.id, action, needs, from, (_, at) => ({
       next: { ...visit, at },
+      to,
       cells: { ...emptied, ...same, ...moved, ...kept },
       standing: going(at)
     }))
@@ -302,7 +304,16 @@ const going = (now: number, rest: Partial<StatusRecord> = {}): StatusRecord => (
   ...rest
 })
 
-/** Changes a run without an owner, if its status is one of `from` and `changeOf` returns a change. The name of the operator is stored. */
+/** Returns the entry for the signals that a run goes behind: to a visit, or to its last one in a state. */
+const signalsBehind = ({ journal }: Client, run: LoadedRun, action: OperatorActionName, to: number | string) =>
+  Effect.flatMap(typeof to === "number" ? Effect.succeed(to) : lastVisitTo(journal, run, to), (seq) =>
+    behindEntry(journal, run, seq, action === "rewind" ? "all" : overOf(run)?.undone)
+  )
+
+/**
+ * Changes a run without an owner, if its status is one of `from` and `changeOf` returns a change. `to` is the visit that the change goes back
+ * to. The name of the operator is stored.
+ */
 const revise = (
   client: Client,
   id: string,
@@ -312,7 +323,7 @@ const revise = (
   changeOf: (
     run: LoadedRun,
     now: number
-  ) => (Omit<Change, "run" | "seq"> & { readonly standing: StatusRecord }) | undefined
+  ) => (Omit<Change, "run" | "seq"> & { readonly standing: StatusRecord; readonly to?: number }) | undefined
 ): Effect.Effect<void, Failure | RunNotReady> =>
   Effect.gen(function* () {
     const run = yield* client.find(id)
@@ -322,8 +333,9 @@ const revise = (
     const longer = deadline !== undefined && deadline <= now ? { deadline: now + deadline - startedAt } : {}
     const changed = changeOf(run, now)
     const left = changed?.next && writeLeft(run.key, run.visit.seq, "moved")
-    const cells = { ...changed?.cells, ...left, ...cellOf(action, yield* Operator, now) }
-    const change = changed && { ...changed, ...longer, cells, run: run.key, seq: run.visit.seq }
+    const behind = changed?.next && (yield* signalsBehind(client, run, action, changed.to ?? changed.next.place))
+    const cells = { ...changed?.cells, ...left, ...behind, ...cellOf(action, yield* Operator, now) }
+    const change = changed && { ...Struct.omit(changed, ["to"]), ...longer, cells, run: run.key, seq: run.visit.seq }
     if (change !== undefined && (yield* client.journal.revise(change, from))) return client.wake(now)
     const { status, workflow } = yield* client.find(id)
     const noMigration = `the code has no migration from version ${run.version}`

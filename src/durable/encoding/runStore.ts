@@ -193,8 +193,8 @@ export class StoreBuffer extends Map<string, unknown> {
     this.draft = undefined
   }
 
-  /** Records an action of an operator on the run. */
-  addAction(cell: Readonly<Record<string, string>>): void {
+  /** Adds reserved entries to the next write, such as the action of an operator. */
+  addEntries(cell: Readonly<Record<string, string>>): void {
     this.actions = { ...this.actions, ...cell }
   }
 

@@ -36,6 +36,12 @@ export const finalCallCell = (id: string): string => `final call ${id}`
 /** Entry that a run has if a signal to it was set aside. Its value changes with each such signal. */
 export const setAsideCell = "signals set aside"
 
+/** Entry with the signals whose handlers have made the last such transition, and the number of that visit. */
+export const movingCell = "moving signals"
+
+/** Entry with the signals whose transitions a retry has taken back. */
+export const behindCell = "signals behind"
+
 /** Hash of the request that has started the run, if its schema has added defaults to it. */
 export const requestCell = "start request"
 
@@ -50,7 +56,18 @@ export const actionCellPattern = /^action (\d+) (\w+)$/
 
 /** Whether an entry has neither a value of the store nor an event. */
 export const isReservedCell = (name: string): boolean =>
-  [metadataCell, separateCell, finalCell, leftCell, earlierCell, onceCell, setAsideCell, requestCell].includes(name) ||
+  [
+    metadataCell,
+    separateCell,
+    finalCell,
+    leftCell,
+    earlierCell,
+    onceCell,
+    setAsideCell,
+    movingCell,
+    behindCell,
+    requestCell
+  ].includes(name) ||
   name.startsWith(finalCallCell("")) ||
   actionCellPattern.test(name)
 

@@ -1,9 +1,10 @@
 /** Each message to a durable run is taken, refused or left over, and its sender or an operator can see which. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Latch, Layer, Logger, Schema } from "effect"
+import { Effect, Latch, Layer, Logger, Option, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Journal } from "../../../src/durable/journal/Journal.ts"
+import { isLong } from "../../support/long.ts"
 import { newRun } from "../journal/journal.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
 import { postgresJournal, serverOfTests, until } from "../postgres.ts"
@@ -29,6 +30,17 @@ class Order extends Workflow.define("Order")
   .failure(CompensationFailed)
   .start("Reserve") {}
 
+class Sale extends Workflow.define("Sale")
+  .signal("Paid")
+  .signal("Confirmed", Schema.Void, { reply: Schema.String })
+  .store({ paid: Schema.Int })
+  .state("Reserve", Schema.Void, ["Await"])
+  .state("Await", Schema.Void, ["Ship"])
+  .state("Ship", Schema.Void, ["Shipped"])
+  .exit("Shipped")
+  .failure(Schema.Union([CompensationFailed, Schema.Literal("no courier")]))
+  .start("Reserve") {}
+
 const isWaiting = ({ status }: { readonly status: string }): boolean => status === "waiting"
 
 describe.each([
@@ -36,7 +48,7 @@ describe.each([
   ["browser storage", storedJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-])("in %s", (_, journal) => {
+])("in %s", (kind, journal) => {
   /** Executes a test in a process with a new journal. `warnings` has the log lines of that process. */
   const inProcess = <A, E, R, Failure>(
     layer: Layer.Layer<A, E, Journal>,
@@ -129,6 +141,64 @@ describe.each([
         yield* until(Effect.succeed(warnings), (lines) => lines.some((line) => line.includes("left over")))
         expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "cancelled", leftOver: [{ payload: 4711 }] })
       })
+    )
+  })
+
+  describe.each(["Paid", "Confirmed"] as const)("after a retry, %s with the same id", (signal) => {
+    const cases = [
+      { handler: "sets", retry: {}, isTaken: true, captured: 0 },
+      { handler: "sets", retry: { from: { Await: undefined } }, isTaken: true, captured: 0 },
+      { handler: "sets", retry: { from: { Reserve: undefined } }, isTaken: true, captured: 0 },
+      { handler: "is refunded", retry: {}, isTaken: true, captured: 1 },
+      { handler: "captures", retry: {}, isTaken: false, captured: 1 },
+      { handler: "updates", retry: {}, isTaken: false, captured: 0 },
+      { handler: "updates", retry: { visit: 1 }, isTaken: true, captured: 0 }
+    ] as const
+
+    it.live.each(kind === "memory" || isLong ? cases : cases.slice(0, 1))(
+      "has one effect if its handler $handler: $retry",
+      ({ captured, handler, isTaken, retry }) => {
+        const bank = new Set<string>()
+        let shipments = 0
+        const pay = ({ run, store }: Pick<Workflow.SignalContext<typeof Sale, "Await", "Paid">, "run" | "store">) => {
+          if (handler === "captures" || handler === "is refunded") bank.add(run.idempotencyKey)
+          if (handler !== "updates") return store.set("paid", 1)
+          return Effect.flatMap(store.getOption("paid"), (paid) =>
+            store.set("paid", Option.getOrElse(paid, () => 0) + 1)
+          )
+        }
+        const waiting = Sale.wait("Await", {
+          Paid: (context) => Effect.as(pay(context), context.to.Ship()),
+          Confirmed: (context) => Effect.as(pay(context), context.to.Ship().reply("thanks"))
+        })
+        const sale = Sale.implement({
+          Reserve: Sale.task("Reserve", ({ to }) => to.Await()).compensate({ Await: () => Effect.void }),
+          Await:
+            handler === "is refunded"
+              ? waiting.compensate({ Ship: ({ run }) => Effect.sync(() => bank.delete(run.workKey)) })
+              : waiting,
+          Ship: ({ to }) => (shipments++ === 0 ? Effect.fail("no courier" as const) : Effect.succeed(to.Shipped()))
+        })
+        const webhook = Durable.signal(Sale, "s", { signal, payload: undefined, id: "event-1" })
+        return inProcess(Durable.layer(sale), (warnings) =>
+          Effect.gen(function* () {
+            yield* Durable.start(Sale, undefined, { id: "s" })
+            yield* Effect.andThen(until(Durable.get(Sale, "s"), isWaiting), webhook)
+            yield* Effect.flip(Durable.wait(Sale, "s"))
+            yield* Durable.retry(Sale, "s", retry)
+            yield* Effect.andThen(until(Durable.get(Sale, "s"), isWaiting), webhook)
+            if (isTaken) yield* Effect.andThen(Durable.wait(Sale, "s"), webhook)
+            const { leftOver, status, store } = yield* Durable.get(Sale, "s")
+            expect([status, store.paid, bank.size, leftOver]).toEqual([
+              isTaken ? "done" : "waiting",
+              1,
+              captured,
+              undefined
+            ])
+            expect(warnings).toEqual(isTaken ? [] : [expect.stringContaining("is ignored for its `id`")])
+          })
+        )
+      }
     )
   })
 })

@@ -46,6 +46,8 @@ export class Turn {
   signal: Received | undefined
   /** Whether the function has not returned yet. */
   isCalling = true
+  /** Whether the function has read its idempotency key. Only known for a signal of a durable run. */
+  hasReadKey = false
   reply: Option.Option<unknown> = Option.none()
   /** Store in the context of the function. */
   store: object | undefined = undefined

@@ -67,6 +67,8 @@ export interface CallFrame {
   readonly store: AnyStore
   /** Frame of the work that continues beside the call; `undefined` if the call is part of the work. */
   readonly beside: Frame | undefined
+  /** Turn of the call, if it has to know whether the function reads its key. */
+  readonly watched: { hasReadKey: boolean } | undefined
   /** Drops the changes that the call has made to the store so far. */
   dropChanges(): void
 }

@@ -51,7 +51,14 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
   turn.store = store
   const frame = {
     ...run.frame(visit.frame),
-    call: { name: call.name, stored, store, beside: call.beside, dropChanges: () => values.drop() }
+    call: {
+      name: call.name,
+      stored,
+      store,
+      beside: call.beside,
+      watched: stored && signal && turn,
+      dropChanges: () => values.drop()
+    }
   }
   const isAnswered = signal !== undefined && run.machine.answered.has(signal.name)
   const own = inCall(visit, payload, frame)

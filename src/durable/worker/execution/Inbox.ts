@@ -13,6 +13,7 @@ import { cellOfMessage } from "../../encoding/actions.ts"
 import { textCodec } from "../../encoding/codecs.ts"
 import type { RunEncoder } from "../../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
+import { movingEntry } from "../../encoding/signalsBehind.ts"
 import type { Change, LoadedRun, Message, Part } from "../../journal/Journal.ts"
 import type { Host } from "../Host.ts"
 import { OnceResults } from "../once/OnceResults.ts"
@@ -108,7 +109,7 @@ export class Inbox implements JournalInbox {
     const { cells, isLeft, stop } = this.owner
     this.commands = [...this.commands, n]
     if (kind === "ended") this.ends = (this.ends ?? new Map<number, string>()).set(n, message.name)
-    cells.addAction(cellOfMessage(message))
+    cells.addEntries(cellOfMessage(message))
     // The process that continues the run gets this message, too.
     if (kind !== "ended" && !isLeft) stop.obey(kind)
     return true
@@ -251,6 +252,8 @@ export class Inbox implements JournalInbox {
     if (turns.length === 0) return { taken: commands, parts }
     const replies = turns.flatMap(({ reply, signal }) => (signal === undefined ? [] : this.writeReply(signal, reply)))
     const { cells, visit } = this.owner
+    const moving = movingEntry(visit.seq, turns)
+    if (moving !== undefined) cells.addEntries(moving)
     for (const { draft, signal } of turns) {
       const keys = [...(draft?.changed?.keys() ?? [])]
       if (signal !== undefined) cells.expectFromSignal(keys, visit.seq)
