@@ -146,10 +146,10 @@ export class Worker implements Host {
 
   /** Repeats a change until no open transaction holds it back. It is not written if the run has to leave this process first. */
   private commitHeld(change: Change): Effect.Effect<Committed> {
-    const isKept = () => !(this.active.all.get(change.run)?.stop.isSuspended ?? this.isClosed)
+    const isOwned = () => !(this.active.all.get(change.run)?.stop.isSuspended ?? this.isClosed)
     const writing = Effect.repeat(this.waitFor(Effect.suspend(() => this.journal.commit(change))), {
       schedule: backoff,
-      while: (committed) => committed === "Held" && isKept()
+      while: (committed) => committed === "Held" && isOwned()
     })
     return Effect.map(this.whileIdle(change.run, writing), (committed) => (committed === "Held" ? "Told" : committed))
   }

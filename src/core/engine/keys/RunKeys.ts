@@ -6,7 +6,7 @@
  */
 import type { Cause, Effect } from "effect"
 import type { OtherCallee } from "../../graph/Spec.ts"
-import type { Call, CompletedStep, Keys, Node, Signals } from "../model.ts"
+import type { Call, CompletedStep, ItemList, ItemLog, Keys, Node, Signals } from "../model.ts"
 import { isCallOfSignal, keyOfWaiting } from "../storedNames.ts"
 import { type Frame, guardStartOf } from "../undo/frame.ts"
 import { CalledVisits, CalleeKeys, type KeptWork } from "./CalleeKeys.ts"
@@ -125,6 +125,10 @@ export class RunKeys implements Keys {
 
   protected makeItemTexts(): ItemTexts {
     return new ItemTexts()
+  }
+
+  itemLog(_list: ItemList): ItemLog | undefined {
+    return undefined
   }
 
   /** Forgets the generations, the calls and the items of the last visit. */

@@ -11,6 +11,7 @@ import type { ItemList, Label, Perform, Visit } from "../model.ts"
 import { isSurrounding } from "../policies.ts"
 import { allOrNothing, type Choosing, isCall, undoOfBegun, undoOfBranch } from "../undo/compensations.ts"
 import { callForBranch } from "../work/calling.ts"
+import { continuedItems } from "./continuedItems.ts"
 import { FanOut, type Plan } from "./FanOut.ts"
 import { type Branch, type Branches, type BranchKind, itemsFrom, Listed, labelItem, type Streamed } from "./items.ts"
 import { rulesOf } from "./joinRules.ts"
@@ -80,8 +81,13 @@ export const joinItems = (
         claims.claim(signal, named, (signal) => giving(visit, { item, index, signal }, named))),
     calls: isCall(each)
   }
-  // An item that only waits for a signal does no work, and so needs no key.
-  const list = signal ? undefined : { kind, isNamed: name !== undefined, showsItems: strategy._tag !== "all" }
+  const list: ItemList = {
+    hasUndo: kind.undo !== undefined,
+    hasUnfinished: kind.unfinished !== undefined,
+    calls: kind.calls,
+    isNamed: name !== undefined,
+    showsItems: strategy._tag !== "all"
+  }
   return fanOut(
     {
       rule: rulesOf(state, strategy, Function.identity),
@@ -108,7 +114,8 @@ export const joinItems = (
         return isDurable && kind.undo !== undefined ? { ...branch, original: { ...label, item: copyOf(item) } } : branch
       })
     },
-    list
+    // An item that only waits for a signal does no work, and so needs no key.
+    signal === undefined ? { kind, list } : undefined
   )
 }
 
@@ -130,15 +137,15 @@ const signalOf = (work: BranchWork): BranchSignal | undefined =>
 const fanOut = (
   plan: Plan,
   branchesOf: (visit: Visit, services: Context.Context<never>) => Branches | Streamed,
-  list?: ItemList
+  items?: { readonly kind: BranchKind; readonly list: ItemList }
 ): Perform => {
   const fan = (visit: Visit): AnyEffect =>
     Effect.withFiber((parent) => {
-      const { journal, keys } = visit.runtime
       const branches = branchesOf(visit, parent.context)
-      if (journal === undefined || list === undefined || !keys.format.storesItems)
-        return new FanOut(plan, visit, parent, branches).run()
-      return Effect.flatMap(journal.continueItems(branches, list), (all) => new FanOut(plan, visit, parent, all).run())
+      const log = items && visit.runtime.keys.itemLog(items.list)
+      if (log === undefined) return new FanOut(plan, visit, parent, branches).run()
+      const continued = continuedItems(log, branches, items!.kind)
+      return Effect.flatMap(continued, (all) => new FanOut(plan, visit, parent, all).run())
     })
   return plan.compensated || plan.listens ? (visit) => allOrNothing(visit, fan) : fan
 }

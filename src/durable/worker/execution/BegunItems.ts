@@ -6,24 +6,27 @@
  *
  * The metadata of the run has the items that are named by their content. Of the others, one is enough to show how they are named.
  */
-import { Effect, Stream } from "effect"
+import { Effect } from "effect"
 import { fingerprintOf } from "../../../core/base/sameValue.ts"
 import { generationOfCallee } from "../../../core/engine/keys/idempotencyKeys.ts"
 import { type Naming, namingOf, namingOfStored } from "../../../core/engine/keys/itemNames.ts"
 import { itemUse, readItemUse, usesIn } from "../../../core/engine/keys/keyUses.ts"
-import type { ItemList, Label } from "../../../core/engine/model.ts"
-import { type Branch, type Branches, Listed, Streamed } from "../../../core/engine/split/items.ts"
+import type { ItemList, ItemLog, Label, NamedItem } from "../../../core/engine/model.ts"
 import { useEntry } from "../../../core/engine/storedNames.ts"
 import { hasItem, nameOfBranch, readItem, storedItems } from "../../encoding/keptItems.ts"
 import { readData } from "../../encoding/withoutSchema.ts"
-import type { Part } from "../../journal/Journal.ts"
-import type { Execution } from "./Execution.ts"
+import type { LoadedRun, Part } from "../../journal/Journal.ts"
+import type { Doubted, Doubts } from "./Doubts.ts"
 
 /** Largest number of items that the metadata has. Each item of a stream needs a write of all of them. */
 const mostNoted = { list: 10_000, stream: 250 }
 
-/** Largest number of new items of a stream that wait for the earlier items to come. */
-const mostHeld = 1000
+/** The execution that has the items. */
+export interface ItemsOwner extends Doubted {
+  readonly loaded: LoadedRun
+  readonly doubts: Doubts
+  readonly writeMetadata: Effect.Effect<void>
+}
 
 /** An earlier item whose work may have taken effect. Parts of earlier releases do not always show its naming and its content. */
 interface Earlier {
@@ -31,8 +34,8 @@ interface Earlier {
   readonly fingerprint: number | undefined
 }
 
-export class BegunItems {
-  private readonly owner: Execution
+export class BegunItems implements ItemLog {
+  private readonly owner: ItemsOwner
   private readonly list: ItemList
   /** Names of the items that the visit has had, or the one that it repeats. */
   private readonly known = new Set<string>()
@@ -43,12 +46,10 @@ export class BegunItems {
   private readonly begun: Map<string, Part | undefined>
   /** Numbers of the items that the metadata has, by their naming. */
   private readonly noted = { name: 0, value: 0, content: 0 }
-  private isUnwritten = false
   /** Earlier item that has come under another name. All other names may have changed, too. */
   private renamed: string | undefined
-  private held: Array<Branch> = []
 
-  constructor(owner: Execution, list: ItemList) {
+  constructor(owner: ItemsOwner, list: ItemList) {
     const { doubts, earlier, run } = owner
     this.owner = owner
     this.list = list
@@ -65,7 +66,7 @@ export class BegunItems {
       if (item === undefined) continue
       this.noted[item.naming]++
       // With `unfinished`, all work that was not undone has a part.
-      this.add(item.name, list.kind.unfinished === undefined ? { naming: item.naming, fingerprint } : undefined)
+      this.add(item.name, list.hasUnfinished ? undefined : { naming: item.naming, fingerprint })
     }
     for (const [name, part] of this.begun) {
       const [item] = storedItems(part === undefined ? [] : [part])
@@ -83,42 +84,13 @@ export class BegunItems {
     if (item.fingerprint !== undefined) this.byContent.set(item.fingerprint, name)
   }
 
-  /** Returns the branches of the attempt. The journal has what it needs of each before that begins. */
-  continued(branches: Branches | Streamed): Effect.Effect<Branches | Streamed> {
-    if (branches.size === undefined) return Effect.succeed(this.streamed(branches))
-    const present = branches.rest()
-    for (const branch of present) this.see(branch)
-    for (const branch of present) this.repeatedBy(branch)
-    for (const branch of present) this.admit(branch, mostNoted.list)
-    const all = [...this.leftItems(), ...present]
-    return Effect.as(this.written, new Listed(all.length, (index) => all[index]!))
-  }
-
-  private streamed(branches: Branches | Streamed): Streamed {
-    const admitted = (branches: ReadonlyArray<Branch>) => {
-      for (const branch of branches) this.admit(branch, mostNoted.stream)
-      return Stream.fromIterableEffect(Effect.as(this.written, branches))
-    }
-    const present = Stream.flatMap(Streamed.branchesOf(branches), (branch) => {
-      this.see(branch)
-      if (this.repeatedBy(branch) === undefined || this.renamed !== undefined) return admitted([branch])
-      return admitted(this.held.push(branch) > mostHeld ? this.held.splice(0) : [])
-    })
-    const all = present.pipe(
-      Stream.concat(Stream.suspend(() => admitted(this.held))),
-      Stream.concat(Stream.suspend(() => Stream.fromIterable(this.leftItems())))
-    )
-    // The stream has only branches.
-    return new Streamed(all, (branch) => branch as Branch)
-  }
-
-  private see({ named: { name } }: Branch): void {
+  see({ named: { name } }: NamedItem): void {
     for (const names of this.missing.values()) names.delete(name)
     this.begun.delete(name)
   }
 
   /** Returns the name of a missing item that may be the same as a new one. */
-  private repeatedBy({ label, named }: Branch): string | undefined {
+  private repeatedBy({ label, named }: NamedItem): string | undefined {
     if (this.known.has(named.name)) return undefined
     if (this.renamed !== undefined) return this.renamed
     const own = namingOf(label)
@@ -133,42 +105,51 @@ export class BegunItems {
     return this.renamed
   }
 
-  private admit(branch: Branch, most: number): void {
+  awaitsEarlier(item: NamedItem): boolean {
+    return this.repeatedBy(item) !== undefined && this.renamed === undefined
+  }
+
+  admit(items: ReadonlyArray<NamedItem>, source: keyof typeof mostNoted): Effect.Effect<void> {
+    // A later item may show that all names have changed.
+    for (const item of items) this.repeatedBy(item)
+    const noted = items.filter((item) => this.isCertain(item) && this.note(item, mostNoted[source]))
+    return noted.length === 0 ? Effect.void : this.owner.writeMetadata
+  }
+
+  /** Returns whether an item is certainly an earlier one, or certainly none. Otherwise it may have no key. */
+  private isCertain(item: NamedItem): boolean {
     const { doubts, run, visit } = this.owner
-    const { kind, label, named } = branch
-    const repeated = this.repeatedBy(branch)
+    const { named } = item
+    const repeated = this.repeatedBy(item)
     if (repeated !== undefined) {
       const reason = `state '${run.state}' has begun item '${repeated}', which \`items\` does not return any more. The new item '${named.name}' may be the same, and would get another idempotency key. Restore the earlier items and their \`name\`, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
       // The missing item would be undone, or be complete beside the new one.
-      if (kind.undo !== undefined && this.begun.size > 0) doubts.block(reason)
+      if (this.list.hasUndo && this.begun.size > 0) doubts.block(reason)
       visit.doubtedItems = (visit.doubtedItems ?? new Map<string, string>()).set(named.name, reason)
       this.begun.clear()
-      return
+      return false
     }
     visit.doubtedItems?.delete(named.name)
-    if (kind.calls) visit.callingItems = (visit.callingItems ?? new Map()).set(named.name, branch)
+    if (this.list.calls) visit.callingItems = (visit.callingItems ?? new Map()).set(named.name, item)
+    return true
+  }
+
+  /** Puts an item into the metadata, and returns whether that was needed. */
+  private note({ label, named }: NamedItem, most: number): boolean {
+    const { run } = this.owner
     const naming = namingOf(label)
-    const wanted = naming === "content" ? most : Number(kind.unfinished === undefined)
-    if (this.noted[naming] >= wanted) return
+    const wanted = naming === "content" ? most : Number(!this.list.hasUnfinished)
+    if (this.noted[naming] >= wanted) return false
     const entry = useEntry(run.seq, itemUse(naming, named))
-    if (run.metadata.has(entry)) return
+    if (run.metadata.has(entry)) return false
     run.metadata.set(entry, fingerprintOf(label.item))
     this.noted[naming]++
-    this.isUnwritten = true
+    return true
   }
 
-  private get written(): Effect.Effect<void> {
-    if (!this.isUnwritten) return Effect.void
-    this.isUnwritten = false
-    return this.owner.writeMetadata
-  }
-
-  /** Returns the branches of the items that have begun, and have left the list. In the results, they come first. */
-  private leftItems(): ReadonlyArray<Branch> {
-    const labels = [...this.begun].map(([name, part]) => ({ name, label: this.labelOf(name, part) }))
-    return labels
-      .sort((one, other) => one.label.index - other.label.index)
-      .map(({ label, name }, at) => ({ index: at - labels.length, named: { name }, label, kind: this.list.kind }))
+  left(): ReadonlyArray<NamedItem> {
+    const items = [...this.begun].map(([name, part]) => ({ named: { name }, label: this.labelOf(name, part) }))
+    return items.sort((one, other) => one.label.index - other.label.index)
   }
 
   private labelOf(name: string, part: Part | undefined): Label & { readonly index: number } {
@@ -187,7 +168,7 @@ export class BegunItems {
 }
 
 /** Returns the items that an earlier process has begun in the present visit, unless they were undone, or have started again. */
-const begunBefore = ({ loaded, parts, run }: Execution): Map<string, Part | undefined> => {
+const begunBefore = ({ loaded, parts, run }: ItemsOwner): Map<string, Part | undefined> => {
   const begun = new Map<string, Part | undefined>(parts.recoveredBranches.map((name) => [name, undefined]))
   for (const part of loaded.visit.seq === run.seq ? loaded.parts : []) {
     // A branch of a split that a deploy has turned into a forEach is no item.

@@ -1,4 +1,4 @@
-import type { CompletedBranch, StoredVisit, VisitPast } from "../../../core/engine/model.ts"
+import type { NamedItem, StoredVisit, VisitPast } from "../../../core/engine/model.ts"
 import {
   afterPause,
   callingNotes,
@@ -41,7 +41,7 @@ export class CurrentVisit implements StoredVisit {
   /** Reasons why items may repeat earlier ones of other names, by the names of the items. */
   doubtedItems: Map<string, string> | undefined
   /** Items that call a workflow, by name. */
-  callingItems: Map<string, Pick<CompletedBranch, "label" | "named">> | undefined
+  callingItems: Map<string, NamedItem> | undefined
 
   /** `at` is the time of the transition to the visit. `loaded` is absent if this process has made that transition. */
   constructor(seq: number, at: number, layers: Layers, loaded?: Loaded) {

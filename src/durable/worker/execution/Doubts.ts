@@ -17,9 +17,10 @@ import { presentVisitOf } from "./repeatedVisits.ts"
 import type { Stop } from "./Stop.ts"
 
 /** The execution whose work may be in doubt. */
-interface Doubted {
+export interface Doubted {
   readonly run: Run
   readonly visit: CurrentVisit
+  /** `undefined` unless a retry has gone behind visits of the run, or of its caller. */
   readonly earlier: EarlierVisits | undefined
   readonly parts: VisitParts
   readonly stop: Stop

@@ -15,28 +15,17 @@ import { ItemTexts } from "../../../core/engine/keys/itemNames.ts"
 import { type KeyUse, readItemUse, type UseKind, useName, usesIn } from "../../../core/engine/keys/keyUses.ts"
 import { formatOf, type RunFormat } from "../../../core/engine/keys/RunFormat.ts"
 import { type Keyed, RunKeys } from "../../../core/engine/keys/RunKeys.ts"
-import type { Call, RunJournal } from "../../../core/engine/model.ts"
+import type { Call, ItemList, ItemLog, RunJournal } from "../../../core/engine/model.ts"
 import { useEntry } from "../../../core/engine/storedNames.ts"
 import { begunAround, type Frame } from "../../../core/engine/undo/frame.ts"
 import type { OtherCallee } from "../../../core/graph/Spec.ts"
-import type { EarlierVisits } from "../../encoding/earlierVisits.ts"
 import { storedItems } from "../../encoding/keptItems.ts"
-import type { LoadedRun } from "../../journal/Journal.ts"
 import type { Finality } from "../undo/Finality.ts"
-import type { VisitParts } from "../undo/VisitParts.ts"
-import type { CurrentVisit } from "./CurrentVisit.ts"
-import type { Doubts } from "./Doubts.ts"
+import { BegunItems, type ItemsOwner } from "./BegunItems.ts"
 
 /** The execution whose keys these are. */
-interface KeyOwner extends Pick<RunJournal, "resumed" | "stop"> {
-  readonly visit: CurrentVisit
-  readonly loaded: LoadedRun
-  readonly parts: VisitParts
+interface KeyOwner extends ItemsOwner, Pick<RunJournal, "resumed"> {
   readonly finality: Finality
-  /** `undefined` unless a retry has gone behind visits of the run, or of its caller. */
-  readonly earlier: EarlierVisits | undefined
-  readonly doubts: Doubts
-  readonly writeMetadata: Effect.Effect<void>
 }
 
 export class DurableKeys extends RunKeys {
@@ -78,6 +67,10 @@ export class DurableKeys extends RunKeys {
       return item?.naming === "content" ? [[fingerprint, item.name] as const] : []
     })
     return new ItemTexts(loaded.visit.seq === seq ? storedItems(loaded.parts) : [], noted)
+  }
+
+  override itemLog(list: ItemList): ItemLog | undefined {
+    return this.format.storesItems ? new BegunItems(this.owner, list) : undefined
   }
 
   override enter(seq: number, state: string, payload: unknown): void {

@@ -6,11 +6,10 @@ import { Cause, Duration, Effect, Exit, Function } from "effect"
 import { isEnded, type RunStatus } from "../../../core/base/status.ts"
 import { OnLeftBehind } from "../../../core/engine/call/Awaiting.ts"
 import type { Named, WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { CompletedStep, ItemList, Node, RunJournal, Transition } from "../../../core/engine/model.ts"
+import type { CompletedStep, Node, RunJournal, Transition } from "../../../core/engine/model.ts"
 import { Run } from "../../../core/engine/run/Run.ts"
 import { start, startUnwinding } from "../../../core/engine/run/start.ts"
 import { reportFailed } from "../../../core/engine/run/unhandledFailures.ts"
-import type { Branches, Streamed } from "../../../core/engine/split/items.ts"
 import { type NotesData, Parked, readNotes } from "../../../core/engine/waits/notes.ts"
 import type { Address } from "../../../core/graph/Spec.ts"
 import type { RunResumed } from "../../../core/types/Event.ts"
@@ -34,7 +33,6 @@ import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
 import { rollbackOf } from "../undo/terminated.ts"
 import { VisitParts } from "../undo/VisitParts.ts"
 import { VisitUndoLog } from "../undo/VisitUndoLog.ts"
-import { BegunItems } from "./BegunItems.ts"
 import { CurrentVisit } from "./CurrentVisit.ts"
 import { Doubts } from "./Doubts.ts"
 import { DurableKeys } from "./DurableKeys.ts"
@@ -325,10 +323,6 @@ export class Execution implements RunJournal {
       const isOnItsWay = standing === undefined || this.isOver || standing.status === "undoing"
       return isOnItsWay ? left : new Parked({ for: "transition", until: standing.wakeAt ?? at })
     })
-  }
-
-  continueItems(items: Branches | Streamed, list: ItemList): Effect.Effect<Branches | Streamed> {
-    return new BegunItems(this, list).continued(items)
   }
 
   get writeMetadata(): Effect.Effect<void> {

@@ -6,6 +6,7 @@ import { deadlineOfWait, signalCalls, timerOf } from "../../../core/engine/store
 import { readNotes } from "../../../core/engine/waits/notes.ts"
 import { isCallee } from "../../journal/runStatus.ts"
 import type { Execution } from "../execution/Execution.ts"
+import type { Need } from "./onceRows.ts"
 
 /** Returns the number of the signal whose function has a key; `undefined` for other work. */
 export const signalOfKey = (key: string, origin: string): number | undefined => {
@@ -43,9 +44,6 @@ export const mayRepeat = (run: Run, key: string, isRepeating: boolean, progress:
   const isOfVisit = key.startsWith(`${origin}/`) && Number.parseInt(key.slice(origin.length + 1), 10) >= run.seq
   return (isRepeating || isOfVisit) && !isCountedTime(key, progress?.notes)
 }
-
-/** Need for a row. With `unknown`, this process will not learn when the need ends. */
-export type Need = "needed" | "over" | "unknown"
 
 /** Returns the function that says whether the row for a key of the present visit of a run is still needed. `isOnlyRecord` is true if a retry needs the row. */
 export const needOf = (run: Run, key: string, isOnlyRecord: boolean): (() => Need) => {

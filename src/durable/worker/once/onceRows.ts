@@ -5,8 +5,10 @@ import { Array, Clock, Effect } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
 import { hashedOnceRow, onceRow } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
-import type { Need } from "./onceNeeds.ts"
 import type { StoredResult } from "../../encoding/onceResult.ts"
+
+/** Need for a row. With `unknown`, this process will not learn when the need ends. */
+export type Need = "needed" | "over" | "unknown"
 
 /** Creates the table of stored transitions in the database of the program, unless it exists. Only the creation needs a right to create. */
 export const onceTable: Effect.Effect<unknown, SqlError.SqlError, SqlClient.SqlClient> = SqlClient.SqlClient.use(

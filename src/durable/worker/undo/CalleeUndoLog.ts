@@ -43,6 +43,10 @@ export class CalleeUndoLog implements UndoLog {
     }
   }
 
+  get isBlocked(): boolean {
+    return this.caller.stop.blockedFor !== undefined
+  }
+
   ofCallee(workflow: string): UndoLog {
     return new CalleeUndoLog(this.caller, this.all, [...this.path, workflow], this.branch)
   }

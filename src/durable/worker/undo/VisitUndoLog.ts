@@ -44,6 +44,10 @@ export class VisitUndoLog implements UndoLog {
     return isCallee(loaded) && (stop.isToEnd || run.node.edges === undefined)
   }
 
+  get isBlocked(): boolean {
+    return this.owner.stop.blockedFor !== undefined
+  }
+
   ofCallee(workflow: string, branch: Named | undefined): UndoLog {
     return new CalleeUndoLog(this.owner, this.owner.parts.ofCallees, [workflow], branch)
   }

@@ -1,0 +1,41 @@
+/** Items of a durable forEach: those of its list, and those that have begun and have left it. The journal knows of each before it begins. */
+import { Effect, Stream } from "effect"
+import type { ItemLog } from "../model.ts"
+import { type Branch, type Branches, type BranchKind, Listed, Streamed } from "./items.ts"
+
+/** Largest number of new items of a stream that wait for the earlier items to come. */
+const mostHeld = 1000
+
+export const continuedItems = (
+  log: ItemLog,
+  branches: Branches | Streamed,
+  kind: BranchKind
+): Effect.Effect<Branches | Streamed> => {
+  if (branches.size === undefined) return Effect.succeed(streamed(log, branches, kind))
+  const present = branches.rest()
+  for (const branch of present) log.see(branch)
+  const written = log.admit(present, "list")
+  const all = [...leftItems(log, kind), ...present]
+  return Effect.as(written, new Listed(all.length, (index) => all[index]!))
+}
+
+const streamed = (log: ItemLog, branches: Branches | Streamed, kind: BranchKind): Streamed => {
+  const held: Array<Branch> = []
+  const admitted = (branches: ReadonlyArray<Branch>) =>
+    Stream.fromIterableEffect(Effect.as(log.admit(branches, "stream"), branches))
+  const present = Stream.flatMap(Streamed.branchesOf(branches), (branch) => {
+    log.see(branch)
+    if (!log.awaitsEarlier(branch)) return admitted([branch])
+    return admitted(held.push(branch) > mostHeld ? held.splice(0) : [])
+  })
+  const all = present.pipe(
+    Stream.concat(Stream.suspend(() => admitted(held))),
+    Stream.concat(Stream.suspend(() => Stream.fromIterable(leftItems(log, kind))))
+  )
+  // The stream has only branches.
+  return new Streamed(all, (branch) => branch as Branch)
+}
+
+/** In the results, the items that have left the list come first. */
+const leftItems = (log: ItemLog, kind: BranchKind): ReadonlyArray<Branch> =>
+  log.left().map((item, at, all) => ({ ...item, index: at - all.length, kind }))
