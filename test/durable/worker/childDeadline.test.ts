@@ -1,0 +1,48 @@
+/** A deadline is ordered with the signals of its own run. So it belongs into the child that takes the signal. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+
+class Payment extends Workflow.define("Payment")
+  .signal("Settled")
+  .state("Pending", Schema.Void, ["Paid", "Unpaid"])
+  .exit("Paid", Schema.Void, { final: true })
+  .exit("Unpaid")
+  .start("Pending") {}
+
+class Order extends Workflow.define("Order")
+  .state("Pay", Schema.Void, ["Shipped", "Expired"])
+  .exit("Shipped")
+  .exit("Expired")
+  .failure(CompensationFailed)
+  .start("Pay") {}
+
+const payment = Payment.implement({
+  Pending: Payment.wait("Pending", { Settled: ({ to }) => to.Paid() }).after("1 day", ({ to }) => to.Unpaid())
+})
+
+const order = Order.implement({
+  Pay: Workflow.call(Payment, () => undefined, { Paid: ({ to }) => to.Shipped(), Unpaid: ({ to }) => to.Expired() })
+})
+
+const work = Durable.work(Layer.provide(Durable.layer(order), Durable.layer(payment)))
+
+it.effect.each([
+  ["23 hours", "Shipped"],
+  ["25 hours", "Expired"]
+] as const)("a signal to the child after %s leads the parent to %s, although no process has run", ([after, exit]) =>
+  Effect.gen(function* () {
+    yield* Durable.start(Order, undefined, { id: "o" })
+    yield* work
+    yield* TestClock.adjust(after)
+    yield* Payment.signal((yield* Durable.get(Order, "o")).callee!, "Settled")
+    yield* TestClock.adjust("1 week")
+    yield* work
+    expect((yield* Durable.get(Order, "o")).state).toBe(exit)
+  }).pipe(
+    Effect.provide(Layer.provideMerge(Layer.merge(Durable.client(Order), Durable.client(Payment)), MemoryJournal.layer))
+  )
+)
