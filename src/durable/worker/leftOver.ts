@@ -1,5 +1,7 @@
-/** The log line for the signals that are left over in a durable run. It outlasts the retention of the run. */
+/** Log lines for signals that a durable run has accepted and never takes. They outlast the retention of the run. */
 import { Effect } from "effect"
+import { visible } from "../../core/base/visible.ts"
+import { count } from "../../core/base/words.ts"
 import { warnOfLeftOver } from "../../core/engine/signals/leftOver.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
 import type { Host } from "./Host.ts"
@@ -14,3 +16,9 @@ export const reportLeftOver = (host: Host, { id, key, workflow }: LoadedRun): Ef
     return warnOfLeftOver(workflow, id, signals) ?? Effect.void
   })
 }
+
+/** Logs that a run has dropped signals which its migration removes. */
+export const warnOfRemoved = ({ id, workflow }: LoadedRun, signals: number): Effect.Effect<void> =>
+  Effect.logWarning(
+    `Run '${visible(id)}' of workflow '${workflow}' has dropped ${count(signals, "signal")} that it had accepted: a migration has removed their name. Check what their senders still expect`
+  )

@@ -25,7 +25,7 @@ import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
 import { awaitingDecision, isCallee, isWorkedOn } from "../../journal/runStatus.ts"
 import type { ReadableRun } from "../../versions/Reader.ts"
 import type { Host } from "../Host.ts"
-import { reportLeftOver } from "../leftOver.ts"
+import { reportLeftOver, warnOfRemoved } from "../leftOver.ts"
 import { markRecorded } from "../once/OnceResults.ts"
 import { recoverCommitted } from "../once/onceRecovered.ts"
 import { Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
@@ -462,6 +462,7 @@ export class Execution implements RunJournal {
         return Effect.andThen(this.inbox.readInbox, Effect.interrupt)
       }
       if (forgotten !== undefined) this.finality.written(forgotten)
+      if (changed?.taken?.length) host.fork(warnOfRemoved(this.loaded, changed.taken.length))
       this.status = standing?.status ?? this.status
       if (committed === "Due" && this.inbox.hasMoreSignals && seq === this.loaded.visit.seq) host.intake.whole.add(key)
       if (standing !== undefined && !isWorkedOn(standing))

@@ -1,0 +1,30 @@
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+
+class Before extends Workflow.define("Order")
+  .signal("Tip")
+  .state("Pack", Schema.Void, ["Sent"])
+  .exit("Sent")
+  .start("Pack") {}
+
+class Order extends Workflow.define("Order", { version: 2 })
+  .state("Pack", Schema.Void, ["Sent"])
+  .exit("Sent")
+  .start("Pack") {}
+
+it.effect("a run warns of the signals that it had accepted, and that its migration removes", () => {
+  const warnings: Array<string> = []
+  const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+  const order = Order.implement({ Pack: ({ to }) => to.Sent() })
+  const migrations = [Durable.migrate(Before, Order, {})] as const
+  return Effect.gen(function* () {
+    const sending = Effect.andThen(Durable.start(Before, undefined, { id: "o" }), Before.signal("o", "Tip"))
+    yield* Effect.provide(sending, Durable.client(Before))
+    yield* Effect.provide(TestClock.adjust("1 minute"), Durable.layer(order, { migrations }))
+    expect(warnings).toEqual([expect.stringMatching(/^Run 'o' of workflow 'Order' has dropped 1 signal /)])
+  }).pipe(Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([logger]))))
+})
