@@ -5,7 +5,6 @@ import type { Cluster } from "./Cluster.ts"
 import { type Act, needsApproval } from "./life/Life.ts"
 import type { Money } from "./oracle/Money.ts"
 import type { Order } from "./oracle/Order.ts"
-import { framesOf } from "./program/businessIds.ts"
 import type { Business } from "./program/Program.ts"
 import { dateOf, deadlineOf, plannedStart } from "./program/route.ts"
 import { Durable } from "./program/untyped.ts"
@@ -247,7 +246,6 @@ export class Operator {
       // A fork leaves the failed run as it is, with what it owes. A retry must not forget that.
       if (act !== "retry")
         money.moved(order, act === "fork" ? inForce : inForce.filter((payment) => !owed.includes(payment)))
-      else if (status === "blocked") money.accept(inForce.filter(({ id }) => state?.startsWith(framesOf(id)[0]!.step)))
       this.approve(order)
     })
   }

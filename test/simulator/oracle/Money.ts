@@ -15,7 +15,7 @@ export class Money {
   private readonly business: Business
   private readonly wishes: Wishes
   /** Payments that an operator has chosen to leave behind, or to repeat. */
-  private readonly written = new Set<Payment>()
+  private readonly accepted = new Set<Payment>()
   /** Payments for which a deploy has brought a compensation, before their rollback began. */
   private readonly covered = new Set<Payment>()
 
@@ -52,11 +52,7 @@ export class Money {
   moved(order: Order, accepted: ReadonlyArray<Payment>): void {
     order.isMoved = true
     this.wishes.forget(order)
-    this.accept(accepted)
-  }
-
-  accept(payments: ReadonlyArray<Payment>): void {
-    for (const payment of payments) this.written.add(payment)
+    for (const payment of accepted) this.accepted.add(payment)
   }
 
   /** All workers have a release, and the run of an order has not begun to roll back. */
@@ -72,7 +68,7 @@ export class Money {
   judge(order: Order, report: Report): void {
     const { bank, world } = this.business
     const { status } = report.run
-    const own = this.inForce(order).filter((payment) => !this.written.has(payment))
+    const own = this.inForce(order).filter((payment) => !this.accepted.has(payment))
     for (const payment of own)
       if (own.find(({ id }) => id === payment.id) !== payment) world.violate("paid twice", payment.id)
     const isPaid = (id: string) => bank.inForce(id).length > 0
@@ -125,10 +121,10 @@ export class Money {
     const names = ({ toUndo }: Statement, frame: Frame): boolean =>
       toUndo.some((entry) => {
         if (entry.kind !== "run") return means(entry, this.wishes.original(frame.step)!, frame)
-        // A step of a child in memory is named by its kind, and by its key or by the id of the run that it has called.
-        const name = entry.name.split(" ").at(-1)!
+        // For a step of a child in memory, the key of its work or the id of its call is between a kind and two numbers.
+        const name = entry.name.replace(/^\w+ (.*)\/\d+\/\d+$/, "$1")
         const child = report.children.find(({ run }) => run.id === name)
-        if (child === undefined) return name.startsWith(key) || key.startsWith(name.replace(/(\/[^/]+){2}$/, "/"))
+        if (child === undefined) return name === key
         const inner = frames.find(({ path }) => path === child.run.input?.path)
         return inner !== undefined && (!endedStatuses.has(child.run.status) || names(child, inner))
       })
