@@ -331,7 +331,8 @@ const revise = (
     const { deadline, startedAt } = run
     // A run whose deadline has passed gets the same time again.
     const longer = deadline !== undefined && deadline <= now ? { deadline: now + deadline - startedAt } : {}
-    const changed = changeOf(run, now)
+    const isReady = from.includes(run.status)
+    const changed = isReady ? changeOf(run, now) : undefined
     const left = changed?.next && writeLeft(run.key, run.visit.seq, "moved")
     const behind = changed?.next && (yield* signalsBehind(client, run, action, changed.to ?? changed.next.place))
     const cells = { ...changed?.cells, ...left, ...behind, ...cellOf(action, yield* Operator, now) }
@@ -343,6 +344,6 @@ const revise = (
       workflow,
       runId: id,
       status,
-      needs: change === undefined ? noMigration : `\`${action}\` needs ${needs}`
+      needs: isReady && change === undefined ? noMigration : `\`${action}\` needs ${needs}`
     })
   })

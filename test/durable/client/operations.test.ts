@@ -574,6 +574,7 @@ describe("a run that ends its process each time", () => {
         kill = undefined
         yield* hours(1)
         assert.match(yield* standingOf("j"), /^blocked/)
+        assert.match(String(yield* Effect.flip(Durable.undoAgain(Job, "j"))), /`undoAgain` needs a run that is failed$/)
         yield* Durable.retry(Job, "j")
         yield* hours(1)
         assert.strictEqual(yield* standingOf("j"), then)
