@@ -84,7 +84,8 @@ const once = (state: State): Handler => {
   const { definition, name, program, step } = state
   // A row says whether the work has had its effect, so a compensation needs no `unfinished`. A child in memory does not read it after a crash.
   const { noJournal, steps } = program.business.world.life
-  const isInMemory = noJournal || allSteps(steps).some(({ child, id }) => child?.inMemory && step.id.startsWith(id) && step.id !== id)
+  const isInMemory =
+    noJournal || allSteps(steps).some(({ child, id }) => child?.inMemory && step.id.startsWith(id) && step.id !== id)
   const undo = step.undo && !isInMemory ? "unfinished" : undoOf(step)
   const debit = Effect.fnUntraced(function* (context: Context) {
     const id = `${program.begin(step, context)}/x`
