@@ -121,8 +121,8 @@ export class Money {
     const names = ({ toUndo }: Statement, frame: Frame): boolean =>
       toUndo.some((entry) => {
         if (entry.kind !== "run") return means(entry, this.wishes.original(frame.step)!, frame)
-        // For a step of a child in memory, the key of its work or the id of its call is between a kind and two numbers.
-        const name = entry.name.replace(/^\w+ (.*)\/\d+\/\d+$/, "$1")
+        // For a step of a child in memory, the key of its work or the id of its call is between a kind and two further words.
+        const name = entry.name.replace(/^\w+ (.*)\/\d+\/[^/]+$/, "$1")
         const child = report.children.find(({ run }) => run.id === name)
         if (child === undefined) return name === key
         const inner = frames.find(({ path }) => path === child.run.input?.path)

@@ -117,8 +117,9 @@ export class Bank {
     payment.refundedBy ??= key
   }
 
+  /** A moment of a child is also one of the step that has called it. */
   moment(moment: "pay" | "answer" | "refund", id: string, by?: Process): void {
-    this.world.onMoment(moment, framesOf(id).at(-1)?.step ?? "", by)
+    for (const { step } of framesOf(id)) this.world.onMoment(moment, step, by)
   }
 
   /** A request takes 200 ms or a little more, so that branches end one after the other. */

@@ -1,0 +1,99 @@
+/** Makes what happens to a program. Each trouble is aimed at a step where it can have an effect. */
+import type { Dice } from "./Dice.ts"
+import { type Act, allSteps, type Change, type Event, type Fault, hasBranches, type Life, type Moment, type Step } from "./Life.ts"
+
+/** The steps that each change of a deploy applies to. */
+const changes: Record<Change, (step: Step, life: Life) => unknown> = {
+  rename: (step, { steps }) => steps.includes(step),
+  remove: (step, { steps }) => steps.includes(step) && !step.back && !step.skip,
+  field: () => true,
+  rowField: () => true,
+  undo: ({ child, undo }) => !undo && !child,
+  unfinished: ({ undo, unfinished }) => undo && !unfinished,
+  name: ({ kind, name }) => kind === "forEach" && !name,
+  journal: hasBranches,
+  reversed: hasBranches,
+  durable: ({ child }) => child?.inMemory,
+  retry: () => true,
+  final: ({ final }) => !final
+}
+
+const eventActs: ReadonlyArray<Act["act"]> = [
+  ...(["kill", "kill", "kill", "kill", "stop", "deploy", "deploy", "deploy", "cutOff", "outage"] as const),
+  ...(["start", "tip", "tip", "move", "halt", "cancel", "cancel", "cancelChild", "pause"] as const)
+]
+
+const laterActs: ReadonlyArray<Act["act"]> = [
+  ...(["retry", "retry", "retry", "retry", "retry", "retryFrom", "retryVisit", "fork"] as const),
+  ...(["cancel", "deploy", "deploy", "tip"] as const)
+]
+
+/** The steps of the order count twice. */
+const stepsOf = ({ steps }: Life): ReadonlyArray<Step> => [...steps, ...allSteps(steps)]
+
+const deploy = (dice: Dice, life: Life): Partial<Act> => {
+  // The keys of this record are the changes.
+  const all = (Object.keys(changes) as ReadonlyArray<Change>).filter((change) => dice.allows(`change=${change}`))
+  const fitting = (change: Change) => stepsOf(life).filter((step) => changes[change](step, life))
+  const change = dice.pick(all.filter((change) => fitting(change).length > 0))
+  return change === undefined ? {} : { change, of: dice.pick(fitting(change)).id }
+}
+
+const act = (dice: Dice, life: Life, among: ReadonlyArray<Act["act"]>): Act => {
+  const act = dice.pick(among.filter((name) => dice.allows(`act=${name}`)))
+  const is = (...names: ReadonlyArray<Act["act"]>) => (names.includes(act) ? 1 : 0)
+  return {
+    act,
+    ...(act === "deploy" && deploy(dice, life)),
+    ...dice.features<Act>({
+      order: [life.orders ? 0.6 : 0, 1, (life.orders ?? 1) - 1],
+      local: [0.4],
+      down: [0.4 * is("kill", "stop", "deploy", "outage"), 10_000, 100_000],
+      hard: [0.5 * is("deploy")],
+      again: [0.5 * is("tip", "move", "halt"), 1, 5000, 40_000],
+      transaction: [life.database ? 0.9 * is("tip", "cancel") : 0, "commit", "commit", "rollback"]
+    })
+  }
+}
+
+const event = (dice: Dice, life: Life): Event => {
+  const what = act(dice, life, eventActs)
+  const after = dice.features<Event>({ after: [0.4, 50, 500, 3000, 8000, 20_000] })
+  if (dice.next() < 0.07) return { ...what, step: "start", ...after }
+  if (life.job && dice.next() < 0.3) return { ...what, step: "bill", on: "pay", nth: dice.pick([1, 2, 3]), ...after }
+  const changed = dice.next() < 0.7 ? stepsOf(life).find(({ id }) => id === what.of) : undefined
+  const step = changed ?? dice.pick(stepsOf(life))
+  const on = dice.pick<Moment>(["begin", "pay", "pay", "answer", "write", "written", step.undo ? "refund" : "pay"])
+  const isRepeated = hasBranches(step) || step.child || on === "write" || on === "written"
+  const nth = dice.features<Event>({ nth: isRepeated ? [0.7, 2, 2, 3, 4] : [0.15, 2] })
+  return { ...what, step: step.id, ...(on !== "begin" && { on }), ...nth, ...after }
+}
+
+const fault = (dice: Dice, life: Life): Fault => {
+  const { id, undo } = dice.pick(stepsOf(life))
+  return {
+    step: id,
+    ...dice.features<Fault>({
+      part: [0.7, 1, 2],
+      refund: [undo ? 0.4 : 0],
+      how: [0.8, "after", "after", "slow", "late"],
+      times: [0.8, 2, 99, 99]
+    })
+  }
+}
+
+export const randomTroubles = (dice: Dice, life: Life): Required<Pick<Life, "faults" | "events" | "acts">> => {
+  // A last step that keeps failing lets all others be undone, and gives the operator something to retry.
+  const last: ReadonlyArray<Fault> =
+    dice.next() < 0.35
+      ? [{ step: life.steps.at(-1)!.id, ...dice.features<Fault>({ how: [0.7, "after"] }), times: 99 }]
+      : []
+  const faults = [...dice.some(0, 3, () => fault(dice, life)), ...last]
+  const mayOwe = life.rollback || life.undoTimeout || faults.some(({ refund }) => refund)
+  const among = [...laterActs, ...(mayOwe ? (["undoAgain", "undoAgain", "undoAgain", "resolve"] as const) : [])]
+  return {
+    faults,
+    events: dice.some(1, 5, () => event(dice, life)),
+    acts: dice.some(last.length, 3, () => ({ ...act(dice, life, among), ...dice.features<Act>({ stillDown: [0.2] }) }))
+  }
+}
