@@ -16,7 +16,7 @@ import { overOf } from "../encoding/overPart.ts"
 import { behindEntry, lastVisitTo } from "../encoding/signalsBehind.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
 import type { Change, LoadedRun, Message, Part, StatusRecord, Step } from "../journal/Journal.ts"
-import { unblocked, undecidedOf } from "../journal/runStatus.ts"
+import { plannedStart, unblocked, undecidedOf } from "../journal/runStatus.ts"
 import { readGeneration } from "../versions/completedParts.ts"
 import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
 import { metadataFor } from "../worker/execution/repeatedVisits.ts"
@@ -124,6 +124,8 @@ const retryHere = (
     const undecided = undecidedOf(run)
     if (entry === undefined) {
       if (run.status === "blocked" && undecided === undefined) return { standing: unblocked(run, now) }
+      // With these notes, a run of a queue takes no slot before its date.
+      if (plannedStart(run) !== undefined) return { standing: going(now, { notes: run.notes }) }
       const notes = run.notes && JSON.stringify({ ...readNotes(run.notes), undecided: undefined, endedAt: run.since })
       const cells = undecided?.key === undefined ? undefined : asUnwritten(run, undecided.key)
       return { cells, standing: going(now, { notes }) }

@@ -84,6 +84,27 @@ const waits = Job.wait("Second", { Go: ({ signal, to }) => to.Third(signal) }).c
 })
 const endless = Job.task("First", ({ payload, to }) => Effect.delay(Effect.succeed(to.Second(payload)), "1000 days"))
 
+describe("a run that is cancelled before its date", () => {
+  const plain = Job.task("First", ({ payload, to }) => to.Second.after("5 hours", payload))
+  const cases = [
+    ["of its start", handlers, { at: new Date(5 * 3_600_000) }, "5: first"],
+    ["of a transition", { ...handlers, First: plain }, {}, "5: second"]
+  ] as const
+  for (const [what, all, options, first] of cases)
+    it.effect(`${what} waits for it after a retry`, () =>
+      among(Durable.layer(Job.implement(all)), () =>
+        Effect.gen(function* () {
+          yield* Durable.start(Job, "a", { id: "j", ...options })
+          yield* Effect.delay(Durable.cancel(Job, "j"), "1 hour")
+          yield* Effect.delay(Durable.retry(Job, "j"), "1 hour")
+          yield* hours(4)
+          assert.strictEqual(yield* standingOf("j"), "done at Done")
+          assert.strictEqual(deeds.takeAll()[0], first)
+        })
+      )
+    )
+})
+
 describe("pause", () => {
   it.effect("that is on its way is named by the refusal of `resume`", () =>
     among(Durable.layer(Job.implement({ ...handlers, First: endless })), () =>

@@ -1,6 +1,16 @@
 /** Makes what happens to a program. Each trouble is aimed at a step where it can have an effect. */
 import type { Dice } from "./Dice.ts"
-import { type Act, allSteps, type Change, type Event, type Fault, hasBranches, type Life, type Moment, type Step } from "./Life.ts"
+import {
+  type Act,
+  allSteps,
+  type Change,
+  type Event,
+  type Fault,
+  hasBranches,
+  type Life,
+  type Moment,
+  type Step
+} from "./Life.ts"
 
 /** The steps that each change of a deploy applies to. */
 const changes: Record<Change, (step: Step, life: Life) => unknown> = {

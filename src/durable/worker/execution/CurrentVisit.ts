@@ -93,8 +93,9 @@ export class CurrentVisit implements StoredVisit {
     return JSON.stringify({ ...notes, ...callingNotes(this.calling), began: this.began })
   }
 
-  /** Notes that outlast the end of the run, so that its calls keep their keys if an operator retries it. */
+  /** Notes that outlast the end of the run, for a retry: its calls keep their keys, and a visit that has not begun keeps its date. */
   get notesOfEnd(): string | undefined {
+    if (this.notesIfAny?.isPostponed) return JSON.stringify(this.notesIfAny.data)
     const calls = this.notesIfAny?.ofCalls ?? {}
     return Object.keys(calls).length === 0 ? undefined : JSON.stringify({ ...noNotes, ...calls })
   }
