@@ -39,7 +39,7 @@ const longestWait = 320_000
 const longestWork = 3_600_000
 
 /** Number of turns without time passing after which the fibers spin. */
-const mostTurns = 10_000
+const mostTurns = 5000
 
 export const play = async (life: Life, storages: Storages): Promise<Outcome> => {
   const world = new World(life)

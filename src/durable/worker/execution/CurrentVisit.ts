@@ -95,7 +95,7 @@ export class CurrentVisit implements StoredVisit {
 
   /** Notes that outlast the end of the run, for a retry: its calls keep their keys, and a visit that has not begun keeps its date. */
   get notesOfEnd(): string | undefined {
-    if (this.notesIfAny?.isPostponed) return JSON.stringify(this.notesIfAny.data)
+    if (this.notesIfAny?.isPostponed && this.notesIfAny.begun === 0) return JSON.stringify(this.notesIfAny.data)
     const calls = this.notesIfAny?.ofCalls ?? {}
     return Object.keys(calls).length === 0 ? undefined : JSON.stringify({ ...noNotes, ...calls })
   }

@@ -355,6 +355,7 @@ export class Execution implements RunJournal {
   unwind(cause: Cause.Cause<unknown>): Effect.Effect<boolean> {
     return Effect.gen({ self: this }, function* () {
       const { host, isLeft, key, parts, run, status, stop } = this
+      const { notes } = this.visit
       if (isLeft) return false
       // A rollback that has begun continues, and each of its compensations fails at once.
       if (stop.reason === "terminated" && !this.hasBegunUndo) return false
@@ -366,8 +367,10 @@ export class Execution implements RunJournal {
       if (status !== "undoing") {
         // A rollback at an exit has no reason.
         if (cause.reasons.length > 0) this.reason = host.code.codecs.cause.encode(cause)
+        // The notes show whether the present visit has ever started.
+        const stored = notes.isPostponed ? JSON.stringify(notes.data) : this.visit.notesOfEnd
         yield* this.write({
-          standing: this.standing("undoing", { reason: this.reason, notes: this.visit.notesOfEnd }),
+          standing: this.standing("undoing", { reason: this.reason, notes: stored }),
           parts: completed
         })
       }
