@@ -3,11 +3,10 @@
  * lives. `--without` leaves out features, with commas between them. `--life` prints the trace of one life, from its JSON or its seed.
  */
 import { parseArgs } from "node:util"
-import { Effect } from "effect"
 import { generate, journals } from "./life/generate.ts"
 import { play } from "./play.ts"
 import { describeFinding, Search } from "./Search.ts"
-import { type Storages, storages } from "./world/storages.ts"
+import { type Storages, withStorages } from "./world/storages.ts"
 
 const { values } = parseArgs({
   options: {
@@ -45,7 +44,7 @@ const search = async (storages: Storages): Promise<boolean> => {
   return search.findings.length === 0
 }
 
-const main = Effect.flatMap(storages, (storages) =>
-  Effect.promise(() => (values.life === undefined ? search(storages) : replay(values.life, storages)))
+const isLawful = await withStorages((storages) =>
+  values.life === undefined ? search(storages) : replay(values.life, storages)
 )
-process.exitCode = (await Effect.runPromise(Effect.scoped(main))) ? 0 : 1
+process.exitCode = isLawful ? 0 : 1

@@ -69,11 +69,13 @@ const postgres = Effect.gen(function* () {
 
 export type Storages = (life: Life) => Effect.Effect<Storage>
 
-export const storages: Effect.Effect<Storages, never, Scope.Scope> = Effect.gen(function* () {
-  const scope = yield* Effect.scope
-  const databases = {
-    SQLite: yield* Effect.cached(Scope.provide(sqlite, scope)),
-    PostgreSQL: yield* Effect.cached(Scope.provide(postgres, scope))
-  }
-  return ({ database }) => (database === undefined ? memory : databases[database])
-})
+/** Closes the databases when `use` has ended. */
+export const withStorages = <A>(use: (storages: Storages) => Promise<A>): Promise<A> =>
+  Effect.gen(function* () {
+    const scope = yield* Effect.scope
+    const databases = {
+      SQLite: yield* Effect.cached(Scope.provide(sqlite, scope)),
+      PostgreSQL: yield* Effect.cached(Scope.provide(postgres, scope))
+    }
+    return yield* Effect.promise(() => use(({ database }) => (database === undefined ? memory : databases[database])))
+  }).pipe(Effect.scoped, Effect.runPromise)

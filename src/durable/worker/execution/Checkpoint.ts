@@ -165,9 +165,10 @@ export class Checkpoint implements VisitNotes {
     return Math.min(...this.limits.values())
   }
 
-  /** Earliest time that the visit hears, in milliseconds since the epoch. */
-  get hearsAt(): number {
-    return Math.min(...Object.values(this.heard?.times ?? {}).map(({ at }) => at ?? Number.POSITIVE_INFINITY))
+  /** Earliest time that the visit hears, in milliseconds since the epoch. A deploy may have left its state without timers. */
+  hearsAt({ hasTimers }: { readonly hasTimers: boolean }): number {
+    const times = hasTimers ? Object.values(this.heard?.times ?? {}) : []
+    return Math.min(...times.map(({ at }) => at ?? Number.POSITIVE_INFINITY))
   }
 
   /** Start of a postponed visit, in milliseconds since the epoch; `undefined` if the visit is not postponed. */

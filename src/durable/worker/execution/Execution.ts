@@ -181,7 +181,8 @@ export class Execution implements RunJournal {
     if (stopped === undefined && this.inbox.mayMiss(run.node))
       return Effect.flatMap(this.inbox.readSignals, () => this.begin())
     // While a run waits, its state still hears the signals and times of its policies. It handles them at once.
-    const hasNews = () => run.signalsIfAny?.mailbox.has(run.node.policySignals) || notes!.hearsAt <= host.now()
+    const hasNews = () =>
+      run.signalsIfAny?.mailbox.has(run.node.policySignals) || notes!.hearsAt(run.node) <= host.now()
     if (stopped === undefined && (isOver || notes === undefined || notes.isDue(host.now()) || hasNews())) {
       if (!this.visit.hasBegun) run.signalsIfAny?.arrive(run.node)
       return notes?.restartsTimeouts ? Effect.andThen(warnOfTimeouts(run), start(run, payload)) : start(run, payload)
