@@ -86,8 +86,10 @@ export class Money {
     for (const payment of own) {
       if (!this.isOwed(order, payment)) continue
       if (!isDone && !this.isNamed(report, payment)) world.violate("rolled back, and a payment stays", payment.id)
+      // A migration lets a run pass a removed step, with the branches and children that the step had completed.
       const isRemoved = this.wishes.step(framesOf(payment.id)[0]!.step) === undefined
-      const isWanted = order.isMoved || isRemoved ? this.wishes.isChosen(payment) : ids.includes(payment.id)
+      const isPassed = isRemoved && payment.answers.length > 0 && this.wishes.isChosen(payment, 1)
+      const isWanted = isPassed || (order.isMoved ? this.wishes.isChosen(payment) : ids.includes(payment.id))
       if (isDone && !isWanted) world.violate("done, and an abandoned payment stays", payment.id)
     }
   }

@@ -58,9 +58,11 @@ export class Wishes {
     return { ids }
   }
 
-  /** Whether the last decision at each level of its id has taken a payment for paid. A removed step may have made its decision or not. */
-  isChosen({ id }: Payment): boolean {
-    return framesOf(id).every(({ part, visit }) => this.latest.get(visit)?.paid.includes(part))
+  /** Whether the last decision at each level of its id, from `level` on, has taken a payment for paid. */
+  isChosen({ id }: Payment, level = 0): boolean {
+    return framesOf(id)
+      .slice(level)
+      .every(({ part, visit }) => this.latest.get(visit)?.paid.includes(part))
   }
 
   /** Whether a run may have entered a final state or exit after it had completed a payment. */

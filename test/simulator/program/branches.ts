@@ -28,8 +28,7 @@ const branch = (state: State, partOf: PartOf): unknown => {
   return program.function(step, function* (context) {
     const { item, run } = context
     const id = `${program.begin(step, context)}/${partOf(context)}`
-    // Without a journal, nothing can notice that an item has changed. The manual asks for a `name` then.
-    if (step.mutates && item && (step.name || !program.business.world.life.noJournal)) item.note = "sent"
+    if (step.mutates && item) item.note = "sent"
     const account = item?.account ?? (yield* state.account(context))
     const receipt = yield program.pay({ id, key: run.idempotencyKey, account, undo: undoOf(step) })
     return { receipt, fee: state.isRefused && partOf(context) === "1" ? 0.5 : 1 }

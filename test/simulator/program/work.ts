@@ -90,7 +90,10 @@ const once = (state: State): Handler => {
   const debit = Effect.fnUntraced(function* (context: Context) {
     const id = `${program.begin(step, context)}/x`
     yield* program.business.bank.hesitate(id, "pay")
-    yield* enter({ debit: { id, key: context.run.idempotencyKey, account: "books", undo } })
+    yield* enter({
+      debit: { id, key: context.run.idempotencyKey, account: "books", undo },
+      at: program.business.world.now
+    })
     return state.leave(context, "paid", ["x"])
   })
   return definition.task(name, Durable.once(debit))

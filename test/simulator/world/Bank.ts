@@ -94,8 +94,8 @@ export class Bank {
   }
 
   /** Enters a payment into the ledger, whatever its key. */
-  book(request: Request): Payment {
-    const payment = { ...request, receipt: `r${this.payments.length}`, at: this.world.now, answers: [] }
+  book(request: Request, at = this.world.now): Payment {
+    const payment = { ...request, receipt: `r${this.payments.length}`, at, answers: [] }
     this.world.log(`pay ${request.id} with the key ${request.key}`)
     if (this.payments.push(payment) > mostPayments) this.world.violate("pays without end", request.id)
     this.onPayment(payment)

@@ -6,7 +6,7 @@ import { SqlClient, type SqlConnection, SqlError, Statement } from "effect/sql"
 import type { Bank, Refund, Request } from "./Bank.ts"
 import type { Process } from "./World.ts"
 
-type Entry = { readonly debit: Omit<Request, "by"> } | { readonly credit: Refund }
+type Entry = { readonly debit: Omit<Request, "by">; readonly at: number } | { readonly credit: Refund }
 
 export const enter = (entry: Entry): Effect.Effect<unknown, SqlError.SqlError, SqlClient.SqlClient> =>
   SqlClient.SqlClient.use((sql) => sql`insert into entries (entry) values (${JSON.stringify(entry)})`)
@@ -90,7 +90,7 @@ export class Books {
           this.bank.moment("refund", entry.credit.of, by)
           yield* Effect.sleep(100)
         } else {
-          const payment = this.bank.book({ ...entry.debit, by })
+          const payment = this.bank.book({ ...entry.debit, by }, entry.at)
           this.bank.moment("pay", payment.id, by)
           yield* Effect.sleep(100)
           this.bank.answer(payment, by)
