@@ -194,10 +194,14 @@ export class BranchWork {
     const known = journal.parts.valueOf(run.keys.generationOf(named, visit.frame))
     if (Option.isSome(known)) {
       const { key, value } = known.value
+      if (kind.calls) journal.parts.completeCall(named, visit.frame)
       return tapEffect(Exit.succeed(value), () => complete(value, key))
     }
     const keep = ({ signal, value }: Produced): AnyEffect => {
       if (!isUsable(value)) return Effect.succeed(value)
+      // Once the value is stored, a restart takes all steps of the branch for those of its callee.
+      const undone = kind.calls ? journal.parts.undoUnrepeated(named) : undefined
+      if (undone !== undefined) return Effect.flatMap(undone, () => keep({ signal, value }))
       const generation = run.keys.generationOf(named, visit.frame)
       const kept = journal.parts.keep(visit.node.name, { named, value, payload, label }, generation, signal)
       return Effect.flatMap(kept, ({ key, refusal, value }) => {

@@ -11,6 +11,8 @@ export class RecoveredParts {
   private readonly done = new Map<string, Part>()
   /** Unfinished work, called runs, and work whose result was refused or has led to no transition. The first equal step that starts again continues each of them. */
   private readonly begun = new Set<BegunStep>()
+  /** Steps of callees that were added to `begun`, by the name of their branch. */
+  private readonly called = new Map<string, ReadonlyArray<BegunStep>>()
   /** Generations that have started again. */
   private readonly again = new Set<string>()
   /** Numbers of the steps that a callee in memory was about to undo. */
@@ -22,6 +24,8 @@ export class RecoveredParts {
 
   addBegun(step: BegunStep): void {
     this.begun.add(step)
+    const name = step.undo.kind === "run" ? step.generation?.branch?.name : undefined
+    if (name !== undefined) this.called.set(name, [...(this.called.get(name) ?? []), step])
   }
 
   get isEmpty(): boolean {
@@ -68,6 +72,11 @@ export class RecoveredParts {
     return undefined
   }
 
+  /** Removes and returns the steps of a branch's callee: the call of a durable run, or the steps of a callee in memory. */
+  takeCalled({ name }: Named, isWanted: (step: BegunStep) => boolean = () => true): ReadonlyArray<BegunStep> {
+    return this.called.get(name)?.filter((step) => isWanted(step) && this.begun.delete(step)) ?? []
+  }
+
   /** Forgets a step that was undone. */
   forget(step: CompletedStep): void {
     for (const begun of this.begun) if (begun === step) this.begun.delete(begun)
@@ -108,7 +117,7 @@ export class RecoveredParts {
 }
 
 /** Whether a step is one of a callee in memory. */
-const isOfCallee = ({ undo }: CompletedStep): boolean => undo.kind === "run" && undo.callee === undefined
+export const isOfCallee = ({ undo }: CompletedStep): boolean => undo.kind === "run" && undo.callee === undefined
 
 const nameOf = ({ produced }: CompletedStep): string | undefined => (produced as CompletedBranch).named?.name
 

@@ -8,6 +8,7 @@ import { isSameGeneration, type Named, type WorkId } from "../../../core/engine/
 import type { BegunStep, CompletedBranch, CompletedStep, PartJournal } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import type { Received } from "../../../core/engine/signals/mailbox.ts"
+import type { Frame } from "../../../core/engine/undo/frame.ts"
 import { undoLeft } from "../../../core/engine/undo/rollbackTriggers.ts"
 import { isCalledRun, readCalleeStep } from "../../encoding/calleeSteps.ts"
 import { undoneBefore } from "../../encoding/earlierVisits.ts"
@@ -24,7 +25,7 @@ import type { Stop } from "../execution/Stop.ts"
 import type { Host } from "../Host.ts"
 import { CalleeSteps } from "./CalleeSteps.ts"
 import { FinishedWork } from "./FinishedWork.ts"
-import { RecoveredParts } from "./RecoveredParts.ts"
+import { isOfCallee, RecoveredParts } from "./RecoveredParts.ts"
 import { stepsToUndo } from "./stepsToUndo.ts"
 import { UndoProgress } from "./UndoProgress.ts"
 
@@ -179,6 +180,23 @@ export class VisitParts implements PartJournal {
     const done = this.recovered?.takeDone(generation)
     if (done !== undefined) this.owner.doubts.beforeWork(readGeneration(done))
     return done === undefined ? Option.none() : Option.some({ value: this.host.code.parts.valueOf(done), key: done })
+  }
+
+  completeCall(branch: Named, frame: Frame | undefined): void {
+    const { keys, steps } = this.owner.run
+    for (const step of this.recovered?.takeCalled(branch) ?? none) {
+      // The part for a step of a callee in memory has only the name of its branch.
+      const generation = isOfCallee(step) ? keys.generationOf(branch, frame) : step.generation
+      steps.finish(step)
+      steps.complete(step.undo, step.produced, frame, generation, step.storedAs)
+    }
+  }
+
+  undoUnrepeated(branch: Named): Effect.Effect<void> | undefined {
+    const left = this.recovered?.takeCalled(branch, isOfCallee) ?? none
+    for (const step of left) this.owner.run.steps.finish(step)
+    const keys = left.map(({ storedAs }) => storedAs!)
+    return keys.length === 0 ? undefined : this.undo(keys, Cause.interrupt())
   }
 
   earlierValueOf(branch: Named): Option.Option<unknown> {
