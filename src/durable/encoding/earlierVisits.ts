@@ -19,7 +19,7 @@ import { formatOf } from "../../core/engine/keys/RunFormat.ts"
 import type { CompletedStep } from "../../core/engine/model.ts"
 import { isCallOfSignal, useEntry } from "../../core/engine/storedNames.ts"
 import type { Over, RunRecord, Visit } from "../journal/Journal.ts"
-import { chosenState, earlierCell, noMoreRepeats, pieces, repeatsName, repeatsPattern } from "../journal/names.ts"
+import { earlierCell, newWork, noMoreRepeats, pieces, repeatsName, repeatsPattern } from "../journal/names.ts"
 import type { OnceRecord } from "./onceRecords.ts"
 
 /** What decides the keys that the work of a visit had. `id` and `origin` are those of its run. */
@@ -159,11 +159,11 @@ export class EarlierVisits {
   }
 
   /**
-   * Returns the visits to a state that no later visit repeats, if the visit `seq` to that state repeats none either. There are none once
-   * an operator has chosen the state.
+   * Returns the visits to a state that no later visit repeats, if the visit `seq` to that state repeats none either. There are none if
+   * an operator has declared it to be new work.
    */
   othersAt(seq: number, state: string, stateOf: (visit: EarlierVisit) => string): ReadonlyArray<EarlierVisit> {
-    if (this.workOf(seq) !== undefined || this.metadata.has(chosenState(state))) return []
+    if (this.workOf(seq) !== undefined || this.metadata.has(newWork(seq))) return []
     return this.rest.filter((visit) => stateOf(visit) === state)
   }
 

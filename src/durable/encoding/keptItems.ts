@@ -32,6 +32,9 @@ export interface KeptItem {
   readonly value?: string
 }
 
+/** Largest item that is stored only in case it leaves its list, in bytes. */
+export const smallItem = 8192
+
 /** `limit` is the largest size of an item that is not plain JSON, in bytes. */
 export const writeItem = (
   { label: { index = 0, item }, named }: Pick<CompletedBranch, "label" | "named">,
@@ -57,7 +60,7 @@ export const nameOfBranch = ({ kind, name }: Part): string =>
   kind === "called" ? generationOfCallee(name).branch!.name : name
 
 /** Returns the items among the parts of a visit. */
-export const storedItems = (parts: ReadonlyArray<Part>): ReadonlyArray<StoredItem> =>
+export const storedItems = (parts: ReadonlyArray<Part>): ReadonlyArray<StoredItem & KeptItem> =>
   parts.filter(hasItem).map((part) => ({ ...readItem(part.value), name: nameOfBranch(part) }))
 
 /** Whether JSON can restore a value exactly. */

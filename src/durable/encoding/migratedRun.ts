@@ -9,6 +9,8 @@ import { type SeparateStore, storeChange } from "./runStore.ts"
 export interface Migrated extends Pick<Change, "input" | "cells" | "taken"> {
   /** Store keys whose values a process with the old version of the run cannot read. */
   readonly separateKeys: ReadonlySet<string>
+  /** Whether the migration has changed the payload or the input, from which work takes its items and the inputs of its calls. */
+  readonly hasOtherPayload: boolean
   /** State from which the migration has moved the run to another one, and whose work may have the keys of the visit. */
   readonly movedFrom: string | undefined
 }

@@ -82,9 +82,6 @@ export const repeatsPattern = /^keys\/(\d+)\/(\d+)$/
 /** Name of the mark that no further visit repeats an earlier one. */
 export const noMoreRepeats = "keys/closed"
 
-/** Name of the mark that an operator has chosen a state since the last retry. Its later visits need not repeat earlier ones. */
-export const chosenState = (state: string): string => `keys/chosen/${state}`
-
 /** Name of the number of the last visit that has waited for signals, and in which no signal had the key of the visit. */
 export const unclaimedWait = "keys/unclaimed"
 
@@ -98,7 +95,6 @@ export const recordedTimes = "keys/times"
 export const isAboutKeys = (name: string): boolean =>
   [noMoreRepeats, unclaimedWait, recordedVisit, recordedTimes].includes(name) ||
   repeatsPattern.test(name) ||
-  name.startsWith(chosenState("")) ||
   readUse(name) !== undefined
 
 /** Name of the number of the `first` or the `last` visit in which a signal handler has changed a store key, or in which `work` has since. */
@@ -109,6 +105,9 @@ export const isAboutStore = (name: string): boolean => /^store\/(first|last|work
 
 /** Name of the mark that a visit was blocked, because it may repeat an earlier one. No later visit repeats it. */
 export const doubtedVisit = (seq: number): string => useEntry(seq, "doubted")
+
+/** Name of the mark that an operator has declared the work of a visit to be new. */
+export const newWork = (seq: number): string => useEntry(seq, "new work")
 
 /** Name of the number of parts that a visit has used for steps of children in memory. Each is in the key of a compensation, also if its part is gone. */
 export const usedParts = (seq: number): string => useEntry(seq, "step count")

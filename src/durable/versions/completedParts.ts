@@ -18,7 +18,7 @@ import type { AnyFunction } from "../../core/types/Result.ts"
 import { acceptedBy } from "../encoding/AcceptedValues.ts"
 import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { type Codecs, textCodec, type ValueCodec, withName } from "../encoding/codecs.ts"
-import { hasValue, isDone, type KeptItem, readItem, textOf, writeItem } from "../encoding/keptItems.ts"
+import { hasValue, isDone, type KeptItem, readItem, smallItem, textOf, writeItem } from "../encoding/keptItems.ts"
 import { readData, readResult, unknownWork, writeReadable, writeRefused } from "../encoding/withoutSchema.ts"
 import type { Part, PartKey, Step, Visit } from "../journal/Journal.ts"
 import type { MigratedUndo, Migrations } from "./Migrations.ts"
@@ -106,7 +106,7 @@ export class Parts {
     const name = branch.named!.name
     const undo = findUndo(state, this.specs.get(state)!, "branch", name) !== undefined
     const kept = isItem(branch, run)
-      ? ({ kind: "item", value: writeItem(branch, text, limit) } as const)
+      ? ({ kind: "item", value: writeItem(branch, text, undo ? limit : smallItem) } as const)
       : ({ kind: "branch", value: text } as const)
     return { ...kept, state, name, life: writeGeneration(generation), undo }
   }

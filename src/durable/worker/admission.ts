@@ -1,5 +1,6 @@
 /** Decides what becomes of a run that this process has taken from its journal. */
 import { Result } from "effect"
+import { identityOf } from "../../core/base/sameValue.ts"
 import { beginning, readNotes } from "../../core/engine/waits/notes.ts"
 import { type Migrated, migratedCells } from "../encoding/migratedRun.ts"
 import type { Change, LoadedRun, Message } from "../journal/Journal.ts"
@@ -19,7 +20,7 @@ export type Admission =
   | { readonly _tag: "Block"; readonly reason: string }
   /** A migration has to see all signals of the run. */
   | { readonly _tag: "LoadSignals" }
-  /** A migration has moved the run to another state before its work has had a key. `change` begins the visit to that state. */
+  /** A migration has moved the run to another state while none of its work was in progress. `change` begins the visit to that state. */
   | { readonly _tag: "Move"; readonly change: Omit<Change, "run" | "seq"> }
   /** A migration has changed the state of the run into an exit. */
   | { readonly _tag: "MoveToExit"; readonly read: ReadableRun; readonly cells: Change["cells"] }
@@ -61,24 +62,30 @@ export const decide = (
   if (isMoved && !mayHaveWorked(loaded)) {
     const next = { ...visit, at: now }
     const all = { ...cells, ...metadataFor(code, run, next, "migration") }
+    const notes = readNotes(loaded.notes)
     // A delay stays. The deadline of a wait means nothing to other work.
-    const keepsTimes = readNotes(loaded.notes).begun === 0 || code.machine.specs.get(visit.place)!.work._tag === "wait"
-    const standing = { ...woken(loaded, now), notes: keepsTimes ? loaded.notes : undefined }
+    const keepsTimes = notes.begun === 0 || code.machine.specs.get(visit.place)!.work._tag === "wait"
+    const times = { ...notes, parts: 0, firstCall: undefined, keyHolder: undefined, hasRefused: undefined }
+    const standing = { ...woken(loaded, now), notes: loaded.notes && keepsTimes ? JSON.stringify(times) : undefined }
     return { _tag: "Move", change: { next, input, cells: all, taken, standing } }
   }
   const separateKeys = code.migrations.separateKeys(loaded.version)
   const movedFrom = isMoved ? loaded.visit.place : undefined
-  return { _tag: "Execute", read, migrated: { input, cells, taken, separateKeys, movedFrom } }
+  const hasOtherPayload = !isSameJson(visit.payload, loaded.visit.payload) || !isSameJson(input, loaded.input)
+  return { _tag: "Execute", read, migrated: { input, cells, taken, separateKeys, hasOtherPayload, movedFrom } }
 }
 
-/** Whether a function may have received a key of the present visit. That is not so if the visit has not begun, or only waits for signals. */
+const isSameJson = (one: string, other: string): boolean =>
+  one === other || identityOf(JSON.parse(one)) === identityOf(JSON.parse(other))
+
+/** Whether the present visit may have work that has begun and has not completed. It has none before its start, or while it waits for signals. */
 const mayHaveWorked = ({ notes, parts, recoveries, since, visit }: LoadedRun): boolean => {
-  if (recoveries > 0 || parts.length > 0) return true
+  if (recoveries > 0 || parts.some(({ kind, undo }) => undo || kind === "called")) return true
   // An operator's retry leaves no notes, but a later status.
   if (notes === undefined) return since > visit.at
-  const { attempt, begun, firstCall, hasRefused, heard, limits, positions, tries } = readNotes(notes)
-  const hasCalled = firstCall ?? hasRefused ?? Object.values(heard?.times ?? {}).find(({ calls }) => calls > 0)
-  if (attempt > 0 || hasCalled !== undefined || positions !== undefined || Object.keys(tries).length > 0) return true
+  const { attempt, begun, calling, firstCall, isExpiring, limits, positions, tries } = readNotes(notes)
+  const isInHandler = calling !== undefined || isExpiring || (firstCall !== undefined && !firstCall.hasStayed)
+  if (attempt > 0 || isInHandler || Object.keys({ ...positions, ...tries }).length > 0) return true
   // Only a run that parks notes that its attempt has begun.
   return begun === 0 && limits[beginning] === undefined
 }

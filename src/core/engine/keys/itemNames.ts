@@ -28,11 +28,14 @@ export const namingOf = ({ item, name }: Item): Naming => {
   return Predicate.isObjectKeyword(item) ? "content" : "value"
 }
 
+/** Whether a stored item has got its name from a text. */
+export const isNamed = ({ name }: Named, text: string): boolean => [name, withoutNumber(name)].includes(storable(text))
+
 /** Returns the naming of a stored item; `undefined` if the journal does not show it. */
 export const namingOfStored = (stored: StoredItem): Naming | undefined => {
   if (stored.identity !== undefined) return "content"
   if (!("item" in stored)) return undefined
-  return withoutNumber(stored.name) === storable(contentOf(stored.item)) ? namingOf({ item: stored.item }) : "name"
+  return isNamed(stored, contentOf(stored.item)) ? namingOf({ item: stored.item }) : "name"
 }
 
 /**

@@ -17,6 +17,8 @@ export const pieceOf = ({ branch, call }: Pick<WorkId, "branch" | "call"> = firs
   return branch === undefined ? "" : `.${branch.name}`
 }
 
+export const isOfBranch = (piece: string): boolean => piece.startsWith(".")
+
 /** Returns the name of a use within its visit. */
 export const useName = (kind: UseKind, generation?: WorkId): string => `${useKinds[kind]}${pieceOf(generation)}`
 

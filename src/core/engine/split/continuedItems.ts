@@ -6,12 +6,14 @@ import { type Branch, type Branches, type BranchKind, Listed, Streamed } from ".
 /** Largest number of new items of a stream that wait for the earlier items to come. */
 const mostHeld = 1000
 
+/** `countsAll` says whether the join rule waits for the end of the items. */
 export const continuedItems = (
   log: ItemLog,
   branches: Branches | Streamed,
-  kind: BranchKind
+  kind: BranchKind,
+  countsAll: boolean
 ): Effect.Effect<Branches | Streamed> => {
-  if (branches.size === undefined) return Effect.succeed(streamed(log, branches, kind))
+  if (branches.size === undefined) return Effect.succeed(streamed(log, branches, kind, countsAll))
   const present = branches.rest()
   for (const branch of present) log.see(branch)
   const written = log.admit(present, "list")
@@ -19,16 +21,21 @@ export const continuedItems = (
   return Effect.as(written, new Listed(all.length, (index) => all[index]!))
 }
 
-const streamed = (log: ItemLog, branches: Branches | Streamed, kind: BranchKind): Streamed => {
+const streamed = (log: ItemLog, branches: Branches | Streamed, kind: BranchKind, countsAll: boolean): Streamed => {
+  // A rule that may decide early has to count the earlier items first. They keep their places among those that follow.
+  const first = countsAll ? [] : log.takeBegun(false).map((item) => ({ ...item, index: item.label.index! - 0.5, kind }))
+  const begun = new Set(first.map(({ named }) => named.name))
   const held: Array<Branch> = []
   const admitted = (branches: ReadonlyArray<Branch>) =>
     Stream.fromIterableEffect(Effect.as(log.admit(branches, "stream"), branches))
   const present = Stream.flatMap(Streamed.branchesOf(branches), (branch) => {
     log.see(branch)
+    if (begun.has(branch.named.name)) return Stream.empty
     if (!log.awaitsEarlier(branch)) return admitted([branch])
     return admitted(held.push(branch) > mostHeld ? held.splice(0) : [])
   })
-  const all = present.pipe(
+  const all = Stream.fromIterable(first).pipe(
+    Stream.concat(present),
     Stream.concat(Stream.suspend(() => admitted(held))),
     Stream.concat(Stream.suspend(() => Stream.fromIterable(leftItems(log, kind))))
   )
@@ -38,4 +45,4 @@ const streamed = (log: ItemLog, branches: Branches | Streamed, kind: BranchKind)
 
 /** In the results, the items that have left the list come first. */
 const leftItems = (log: ItemLog, kind: BranchKind): ReadonlyArray<Branch> =>
-  log.left().map((item, at, all) => ({ ...item, index: at - all.length, kind }))
+  log.takeBegun(true).map((item, at, all) => ({ ...item, index: at - all.length, kind }))

@@ -7,7 +7,7 @@ import { giving, ItemVisit } from "../contexts.ts"
 import { checkItem } from "../discouragedForms.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
 import { ItemName, ItemNames } from "../keys/itemNames.ts"
-import type { ItemList, Label, Perform, Visit } from "../model.ts"
+import type { Label, Perform, Visit } from "../model.ts"
 import { isSurrounding } from "../policies.ts"
 import { allOrNothing, type Choosing, isCall, undoOfBegun, undoOfBranch } from "../undo/compensations.ts"
 import { callForBranch } from "../work/calling.ts"
@@ -81,12 +81,17 @@ export const joinItems = (
         claims.claim(signal, named, (signal) => giving(visit, { item, index, signal }, named))),
     calls: isCall(each)
   }
-  const list: ItemList = {
-    hasUndo: kind.undo !== undefined,
-    hasUnfinished: kind.unfinished !== undefined,
-    calls: kind.calls,
-    isNamed: name !== undefined,
-    showsItems: strategy._tag !== "all"
+  // Such a rule waits for the end of the items.
+  const countsAll = strategy._tag === "all" || (strategy._tag === "allSettled" && strategy.within === undefined)
+  const continued: Continued = (visit, branches) => {
+    const log = visit.runtime.keys.itemLog({
+      hasUndo: kind.undo !== undefined,
+      hasUnfinished: kind.unfinished !== undefined,
+      calls: kind.calls,
+      nameOf: name && ((item, index) => labelItem(visit, name, item, index).name),
+      showsItems: strategy._tag !== "all"
+    })
+    return log && continuedItems(log, branches, kind, countsAll)
   }
   return fanOut(
     {
@@ -115,7 +120,7 @@ export const joinItems = (
       })
     },
     // An item that only waits for a signal does no work, and so needs no key.
-    signal === undefined ? { kind, list } : undefined
+    signal === undefined ? continued : undefined
   )
 }
 
@@ -134,18 +139,20 @@ const bodyOf = (state: string, name: string | number, branch: BranchWork): Perfo
 const signalOf = (work: BranchWork): BranchSignal | undefined =>
   typeof work !== "function" && work._tag === "signal" ? work : undefined
 
+/** Adds the items that an earlier process has begun; `undefined` unless the run is durable. */
+type Continued = (visit: Visit, branches: Branches | Streamed) => Effect.Effect<Branches | Streamed> | undefined
+
 const fanOut = (
   plan: Plan,
   branchesOf: (visit: Visit, services: Context.Context<never>) => Branches | Streamed,
-  items?: { readonly kind: BranchKind; readonly list: ItemList }
+  continued?: Continued
 ): Perform => {
   const fan = (visit: Visit): AnyEffect =>
     Effect.withFiber((parent) => {
       const branches = branchesOf(visit, parent.context)
-      const log = items && visit.runtime.keys.itemLog(items.list)
-      if (log === undefined) return new FanOut(plan, visit, parent, branches).run()
-      const continued = continuedItems(log, branches, items!.kind)
-      return Effect.flatMap(continued, (all) => new FanOut(plan, visit, parent, all).run())
+      const all = continued?.(visit, branches)
+      if (all === undefined) return new FanOut(plan, visit, parent, branches).run()
+      return Effect.flatMap(all, (all) => new FanOut(plan, visit, parent, all).run())
     })
   return plan.compensated || plan.listens ? (visit) => allOrNothing(visit, fan) : fan
 }

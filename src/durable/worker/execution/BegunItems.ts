@@ -6,14 +6,14 @@
  *
  * The metadata of the run has the items that are named by their content. Of the others, one is enough to show how they are named.
  */
-import { Effect } from "effect"
+import { Effect, Option, Result } from "effect"
 import { fingerprintOf } from "../../../core/base/sameValue.ts"
 import { generationOfCallee } from "../../../core/engine/keys/idempotencyKeys.ts"
-import { type Naming, namingOf, namingOfStored } from "../../../core/engine/keys/itemNames.ts"
+import { isNamed, type Naming, namingOf, namingOfStored, type StoredItem } from "../../../core/engine/keys/itemNames.ts"
 import { itemUse, readItemUse, usesIn } from "../../../core/engine/keys/keyUses.ts"
 import type { ItemList, ItemLog, Label, NamedItem } from "../../../core/engine/model.ts"
 import { useEntry } from "../../../core/engine/storedNames.ts"
-import { hasItem, nameOfBranch, readItem, storedItems } from "../../encoding/keptItems.ts"
+import { hasItem, type KeptItem, nameOfBranch, readItem, storedItems } from "../../encoding/keptItems.ts"
 import { readData } from "../../encoding/withoutSchema.ts"
 import type { LoadedRun, Part } from "../../journal/Journal.ts"
 import type { Doubted, Doubts } from "./Doubts.ts"
@@ -30,7 +30,8 @@ export interface ItemsOwner extends Doubted {
 
 /** An earlier item whose work may have taken effect. Parts of earlier releases do not always show its naming and its content. */
 interface Earlier {
-  readonly naming: Naming | undefined
+  /** `other` is a function `name` that the program does not have any more. */
+  readonly naming: Naming | "other" | undefined
   readonly fingerprint: number | undefined
 }
 
@@ -40,7 +41,7 @@ export class BegunItems implements ItemLog {
   /** Names of the items that the visit has had, or the one that it repeats. */
   private readonly known = new Set<string>()
   /** Earlier items that the list has not had so far, by their naming. */
-  private readonly missing = new Map<Naming | undefined, Set<string>>()
+  private readonly missing = new Map<Earlier["naming"], Set<string>>()
   private readonly byContent = new Map<number, string>()
   /** Items that an earlier process has begun and the list has not had so far, with the parts that have their content. */
   private readonly begun: Map<string, Part | undefined>
@@ -48,6 +49,8 @@ export class BegunItems implements ItemLog {
   private readonly noted = { name: 0, value: 0, content: 0 }
   /** Earlier item that has come under another name. All other names may have changed, too. */
   private renamed: string | undefined
+  /** Whether earlier items have begun again before the list has had them. */
+  private hasTaken = false
 
   constructor(owner: ItemsOwner, list: ItemList) {
     const { doubts, earlier, run } = owner
@@ -70,11 +73,18 @@ export class BegunItems implements ItemLog {
     }
     for (const [name, part] of this.begun) {
       const [item] = storedItems(part === undefined ? [] : [part])
-      this.add(name, {
-        naming: item && namingOfStored(item),
-        fingerprint: item && "item" in item ? fingerprintOf(item.item) : undefined
-      })
+      this.add(name, { naming: item && this.namingOf(item), fingerprint: undefined })
     }
+  }
+
+  /** Returns the naming of a stored item. The present function `name` shows whether it is the one that has named the item. */
+  private namingOf(stored: StoredItem & KeptItem): Earlier["naming"] {
+    const { nameOf } = this.list
+    if (nameOf === undefined || stored.identity !== undefined) return namingOfStored(stored)
+    // The function may read what is not stored.
+    const name = Result.getOrUndefined(Result.try(() => nameOf(Option.getOrThrow(itemOf(stored)), stored.index)))
+    if (name === undefined) return undefined
+    return isNamed(stored, name) ? "name" : "other"
   }
 
   private add(name: string, item: Earlier | undefined): void {
@@ -94,7 +104,7 @@ export class BegunItems implements ItemLog {
     if (this.known.has(named.name)) return undefined
     if (this.renamed !== undefined) return this.renamed
     const own = namingOf(label)
-    const mayChange = own === "content" || (own === "value" && this.owner.visit.migrated !== undefined)
+    const mayChange = own === "content" || (own === "value" && this.owner.visit.migrated?.hasOtherPayload === true)
     for (const [naming = own, names] of this.missing) {
       if (names.size === 0) continue
       const [first] = names
@@ -124,7 +134,7 @@ export class BegunItems implements ItemLog {
     if (repeated !== undefined) {
       const reason = `state '${run.state}' has begun item '${repeated}', which \`items\` does not return any more. The new item '${named.name}' may be the same, and would get another idempotency key. Restore the earlier items and their \`name\`, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
       // The missing item would be undone, or be complete beside the new one.
-      if (this.list.hasUndo && this.begun.size > 0) doubts.block(reason)
+      if (this.hasTaken || (this.list.hasUndo && this.begun.size > 0)) doubts.block(reason)
       visit.doubtedItems = (visit.doubtedItems ?? new Map<string, string>()).set(named.name, reason)
       this.begun.clear()
       return false
@@ -147,24 +157,38 @@ export class BegunItems implements ItemLog {
     return true
   }
 
-  left(): ReadonlyArray<NamedItem> {
-    const items = [...this.begun].map(([name, part]) => ({ named: { name }, label: this.labelOf(name, part) }))
+  takeBegun(isAtEnd: boolean): ReadonlyArray<NamedItem> {
+    const { doubts, run, visit } = this.owner
+    const items = [...this.begun].flatMap(([name, part]) => {
+      const label = part && this.labelOf(name, part)
+      if (label !== undefined) return [{ named: { name }, label }]
+      if (!isAtEnd) return []
+      return doubts.block(
+        `state '${run.state}' has begun item '${name}', which \`items\` does not return any more, and which the journal cannot restore. Let \`items\` return it again, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
+      )
+    })
+    for (const item of items) {
+      this.begun.delete(item.named.name)
+      if (this.list.calls) visit.callingItems = (visit.callingItems ?? new Map()).set(item.named.name, item)
+    }
+    this.hasTaken ||= items.length > 0
     return items.sort((one, other) => one.label.index - other.label.index)
   }
 
-  private labelOf(name: string, part: Part | undefined): Label & { readonly index: number } {
-    const { doubts, run } = this.owner
-    const kept = part && readItem(part.value)
-    const { index = 0, stored } = kept ?? {}
-    const label = (item: unknown) => (this.list.isNamed ? { index, item, name } : { index, item })
-    if (kept !== undefined && "item" in kept) return label(kept.item)
-    // Only unfinished work is executed again with its item.
-    if (stored !== undefined && (stored.isWhole || part?.kind !== "unfinished")) return label(readData(stored.data))
-    if (part?.kind === "item" && !this.list.showsItems) return label(undefined)
-    return doubts.block(
-      `state '${run.state}' has begun item '${name}', which \`items\` does not return any more, and which the journal cannot restore. Let \`items\` return it again, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
-    )
+  /** Restores the label of an item; `undefined` if the work or the join needs more of the item than the journal has. */
+  private labelOf(name: string, part: Part): (Label & { readonly index: number }) | undefined {
+    const kept = readItem(part.value)
+    const isNeeded = part.kind !== "item" || this.list.showsItems
+    if (isNeeded && !("item" in kept) && !kept.stored?.isWhole) return undefined
+    const label = { index: kept.index, item: Option.getOrUndefined(itemOf(kept)) }
+    return this.list.nameOf === undefined ? label : { ...label, name }
   }
+}
+
+/** Returns as much of an item as the journal has. */
+const itemOf = (kept: KeptItem): Option.Option<unknown> => {
+  if ("item" in kept) return Option.some(kept.item)
+  return kept.stored === undefined ? Option.none() : Option.some(readData(kept.stored.data))
 }
 
 /** Returns the items that an earlier process has begun in the present visit, unless they were undone, or have started again. */

@@ -2,8 +2,8 @@
  * Work of which only an operator can say whether it repeats earlier work. Under the earlier key it might never be done, and under a new key
  * twice. So the run is blocked as soon as such work asks for a key, or calls a child. Work that needs no key is not held up.
  */
-import type { WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
-import { type UseKind, useName } from "../../../core/engine/keys/keyUses.ts"
+import type { Named, WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { isOfBranch, readItemUse, type UseKind, useName } from "../../../core/engine/keys/keyUses.ts"
 import type { Call } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { isCallOfSignal, useEntry } from "../../../core/engine/storedNames.ts"
@@ -53,13 +53,13 @@ export class Doubts {
     if (other !== undefined) {
       run.metadata.set(doubtedVisit(run.seq), 1)
       this.block(
-        `state '${run.state}' is about to get a new idempotency key, but its work in step ${other.work.seq} of run '${other.work.id}' had another payload or input, and was not undone. ${check}: a later state skips the work, this state with the earlier payload keeps the key, and with another payload gets a new one`
+        `state '${run.state}' is about to get a new idempotency key, but its work in step ${other.work.seq} of run '${other.work.id}' had another payload or input, and was not undone. ${check}: the next state skips the work, this state with the earlier payload keeps the key, and with its present payload gets a new one`
       )
     }
     const repeated = earlier.workOf(run.seq)
     if (input !== undefined && earlier.hadOtherInput(run.seq, input) && this.remains(repeated!, generation))
       this.block(
-        `the last function of state '${run.state}' is about to get a new idempotency key, because it has other results than in step ${repeated!.seq}, where it was not undone. ${check}: a later state skips the function, and this state repeats all its work under new keys`
+        `the last function of state '${run.state}' is about to get a new idempotency key, because it has other results than in step ${repeated!.seq}, where it was not undone. ${check}: the next state skips the function, and this state with its present payload repeats all its work under new keys`
       )
   }
 
@@ -69,7 +69,7 @@ export class Doubts {
     const movedFrom = visit.migrated?.movedFrom
     if (movedFrom !== undefined)
       this.block(
-        `a migration has moved it to state '${run.state}', but state '${movedFrom}' may have begun its work under the same idempotency key. ${check}: '${run.state}' executes its work under a new key, and a later state skips it`
+        `a migration has moved it to state '${run.state}', but state '${movedFrom}' may have begun its work under the same idempotency key. ${check}: '${run.state}' executes its work under a new key, and the next state skips it`
       )
     const reason = branch && visit.doubtedItems?.get(branch.name)
     if (reason !== undefined) this.block(reason)
@@ -94,7 +94,9 @@ export class Doubts {
   isSameCall({ generation, isOfAttempt }: Call): boolean {
     const { run, visit } = this.owner
     if (isOfAttempt || !run.keys.format.storesItems) return false
-    return visit.migrated !== undefined || (generation.branch !== undefined && visit.callingItems !== undefined)
+    return (
+      visit.migrated?.hasOtherPayload === true || (generation.branch !== undefined && visit.callingItems !== undefined)
+    )
   }
 
   /** Throws if a child in memory may not get its first key. `input` and `attempt` are the fingerprints of these uses. */
@@ -110,9 +112,11 @@ export class Doubts {
     const before = own ?? this.inputIn(earlier?.workOf(run.seq), generation)
     const isRepeated = own === undefined ? !call.isOfAttempt : this.useOf("attempt", generation) === attempt
     const isOtherInput = (before ?? input) !== input && (isRepeated || this.isSameCall(call))
-    if (isOtherInput || this.otherVisits().some(({ work }) => this.inputIn(work, generation) !== undefined))
+    const hasCalled = ({ work }: EarlierVisit) =>
+      this.callsLike(work, generation).some((like) => this.inputIn(work, like) !== undefined)
+    if (isOtherInput || this.otherVisits().some(hasCalled))
       this.block(
-        `the child workflow of state '${run.state}' is in memory, and has worked for another input or payload, so its work would get new idempotency keys. ${check}: a later state skips the call, and this state repeats it under new keys`
+        `the child workflow of state '${run.state}' is in memory, and has worked for another input or payload, so its work would get new idempotency keys. ${check}: the next state skips the call, and this state with its present payload repeats it under new keys`
       )
   }
 
@@ -133,15 +137,33 @@ export class Doubts {
     return earlier?.othersAt(run.seq, run.state, (visit) => presentVisitOf(this.code, visit).place) ?? []
   }
 
-  /** Whether a piece of earlier work may have taken effect, and was not undone. `unfinished` has undone all that did not complete. */
+  /**
+   * Whether a piece of earlier work may have taken effect, and was not undone. The journal does not name the work that never began. So if it
+   * shows that a compensation was called, that has undone all the work which it covers.
+   */
   remains(work: EarlierWork, piece: WorkId): boolean {
     const { earlier, run } = this.owner
     if (!earlier!.keeps(work, piece)) return false
     if (piece.call !== undefined) return true
-    const hasUnfinished = (branch?: string) =>
-      findUndo(run.state, run.machine.specs.get(run.state)!, "unfinished", branch) !== undefined
-    if (piece.branch !== undefined && hasUnfinished(piece.branch.name)) return false
-    return work.lives?.[pieces.state] === undefined || !hasUnfinished()
+    const has = (kind: "branch" | "unfinished", branch?: Named) =>
+      findUndo(run.state, run.machine.specs.get(run.state)!, kind, branch?.name) !== undefined
+    const ended = Object.keys(work.lives ?? {})
+    if (ended.includes(pieces.state) && has("unfinished")) return false
+    if (piece.branch === undefined) return true
+    if (work.undone?.some(isOfBranch) && has("branch", piece.branch)) return false
+    return !(ended.some(isOfBranch) && has("unfinished", piece.branch))
+  }
+
+  /** Returns a call as earlier work may have made it. An item may have had the name of one of the items that the work has noted. */
+  callsLike(work: EarlierWork | undefined, generation: WorkId): ReadonlyArray<WorkId> {
+    if (
+      generation.branch === undefined ||
+      work === undefined ||
+      work === this.owner.earlier?.workOf(this.owner.run.seq)
+    )
+      return [generation]
+    const [noted] = Object.keys(work.uses ?? {}).flatMap((use) => readItemUse(use) ?? [])
+    return noted === undefined ? [generation] : [generation, { ...generation, branch: noted }]
   }
 
   /** Blocks the run. The error only ends the function that has asked for a key: no policy receives it. */

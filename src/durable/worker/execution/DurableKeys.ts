@@ -139,10 +139,11 @@ export class DurableKeys extends RunKeys {
     doubts.beforeRun(generation)
     if (!isFirstGeneration(generation)) {
       const [id] = doubts.isSameCall(call) ? this.calleesBefore(generation.branch, generation) : []
-      return id === undefined ? [] : [{ id, isWhole: visit.migrated !== undefined }]
+      return id === undefined ? [] : [{ id, isWhole: visit.migrated?.hasOtherPayload === true }]
     }
     const work = earlier?.workOf(this.run.seq) ?? doubts.otherVisits()[0]?.work
-    return [...(earlier?.calleesOf(work, generation) ?? [])].map((id) => ({ id, isWhole: true }))
+    const ids = doubts.callsLike(work, generation).flatMap((like) => [...(earlier?.calleesOf(work, like) ?? [])])
+    return ids.map((id) => ({ id, isWhole: true }))
   }
 
   override get calledVisits(): CalledVisits {

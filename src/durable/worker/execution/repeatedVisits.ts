@@ -7,7 +7,8 @@ import { type Entries, markOfLeft, metadataIn } from "../../encoding/metadata.ts
 import { type EarlierVisit, type EarlierVisits, readEarlier } from "../../encoding/earlierVisits.ts"
 import { storedIdentityOf } from "../../encoding/storedIdentity.ts"
 import type { Change, LoadedRun } from "../../journal/Journal.ts"
-import { chosenState, metadataCell, unclaimedWait } from "../../journal/names.ts"
+import { metadataCell, newWork, unclaimedWait } from "../../journal/names.ts"
+import { undecidedOf } from "../../journal/runStatus.ts"
 import type { WorkflowCode } from "../WorkflowCode.ts"
 
 type Next = NonNullable<Change["next"]>
@@ -49,10 +50,16 @@ export const metadataFor = (code: Texts, run: LoadedRun, next: Next, by: "operat
   const metadata = new Map(Object.entries({ ...metadataIn(run.cells), ...markOfLeft(run) }))
   const earlier = readEarlier(run, { metadata })
   if (by === "migration") earlier?.takeBack(seq)
-  else if (earlier !== undefined) metadata.set(chosenState(next.place), 1)
+  else if (earlier !== undefined && isConfirmed(code, run, next)) metadata.set(newWork(seq + 1), 1)
   if (earlier !== undefined) repeatSame(code, earlier, seq + 1, next, by === "operator")
   return { [metadataCell]: JSON.stringify(Object.fromEntries(metadata)) }
 }
+
+/** Whether an operator repeats the very step for which the run is blocked. Any other step is one whose doubts the operator has not seen. */
+const isConfirmed = (code: Texts, run: LoadedRun, next: Next): boolean =>
+  undecidedOf(run) !== undefined &&
+  presentVisitOf(code, { ...run.visit, work: { id: run.id, seq: run.visit.seq } }).identity ===
+    identityOfVisit(code, next)
 
 /** Removes the uses of earlier visits, which the journal has with those. Those that decide `run.workKey` of a repeated visit stay. */
 const forgetUses = ({ journal, seq }: Run, earlier: EarlierVisits | undefined): void => {

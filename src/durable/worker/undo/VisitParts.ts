@@ -12,7 +12,7 @@ import type { Frame } from "../../../core/engine/undo/frame.ts"
 import { undoLeft } from "../../../core/engine/undo/rollbackTriggers.ts"
 import { isCalledRun, readCalleeStep } from "../../encoding/calleeSteps.ts"
 import { undoneBefore } from "../../encoding/earlierVisits.ts"
-import { isDone, isRefused, writeItem } from "../../encoding/keptItems.ts"
+import { isDone, isRefused, type KeptItem, smallItem, writeItem } from "../../encoding/keptItems.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../../journal/Journal.ts"
 import { metadataCell, usedParts } from "../../journal/names.ts"
@@ -263,10 +263,10 @@ export class VisitParts implements PartJournal {
 
   /** Adds the item to the part of the run that it calls. The numbers of the other parts are in keys, so it has one below 0. */
   private withItem({ generation }: BegunStep, part: Part): ReadonlyArray<Part> {
-    const { host, owner } = this
-    const item = generation?.branch && owner.visit.callingItems?.get(generation.branch.name)
+    const item = generation?.branch && this.owner.visit.callingItems?.get(generation.branch.name)
     if (item === undefined || part.kind !== "run") return [part]
-    const value = writeItem(item, undefined, host.options.payloadLimit)
+    const whole = writeItem(item, undefined, smallItem)
+    const value = whole.length > smallItem ? JSON.stringify({ index: item.label.index ?? 0 } satisfies KeptItem) : whole
     return [part, { ...part, n: -1 - part.n, kind: "called", value, undo: false }]
   }
 

@@ -1,6 +1,7 @@
 /** A deploy lets no work inherit the key of other work, and gives none a second key. */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
+import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { assertBlocked, ends, Failure, minute, Office, options, Transfer } from "./office.ts"
@@ -34,7 +35,9 @@ const first = (office: Office, fee: "task" | "wait" | "delay" = "task") =>
       }),
       Fee:
         fee === "wait"
-          ? V1.wait("Fee", { Go: ({ to }) => to.Pay() }).after("90 seconds", ({ to }) => to.Pay())
+          ? V1.wait("Fee", { Go: (c) => Effect.as(office.pay("fee", c), c.stay()) }).after("90 seconds", ({ to }) =>
+              to.Pay()
+            )
           : V1.task("Fee", (c) => Effect.as(office.pay("fee", c), c.to.Pay())),
       Pay: (c) => Effect.as(office.pay("seller", c), c.to.Ship()),
       Ship: ({ to }) => Effect.as(ship(office), to.Done())
@@ -88,12 +91,16 @@ describe("a run that a migration moves to another state", () => {
     Effect.gen(function* () {
       const office = new Office()
       office.failing.add("seller")
-      yield* office.process(first(office, fee), start)
+      const go = Effect.andThen(
+        TestClock.adjust("1 second"),
+        Durable.signal(V1, "o", { signal: "Go", payload: undefined })
+      )
+      yield* office.process(first(office, fee), Effect.andThen(start, fee === "wait" ? go : Effect.void))
       yield* office.process(second(office), Effect.void, "crash")
       assert.isTrue(office.paid.has("seller"))
       office.failing.clear()
       assert.strictEqual((yield* office.process(second(office), Effect.andThen(minute, later))).status, "done")
-      office.bank.check("seller")
+      office.bank.check("seller", ...(fee === "wait" ? ["fee"] : []))
     })
   )
 

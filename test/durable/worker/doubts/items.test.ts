@@ -29,10 +29,14 @@ interface Program {
   readonly rows: () => ReadonlyArray<Row>
   readonly source?: keyof typeof sources
   readonly name?: (row: Row) => string
+  readonly rule?: object
   readonly work?: "plain" | "stored" | "compensated" | "unfinished" | "child" | "no key"
 }
 
-const layerOf = (office: Office, { name, rows, source = "a list", work = "plain" }: Program) => {
+const layerOf = (
+  office: Office,
+  { name, rows, rule = Join.allSettled, source = "a list", work = "plain" }: Program
+) => {
   const { refund } = office.bank
   const items = () => sources[source](rows())
   const settings = { concurrency: 1, ...(name && { name: ({ item }: { item: Row }) => name(item) }) }
@@ -57,7 +61,7 @@ const layerOf = (office: Office, { name, rows, source = "a list", work = "plain"
     )
   }[work]
   const batch = Batch.implement({
-    Pay: untyped<typeof each>(paying).join(Join.allSettled, ({ results, to }) =>
+    Pay: untyped<typeof each>(paying).join(untyped<typeof Join.allSettled>(rule), ({ results, to }) =>
       to.Book(results.successes.map(({ item }) => item.id))
     ),
     Book: ({ payload, to }) => (office.failing.has("book") ? Effect.fail("down") : Effect.succeed(to.Paid(payload)))
@@ -99,6 +103,26 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)("of %s", (sou
         const run = yield* restarted(office, program(office), program(office), end)
         assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
         office.bank.check("A", "B", "C", ...fees)
+      })
+    )
+
+    it.effect("a rule that decides early counts them", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
+        const early = { ...program(office), rows, rule: Join.atLeast(known.length) }
+        const run = yield* restarted(office, early, early)
+        assert.sameMembers([...(run.state === "Paid" ? run.payload : [])], known)
+        office.bank.check("A", "B", "C", ...fees)
+      })
+    )
+
+    it.effect("another `name` blocks the run, although the rows have changed, too", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const before = { ...program(office), rows: () => abc({ due: new Date(office.paid.size) }) }
+        assertBlocked(yield* restarted(office, before, { ...before, name: ({ id }) => `row ${id}` }), /may be the same/)
+        office.bank.check("A", "B", ...fees.slice(0, 2))
       })
     )
 
@@ -176,20 +200,49 @@ it.effect("unpaid rows of a list need no name", () =>
   })
 )
 
-it.effect("an unfinished item that has left the list, and cannot be restored, blocks the run", () =>
+it.effect("unpaid ids may be their own names, also in a new version", () =>
   Effect.gen(function* () {
-    class Invoice {
-      readonly id: string
-      constructor(id: string) {
-        this.id = id
-      }
-    }
     const office = new Office()
-    const rows = () => ["A", "B", "C"].filter((id) => !office.paid.has(id)).map((id) => new Invoice(id))
-    const program: Program = { rows, name: byId, work: "unfinished" }
-    assertBlocked(yield* restarted(office, program, program), /item 'B', .* which the journal cannot restore/)
-    office.bank.check("A", "B")
+    const V2 = Workflow.define("Batch", { version: 2 })
+      .failure(Failure)
+      .state("Pay", Schema.Void, ["Book"])
+      .state("Book", Schema.Array(Schema.String), ["Paid"])
+      .exit("Paid", Schema.Array(Schema.String))
+      .start("Pay")
+    const ids = () => ["A", "B", "C"].filter((id) => id === "B" || !office.paid.has(id))
+    const implement = (D: typeof Batch) =>
+      D.implement({
+        Pay: D.forEach("Pay", ids, (c) => office.pay(c.item, c), { concurrency: 1, name: ({ item }) => item })
+          .journal(Schema.String)
+          .join(Join.all, ({ results, to }) => to.Book(results)),
+        Book: ({ payload, to }) => to.Paid(payload)
+      })
+    office.hanging.add("B")
+    yield* office.process(Durable.layer(implement(Batch), options), start)
+    const migrations = untyped<[]>([Durable.migrate(Batch, V2, {})])
+    const second = Durable.layer(implement(untyped<typeof Batch>(V2)), { migrations })
+    const run = yield* office.process(second, Effect.andThen(minute, Durable.get(untyped<typeof Batch>(V2), "b")))
+    assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+    office.bank.check("A", "B", "C")
   })
+)
+
+it.effect.each(["stored", "unfinished"] as const)(
+  "a %s item that has left the list, and cannot be restored, blocks the run",
+  (work) =>
+    Effect.gen(function* () {
+      class Invoice {
+        readonly id: string
+        constructor(id: string) {
+          this.id = id
+        }
+      }
+      const office = new Office()
+      const rows = () => ["A", "B", "C"].filter((id) => !office.paid.has(id)).map((id) => new Invoice(id))
+      const program: Program = { rows, name: byId, work }
+      assertBlocked(yield* restarted(office, program, program), /item 'A', .* which the journal cannot restore/)
+      office.bank.check("A", "B")
+    })
 )
 
 it.effect("`retry` of a failed run blocks it if the rows have changed since", () =>

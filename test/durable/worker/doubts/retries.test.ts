@@ -4,7 +4,7 @@ import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { untyped } from "../../../support/loose.ts"
-import { assertBlocked, Failure, minute, Office, Transfer } from "./office.ts"
+import { assertBlocked, Failure, minute, Office, options, Transfer } from "./office.ts"
 
 class Order extends Workflow.define("Order")
   .failure(Failure)
@@ -59,7 +59,7 @@ const layerOf = (office: Office, Pay: object, child: "durable" | "memory" = "dur
     Ship: ({ payload, to }) => (payload === 1 && holds === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
   })
   const transfer = child === "durable" ? Durable.layer(office.transfer()) : Workflow.layer(office.transfer())
-  return Layer.provideMerge(Durable.layer(order), transfer)
+  return Layer.provideMerge(Durable.layer(order, options), transfer)
 }
 
 const settled = Effect.andThen(minute, Durable.get(Order, "o"))
@@ -142,3 +142,59 @@ it.effect("a child in memory with another input blocks its parent", () => {
     office.bank.check("fee seller")
   })
 })
+
+it.effect("a decision about one state leaves the doubt about the next one", () => {
+  const office = new Office()
+  let holds = 0
+  const order = Order.implement({
+    Reserve: Order.task("Reserve", ({ to }) => to.Pay(++holds)).compensate({ Pay: () => Effect.void }),
+    Pay: task(office),
+    Ship: (c) => Effect.as(office.pay("carrier", c), c.to.Done())
+  })
+  office.failing.add("carrier")
+  const steps = Effect.gen(function* () {
+    yield* retried
+    yield* Durable.retry(Order, "o", { from: { Ship: 2 } })
+    assertBlocked(yield* settled, /state 'Ship' is about to get a new idempotency key/)
+    office.bank.check("seller", "carrier")
+  })
+  return office.process(Durable.layer(order), steps)
+})
+
+describe("items whose names have the number of the reservation", () => {
+  const items = ({ payload }: { readonly payload: number }) => [`seat ${payload}`]
+
+  it.effect("are repeated if they were undone", () => {
+    const office = new Office()
+    const Pay = Order.forEach("Pay", items, (c) => office.pay(c.item, c))
+      .journal(Schema.String)
+      .compensate(office.bank.refund)
+      .join(Join.all, ({ payload, to }) => to.Ship(payload))
+    return Effect.map(office.process(layerOf(office, Pay), retried), () => office.bank.check("seat 2"))
+  })
+
+  it.effect("pay no second fee by their children", () => {
+    const office = new Office()
+    const each = Workflow.call(Transfer, () => ({ to: "seller" }))
+    const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
+    return Effect.map(office.process(layerOf(office, Pay), retried), () => {
+      assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
+      office.bank.check("fee seller")
+    })
+  })
+})
+
+it.effect("`unfinished` that a deploy adds does not count as called", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const { refund } = office.bank
+    yield* office.process(layerOf(office, uncompensated["a branch"](office)), retried)
+    const Pay = split(office)
+      .journal({ seller: Schema.String })
+      .compensate({ seller: refund }, { unfinished: true })
+      .join(Join.all, ({ payload, to }) => to.Ship(payload))
+    const run = yield* office.process(layerOf(office, Pay), Effect.andThen(Durable.retry(Order, "o"), settled))
+    assertBlocked(run, /another payload/)
+    office.bank.check("seller")
+  })
+)
