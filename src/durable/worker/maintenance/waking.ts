@@ -118,8 +118,11 @@ export const wakeChanged = (journal: Journal, graph: Graph): Effect.Effect<void,
     const text = JSON.stringify(now)
     const kept = yield* journal.note(note)
     if (kept === text) return
+    // A first process may be short. Without its handlers, the next one could not see what has changed.
+    if (kept === undefined)
+      return void (yield* Effect.uninterruptible(Effect.andThen(noteAdded(journal, graph), journal.note(note, text))))
     yield* noteAdded(journal, graph)
-    const before: typeof now = kept === undefined ? now : JSON.parse(kept)
+    const before: typeof now = JSON.parse(kept)
     const changed = Object.keys(before).filter((state) => before[state] !== now[state])
     if (changed.length > 0) yield* wakeAll(journal, { workflow, signals: [], states: changed })
     yield* journal.note(note, text)
