@@ -1,5 +1,5 @@
 /** Compensations that deploys have added to a workflow. Work that was completed before such a deploy has no step in the journal. */
-import { Clock, Effect } from "effect"
+import { Array, Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Graph, GraphPolicy, GraphWork } from "../../core/graph/Graph.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
@@ -8,9 +8,9 @@ import { addedName, handlersName } from "../journal/names.ts"
 /** Time for which a deploy may leave processes of an older version running, in milliseconds. */
 export const longestDeploy: number = 24 * 3600 * 1000
 
-/** What a compensation undoes: the step to a target, a branch, or the items of a forEach, which have an empty name. */
+/** What a compensation undoes: the step to a target, a branch, the items of a forEach, or the unfinished work of a state. The last two have an empty name. */
 interface Compensated {
-  readonly kind: "target" | "branch"
+  readonly kind: "target" | "branch" | "unfinished"
   readonly name: string
 }
 
@@ -25,12 +25,21 @@ export interface Added extends Compensated {
    * depends on which one it was. Absent if the state has neither.
    */
   readonly aside?: "undone" | "kept" | "unknown" | undefined
-  /** Present if the branch had no `.journal`. `all` means that it has succeeded if its join was called. */
-  readonly unstored?: "all" | "some" | undefined
+}
+
+/** A branch, or the items of a forEach, without `.journal`. `state` is the name of that time, which the visits have, too. */
+export interface Unstored {
+  readonly state: string
+  readonly name: string
+  /** Time of the last deploy before which it was so. */
+  readonly until: number
+  /** Whether the branch has succeeded if its join was called. */
+  readonly isAll: boolean
 }
 
 export interface AddedCompensations {
   readonly all: ReadonlyArray<Added>
+  readonly unstored?: ReadonlyArray<Unstored>
   /** Time from which transitions have the entry `leftCell`. Releases up to e4a4cf55 do not write it. */
   readonly markedSince: number
 }
@@ -49,21 +58,25 @@ export const readAdded = (
     const stored: AddedCompensations =
       text === undefined ? { all: [], markedSince: handlers === undefined ? -1 : now } : JSON.parse(text)
     if (graph === undefined || handlers === undefined) return stored
-    const before = new Map(Object.entries<string>(JSON.parse(handlers)))
+    const texts = Object.entries<string>(JSON.parse(handlers))
+    const before = new Map(texts.map(([state, text]): [string, GraphWork] => [state, JSON.parse(text)]))
     const all = graph.places.flatMap(({ name: state, work }) => {
       if (work === undefined) return []
-      const old: GraphWork | undefined = JSON.parse(before.get(state) ?? "null") ?? undefined
+      const old = before.get(state)
       const had = old === undefined ? [] : compensatedBy(old)
       return compensatedBy(work).flatMap((one): ReadonlyArray<Added> => {
         const isSame = ({ kind, name }: Compensated) => kind === one.kind && name === one.name
         const aside = asideOf(graph, work, one)
         const isNewWork = old === undefined || (one.kind === "branch" && old.branches?.includes(one.name) === false)
-        if (!had.some(isSame))
-          return [{ ...one, state, at: now, isNewWork, aside, unstored: old && unstoredIn(old, one) }]
+        if (!had.some(isSame)) return [{ ...one, state, at: now, isNewWork, aside }]
         return stored.all.flatMap((added) => (added.state === state && isSame(added) ? { ...added, aside } : []))
       })
     })
-    return { ...stored, all }
+    const unstored = Array.dedupeWith(
+      [...[...before].flatMap(([state, old]) => unstoredIn(state, old, now)), ...(stored.unstored ?? [])],
+      (one, other) => one.state === other.state && one.name === other.name
+    )
+    return { ...stored, all, unstored }
   })
 
 /** Stores which compensations the handlers of this process add to those of the journal. */
@@ -79,7 +92,9 @@ export const addedFor = ({ all }: AddedCompensations, { startedAt }: LoadedRun):
 const compensatedBy = ({ compensated = false, policies }: GraphWork): ReadonlyArray<Compensated> => {
   const targets = policies.flatMap((policy) => (policy.kind === "compensate" ? policy.targets : []))
   const branches = compensated === true ? [""] : compensated || []
+  const hasUnfinished = policies.some((policy) => policy.kind === "compensate" && policy.unfinished)
   return [
+    ...(hasUnfinished ? [{ kind: "unfinished", name: "" } as const] : []),
     ...targets.map((name): Compensated => ({ kind: "target", name })),
     ...branches.map((name): Compensated => ({ kind: "branch", name }))
   ]
@@ -97,10 +112,10 @@ const asideOf = ({ policies: shared = [] }: Graph, work: GraphWork, { kind, name
   return kind === "target" && !hasOuter && inner.every(({ kind }) => kind === "catch") ? "undone" : "unknown"
 }
 
-const unstoredIn = (old: GraphWork, { kind, name }: Compensated): Added["unstored"] => {
-  const { branches, journaled = false, strategy } = old
-  if (kind === "target") return undefined
-  if (name === "") return old.kind === "forEach" && journaled === false ? "some" : undefined
-  if (typeof journaled === "boolean" || journaled.includes(name) || !branches?.includes(name)) return undefined
-  return strategy?._tag === "all" && old.branchPolicies?.[name] === undefined ? "all" : "some"
+const unstoredIn = (state: string, work: GraphWork, until: number): ReadonlyArray<Unstored> => {
+  const { branchPolicies, branches = [], journaled = false, kind, strategy } = work
+  if (kind === "forEach") return journaled ? [] : [{ state, name: "", until, isAll: false }]
+  return branches
+    .filter((name) => typeof journaled !== "boolean" && !journaled.includes(name))
+    .map((name) => ({ state, name, until, isAll: strategy?._tag === "all" && branchPolicies?.[name] === undefined }))
 }

@@ -1,15 +1,20 @@
 /**
  * Steps for work that was completed before a deploy added its compensation. The journal has that work as visits and stored branches. Where
- * these do not show whether a compensation applies, the step is one that fails and asks an operator.
+ * these do not show whether a compensation applies, the step is one that fails and asks an operator. So it is in a visit that a retry
+ * has gone behind: after an undo there, the next retry would begin in the middle of the earlier path, with the key of the undone work.
  */
 import { Array, Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { reaches } from "../../core/base/reaches.ts"
-import { Generations } from "../../core/engine/keys/idempotencyKeys.ts"
+import { first, Generations, type WorkId } from "../../core/engine/keys/idempotencyKeys.ts"
+import { pieceOf } from "../../core/engine/keys/keyUses.ts"
 import { type Graph, targetsOf } from "../../core/graph/Graph.ts"
+import { readEarlier } from "../encoding/earlierVisits.ts"
 import { readLeft } from "../encoding/leftVisit.ts"
+import { metadataIn } from "../encoding/metadata.ts"
 import { lostText, unknownWork } from "../encoding/withoutSchema.ts"
 import type { Journal, LoadedRun, Over, Part, PartKey, Step, Visit } from "../journal/Journal.ts"
+import { pieces } from "../journal/names.ts"
 import { type Added, type AddedCompensations, addedFor } from "./addedCompensations.ts"
 import { readGeneration, writeGeneration } from "./completedParts.ts"
 import type { Migrations, Way } from "./Migrations.ts"
@@ -50,10 +55,11 @@ export const addedSteps = (
     const overParts = yield* journal.over?.(key) ?? Effect.undefined
     const overs = new Map(overParts?.map(({ seq, value }): [number, Over] => [seq, JSON.parse(value)]))
     const rollbacks = [...overs].filter(([seq, { from }]) => from < seq)
+    const isRolledBackIn = (seq: number) => rollbacks.some(([end]) => end === seq)
+    /** Visits whose work has chosen their transition. */
+    const completed = new Set<number>()
     for (const [index, visit] of visits.entries()) {
       const { seq } = visit
-      // A retry has gone behind this visit.
-      if (rollbacks.some(([end, { from }]) => from <= seq && seq <= end)) continue
       const isAfterGap = seq > (index === 0 ? since : visits[index - 1]!.seq + 1)
       const deleted = isAfterGap ? inDeletedVisits(reading, run, all, visit) : undefined
       if (deleted !== undefined && steps[seq - 1] === undefined) parts.push(unknown(deleted, seq - 1, ofTarget))
@@ -65,17 +71,22 @@ export const addedSteps = (
         next === undefined || next.version > visit.version ? "withRuns" : "inPlace"
       )
       const target = next && placeOf(migrations, next, "inPlace")
-      const own = all.filter((one) => one.state === state && (one.kind === "branch" || one.name === target))
+      const own = all.filter((one) => one.state === state && (one.kind !== "target" || one.name === target))
       if (own.length === 0) continue
       const left = next && readLeft(key, seq, yield* journal.cellsAt(key, next.seq))
       const generations = new Generations(overs.get(seq)?.lives)
       const written = steps[seq] ?? []
+      if (next !== undefined && left === undefined && !isRolledBackIn(seq)) completed.add(seq)
       for (const [number, added] of own.entries()) {
-        const { aside, at, kind, name, unstored } = added
+        const { aside, at, kind, name } = added
         const mayBeAside = left === "aside" || (aside !== undefined && visit.at <= compensations.markedSince)
         const isByWork = next !== undefined && left !== "moved" && !mayBeAside && overParts !== undefined
         const step = { seq, state, kind, name, undo: true }
-        const ask = (n: number) => visit.at <= at && parts.push(unknown(added, seq, n))
+        const ask = (n: number, until = at) => visit.at <= Math.min(at, until) && parts.push(unknown(added, seq, n))
+        if (kind === "unfinished") {
+          if (isRolledBackIn(seq)) ask(ofUnstored + number)
+          continue
+        }
         if (kind === "target") {
           if (left === "moved" || written.some((step) => step.kind === "target")) continue
           const life = writeGeneration(generations.now(undefined, undefined), next!.version)
@@ -92,19 +103,73 @@ export const addedSteps = (
           parts.push({ ...(part as Step), n: ofStored + part.n, undo: true })
           settled.push({ seq, n: part.n })
         }
+        const unstored = compensations.unstored?.findLast(
+          (one) => one.name === name && (one.state === visit.place || one.state === state)
+        )
         if (stored.length > 0 || written.some(isOwn) || (unstored === undefined && past !== undefined)) continue
         const life = writeGeneration(generations.now({ name }, undefined))
-        if (unstored === "all" && isByWork) parts.push({ ...step, n: ofUnstored + number, value: lostText, life })
-        else ask(ofUnstored + number)
+        const hasSucceeded = unstored?.isAll && (unstored.until === at || visit.at <= unstored.until)
+        if (hasSucceeded && isByWork) parts.push({ ...step, n: ofUnstored + number, value: lostText, life })
+        else ask(ofUnstored + number, unstored?.until)
       }
     }
-    return { parts, settled }
+    const isBehind = ({ seq }: PartKey) => rollbacks.some(([end, { from }]) => from <= seq && seq <= end)
+    if (!parts.some(isBehind)) return { parts, settled }
+    const added = byVisit(parts)
+    const repeats = yield* readRepeats(journal, run, visits)
+    const isUndone = (seq: number, step: Step) =>
+      rollbacks.some(([, { undone }]) => covers(undone?.[seq] ?? [], step)) ||
+      new Generations(overs.get(seq)?.lives).hasEnded({
+        ...generationOf(step),
+        ...(seq > step.seq && { state: 1, number: 1 })
+      })
+    /** Whether a later visit has the same work, under the same key: that visit undoes it, or has undone it. */
+    const isRepeated = (step: Step) =>
+      repeats(step.seq).some(
+        (seq) =>
+          (completed.has(seq) && step.n >= ofUnstored) ||
+          covers([...(steps[seq] ?? []), ...(added[seq] ?? [])].map(pieceOfPart), step) ||
+          isUndone(seq, step)
+      )
+    const owed = parts.filter((step) => isBehind(step) && !isUndone(step.seq, step) && !isRepeated(step))
+    const asking = Array.dedupeWith(owed, (one, other) => one.seq === other.seq)
+    return {
+      parts: [...parts.filter((step) => !isBehind(step)), ...asking.map((step) => unknown(step, step.seq, ofTarget))],
+      settled: settled.filter((key) => !isBehind(key))
+    }
   })
+
+/** Returns a function that gives the later visits that repeat a visit, or repeat the same one as it does. */
+const readRepeats = (
+  journal: Journal,
+  run: LoadedRun,
+  visits: ReadonlyArray<Visit>
+): Effect.Effect<(seq: number) => ReadonlyArray<number>, JournalUnavailable> =>
+  Effect.gen(function* () {
+    const firsts = new Map<number, number>()
+    for (const { seq } of visits) {
+      const cells = yield* journal.cellsAt(run.key, seq)
+      const metadata = new Map(Object.entries(metadataIn(cells)))
+      const work = readEarlier({ ...run, cells }, { metadata })?.workOf(seq)
+      firsts.set(seq, work?.id === run.id ? (firsts.get(work.seq) ?? work.seq) : seq)
+    }
+    const same = Array.groupBy(firsts.keys(), (seq) => String(firsts.get(seq)))
+    return (seq) => same[firsts.get(seq) ?? seq]?.filter((other) => other > seq) ?? []
+  })
+
+const generationOf = (part: Part): WorkId =>
+  part.kind === "unfinished" && part.value === unknownWork ? first : readGeneration(part)
+
+const pieceOfPart = (part: Part): string => pieceOf(generationOf(part))
+
+/** Whether the work of a step is among some pieces. That of a whole state includes its branches. */
+const covers = (names: ReadonlyArray<string>, step: Step): boolean =>
+  names.includes(pieces.state) || names.includes(pieceOfPart(step))
 
 const byVisit = (parts: ReadonlyArray<Part>): Readonly<Record<string, ReadonlyArray<Part>>> =>
   Array.groupBy(parts, ({ seq }) => String(seq))
 
-const unknown = ({ kind, name, state }: Added, seq: number, n: number): Step => ({
+const unknown = ({ kind, name, state }: Pick<Step, "kind" | "name" | "state">, seq: number, n: number): Step => ({
   ...{ seq, n, state, kind, name },
   ...{ value: unknownWork, undo: true }
 })
@@ -127,8 +192,11 @@ const inDeletedVisits = (
   const targets = new Map(graph.places.map((one) => [one.name, targetsOf(graph, one)]))
   const after = (state: string) => targets.get(state) ?? []
   return all.find(
-    ({ at, isNewWork, state }) =>
-      !isNewWork && startedAt <= at && reaches(state, after, (one) => after(one).includes(place))
+    ({ at, isNewWork, kind, state }) =>
+      kind !== "unfinished" &&
+      !isNewWork &&
+      startedAt <= at &&
+      reaches(state, after, (one) => after(one).includes(place))
   )
 }
 
