@@ -1,5 +1,6 @@
 /** Values that a compensation needs, and that no schema stores: the items of a forEach, and results that their schema refuses. */
 import { DateTime, Predicate, Record, Result } from "effect"
+import { Base64 } from "effect/encoding"
 import { failingOnRead, Unreadable } from "../../core/engine/undo/unreadable.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
 import type { ValueCodec } from "./codecs.ts"
@@ -11,8 +12,7 @@ type Data =
   | boolean
   | null
   | readonly ["undefined" | "lost"]
-  | readonly ["number" | "bigint" | "Date" | "Utc", string]
-  | readonly ["bytes" | "Buffer", ReadonlyArray<number>]
+  | readonly ["number" | "bigint" | "Date" | "Utc" | "bytes" | "Buffer", string]
   | readonly ["list" | "Set", ReadonlyArray<Data>]
   | readonly ["Map", ReadonlyArray<readonly [Data, Data]>]
   | readonly ["object" | "instance", Readonly<Record<string, Data>>]
@@ -39,7 +39,7 @@ export const writeData = (whole: unknown, limit: number): StoredData | undefined
     if (value instanceof Date) return ["Date", String(value.getTime())]
     if (DateTime.isDateTime(value) && DateTime.isUtc(value)) return ["Utc", String(DateTime.toEpochMillis(value))]
     if (value instanceof Uint8Array && value.length < limit)
-      return [value.constructor.name === "Buffer" ? "Buffer" : "bytes", [...value]]
+      return [value.constructor.name === "Buffer" ? "Buffer" : "bytes", Base64.encode(value)]
     if (Array.isArray(value) || value instanceof Set)
       return [Array.isArray(value) ? "list" : "Set", Array.from(value, write)]
     if (value instanceof Map) return ["Map", Array.from(value, ([key, inner]) => [write(key), write(inner)] as const)]
@@ -85,9 +85,9 @@ export const readData = (data: Data): unknown => {
     case "Utc":
       return DateTime.makeUnsafe(Number(data[1]))
     case "bytes":
-      return Uint8Array.from(data[1])
+      return Result.getOrThrow(Base64.decode(data[1]))
     case "Buffer":
-      return (globalThis.Buffer ?? Uint8Array).from(data[1])
+      return (globalThis.Buffer ?? Uint8Array).from(Result.getOrThrow(Base64.decode(data[1])))
     case "list":
       return data[1].map(readData)
     case "Set":
