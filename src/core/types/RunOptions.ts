@@ -2,7 +2,7 @@
 import type { Duration } from "effect"
 import type { RunIdInUse, RunTimeout } from "../base/Errors.ts"
 import type { AnyPlaceKey } from "./AnyKey.ts"
-import type { AnyDefinition, EntryName, Payload, StateName } from "./Table.ts"
+import type { AnyDefinition, EntryName, ExitName, Payload, StateName } from "./Table.ts"
 
 /**
  * Type of the option `timeout` of a run. It includes `Uncalled`, which no value has. A generic function that is not called needs this type,
@@ -58,7 +58,7 @@ export interface StartOptions<D extends AnyDefinition, Timeout = Duration.Input 
 export type StartingPoint<D extends AnyDefinition> = OneState<D, EntryName<D>>
 
 /** One of several states, as a key with its payload. */
-export type OneState<D extends AnyDefinition, Names extends StateName<D>> = {
+export type OneState<D extends AnyDefinition, Names extends StateName<D> | ExitName<D>> = {
   readonly [N in Names]: Payloads<D, N> & { readonly [K in Exclude<Names, N>]?: never }
 }[Names]
 

@@ -2,9 +2,11 @@
  * Reasons why runs do not continue, as far as their journal shows them. Stalled runs are due, but no process continues them. Runs in a
  * deadlock are stalled, too. Queued runs wait because of the limits of their queue.
  */
-import { Clock, Effect } from "effect"
+import { Array, Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { calledRunOf } from "../encoding/calleeSteps.ts"
 import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
+import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { limitsName } from "../journal/names.ts"
 import { isWorkedOn } from "../journal/runStatus.ts"
@@ -45,6 +47,30 @@ export const whyStill = (
       const known = status === "queued" ? limits.get(workflow) : undefined
       return { stalled: whyStalled(run), queuedFor: known && describeQueue(known, tags, wakeAt !== deadline) }
     }
+  })
+
+/** Largest number of blocked runs of a workflow that are searched for callees. */
+const mostBlocked = 1000
+
+/** Says which callee of the present visit of a run is blocked, if any. It takes a read for each called workflow, so lists go without it. */
+export const blockedCallee = (
+  journal: Journal,
+  { parts, status }: LoadedRun
+): Effect.Effect<string | undefined, JournalUnavailable> =>
+  Effect.gen(function* () {
+    if (status !== "running" && status !== "waiting") return undefined
+    const calls = parts.flatMap(({ kind, ...part }) =>
+      kind === "run" && !isEncoded(part.value) ? calledRunOf({ ...part, kind }) : []
+    )
+    for (const [text, ofWorkflow] of Object.entries(Array.groupBy(calls, ({ value }) => value))) {
+      const workflow: string = JSON.parse(text)
+      const ids = new Set(ofWorkflow.map(({ name }) => name))
+      const blocked = yield* journal.list({ workflow, statuses: ["blocked"] }, undefined, mostBlocked)
+      const callee = blocked.findLast(({ id }) => ids.has(id))
+      if (callee !== undefined)
+        return `its child workflow '${callee.id}' of '${workflow}' is blocked: retry or cancel that run`
+    }
+    return undefined
   })
 
 /** Reads the limits of the workflows that have queued runs in `runs`. */

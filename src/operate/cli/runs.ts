@@ -15,7 +15,7 @@ import { fromRequest } from "../../core/graph/requests.ts"
 import { Client } from "../../durable/client/Client.ts"
 import * as operations from "../../durable/client/operations.ts"
 import { showUntaken } from "../../durable/client/untakenSignals.ts"
-import { whyStill } from "../../durable/client/whyStalled.ts"
+import { blockedCallee, whyStill } from "../../durable/client/whyStalled.ts"
 import { actionsOf, Operator } from "../../durable/encoding/actions.ts"
 import { asNew, type Codecs, codecsOf, textCodec } from "../../durable/encoding/codecs.ts"
 import { failureDetails } from "../../durable/encoding/failureDetails.ts"
@@ -118,7 +118,8 @@ const show = Command.make(
       return yield* Console.log(json ? JSON.stringify(runJson(ended)) : runLine(ended))
     }
     const path = yield* refusing(Effect.flatMap(client.visits(id), Effect.forEach(read)))
-    const why = (yield* refusing(whyStill(journal, [run])))(run)
+    const still = (yield* refusing(whyStill(journal, [run])))(run)
+    const why = { ...still, stalled: still.stalled ?? (yield* refusing(blockedCallee(journal, run))) }
     const data = yield* refusing(readData(journal, run))
     const actions = yield* refusing(actionsOf(journal, run))
     const untaken = yield* refusing(showUntaken(journal, client.graph, run))

@@ -13,12 +13,13 @@ import type {
   Answer,
   AnyDefinition,
   Input,
+  Payload,
   SignalError,
   SignalName,
   SignalPayload,
   WorkflowName
 } from "../../core/types/Table.ts"
-import type { AnyVisit, Entry, Run, Visit, VisitUnread } from "../../durable/client/DurableRun.ts"
+import type { AnyVisit, Run, Visit, VisitUnread } from "../../durable/client/DurableRun.ts"
 import type { RunNotReady, VisitNotFound } from "../../durable/journal/durableErrors.ts"
 import type { HistoryQuery, HttpEvent, ListedRun, ListedVisit, ListQuery, RunPage, StartRequest } from "./HttpData.ts"
 
@@ -69,8 +70,12 @@ type Answering<D extends AnyDefinition, OneRun, OneVisit, VisitInList, Event> =
   | Endpoint<"history", "GET", ById, HistoryQuery, never, ReadonlyArray<VisitInList>, RunNotFound>
   | Endpoint<"visit", "GET", BySeq, never, never, OneVisit, RunNotFound | VisitNotFound>
   | Endpoint<"cancel", "POST", ById, never, never, void, RunNotFound | RunNotReady>
-  | Endpoint<"retry", "POST", ById, never, Entry<D> | undefined, void, RunNotFound | RunNotReady>
+  | Endpoint<"retry", "POST", ById, never, RetryBody<D> | undefined, void, RunNotFound | RunNotReady>
   | EventsEndpoint<Event>
+
+type RetryBody<D extends AnyDefinition> = {
+  readonly [N in PlaceName<D>]: { readonly state: N; readonly payload: Payload<D, N> }
+}[PlaceName<D>]
 
 interface ById {
   /** The id of the run. */

@@ -40,11 +40,11 @@ export const startRequest = (graph: Graph) => {
 }
 
 /**
- * Returns the schema of the body that continues a run in a state with another payload. Without a body, the run continues in its present
- * state.
+ * Returns the schema of the body that continues a run at a state or an exit, with a payload. Without a body, the run continues in its
+ * present state.
  */
 export const retryRequest = (graph: Graph) => [
-  ...statesOf(graph).map((name) => Schema.Struct({ state: Schema.Literal(name), payload: payloadOf(graph, name) })),
+  ...graph.places.map(({ name }) => Schema.Struct({ state: Schema.Literal(name), payload: payloadOf(graph, name) })),
   Schema.Undefined
 ]
 

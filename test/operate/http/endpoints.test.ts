@@ -43,6 +43,18 @@ describe("the typed client", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
+  it.live("retries a run at an exit", () =>
+    Effect.gen(function* () {
+      const orders = yield* client
+      yield* orders.start({ payload: { id: "o/1", input } })
+      yield* orders.cancel({ params })
+      yield* orders.start({ payload: { id: "o/1", input, wait: "60s" } })
+      yield* orders.retry({ params, payload: { state: "Shipped", payload: { by: "Ada" } } })
+      const { outcome } = yield* orders.start({ payload: { id: "o/1", input, wait: "60s" } })
+      assert.deepStrictEqual(outcome, { _tag: "Shipped", payload: { by: "Ada" } })
+    }).pipe(Effect.provide(served(routes)))
+  )
+
   it.live("lists, cancels and retries, and fails as the functions do that it stands for", () =>
     Effect.gen(function* () {
       const orders = yield* client

@@ -24,7 +24,7 @@ export const withoutTags = Durable.list(Shop, { tags: { customer: "c-7" } }) // 
 export const entry = Durable.retry(Parcel, "p-1", { state: "Quote", payload: { customer: "c-7" } }) // expect: "'customer'"
 export const exit = Durable.retry(Parcel, "p-1", { state: "Sent", payload: { by: "Ada" } }) // expect: '"Sent"'
 export const from = Durable.retry(Parcel, "p-1", { from: { Quote: { customer: "c-7" } } }) // expect: "'customer'"
-export const fromAnExit = Durable.retry(Parcel, "p-1", { from: { Sent: { by: "Ada" } } }) // expect: "'Sent'"
+export const fromAnExit = Durable.retry(Parcel, "p-1", { from: { Sent: { by: 1 } } }) // expect: 'number', 'string'
 export const until = Durable.wait(Parcel, "p-1", { until: "Qoute" }) // expect: '"Qoute"', '"Quote"'
 export const untilAnExit = Durable.wait(Parcel, "p-1", { until: "Sent" }) // expect: '"Sent"', '"Quote"'
 

@@ -1,0 +1,108 @@
+/** `retry` with an exit as `from` ends a run as a transition to that exit does. A parent says that its child is blocked. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Schedule, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { memoryJournal, sqliteJournal } from "../../kinds.ts"
+import { Down, layerOf, Order, openShop, type Shop, start } from "./shop.ts"
+
+class Sale extends Workflow.define("Sale")
+  .state("Reserve", Schema.Void, ["Pay"])
+  .state("Pay", Schema.Int, ["Sold", "Settled", "Declined"])
+  .exit("Sold", Schema.String)
+  .exit("Settled", Schema.String, { final: true })
+  .exit("Declined", Schema.String, { rollback: true })
+  .failure(CompensationFailed)
+  .failure(Down)
+  .start("Reserve") {}
+
+/** The payment takes effect, and fails. After a retry it has another payload, so the run is blocked, with a new reservation. */
+const sale = (shop: Shop) => {
+  let holds = 0
+  return Durable.layer(
+    Sale.implement({
+      Reserve: Sale.task("Reserve", (c) => Effect.as(shop.bank.pay("hold", c), c.to.Pay(++holds))).compensate({
+        Pay: (c) => shop.refund(c)
+      }),
+      Pay: (c) =>
+        Effect.as(
+          Effect.andThen(shop.bank.pay("card", c), Effect.fail(new Down())),
+          [c.to.Sold(""), c.to.Settled(""), c.to.Declined("")][0]!
+        )
+    })
+  )
+}
+
+const until = <A, E, R>(effect: Effect.Effect<A, E, R>, isReady: (value: A) => boolean) =>
+  Effect.repeat(effect, { until: isReady, schedule: Schedule.spaced(1), times: 5000 })
+
+const failed = Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.exit(Durable.wait(Sale, "s")))
+
+const blocked = (id: string) =>
+  Effect.andThen(
+    Durable.retry(Sale, id),
+    until(Durable.get(Sale, id), ({ status }) => status === "blocked")
+  )
+
+describe.each([
+  ["memory", memoryJournal],
+  ["SQLite", sqliteJournal]
+] as const)("in %s", (_, journal) => {
+  it.live.each([
+    [{ Sold: "by hand" }, "done", 1, ["hold"]],
+    [{ Settled: "by hand" }, "done", 0, ["hold"]],
+    [{ Declined: "by hand" }, "undone", 0, []]
+  ] as const)("a blocked run ends with %j", ([from, status, steps, kept]) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      const operating = Effect.gen(function* () {
+        yield* failed
+        assert.strictEqual((yield* blocked("s")).status, "blocked")
+        yield* Durable.retry(Sale, "s", { from })
+        const { _tag, payload } = yield* Durable.wait(Sale, "s")
+        assert.deepStrictEqual<unknown>({ [_tag]: payload }, from)
+        assert.strictEqual((yield* Durable.get(Sale, "s")).status, status)
+        assert.strictEqual((yield* Durable.toUndo(Sale, "s")).length, steps)
+      })
+      yield* shop.process(sale(shop), operating)
+      shop.bank.check("card", ...kept)
+    })
+  )
+
+  it.live("an exit is refused while an undo is owed", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      shop.bank.isDown = true
+      const retrying = Effect.flip(Durable.retry(Sale, "s", { from: { Sold: "by hand" } }))
+      const { message } = yield* shop.process(sale(shop), Effect.andThen(failed, retrying))
+      assert.include(message, "needs a run without steps to undo")
+    })
+  )
+
+  const next = <A>({ to }: { readonly to: { readonly Approve: (payload: { cents: number }) => A } }) =>
+    to.Approve({ cents: 5 })
+  const child = Workflow.call(Sale, () => undefined)
+
+  it.live.each(
+    Object.entries({
+      state: Workflow.call(Sale, () => undefined, { Sold: next, Settled: next, Declined: next }),
+      branch: Order.split("Pay", { sale: child }).join(Join.all, next),
+      item: Order.forEach("Pay", () => ["a"], child).join(Join.all, next)
+    })
+  )("a parent names the blocked child of its %s, and continues after the exit of that child", ([, Pay]) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      const operating = Effect.gen(function* () {
+        yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
+        yield* Durable.retry(Order, "o")
+        const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
+        const [callee] = yield* Durable.list(Sale, { status: "blocked" })
+        assert.strictEqual(stalled, `its child workflow '${callee!.id}' of 'Sale' is blocked: retry or cancel that run`)
+        yield* Durable.retry(Sale, callee!.id, { from: { Sold: "by hand" } })
+        yield* Durable.wait(Order, "o", { until: "Approve" })
+        assert.isUndefined((yield* Durable.get(Order, "o")).stalled)
+      })
+      yield* shop.process(Layer.provideMerge(layerOf(Pay), sale(shop)), operating)
+    })
+  )
+})
