@@ -39,7 +39,7 @@ export interface Host {
     watching: Pick<Hooks, "stalled"> | undefined,
     then: (committed: Committed) => Effect.Effect<A>
   ): Effect.Effect<A>
-  /** Waits until no open transaction has sent a run a message. */
+  /** Waits for the end of the transactions that have sent a run a message so far. */
   whenSent(run: number): Effect.Effect<void>
   /** Reads all messages that a run has not taken. */
   inboxOf(run: number): Effect.Effect<ReadonlyArray<Message>>

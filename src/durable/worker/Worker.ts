@@ -147,19 +147,37 @@ export class Worker implements Host {
   /** Repeats a change until no open transaction holds it back. It is not written if the run has to leave this process first. */
   private commitHeld(change: Change): Effect.Effect<Committed> {
     const isOwned = () => !(this.active.all.get(change.run)?.stop.isSuspended ?? this.isClosed)
-    const writing = Effect.repeat(this.waitFor(Effect.suspend(() => this.journal.commit(change))), {
-      schedule: backoff,
-      while: (committed) => committed === "Held" && isOwned()
-    })
-    return Effect.map(this.whileIdle(change.run, writing), (committed) => (committed === "Held" ? "Told" : committed))
+    const again = this.waitFor(Effect.suspend(() => this.journal.commit({ ...change, hasWaited: true })))
+    const writing = Effect.repeat(again, { schedule: backoff, while: (committed) => committed === "Held" && isOwned() })
+    const waiting = this.sendersOf(change.run).pipe(
+      Effect.flatMap((first) => this.outlast(change.run, first, isOwned)),
+      Effect.flatMap((isOpen) => (isOpen ? Effect.succeed<Committed>("Held") : writing))
+    )
+    return Effect.map(this.whileIdle(change.run, waiting), (committed) => (committed === "Held" ? "Told" : committed))
   }
 
   whenSent(run: number): Effect.Effect<void> {
-    const { isBeingSent } = this.journal
-    if (isBeingSent === undefined) return Effect.void
-    const asking = this.waitFor(Effect.suspend(() => isBeingSent(run)))
-    const waiting = this.whileIdle(run, Effect.repeat(asking, { schedule: backoff, while: (isOpen) => isOpen }))
-    return Effect.flatMap(asking, (isOpen) => (isOpen ? Effect.asVoid(waiting) : Effect.void))
+    return Effect.flatMap(this.sendersOf(run), (first) =>
+      first.length === 0
+        ? Effect.void
+        : Effect.asVoid(
+            this.whileIdle(
+              run,
+              this.outlast(run, first, () => true)
+            )
+          )
+    )
+  }
+
+  private sendersOf(run: number): Effect.Effect<ReadonlyArray<string>> {
+    const { senders } = this.journal
+    return senders === undefined ? Effect.succeed([]) : this.waitFor(Effect.suspend(() => senders(run)))
+  }
+
+  /** Waits for the end of some senders of a run, while that is wanted. Returns whether one of them is still open. */
+  private outlast(run: number, first: ReadonlyArray<string>, isWanted: () => boolean): Effect.Effect<boolean> {
+    const asking = Effect.map(this.sendersOf(run), (open) => open.some((sender) => first.includes(sender)))
+    return Effect.repeat(asking, { schedule: backoff, while: (isOpen) => isOpen && isWanted() })
   }
 
   clear(key: number): void {

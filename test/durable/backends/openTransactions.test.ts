@@ -17,6 +17,7 @@ const Way = Schema.Literals(["Charge", "Seal", "Await", "Pack"])
 
 class Order extends Workflow.define("Order")
   .signal("Paid")
+  .signal("Noted")
   .state("Begin", Way, ["Charge", "Seal", "Await", "Pack"])
   .state("Charge", Schema.Void, ["Shipped"])
   .state("Seal", Schema.Void, ["Sealed"])
@@ -182,16 +183,78 @@ describe.each(["PostgreSQL", "SQLite"] as const)("in %s", (kind) => {
     )
   )
 
-  if (kind === "PostgreSQL")
-    it.live.each(["Charge", "Seal"] as const)("a process stops meanwhile, and the next one undoes %s", (way) =>
-      withShop((shop, restart) =>
-        Effect.gen(function* () {
-          yield* Durable.start(Order, way, { id: "o" })
-          yield* shop.charging.await
-          const { commit } = yield* leaveOpen(Durable.cancel(Order, "o"))
-          yield* Effect.all([shop.charged.open, meanwhile, restart, commit])
-          expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
-        })
-      )
+  if (kind !== "PostgreSQL") return
+
+  /** Sends a signal that no state takes, again and again. Each transaction begins before the last one ends. */
+  const keepBusy = Effect.gen(function* () {
+    const send = leaveOpen(Order.signal("o", "Noted"))
+    let last = yield* send
+    const next = Effect.flatMap(send, (transaction) => {
+      const { commit } = last
+      last = transaction
+      return Effect.andThen(commit, Effect.sleep(20))
+    })
+    yield* Effect.forkScoped(Effect.forever(next))
+  })
+
+  it.live.each([
+    { way: "Await", by: "a signal", state: "Shipped" },
+    { way: "Await", by: "its deadline", state: "Expired" },
+    { way: "Pack", by: "its deadline", state: "Expired" },
+    { way: "Seal", by: "its work", state: "Shipped" }
+  ] as const)("overlapping transactions let $way end by $by", ({ by, state, way }) =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, way, { id: "o" })
+        yield* way === "Await" ? until(Durable.get(Order, "o"), (run) => run.status === "waiting") : shop.charging.await
+        yield* keepBusy
+        if (by === "a signal") yield* Order.signal("o", "Paid")
+        else if (by === "its work") yield* shop.charged.open
+        else shop.ahead = 2 * 3_600_000
+        expect((yield* ended("o")).state).toBe(state)
+      }).pipe(Effect.scoped)
     )
+  )
+
+  it.live("a cancellation wins although the end was held back before it", () =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, "Charge", { id: "o" })
+        yield* shop.charging.await
+        const first = yield* leaveOpen(Order.signal("o", "Paid"))
+        yield* Effect.andThen(shop.charged.open, meanwhile)
+        const second = yield* leaveOpen(Durable.cancel(Order, "o"))
+        yield* Effect.all([first.commit, Effect.sleep(1000), second.commit])
+        expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
+      })
+    )
+  )
+
+  it.live("a signal that waits for a transaction with its id holds up no write", () =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        const sql = yield* SqlClient.SqlClient
+        const webhook = Durable.signal(Order, "o", { signal: "Paid", payload: undefined, id: "event-1" })
+        yield* Durable.start(Order, "Charge", { id: "o" })
+        yield* shop.charging.await
+        const { commit } = yield* leaveOpen(webhook)
+        const second = yield* Effect.forkChild(webhook)
+        yield* until(sql`select from pg_locks where not granted`, ({ length }) => length > 0)
+        yield* Effect.all([shop.charged.open, meanwhile, commit, Fiber.join(second)])
+        expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
+      })
+    )
+  )
+
+  it.live.each(["Charge", "Seal"] as const)("a process stops meanwhile, and the next one undoes %s", (way) =>
+    withShop((shop, restart) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, way, { id: "o" })
+        yield* shop.charging.await
+        const { commit } = yield* leaveOpen(Durable.cancel(Order, "o"))
+        yield* Effect.all([shop.charged.open, meanwhile, restart, commit])
+        expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
+      })
+    )
+  )
 })

@@ -111,7 +111,7 @@ const make = (
       address: filename,
 
       // A transaction has the lock of the file, so a write waits for its end.
-      isBeingSent: () => database.write(Function.constFalse),
+      senders: () => database.write(() => []),
 
       hasWorkers: database.read(() => turns.hasOwner),
       awaitEnd: (run) =>

@@ -77,7 +77,7 @@ export class Inbox implements JournalInbox {
     this.owner = owner
     this.loaded = messages.length
     this.lastLoaded = messages.findLast(({ kind }) => kind === "signal")?.n ?? 0
-    this.readAt = host.now()
+    this.readAt = owner.loaded.isBeingSent ? Number.NEGATIVE_INFINITY : host.now()
     for (const message of messages) this.receive(message)
     for (const n of this.ends?.keys() ?? []) this.ends!.set(n, "")
     this.hasMoreSignals = hasMoreSignals
