@@ -307,10 +307,12 @@ const going = (now: number, rest: Partial<StatusRecord> = {}): StatusRecord => (
 })
 
 /** Returns the entry for the signals that a run goes behind: to a visit, or to its last one in a state. */
-const signalsBehind = ({ journal }: Client, run: LoadedRun, action: OperatorActionName, to: number | string) =>
-  Effect.flatMap(typeof to === "number" ? Effect.succeed(to) : lastVisitTo(journal, run, to), (seq) =>
-    behindEntry(journal, run, seq, action === "rewind" ? "all" : overOf(run)?.undone)
-  )
+const signalsBehind = ({ graph, journal }: Client, run: LoadedRun, action: OperatorActionName, to: number | string) => {
+  const finals = graph.places.flatMap(({ final, name }) => (final ? [name] : []))
+  return typeof to === "number"
+    ? behindEntry(journal, run, { to, by: action === "rewind" ? "visit" : "retry", finals })
+    : Effect.flatMap(lastVisitTo(journal, run, to), (to) => behindEntry(journal, run, { to, by: "from", finals }))
+}
 
 /**
  * Changes a run without an owner, if its status is one of `from` and `changeOf` returns a change. `to` is the visit that the change goes back

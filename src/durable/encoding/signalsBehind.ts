@@ -1,14 +1,16 @@
 /**
  * Signals whose transitions an operator has taken back. The run waits for them again, so their ids are free again. The exception is a signal
- * whose handler has left something that a second call would do twice.
+ * that would have an effect twice, by its handler or by the steps after it.
  */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { pieceOf } from "../../core/engine/keys/keyUses.ts"
 import type { Turn } from "../../core/engine/signals/SignalQueue.ts"
 import { callOfSignal } from "../../core/engine/storedNames.ts"
-import type { Journal, LoadedRun, Over } from "../journal/Journal.ts"
-import { behindCell, movingCell, pieces } from "../journal/names.ts"
+import type { GraphWork } from "../../core/graph/Graph.ts"
+import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { behindCell, handlersName, movingCell, pieces } from "../journal/names.ts"
+import { overOf } from "./overPart.ts"
 
 type Entries = Readonly<Record<string, string>>
 
@@ -34,31 +36,57 @@ export const movingEntry = (seq: number, turns: ReadonlyArray<Turn>): Entries | 
 
 export const readBehind = ({ cells }: Pick<LoadedRun, "cells">): Behind => JSON.parse(cells[behindCell] ?? "{}")
 
-/**
- * Returns the entry for a run that goes back to the visit `to`; `undefined` if no signal has moved it since. `undone` has what its rollback
- * has undone, or is `all` if the operator has asked to repeat everything.
- */
+/** Way back of a run. */
+interface Return {
+  /** Number of the visit that it repeats. */
+  readonly to: number
+  /** `retry`: work that was not undone keeps its keys. `from`: all work gets new keys. `visit`: the operator has asked to repeat it all. */
+  readonly by: "retry" | "from" | "visit"
+  /** Names of the final states. */
+  readonly finals: ReadonlyArray<string>
+}
+
+/** Returns the entry for a run that goes back; `undefined` if no signal has moved it since. */
 export const behindEntry = Effect.fnUntraced(function* (
   journal: Journal,
   run: LoadedRun,
-  to: number,
-  undone: Over["undone"] | "all"
+  { by, finals, to }: Return
 ): Effect.fn.Return<Entries | undefined, JournalUnavailable> {
   const behind: Record<number, boolean> = {}
+  const undone = overOf(run)?.undone
+  const isUndone = (seq: number, piece: string) => undone?.[seq]?.includes(piece) === true
+  const kept = by === "from" ? yield* lastKept(journal, run) : -1
   for (let [cells, before] = [run.cells, run.visit.seq]; cells[movingCell] !== undefined; ) {
     const { seq, signals }: Moving = JSON.parse(cells[movingCell])
     // A fork begins with the entry of another run.
     if (seq < to || seq >= before) break
-    const isUndone = (piece: string) => undone !== "all" && undone?.[seq]?.includes(piece) === true
-    for (const { key, n, store } of signals)
-      behind[n] =
-        undone === "all" || (!store && (!key || isUndone(pieces.state) || isUndone(pieceOf({ call: callOfSignal(n) }))))
+    const isFinal = finals.length > 0 && (yield* journal.firstVisit(run.key, finals, seq + 1)) !== undefined
+    const isKept = isFinal || kept > seq
+    for (const { key, n, store } of signals) {
+      const isKeyUsed = key && !isUndone(seq, pieces.state) && !isUndone(seq, pieceOf({ call: callOfSignal(n) }))
+      behind[n] = !isKept && (by === "visit" || !(store || isKeyUsed))
+    }
     cells = yield* journal.cellsAt(run.key, seq)
     before = seq
   }
   return Object.keys(behind).length === 0
     ? undefined
     : { [behindCell]: JSON.stringify({ ...readBehind(run), ...behind }) }
+})
+
+/** Returns the number of the last visit that may have completed work, and is not undone as a whole. */
+const lastKept = Effect.fnUntraced(function* (
+  journal: Journal,
+  run: LoadedRun
+): Effect.fn.Return<number, JournalUnavailable> {
+  const handlers: Entries = JSON.parse((yield* journal.note(handlersName(run.workflow))) ?? "{}")
+  const work: GraphWork | null = JSON.parse(handlers[run.visit.place] ?? "null")
+  // A journal does not have all completed branches, nor all steps of a child.
+  if (work === null || ["split", "forEach", "call"].includes(work.kind)) return run.visit.seq
+  const undone = overOf(run)?.undone
+  let seq = run.visit.seq - 1
+  while (undone?.[seq]?.includes(pieces.state)) seq--
+  return seq
 })
 
 /** Returns the number of the last visit of a run to a state; that of its next visit if there was none. */

@@ -1,7 +1,7 @@
 /** Each message to a durable run is taken, refused or left over, and its sender or an operator can see which. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Latch, Layer, Logger, Option, Schema } from "effect"
-import { CompensationFailed, Workflow } from "sluice"
+import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Journal } from "../../../src/durable/journal/Journal.ts"
 import { isLong } from "../../support/long.ts"
@@ -40,6 +40,17 @@ class Sale extends Workflow.define("Sale")
   .exit("Shipped")
   .failure(Schema.Union([CompensationFailed, Schema.Literal("no courier")]))
   .start("Reserve") {}
+
+class Loan extends Workflow.define("Loan")
+  .signal("Paid", Schema.Literals(["Book", "Both", "Seal"]))
+  .state("Await", Schema.Void, ["Book", "Both", "Seal"])
+  .state("Book", Schema.Void, ["Mail"])
+  .state("Both", Schema.Void, ["Done"])
+  .state("Seal", Schema.Void, ["Done"], { final: true })
+  .state("Mail", Schema.Void, ["Done"])
+  .exit("Done")
+  .failure(Schema.Union([CompensationFailed, Schema.Literal("no mail")]))
+  .start("Await") {}
 
 const isWaiting = ({ status }: { readonly status: string }): boolean => status === "waiting"
 
@@ -143,6 +154,49 @@ describe.each([
       })
     )
   })
+
+  const instalments = [
+    { way: "Book", isRefunded: false, retry: { from: { Await: undefined } } },
+    { way: "Book", isRefunded: true, retry: { from: { Await: undefined } } },
+    { way: "Both", isRefunded: false, retry: { from: { Await: undefined } } },
+    { way: "Seal", isRefunded: false, retry: { from: { Await: undefined } } },
+    { way: "Seal", isRefunded: false, retry: { visit: 0 } }
+  ] as const
+
+  it.live.each(kind === "memory" || isLong ? instalments : instalments.slice(0, 1))(
+    "a duplicate books nothing twice in $way, with $retry (refunded: $isRefunded)",
+    ({ isRefunded, retry, way }) => {
+      const bank = new Set<string>()
+      let mails = 0
+      const book = (key: string) => Effect.sync(() => bank.add(key))
+      const mail = Effect.suspend(() => (mails++ === 0 ? Effect.fail("no mail" as const) : Effect.void))
+      const booking = Loan.task("Book", ({ run, to }) => Effect.as(book(run.idempotencyKey), to.Mail()))
+      const loan = Loan.implement({
+        Await: Loan.wait("Await", { Paid: ({ signal, to }) => to[signal]() }),
+        Book: isRefunded
+          ? booking.compensate({ Mail: ({ run }) => Effect.sync(() => bank.delete(run.workKey)) })
+          : booking,
+        Both: Loan.split("Both", { book: ({ run }) => Effect.asVoid(book(run.idempotencyKey)) }).join(
+          Join.all,
+          ({ to }) => Effect.as(mail, to.Done())
+        ),
+        Seal: ({ run, to }) => Effect.as(Effect.andThen(book(run.idempotencyKey), mail), to.Done()),
+        Mail: ({ to }) => Effect.as(mail, to.Done())
+      })
+      const webhook = Durable.signal(Loan, "l", { signal: "Paid", payload: way, id: "event-1" })
+      return inProcess(Durable.layer(loan), (warnings) =>
+        Effect.gen(function* () {
+          yield* Effect.andThen(Durable.start(Loan, undefined, { id: "l" }), webhook)
+          yield* Effect.flip(Durable.wait(Loan, "l"))
+          yield* Durable.retry(Loan, "l", retry)
+          yield* Effect.andThen(until(Durable.get(Loan, "l"), isWaiting), webhook)
+          if (isRefunded) yield* Durable.wait(Loan, "l")
+          expect(warnings).toEqual(isRefunded ? [] : [expect.stringContaining("is ignored for its `id`")])
+          expect(bank.size).toBe(1)
+        })
+      )
+    }
+  )
 
   describe.each(["Paid", "Confirmed"] as const)("after a retry, %s with the same id", (signal) => {
     const cases = [
