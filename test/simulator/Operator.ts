@@ -58,6 +58,7 @@ export class Operator {
       while (answer === "unknown") answer = yield* Effect.delay(this.start(order, {}), "5 seconds")
       if (answer === "accepted" && !(yield* auditor.run(order)))
         business.world.violate("started, and no run exists", order.id)
+      order.isStarted = true
       this.approve(order)
     })
   }
@@ -82,6 +83,8 @@ export class Operator {
       case "outage":
         return network.fail(act.down ?? 1000)
       case "start":
+        // A second start would wait for the transaction of the first in real time, while virtual time stands.
+        if (!order.isStarted) return Effect.void
         return Effect.map(this.start(order, manner), (answer) => {
           if (answer === "RunIdInUse" && cluster.release.version === 1)
             business.world.violate("the same start is refused", order.id)
@@ -146,6 +149,8 @@ export class Operator {
     const once = (manner: Manner) =>
       Effect.gen(function* () {
         const { attempt, runId } = order
+        // A deploy removes the signal of a wait together with the wait.
+        if (signal.startsWith("Ok") && cluster.release.steps.every(({ id }) => signal !== `Ok${id}`)) return
         const answer = yield* cluster.call(`signal ${payload} to ${order.id}`, manner, (Order) =>
           business.api.signal(Order, runId, { signal, payload, id: payload })
         )

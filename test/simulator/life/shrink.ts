@@ -21,6 +21,7 @@ const optional = (value: object, areObjects: boolean): ReadonlyArray<string> =>
 
 /** Ways to make one object or list smaller. The large cuts come first, because a small life is played faster. */
 const cuts: ReadonlyArray<Cut> = [
+  (value) => ("database" in value ? [without(value, ["database"])] : []),
   (value) => optional(value, true).map((name) => without(value, [name])),
   (value) => (optional(value, false).length > 1 ? [without(value, optional(value, false))] : []),
   (value) => optional(value, false).map((name) => without(value, [name]))

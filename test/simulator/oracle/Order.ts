@@ -26,6 +26,8 @@ export class Order {
   runId: string
   readonly sent: Array<Sent> = []
   readonly attempts: Array<Attempt> = [{ since: 0 }]
+  /** Whether its first start has been answered. */
+  isStarted = false
   /** Whether an operator has chosen the place of the run. The program's decisions are no path then. */
   isMoved = false
 

@@ -29,8 +29,8 @@ export const judgeLimits = (business: Business, orders: ReadonlyArray<Order>): v
   for (const { from, order } of periods)
     if (periods.filter((other) => other.order !== order && other.from <= from && from < other.to).length >= limit)
       world.violate("more runs work than the limit allows", order.id)
-  // A paused run lets others pass, and so does one whose start has met an outage.
-  if (limit > 1 || events.some(({ act }) => act === "pause" || act === "outage" || act === "start")) return
+  // A paused run lets others pass.
+  if (limit > 1 || events.some(({ act }) => act === "pause")) return
   for (const [index, { from, order }] of firsts.entries())
     if (from < (firsts[index - 1]?.from ?? 0)) world.violate("a run overtakes another in its queue", order.id)
 }

@@ -6,8 +6,11 @@ import type { Run } from "../program/untyped.ts"
 import { endedStatuses } from "../world/Network.ts"
 import type { Order } from "./Order.ts"
 
-const isShown = ({ leftOver = [], setAside = [] }: Run, payload: string): boolean =>
-  [...leftOver, ...setAside].some((signal) => signal.payload === payload)
+/** The payload of a signal is hidden if a deploy has removed its schema. */
+const isShown = ({ leftOver = [], setAside = [] }: Run, signal: string, payload: string): boolean =>
+  [...leftOver, ...setAside].some(
+    (shown) => shown.signal === signal && [payload, "<redacted>"].includes(String(shown.payload))
+  )
 
 const judgeTips = ({ world }: Business, order: Order, run: Run): void => {
   // An operator who goes back to a visit gets the store of that time. A run forgets the ids of signals with its old visits.
@@ -22,7 +25,7 @@ const judgeTips = ({ world }: Business, order: Order, run: Run): void => {
     if (count > 0 && isRefused) world.violate("signal refused, and obeyed", payload)
     if (count > 0 || answer !== "accepted") continue
     if (world.life.tipReply) world.violate("signal answered, and not obeyed", payload)
-    if (endedStatuses.has(run.status) && !isShown(run, payload))
+    if (endedStatuses.has(run.status) && !isShown(run, "Tip", payload))
       world.violate("signal accepted, and shown nowhere", payload)
   }
 }
@@ -38,7 +41,7 @@ const judgeApprovals = ({ diary, world }: Business, order: Order, run: Run): voi
     // A branch may have taken an approval that no join has seen.
     if (step.kind !== "wait" || order.isMoved) continue
     if (run.status === "waiting" && run.waitsFor.includes(signal)) world.violate("approved, and still waiting", payload)
-    if (endedStatuses.has(run.status) && run.state !== undefined && !isShown(run, payload))
+    if (endedStatuses.has(run.status) && run.state !== undefined && !isShown(run, signal, payload))
       world.violate("signal accepted, and shown nowhere", payload)
   }
 }

@@ -1,5 +1,5 @@
 /** One step of a release, as the functions of its state see it. */
-import { hasBranches, type Step } from "../life/Life.ts"
+import { allSteps, hasBranches, type Step } from "../life/Life.ts"
 import { visitOf } from "./businessIds.ts"
 import { type Program, visitIn } from "./Program.ts"
 import { choose, dateOf, nameOf } from "./route.ts"
@@ -29,6 +29,13 @@ export class State {
   /** Whether a result is one that its schema refuses. */
   get isRefused(): boolean {
     return this.step.refused === true && !this.program.business.world.isMended
+  }
+
+  /** Whether the step is in a run without a journal, or below a child in memory. */
+  get isInMemory(): boolean {
+    const { noJournal, steps } = this.program.business.world.life
+    const { id } = this.step
+    return noJournal ?? allSteps(steps).some((step) => step.child?.inMemory && id.startsWith(step.id) && id !== step.id)
   }
 
   /** Only the order has a store. */
@@ -66,10 +73,9 @@ export class State {
       ...(next?.source === "loaded" && { rows: table.all(program.release) }),
       ...(step.receipt && receipt !== undefined && { receipt })
     }
-    // The id of a visit comes from `looped`, which other functions of the visit still read.
-    if (step.mutates && looped === context.payload.looped) Object.assign(context.payload, changes)
-    const payload =
-      step.mutates && looped === context.payload.looped ? context.payload : { ...context.payload, ...changes }
+    // Other functions of the visit still read `looped`. In memory, the compensation of an earlier step has this very object.
+    const isShared = looped !== context.payload.looped || (step.receipt && this.isInMemory)
+    const payload = Object.assign(step.mutates && !isShared ? context.payload : { ...context.payload }, changes)
     const to = context.to[nameOf(next)]!
     return next?.date ? to.after(new Date(dateOf(next)), payload) : to(payload)
   }

@@ -92,8 +92,8 @@ export interface Run {
   readonly waitsFor: ReadonlyArray<string>
   readonly wakeAt: DateTime.Utc | undefined
   readonly store: { readonly tips?: ReadonlyArray<string> }
-  readonly leftOver?: ReadonlyArray<{ readonly payload: unknown }>
-  readonly setAside?: ReadonlyArray<{ readonly payload: unknown }>
+  readonly leftOver?: ReadonlyArray<{ readonly signal: string; readonly payload: unknown }>
+  readonly setAside?: ReadonlyArray<{ readonly signal: string; readonly payload: unknown }>
 }
 
 export interface StepToUndo {

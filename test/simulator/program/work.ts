@@ -1,6 +1,5 @@
 /** The work of a state without branches: a task, a call, a wait, a poll, or SQL by `Durable.once`. */
 import { Effect } from "effect"
-import { allSteps } from "../life/Life.ts"
 import { enter } from "../world/Books.ts"
 import { branches } from "./branches.ts"
 import { undoOf, visitIn } from "./Program.ts"
@@ -83,10 +82,7 @@ const poll = (state: State): Handler => {
 const once = (state: State): Handler => {
   const { definition, name, program, step } = state
   // A row says whether the work has had its effect, so a compensation needs no `unfinished`. A child in memory does not read it after a crash.
-  const { noJournal, steps } = program.business.world.life
-  const isInMemory =
-    noJournal || allSteps(steps).some(({ child, id }) => child?.inMemory && step.id.startsWith(id) && step.id !== id)
-  const undo = step.undo && !isInMemory ? "unfinished" : undoOf(step)
+  const undo = step.undo && !state.isInMemory ? "unfinished" : undoOf(step)
   const debit = Effect.fnUntraced(function* (context: Context) {
     const id = `${program.begin(step, context)}/x`
     yield* program.business.bank.hesitate(id, "pay")
