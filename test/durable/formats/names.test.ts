@@ -53,8 +53,9 @@ const continued = Effect.gen(function* () {
 }).pipe(quietly)
 
 /**
- * What e4a4cf55 does when it continues these runs, except that it sends the stored items of the short lists `extra` and `reordered` again.
- * It had named their items as they were passed. Where it has not stored such an item, nothing can find that name: the key is another one.
+ * What e4a4cf55 does when it continues these runs, except where it repeats work under another key. It had named the items of the lists `extra`
+ * and `reordered` as they were passed. Where it has not stored such an item, nothing can find that name, and the run is blocked. So are the
+ * repairs whose results differ after a retry, until an operator decides.
  */
 const expected = readFileSync(join(import.meta.dirname, "names/continued.txt"), "utf8")
   .trimEnd()

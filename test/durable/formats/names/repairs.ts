@@ -1,4 +1,5 @@
 /** Repairs that have failed at their end, so that a retry goes back to their start. Each state uses its key in another way. */
+import assert from "node:assert"
 import { Effect, Layer, Redacted, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -152,4 +153,15 @@ export const resume = Effect.gen(function* () {
   yield* Durable.retry(Tally, "t-signal")
   yield* Durable.signal(Tally, "t-signal", { signal: "Add", payload: 4 })
   yield* Effect.flip(Durable.retry(Tally, "t-work"))
+})
+
+/** Skips the steps whose results and input differ from those before the retry, and which therefore block their runs. */
+export const decide = Effect.gen(function* () {
+  for (const from of [{ Excuse: undefined }, { Object: undefined }]) {
+    for (const id of ["r-failed", "r-early"]) {
+      assert.strictEqual((yield* Durable.get(Repair, id)).status, "blocked")
+      yield* Durable.retry(Repair, id, { from })
+    }
+    yield* Durable.work(live)
+  }
 })

@@ -45,4 +45,5 @@ export const resume = Effect.gen(function* () {
   yield* Durable.work(
     Layer.mergeAll(accounts.live, bookings.live, children.live, lists.live, repairs.live, rests.live, waits.live)
   )
+  yield* repairs.decide
 }).pipe(Effect.provide(clients))
