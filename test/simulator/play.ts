@@ -98,7 +98,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
           `== ${run.input?.path ?? run.id} is ${run.status} in ${run.state}, to undo ${JSON.stringify(toUndo)} ${run.reason ?? ""}`
         )
       money.judge(order, report)
-      judgeMessages(business, order, report.run)
+      judgeMessages(business, cluster.release, order, report.run)
       judgeProgress(world, order, report, all)
     }
     judgeLimits(business, orders)

@@ -1,6 +1,7 @@
 /** The laws of signals and cancellations: each is obeyed once, or refused, or shown as left over. */
 import { stepOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
+import type { Release } from "../program/releases.ts"
 import { deadlineOf } from "../program/route.ts"
 import type { Run } from "../program/untyped.ts"
 import { endedStatuses } from "../world/Network.ts"
@@ -30,7 +31,7 @@ const judgeTips = ({ world }: Business, order: Order, run: Run): void => {
   }
 }
 
-const judgeApprovals = ({ diary, world }: Business, order: Order, run: Run): void => {
+const judgeApprovals = ({ diary, world }: Business, release: Release, order: Order, run: Run): void => {
   for (const { answer, at, attempt, payload, signal } of order.sent) {
     if (!signal.startsWith("Ok") || answer !== "accepted" || diary.heard.has(payload)) continue
     const step = world.life.steps.find(({ id }) => signal === `Ok${id}`)!
@@ -41,12 +42,15 @@ const judgeApprovals = ({ diary, world }: Business, order: Order, run: Run): voi
     // A branch may have taken an approval that no join has seen.
     if (step.kind !== "wait" || order.isMoved) continue
     if (run.status === "waiting" && run.waitsFor.includes(signal)) world.violate("approved, and still waiting", payload)
-    if (endedStatuses.has(run.status) && run.state !== undefined && !isShown(run, signal, payload))
+    const isDropped =
+      release.steps.every(({ id }) => id !== step.id) &&
+      world.warnings.some((text) => text.startsWith(`Run '${run.id}' `) && /has dropped \d+ signal/.test(text))
+    if (endedStatuses.has(run.status) && run.state !== undefined && !isDropped && !isShown(run, signal, payload))
       world.violate("signal accepted, and shown nowhere", payload)
   }
 }
 
-export const judgeMessages = (business: Business, order: Order, run: Run): void => {
+export const judgeMessages = (business: Business, release: Release, order: Order, run: Run): void => {
   const { world } = business
   const { attempt, id, sent } = order
   const isHalted = sent.some((one) => one.signal === "Halt" && one.answer === "accepted" && one.attempt === attempt)
@@ -55,5 +59,5 @@ export const judgeMessages = (business: Business, order: Order, run: Run): void 
   if (run.status === "cancelled" && !order.attempts.some(({ mayBeCancelled }) => mayBeCancelled))
     world.violate("cancelled without a cancellation", id)
   judgeTips(business, order, run)
-  judgeApprovals(business, order, run)
+  judgeApprovals(business, release, order, run)
 }
