@@ -184,6 +184,8 @@ export interface UndoOptions extends Pick<CallOptions, "address"> {
   readonly mayBeMissing: boolean
   /** Called if final steps of the run remain. */
   readonly madeFinal: () => void
+  /** Called if the option `rollback` of the run has spared steps, which then stay. Without it, they are undone. */
+  readonly spare?: (() => void) | undefined
 }
 
 /** Journal of a durable run, and its key there. */

@@ -24,7 +24,14 @@ import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
 import { forAnotherRun, forSameRun, valuesOfSignals } from "./earlierStore.ts"
 import { visitsOfRetry } from "./keptKeys.ts"
-import { addedStepsOf, isOwing, refuseIfOwed, refuseIfUnfinished, withoutIdleCalls } from "./owedSteps.ts"
+import {
+  addedStepsOf,
+  isOwing,
+  refuseIfOwed,
+  refuseIfSpared,
+  refuseIfUnfinished,
+  withoutIdleCalls
+} from "./owedSteps.ts"
 
 type Failure = JournalUnavailable | RunNotFound
 
@@ -82,8 +89,11 @@ export const retry = (
       })
     if (entry === undefined && first === run.visit.seq) return yield* retryHere(client, id, entry)
     yield* refuseIfOwed(client, run)
-    if (entry !== undefined)
-      return yield* Effect.andThen(refuseIfUnfinished(run, entry.state), retryHere(client, id, entry))
+    if (entry !== undefined) {
+      yield* refuseIfUnfinished(run, entry.state)
+      yield* refuseIfSpared(client, run, entry.state)
+      return yield* retryHere(client, id, entry)
+    }
     // The run has had this visit, so `VisitNotFound` is a defect.
     yield* Effect.catchTag(
       goBack(client, run, "retry", first, retryNeeds, ["failed", "cancelled"]),
@@ -155,7 +165,7 @@ export const rewind = (
 ): Effect.Effect<void, Failure | RunNotReady | VisitNotFound> =>
   Effect.flatMap(client.find(id), (run) =>
     Effect.andThen(
-      refuseIfOwed(client, run),
+      Effect.andThen(refuseIfOwed(client, run), refuseIfSpared(client, run, to)),
       goBack(client, run, "rewind", to, "a run that no process executes", resting)
     )
   )

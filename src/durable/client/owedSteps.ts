@@ -6,6 +6,7 @@ import { readNotes } from "../../core/engine/waits/notes.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import type { Codecs } from "../encoding/codecs.ts"
 import { overOf, undoingParts } from "../encoding/overPart.ts"
+import { lastVisitTo } from "../encoding/signalsBehind.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun, Step } from "../journal/Journal.ts"
 import { addedFor, readAdded } from "../versions/addedCompensations.ts"
@@ -49,6 +50,27 @@ export const refuseIfUnfinished = (run: LoadedRun, state: string): Effect.Effect
   const needs = `\`retry\` with \`from\` would repeat the unfinished work of state '${state}' under a new key. Leave out \`from\`, or cancel the run first`
   return Effect.fail(new RunNotReady({ workflow, runId, status, needs }))
 }
+
+/** Fails if a failed run would go back to a visit, or to its last one in a state, although it still has steps from then on. */
+export const refuseIfSpared = (
+  { journal }: Reading,
+  run: LoadedRun,
+  to: number | string
+): Effect.Effect<void, JournalUnavailable | RunNotReady> =>
+  Effect.gen(function* () {
+    const { id: runId, status, workflow } = run
+    const steps = status === "failed" ? yield* stepsOf(journal, run) : []
+    if (steps.length === 0) return
+    const from = typeof to === "number" ? to : yield* lastVisitTo(journal, run, to)
+    const step = steps.find(({ seq }) => seq >= from)
+    if (step === undefined) return
+    const needs = `\`retry\` would repeat a step of state '${step.state}' that the option \`rollback\` has kept, under a new key. Leave out \`from\` and \`visit\`, or use \`undoAgain\` or \`resolve\` first`
+    return yield* new RunNotReady({ workflow, runId, status, needs })
+  })
+
+/** Reads the stored steps of a run whose undo may call a compensation. */
+export const stepsOf = (journal: Journal, { key }: LoadedRun): Effect.Effect<ReadonlyArray<Step>, JournalUnavailable> =>
+  Effect.flatMap(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER), (steps) => withoutIdleCalls(journal, steps))
 
 /** Leaves out the calls of runs that are done, and have nothing to undo. */
 export const withoutIdleCalls = (

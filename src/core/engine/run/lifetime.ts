@@ -147,10 +147,10 @@ const unwound = (run: Run, rollback: Rollback | undefined, cause: Cause.Cause<un
   })
 }
 
-/** Lets the steps stay that the option `rollback` has spared. If a caller has interrupted the run, that caller decides about them. */
-const leaveSpared = ({ settings, undoLog }: Run, rollback: Rollback, cause: Cause.Cause<unknown>): void => {
-  if (settings?.adopt !== undefined && Cause.hasInterrupts(cause)) settings.adopt(rollback)
-  else if (undoLog?.steps !== undefined) rollback.forget("over")
+/** Passes the steps that the option `rollback` has spared to the caller. If that caller has interrupted the run, it decides about them. */
+const leaveSpared = ({ settings }: Run, rollback: Rollback, cause: Cause.Cause<unknown>): void => {
+  rollback.isSpared = !Cause.hasInterrupts(cause)
+  settings?.adopt?.(rollback)
 }
 
 /** Fails with a cause. Failed compensations of an interrupted run are logged, unless it has a caller or is durable. */

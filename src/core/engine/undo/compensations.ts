@@ -54,6 +54,8 @@ export interface CalledRun {
   readonly id: string
   /** Whether the caller may have died before it created this run. If `false`, the run was created, and a missing run cannot be undone. */
   mayBeMissing: boolean
+  /** Present while the call is undone for a failure that may end the caller. */
+  spare?: (() => void) | undefined
 }
 
 /** Compensation of a durable callee, which ends or undoes it. */
@@ -64,10 +66,10 @@ export const undoOfRun = (state: string, { name, undo }: Pick<Callee, "name" | "
   callee: name,
   compensation: {
     undo: (context: { readonly cause: Cause.Cause<unknown>; readonly value: CalledRun; readonly store: object }) => {
-      const { id, mayBeMissing } = context.value
+      const { id, mayBeMissing, spare } = context.value
       const { journal, keys } = runOf(context)
       const address = journal?.waits.addressOf({ branch: generationOfCallee(id).branch, comesFirst: true })
-      return undo(id, { cause: context.cause, mayBeMissing, madeFinal: () => keys.addFinalCall(id), address })
+      return undo(id, { cause: context.cause, mayBeMissing, madeFinal: () => keys.addFinalCall(id), spare, address })
     },
     retry: undefined,
     timeout: undefined,

@@ -13,6 +13,7 @@ import type { WorkId } from "../keys/idempotencyKeys.ts"
 import type { BegunStep, CompletedBranch, CompletedStep, Dropped, Run, StepKey, Steps, Undo, Undone } from "../model.ts"
 import { keyOfUndo } from "../storedNames.ts"
 import { compensating } from "./compensating.ts"
+import type { CalledRun } from "./compensations.ts"
 import type { Discarded, Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
 import { failingOnRead, unlessUnreadable } from "./unreadable.ts"
@@ -117,6 +118,8 @@ export class Rollback implements Steps {
   private why: Pick<CompensationFailed, "cause" | "exit"> | undefined
   /** Failed frames whose steps the option `rollback` lets stay, unless the run continues. */
   spared: ReadonlyArray<Discarded> = noFrames
+  /** Whether the run has ended with a failure of its own, so that its remaining steps are spared ones. */
+  isSpared = false
   /** Error of the run as soon as a compensation has failed. No policy retries or catches it. */
   failure: CompensationFailed | undefined
 
@@ -248,13 +251,13 @@ export class Rollback implements Steps {
   /**
    * Undoes the steps that `take` returns, the last step first, within the time `limit`. The reason is a failure, or an exit that rolls
    * back. No interruption can come between `take` and the compensations. The Effect never fails: afterwards, `failure` has the failed
-   * compensations.
+   * compensations. With `mayEndRun`, the steps that a failed callee has spared stay in the list.
    */
   unwind(
     take: () => Array<ListedStep>,
     cause: Cause.Cause<unknown>,
     limit: Duration.Duration | undefined,
-    exit?: string
+    { exit, mayEndRun = false }: { readonly exit?: string; readonly mayEndRun?: boolean } = {}
   ): Effect.Effect<void> {
     const { undoLog } = this.origin
     if (undoLog?.steps?.areLeft()) return Effect.void
@@ -280,8 +283,21 @@ export class Rollback implements Steps {
         current = undone
         const key = of.keyOf(step)
         const undo = () => of.undo(step, key, undone, cause)
+        let isSpared = false
+        if (step.undo.callee !== undefined)
+          calledRunOf(step).spare =
+            mayEndRun && of === this
+              ? () => {
+                  isSpared = true
+                }
+              : undefined
         return Effect.flatMap(Effect.exit(log?.undo(key, undo) ?? undo()), (exit) => {
           current = undefined
+          if (isSpared) {
+            this.push(step)
+            log?.spared(step)
+            return undoRest()
+          }
           if (Exit.isSuccess(exit)) {
             const written = log?.undone(step, key)
             return written === undefined ? undoRest() : Effect.flatMap(written, undoRest)
@@ -293,7 +309,7 @@ export class Rollback implements Steps {
       })
     // The type of the workflow has the services of the compensations. Therefore the context of its run has them, too.
     const all = Effect.suspend(() => {
-      const steps = take()
+      const steps = mayEndRun ? this.withoutSpared(take()) : take()
       const written = this.endGenerations(steps, cause)
       return written === undefined
         ? undoAll({ of: this, steps })
@@ -311,6 +327,13 @@ export class Rollback implements Steps {
             this.leaveUntried(open)
           })
     return Effect.uninterruptible(Effect.map(undone, () => this.noteFailure(cause, exit)))
+  }
+
+  /** Puts back the steps that callees in memory have spared, and returns the others. */
+  private withoutSpared(steps: Array<ListedStep>): Array<ListedStep> {
+    const isSpared = (step: ListedStep) => step instanceof Adopted && step.rollback.isSpared
+    for (const step of steps) if (isSpared(step)) this.push(step)
+    return steps.filter((step) => !isSpared(step))
   }
 
   /** Ends the generations that steps belong to. When their work is executed again, it has another key. */
@@ -433,3 +456,6 @@ export class Rollback implements Steps {
 
 /** Value of a branch, which is registered together with the label for its compensation. */
 const branchOf = (produced: unknown): CompletedBranch => produced as CompletedBranch
+
+/** Run that a step has called. Every step with a `callee` has such a value. */
+const calledRunOf = ({ produced }: Completed): CalledRun => branchOf(produced).value as CalledRun

@@ -1,8 +1,9 @@
 /**
  * Moments at which steps are undone. If their result is discarded, they are undone at once. If the run fails, or ends at an exit that rolls
- * back, all steps are undone. The option `rollback` spares steps only as long as their failure may end the run.
+ * back, all steps are undone. The option `rollback` spares steps only as long as their failure may end the run. So does
+ * that of a callee.
  */
-import { Cause, type Duration, Effect, Exit, Function } from "effect"
+import { Cause, type Duration, Effect, Exit } from "effect"
 import type { Named } from "../keys/idempotencyKeys.ts"
 import type { CompletedStep, Machine, UndoLog } from "../model.ts"
 import type { Discarded } from "./frame.ts"
@@ -25,12 +26,13 @@ export const discard = (run: Unwound, rollback: Rollback, discarded: Discarded):
     rollback.include(cause)
     // A failed compensation ends the run. The end of the run undoes the rest.
     if (rollback.failure !== undefined || !rollback.holds(frame, kept)) return endIfFailed(rollback)
-    const unwind = () => rollback.unwind(() => rollback.takeWithin(frame, kept), cause, run.compensationTimeout)
-    const spare = () => {
-      rollback.spared = [...rollback.spared, discarded]
-    }
-    const undone = failed === undefined ? unwind() : unlessUnwanted(run, cause, unwind, spare)
-    return Effect.flatMap(undone, () => endIfFailed(rollback))
+    const mayEndRun = failed !== undefined
+    const unwind = () =>
+      rollback.unwind(() => rollback.takeWithin(frame, kept), cause, run.compensationTimeout, { mayEndRun })
+    return Effect.flatMap(mayEndRun ? unlessUnwanted(run, cause, unwind) : unwind(), () => {
+      if (mayEndRun && rollback.holds(frame, kept)) rollback.spared = [...rollback.spared, discarded]
+      return endIfFailed(rollback)
+    })
   })
 
 /** Undoes the spared steps of a branch, or all of them, because their failure has not ended the run; `undefined` if there are none. */
@@ -60,14 +62,16 @@ export const undoLeft = (
 /** Undoes all steps, because the run has failed. */
 export const undoFailed = (run: Unwound, rollback: Rollback, cause: Cause.Cause<unknown>): Effect.Effect<void> => {
   if (rollback.size === 0) return Effect.void
-  const unwind = () => rollback.unwind(() => rollback.takeAll(), cause, run.compensationTimeout)
-  return run.undoLog?.isOrdered ? unwind() : unlessUnwanted(run, cause, unwind)
+  const isOrdered = run.undoLog?.isOrdered === true
+  const mayEndRun = !isOrdered && !Cause.hasInterrupts(cause)
+  const unwind = () => rollback.unwind(() => rollback.takeAll(), cause, run.compensationTimeout, { mayEndRun })
+  return isOrdered ? unwind() : unlessUnwanted(run, cause, unwind)
 }
 
 /** Undoes all steps, because the run ends at an exit that rolls back. */
 export const undoAtExit = (run: Unwound, rollback: Rollback): Effect.Effect<void> =>
   Effect.flatMap(
-    rollback.unwind(() => rollback.takeAll(), Cause.empty, run.compensationTimeout, run.state),
+    rollback.unwind(() => rollback.takeAll(), Cause.empty, run.compensationTimeout, { exit: run.state }),
     () => endIfFailed(rollback)
   )
 
@@ -78,13 +82,12 @@ export const endIfFailed = ({ failure }: Rollback): Effect.Effect<void> =>
 const unlessUnwanted = (
   { machine }: Unwound,
   cause: Cause.Cause<unknown>,
-  unwind: () => Effect.Effect<void>,
-  spare: () => void = Function.constVoid
+  unwind: () => Effect.Effect<void>
 ): Effect.Effect<void> =>
   Effect.flatMap(
     Effect.exit(Effect.sync(() => machine.shouldRollBack === undefined || machine.shouldRollBack(cause))),
     (wanted) => {
-      if (Exit.isSuccess(wanted) && !wanted.value) return Effect.sync(spare)
+      if (Exit.isSuccess(wanted) && !wanted.value) return Effect.void
       // If `shouldRollBack` throws, it has not allowed the steps to stay. They are undone.
       return Effect.ensuring(Exit.asVoid(wanted), unwind())
     }

@@ -65,6 +65,8 @@ export class CalleeUndoLog implements UndoLog {
 
   ended(): void {}
 
+  spared(): void {}
+
   registerStoredBranches(): void {}
 
   writeRepeated(): undefined {}

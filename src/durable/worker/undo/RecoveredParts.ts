@@ -15,7 +15,7 @@ export class RecoveredParts {
   private readonly called = new Map<string, ReadonlyArray<BegunStep>>()
   /** Generations that have started again. */
   private readonly again = new Set<string>()
-  /** Numbers of the steps that a callee in memory was about to undo. */
+  /** Numbers of the steps that a callee in memory was about to undo, and of the calls of runs that have failed. */
   readonly cutOff = new Set<number>()
 
   addDone(branch: Part, generation: WorkId): void {
@@ -80,7 +80,7 @@ export class RecoveredParts {
   /** Forgets a step that was undone. */
   forget(step: CompletedStep): void {
     for (const begun of this.begun) if (begun === step) this.begun.delete(begun)
-    if (isOfCallee(step)) this.cutOff.delete(step.storedAs!.n)
+    if (step.undo.kind === "run") this.cutOff.delete(step.storedAs!.n)
   }
 
   /** Id of the run that a branch, or the state itself, had called. */

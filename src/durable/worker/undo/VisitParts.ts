@@ -104,6 +104,9 @@ export class VisitParts implements PartJournal {
     if (kind === "over" || kind === "reply" || kind === "aside" || kind === "called") return
     if (undoProgress.value?.parts.includes(n)) return
     if (ofCallee?.work !== undefined && run.keys.calledVisits.hasEnded(ofCallee.work)) this.recovered.cutOff.add(n)
+    // The next callee would get the keys of the steps that a failed one has spared.
+    else if (isCalledRun(part) && run.keys.format.storesItems && run.keys.generations.hasEnded(readGeneration(part)))
+      this.recovered.cutOff.add(n)
     else if (!isDone(part)) {
       // If work around this part is discarded before the part starts again, this part is undone with it.
       const { frame, storedAs, generation, produced, undo } = host.code.parts.read({ ...part, kind }, visit, run)
@@ -437,6 +440,11 @@ export class VisitParts implements PartJournal {
     if (step.storedAs !== undefined) return []
     step.storedAs = this.newKey()
     return [this.partOf(step, step.storedAs)]
+  }
+
+  /** Lets a later rollback find a step again that `undoing` has written. */
+  spared({ storedAs }: CompletedStep): void {
+    this.tried?.delete(nameOf(storedAs!))
   }
 
   undone(step: CompletedStep): Effect.Effect<void> {

@@ -107,6 +107,10 @@ export class VisitUndoLog implements UndoLog {
     return this.owner.parts.undone(step)
   }
 
+  spared(step: CompletedStep): void {
+    this.owner.parts.spared(step)
+  }
+
   failed(key: string, cause: Cause.Cause<unknown>): boolean {
     if (this.isLeft) return false
     this.owner.waits.notes.failures.all.set(ofUndo(key), cause)
