@@ -1,6 +1,6 @@
 /** A child workflow that an operator cancels is one failed piece of work for its parent. */
 import { assert, describe, it } from "@effect/vitest"
-import { Cause, Effect, Exit, Layer, Schema } from "effect"
+import { Cause, Effect, Exit, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, RunCancelled, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler, ServiceOf } from "sluice/types"
@@ -67,12 +67,29 @@ const one = Batch.task(
   Workflow.call(Payout, () => "stuck", { Paid: ({ to }) => to.Done([]) })
 )
 
+/** Fails after the first hour, and succeeds when the payouts have cleared again. */
+const reported = each.join(Join.allSettled, ({ results, to }) =>
+  Effect.clockWith((clock) =>
+    clock.currentTimeMillisUnsafe() < 6_600_000
+      ? Effect.fail("down")
+      : Effect.succeed(to.Done(results.failures.map(({ error }) => error._tag)))
+  )
+)
+
 const cases: ReadonlyArray<readonly [what: string, pay: Pay, result: unknown, kept: ReadonlyArray<string>]> = [
   ["`allSettled` counts it", settled, ["RunCancelled"], ["a", "b"]],
   ["`atLeast` does without it", each.join(Join.atLeast(2), ({ to }) => to.Done([])), [], ["a", "b"]],
   ["`all` fails with it", each.join(Join.all, ({ to }) => to.Done([])), "RunCancelled", []],
   ["a catch receives it", one.catchTag("RunCancelled", ({ error, to }) => to.Done([error.workflow])), ["Payout"], []],
   ["no retry of the state repeats it", one.retry({ times: 2 }), "RunCancelled", []],
+  ["no retry after another failure repeats it", reported.retry({ times: 2 }), ["RunCancelled"], ["a", "b"]],
+  [
+    "nor does one for which the run parks",
+    reported.retry({ times: 2, schedule: Schedule.spaced("1 hour") }),
+    ["RunCancelled"],
+    ["a", "b"]
+  ],
+  ["no guard repeats it", one.guard(Effect.retry({ times: 2 })), "RunCancelled", []],
   [
     "no retry of its branch repeats it",
     each.policy((branch) => branch.retry({ times: 2 })).join(Join.allSettled, ({ to }) => to.Done([])),

@@ -13,7 +13,7 @@ import { warnOfStepsInMemory } from "../run/durableCaller.ts"
 import { allOrNothing, type CalledRun, type Choosing, undoOfRun } from "../undo/compensations.ts"
 import { begunAround, guardStartOf, takeTurns } from "../undo/frame.ts"
 import { Parked } from "../waits/notes.ts"
-import { refusedCall } from "./repeatedCalls.ts"
+import { noteCancelled, refusedCall } from "./repeatedCalls.ts"
 
 /** Makes the work of a call. In memory, signals find the callee by its id: the id of this run, and the name of the state. */
 export const callWorkflow = (state: string, { callee, cases, input }: CallWork, choosing: Choosing): Perform => {
@@ -103,7 +103,11 @@ const running = (
   const isCovered = begunAround(frame) !== undefined || (named !== undefined && visit.node.hasCompensation(named))
   return Effect.onExitPrimitive(isCovered ? Effect.provideService(calling, IsCovered, true) : calling, (exit) => {
     if (Exit.isSuccess(exit)) {
-      if (called !== undefined) called.mayBeMissing = false
+      if (called !== undefined) {
+        called.mayBeMissing = false
+        // An operator may have retried the callee after its cancellation.
+        run.signals.waitNotes.cancelledCalls?.delete(named?.name ?? "")
+      }
       if (step !== undefined && callee.finalExits.includes(tagOf(exit.value))) {
         run.steps.finish(step)
         run.undoLog?.ended(step, true)
@@ -112,7 +116,7 @@ const running = (
     }
     keepFailures(run.steps, exit.cause)
     if (!Cause.hasInterrupts(exit.cause)) run.keys.failGeneration(generation)
-    return undoLog?.steps?.write()
+    return (called && noteCancelled(visit, called.id, exit.cause)) ?? undoLog?.steps?.write()
   })
 }
 

@@ -1,5 +1,5 @@
-/** Calls that start a new run in place of an earlier one. They are refused if that run has final steps. */
-import { Effect } from "effect"
+/** Calls that start a new run in place of an earlier one. They are refused if that run has final steps, or was cancelled. */
+import { Cause, Effect } from "effect"
 import {
   AllBranchesFailed,
   CompensationFailed,
@@ -8,19 +8,38 @@ import {
   ToleranceExceeded
 } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, RetryOptions } from "../../graph/Spec.ts"
-import { generationOfCallee, type WorkId } from "../keys/idempotencyKeys.ts"
+import { generationOfCallee, isFirstGeneration, type WorkId } from "../keys/idempotencyKeys.ts"
 import type { Run, Visit } from "../model.ts"
 
 /**
- * Returns what happens in place of a call whose new callee would repeat final steps; `undefined` for any other call. That is left for a
- * guard, and for a visit that restarts. After a restart, a callee that has failed gives its failure once more.
+ * Returns what happens in place of a call whose new callee would repeat a cancelled one, or final steps; `undefined` for any other call.
+ * Final steps are left for a guard, and for a visit that restarts. After a restart, a callee that has failed gives its failure once more.
  */
 export const refusedCall = (run: Run, callee: Callee, generation: WorkId | undefined): AnyEffect | undefined => {
+  const cancelled = generation && !isFirstGeneration(generation) ? run.signals.waitNotes.cancelledCalls : undefined
+  const runId = cancelled?.get(generation?.branch?.name ?? "")
+  if (runId !== undefined && runId !== run.keys.calleeIdOf(generation))
+    return Effect.fail(new RunCancelled({ workflow: callee.name, runId }))
   const { finalCalls } = run.keys
   const repeated = finalCalls?.repeatedBy(run.keys.calleeIdOf(generation))
   if (repeated === undefined) return undefined
   const refused = Effect.die(refusalOf(run, repeated))
   return finalCalls!.recovered.delete(repeated) ? Effect.andThen(callee.failAgain(repeated), refused) : refused
+}
+
+/** Notes for the rest of the visit that an operator has cancelled a callee, if its call has failed for that reason. */
+export const noteCancelled = (
+  { named, runtime: run }: Visit,
+  id: string,
+  cause: Cause.Cause<unknown>
+): Effect.Effect<void> | undefined => {
+  const failure = Cause.squash(cause)
+  if (!(failure instanceof RunCancelled) || failure.runId !== id) return undefined
+  const { waitNotes } = run.signals
+  const name = named?.name ?? ""
+  if (waitNotes.cancelledCalls?.get(name) === id) return undefined
+  waitNotes.cancelledCalls = (waitNotes.cancelledCalls ?? new Map()).set(name, id)
+  return run.journal?.inbox.write
 }
 
 /** Makes a retry end with the failure of its attempt, if the next attempt would repeat final steps, or its failure forbids it. */
