@@ -206,7 +206,7 @@ export const stepsLeft = (client: Client, id: string): Effect.Effect<ReadonlyArr
     const { place, seq } = client.views.present(run).visit
     const isFinal = client.graph.places.some(({ final, name }) => final && name === place)
     if (!isFinal || !beforeRollback.includes(run.status)) return steps
-    const isOnItsWay = readNotes(run.notes).limits[beginning] !== undefined
+    const isOnItsWay = (readNotes(run.notes).limits[beginning] ?? 0) > (yield* Clock.currentTimeMillis)
     return isOnItsWay ? steps : steps.filter((step) => step.seq === seq)
   })
 

@@ -75,7 +75,8 @@ describe.each(["memory", ...durableHosts] as const)("the steps before a delayed 
 it.effect.each([
   ["a signal before the date", after(1, cancel()), []],
   ["a cancellation before the date", after(1, Durable.cancel(Order, id)), []],
-  ["a signal after the date", after(15, cancel()), ["charge"]]
+  ["a signal after the date", after(15, cancel()), ["charge"]],
+  ["a cancellation after the date", after(15, Durable.cancel(Order, id)), ["charge"]]
 ] as const)("%s counts as such if the next process begins only later", ([, act, kept]) =>
   Effect.gen(function* () {
     const bank = new Bank()
@@ -90,3 +91,50 @@ it.effect.each([
     bank.check(...kept)
   })
 )
+
+describe.each([
+  ["hears signals", orderOf],
+  [
+    "hears none",
+    (bank: Bank) =>
+      Order.implement(
+        {
+          Charge: Order.task("Charge", (context) =>
+            Effect.as(bank.pay("charge", context), context.to.Settle.after("14 days"))
+          ).compensate({ Settle: bank.refund }),
+          Settle: Order.wait("Settle", { Cancel: ({ to }) => to.Settled(), Note: ({ to }) => to.Settled() })
+        },
+        { policy: (step) => step.catch(({ to }) => to.Cancelled()) }
+      )
+  ]
+] as const)("a run without a process, on its way to a final state that %s", (_, implement) => {
+  it.effect.each([
+    ["cancellation", 13, []],
+    ["cancellation", 15, ["charge"]],
+    ["deadline", 13, []],
+    ["deadline", 15, ["charge"]]
+  ] as const)("has a %s on day %d", ([end, day, kept]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const journal = Layer.succeed(Durable.Journal, make())
+      const process = Layer.provide(Durable.layer(implement(bank)), journal)
+      const left = Effect.gen(function* () {
+        yield* Durable.start(Order, undefined, end === "deadline" ? { id, timeout: `${day} days` } : { id })
+        yield* Effect.sleep("1 day")
+        if (end === "cancellation") yield* Durable.pause(Order, id)
+        yield* Effect.sleep("1 minute")
+      })
+      const ended = Effect.gen(function* () {
+        if (end === "cancellation") assert.lengthOf(yield* Durable.toUndo(Order, id), 1 - kept.length)
+        if (end === "cancellation") yield* Durable.cancel(Order, id)
+        return yield* Effect.exit(Durable.wait(Order, id))
+      })
+      const scenario = Effect.andThen(
+        Effect.provide(left, process),
+        Effect.delay(Effect.provide(ended, process), `${day - 1} days`)
+      )
+      assert.isDefined(yield* passing(scenario))
+      bank.check(...kept)
+    })
+  )
+})

@@ -56,6 +56,8 @@ export class Inbox implements JournalInbox {
   private readonly owner: Recipient
   /** Numbers of the messages that have arrived and are not signals. A list never changes: a write that has it may still be on its way. */
   commands: ReadonlyArray<number> = []
+  /** Time at which the first cancellation was sent, in milliseconds since the epoch. */
+  cancelledAt: number | undefined
   /** Ids of the callees whose ends have arrived, by the number of the message. Those that were loaded with the run are empty. */
   private ends: Map<number, string> | undefined
   /** Numbers of the messages that have arrived. The same message may arrive twice: with the inbox, and by a delivery. */
@@ -108,6 +110,7 @@ export class Inbox implements JournalInbox {
     if (kind === "signal" || kind === "ask") return this.receiveSignal(message)
     const { cells, isLeft, stop } = this.owner
     this.commands = [...this.commands, n]
+    if (kind === "cancel") this.cancelledAt = Math.min(this.cancelledAt ?? message.at, message.at)
     if (kind === "ended") this.ends = (this.ends ?? new Map<number, string>()).set(n, message.name)
     cells.addEntries(cellOfMessage(message))
     // The process that continues the run gets this message, too.

@@ -8,6 +8,7 @@
  */
 import { Effect, Option, Result } from "effect"
 import type { Run } from "../../../core/engine/run/Run.ts"
+import { beginning } from "../../../core/engine/waits/notes.ts"
 import { readFinalCalls, writeFinalCall } from "../../encoding/finalCalls.ts"
 import { isDone } from "../../encoding/keptItems.ts"
 import type { Change, LoadedRun, Part, Step } from "../../journal/Journal.ts"
@@ -30,6 +31,8 @@ interface FinalRun {
   readonly key: number
   readonly run: Run
   readonly visit: CurrentVisit
+  readonly loaded: LoadedRun
+  readonly inbox: { readonly cancelledAt: number | undefined }
   write(change: { readonly forgotten: Forgotten }): Effect.Effect<void>
 }
 
@@ -91,7 +94,16 @@ export class Finality {
   /** Reads the steps to forget if the run is at a final place, and the journal may still have earlier steps. */
   get overdue(): Effect.Effect<Forgotten> | undefined {
     const { seq } = this.owner.visit
-    return seq === this.loadedAtFinal && this.since < seq ? this.read(seq, !this.owner.visit.hasBegun) : undefined
+    return seq === this.loadedAtFinal && this.since < seq ? this.read(seq, !this.hasEntered) : undefined
+  }
+
+  /** Whether the transition to the present visit has taken effect. A cancellation or a deadline after its date does not prevent that. */
+  private get hasEntered(): boolean {
+    const { inbox, loaded, visit } = this.owner
+    const passed = loaded.deadline !== undefined && loaded.deadline <= this.host.now() ? [loaded.deadline] : []
+    const ends = inbox.cancelledAt === undefined ? passed : [inbox.cancelledAt, ...passed]
+    const date = visit.loaded.limits[beginning]
+    return visit.hasBegun || (date !== undefined && ends.length > 0 && date <= Math.min(...ends))
   }
 
   /** Forgets the overdue steps before the work of a state starts. */
@@ -102,7 +114,7 @@ export class Finality {
 
   /** Does the same before a rollback starts, unless the run is still on its way to the place. */
   get beforeRollback(): Effect.Effect<void> | undefined {
-    return this.owner.visit.hasBegun ? this.beforeWork : undefined
+    return this.hasEntered ? this.beforeWork : undefined
   }
 
   /** Notes that the journal has forgotten steps. */
