@@ -5,6 +5,7 @@ import { CompensationFailed, JoinTimeout, StateTimeout } from "../base/Errors.ts
 import type { LimitInput } from "../base/numbersAndTimes.ts"
 import type { AnyEffect, Policy, RetryOptions, SharedPolicy, Spec, Work } from "../graph/Spec.ts"
 import type { AnyFunction } from "../types/Result.ts"
+import { failByTimeout } from "./call/Awaiting.ts"
 import { failed, StayResult } from "./contexts.ts"
 import { first, type GuardStart, type WorkId } from "./keys/idempotencyKeys.ts"
 import type { Perform, PolicyLayer, Undo, Undos, Visit } from "./model.ts"
@@ -169,7 +170,7 @@ const limited = (inner: Around, visit: Visit, duration: Duration.Duration, place
     const { branch, layer, timedOut } = placed
     const orElse = () => {
       const cause = Cause.fail(timedOut(duration))
-      const failed = Effect.failCause(cause)
+      const failed = failByTimeout(cause)
       const undone = run.discardFailed(frame, cause, branch)
       return undone === undefined ? failed : Effect.andThen(undone, failed)
     }

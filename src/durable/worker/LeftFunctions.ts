@@ -1,6 +1,6 @@
 /**
- * Async functions that runs with a slot have left behind, after a timeout, a lost race or a cancellation. Such a function still works, so
- * its run keeps the slot, and ends only when the Promise has settled.
+ * Async functions that runs with a slot have left behind. Such a function still works. After a timeout or a cancellation, its run keeps the
+ * slot, and ends only when the Promise has settled. A lost race or a handler does not delay the run: its result or reply is awaited.
  */
 import { Duration, Effect, Function } from "effect"
 import type { Run } from "../../core/engine/model.ts"
@@ -17,6 +17,8 @@ interface Left {
   readonly settled: Promise<unknown>
   /** Time at which the function no longer holds the slot, in milliseconds since the epoch. */
   readonly until: number
+  /** Whether the run has had a timeout since. */
+  isHeld: boolean
 }
 
 export class LeftFunctions {
@@ -36,14 +38,25 @@ export class LeftFunctions {
       this.all.delete(old)
     }
     const remove = () => this.all.delete(left)
-    const left: Left = { run, state, settled: promise.then(remove, remove), until: now + longest }
+    const left: Left = { run, state, settled: promise.then(remove, remove), until: now + longest, isHeld: false }
     this.all.add(left)
   }
 
-  /** Waits for the functions of a run, once; `undefined` if it has none. */
-  waitFor(key: number, { id, workflow }: Pick<Run, "id" | "workflow">): Effect.Effect<void> | undefined {
+  /** Lets the functions that a run has left so far hold its slot. */
+  hold(run: number): void {
+    for (const left of this.all) left.isHeld ||= left.run === run
+  }
+
+  /** Waits once for the functions that hold the slot of a run; `undefined` if it has none. If the run is cancelled, all of them do. */
+  waitFor(
+    key: number,
+    { id, workflow }: Pick<Run, "id" | "workflow">,
+    isCancelled: boolean
+  ): Effect.Effect<void> | undefined {
     if (this.all.size === 0) return undefined
-    const own = [...this.all].filter((left) => left.run === key && this.all.delete(left))
+    const own = [...this.all].filter(
+      (left) => left.run === key && this.all.delete(left) && (isCancelled || left.isHeld)
+    )
     const last = own.at(-1)
     if (last === undefined) return undefined
     const settled = Effect.asVoid(Effect.promise(() => Promise.all(own.map((left) => left.settled))))

@@ -7,7 +7,7 @@ import { Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { memoryJournal, sqliteJournal } from "../kinds.ts"
 
-const How = Schema.Literals(["task", "timeout", "parked", "loser", "child", "obeys", "next"])
+const How = Schema.Literals(["task", "timeout", "parked", "loser", "child", "obeys", "handler", "next"])
 
 class Child extends Workflow.define("Child")
   .state("Do", Schema.Void, ["Done"])
@@ -17,7 +17,9 @@ class Child extends Workflow.define("Child")
 
 class Sync extends Workflow.define("Sync")
   .tag("account", Schema.String, { concurrency: 1 })
-  .state("Choose", How, ["Task", "Limited", "Race", "Call", "Done"])
+  .signal("Stop", Schema.Void, { reply: Schema.String })
+  .state("Choose", How, ["Task", "Limited", "Race", "Heard", "Call", "Done"])
+  .state("Heard", Schema.Void, ["Done"])
   .state("Task", How, ["Done"])
   .state("Limited", How, ["Done"])
   .state("Race", Schema.Void, ["Done"])
@@ -42,6 +44,7 @@ const twoRuns = Effect.fnUntraced(function* (kind: typeof sqliteJournal, how: ty
     Choose: ({ payload, to }) => {
       if (payload === "timeout" || payload === "parked") return to.Limited(payload)
       if (payload === "loser") return to.Race()
+      if (payload === "handler") return to.Heard()
       if (payload === "child") return to.Call()
       if (payload !== "next") return to.Task(payload)
       seen.hasNextBegun = true
@@ -55,6 +58,9 @@ const twoRuns = Effect.fnUntraced(function* (kind: typeof sqliteJournal, how: ty
     Limited: Sync.task("Limited", ({ to }) => work().then(() => to.Done()))
       .timeout("1 second")
       .catch(({ payload, to }) => (payload === "parked" ? to.Done.after("1 second") : to.Done())),
+    Heard: Sync.task("Heard", ({ to }) => work().then(() => to.Done())).on({
+      Stop: ({ to }) => to.Done().reply("stopped")
+    }),
     Race: Sync.split("Race", { slow: work, fast: () => Effect.sleep("1 second") })
       .join(Join.any, ({ to }) => to.Done())
       .catch(({ to }) => to.Done()),
@@ -96,8 +102,7 @@ describe.each([
     { how: "task", state: "Task", by: "terminate" },
     { how: "child", state: "Call", by: "cancel" },
     { how: "timeout", state: "Limited", by: undefined },
-    { how: "parked", state: "Limited", by: undefined },
-    { how: "loser", state: "Race", by: undefined }
+    { how: "parked", state: "Limited", by: undefined }
   ] as const)("waits for the function: $how, $by", ({ by, how, state }) =>
     Effect.gen(function* () {
       const { ended, id, provided, seen, settle, untilWarnings, warnings } = yield* twoRuns(kind, how)
@@ -115,6 +120,23 @@ describe.each([
       settle()
       yield* ended
       expect((yield* provided(Durable.get(Sync, id))).status).toBe(by === undefined ? "done" : "cancelled")
+    })
+  )
+
+  it.effect("does not wait for the loser of a race", () =>
+    Effect.gen(function* () {
+      const { ended, warnings } = yield* twoRuns(kind, "loser")
+      yield* TestClock.adjust("1 second")
+      yield* ended
+      expect(warnings).toEqual([])
+    })
+  )
+
+  it.effect("does not wait for work that a handler has ended, and neither does its reply", () =>
+    Effect.gen(function* () {
+      const { ended, id, provided } = yield* twoRuns(kind, "handler")
+      expect(yield* provided(Sync.signal(id, "Stop"))).toBe("stopped")
+      yield* ended
     })
   )
 

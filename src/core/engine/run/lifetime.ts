@@ -2,7 +2,7 @@
 import { Cause, Duration, Effect, Exit, Scope } from "effect"
 import { CompensationFailed, RunTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
-import { stopUnclaimed } from "../call/Awaiting.ts"
+import { failByTimeout, stopUnclaimed } from "../call/Awaiting.ts"
 import { isExit } from "../effectInternals.ts"
 import { callerIdsOf } from "../keys/idempotencyKeys.ts"
 import type { Transition } from "../model.ts"
@@ -43,7 +43,7 @@ const limit = (run: Run, advance: AnyEffect, duration: Duration.Duration): AnyEf
     const cause = Cause.fail(new RunTimeout({ workflow: run.workflow, duration }))
     // The timeout may have interrupted a callee. Only `include` reports the failed compensations of that callee.
     run.rollback?.include(cause)
-    return Effect.failCause(cause)
+    return failByTimeout(cause)
   }
   const left = run.journal?.timeLeft
   // A run whose deadline passed while it was parked does no more work.

@@ -151,9 +151,10 @@ export class Execution implements RunJournal {
     const watched =
       leftFunctions === undefined
         ? begun
-        : Effect.provideService(begun, OnLeftBehind, (promise) =>
-            leftFunctions.add(this.key, this.run.node.name, promise)
-          )
+        : Effect.provideService(begun, OnLeftBehind, {
+            add: (promise) => leftFunctions.add(this.key, this.run.node.name, promise),
+            timedOut: () => leftFunctions.hold(this.key)
+          })
     const traced = trace === undefined ? watched : withinSpan(watched, trace)
     return Effect.withFiber((fiber) => {
       this.stop.fiber = fiber
@@ -419,7 +420,7 @@ export class Execution implements RunJournal {
     const { writing } = this.waits
     if (writing !== undefined) return Effect.flatMap(writing, () => this.writeThen(change, then))
     const isEnd = change.standing !== undefined && isEnded(change.standing.status)
-    const holding = isEnd && !stop.isSuspended ? host.leftFunctions?.waitFor(key, run) : undefined
+    const holding = isEnd && !stop.isSuspended ? host.leftFunctions?.waitFor(key, run, stop.isToEnd) : undefined
     if (holding !== undefined)
       return Effect.flatMap(Effect.exit(stop.whileKept(holding)), () => this.writeThen(change, then))
     const { forgotten, next } = change
