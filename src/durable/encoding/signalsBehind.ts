@@ -19,19 +19,32 @@ interface Moving {
   readonly seq: number
   /** `key`: the handler has read its idempotency key. `store`: it has changed a value of the store that it has not simply replaced. */
   readonly signals: ReadonlyArray<{ readonly n: number; readonly key?: true; readonly store?: true }>
+  /** Numbers of the signals that branches have taken. */
+  readonly branches?: ReadonlyArray<number>
 }
 
 /** Value of `behindCell`: whether the id of a signal is free, by the number of its message. */
 type Behind = Readonly<Record<number, boolean>>
 
-/** Returns the entry for the turns that become final with the transition of a visit; `undefined` if none is that of a signal. */
-export const movingEntry = (seq: number, turns: ReadonlyArray<Turn>): Entries | undefined => {
+/** Returns the entry for the turns that become final with the transition of a visit, and the signals of its branches, if it has any signal. */
+export const movingEntry = (
+  seq: number,
+  turns: ReadonlyArray<Turn>,
+  branches: ReadonlyArray<number>
+): Entries | undefined => {
   const signals = turns.flatMap(({ draft, hasReadKey, signal }): Moving["signals"] =>
     signal === undefined
       ? []
       : [{ n: signal.number, ...(hasReadKey && { key: true }), ...(draft?.isCumulative && { store: true }) }]
   )
-  return signals.length === 0 ? undefined : { [movingCell]: JSON.stringify({ seq, signals } satisfies Moving) }
+  const moving: Moving = { seq, signals, ...(branches.length > 0 && { branches }) }
+  return signals.length + branches.length === 0 ? undefined : { [movingCell]: JSON.stringify(moving) }
+}
+
+/** Returns the numbers of the signals that the branches of the present visit have taken. */
+export const signalsOfBranches = ({ cells, visit }: Pick<LoadedRun, "cells" | "visit">): ReadonlyArray<number> => {
+  const moving: Moving | null = JSON.parse(cells[movingCell] ?? "null")
+  return (moving?.seq === visit.seq && moving.branches) || []
 }
 
 export const readBehind = ({ cells }: Pick<LoadedRun, "cells">): Behind => JSON.parse(cells[behindCell] ?? "{}")
@@ -56,8 +69,8 @@ export const behindEntry = Effect.fnUntraced(function* (
   const undone = overOf(run)?.undone
   const isUndone = (seq: number, piece: string) => undone?.[seq]?.includes(piece) === true
   const kept = by === "from" ? yield* lastKept(journal, run) : -1
-  for (let [cells, before] = [run.cells, run.visit.seq]; cells[movingCell] !== undefined; ) {
-    const { seq, signals }: Moving = JSON.parse(cells[movingCell])
+  for (let [cells, before] = [run.cells, run.visit.seq + 1]; cells[movingCell] !== undefined; ) {
+    const { branches = [], seq, signals }: Moving = JSON.parse(cells[movingCell])
     // A fork begins with the entry of another run.
     if (seq < to || seq >= before) break
     const isFinal = finals.length > 0 && (yield* journal.firstVisit(run.key, finals, seq + 1)) !== undefined
@@ -66,6 +79,8 @@ export const behindEntry = Effect.fnUntraced(function* (
       const isKeyUsed = key && !isUndone(seq, pieces.state) && !isUndone(seq, pieceOf({ call: callOfSignal(n) }))
       behind[n] = !isKept && (by === "visit" || !(store || isKeyUsed))
     }
+    // The join comes after the signal of a branch, in the same visit.
+    for (const n of branches) behind[n] = !isFinal && kept < seq
     cells = yield* journal.cellsAt(run.key, seq)
     before = seq
   }

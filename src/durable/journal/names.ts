@@ -36,7 +36,7 @@ export const finalCallCell = (id: string): string => `final call ${id}`
 /** Entry that a run has if a signal to it was set aside. Its value changes with each such signal. */
 export const setAsideCell = "signals set aside"
 
-/** Entry with the signals whose handlers have made the last such transition, and the number of that visit. */
+/** Entry with the signals that have ended a visit or its branches, and the number of the last such visit. */
 export const movingCell = "moving signals"
 
 /** Entry with the signals whose transitions a retry has taken back. */

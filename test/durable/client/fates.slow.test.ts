@@ -52,6 +52,15 @@ class Loan extends Workflow.define("Loan")
   .failure(Schema.Union([CompensationFailed, Schema.Literal("no mail")]))
   .start("Await") {}
 
+class Payout extends Workflow.define("Payout")
+  .signal("Approval", Schema.String)
+  .state("Reserve", Schema.Void, ["Approve"])
+  .state("Approve", Schema.Void, ["Pay"])
+  .state("Pay", Schema.Void, ["Done"])
+  .exit("Done")
+  .failure(Schema.Union([CompensationFailed, Schema.Literal("no bank")]))
+  .start("Reserve") {}
+
 const isWaiting = ({ status }: { readonly status: string }): boolean => status === "waiting"
 
 describe.each([
@@ -154,6 +163,48 @@ describe.each([
       })
     )
   })
+
+  const approvals = [
+    { failing: "Pay", retry: {}, isTaken: true },
+    { failing: "the join", retry: {}, isTaken: true },
+    { failing: "Pay", retry: { visit: 1 }, isTaken: true },
+    { failing: "Pay", retry: { from: { Approve: undefined } }, isTaken: false }
+  ] as const
+
+  it.live.each(kind === "memory" || isLong ? approvals : approvals.slice(0, 1))(
+    "the signals of branches are taken again or warned of, if $failing fails: $retry",
+    ({ failing, isTaken, retry }) => {
+      let attempts = 0
+      const attempt = (where: typeof failing) =>
+        where === failing && attempts++ === 0 ? Effect.fail("no bank" as const) : Effect.void
+      const directors = ["ann", "bob"]
+      const payout = Payout.implement({
+        Reserve: Payout.task("Reserve", ({ to }) => to.Approve()).compensate({ Approve: () => Effect.void }),
+        Approve: Payout.forEach(
+          "Approve",
+          () => directors,
+          Workflow.signal("Approval", ({ item, signal }) => signal === item)
+        ).join(Join.all, ({ to }) => Effect.as(attempt("the join"), to.Pay())),
+        Pay: ({ to }) => Effect.as(attempt("Pay"), to.Done())
+      })
+      // The run parks between the two signals.
+      const webhooks = Effect.forEach(directors, (id) =>
+        Effect.andThen(
+          until(Durable.get(Payout, "p"), isWaiting),
+          Durable.signal(Payout, "p", { signal: "Approval", payload: id, id })
+        )
+      )
+      return inProcess(Durable.layer(payout), (warnings) =>
+        Effect.gen(function* () {
+          yield* Effect.andThen(Durable.start(Payout, undefined, { id: "p" }), webhooks)
+          yield* Effect.flip(Durable.wait(Payout, "p"))
+          yield* Effect.andThen(Durable.retry(Payout, "p", retry), webhooks)
+          const { status } = yield* until(Durable.get(Payout, "p"), (run) => !isTaken || run.status === "done")
+          expect([status, warnings.length]).toEqual(isTaken ? ["done", 0] : ["waiting", 2])
+        })
+      )
+    }
+  )
 
   const instalments = [
     { way: "Book", isRefunded: false, retry: { from: { Await: undefined } } },

@@ -255,7 +255,7 @@ export class Inbox implements JournalInbox {
     if (turns.length === 0) return { taken: commands, parts }
     const replies = turns.flatMap(({ reply, signal }) => (signal === undefined ? [] : this.writeReply(signal, reply)))
     const { cells, visit } = this.owner
-    const moving = movingEntry(visit.seq, turns)
+    const moving = movingEntry(visit.seq, turns, this.owner.parts.signals)
     if (moving !== undefined) cells.addEntries(moving)
     for (const { draft, signal } of turns) {
       const keys = [...(draft?.changed?.keys() ?? [])]

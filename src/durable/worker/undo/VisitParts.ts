@@ -14,6 +14,7 @@ import { isCalledRun, readCalleeStep } from "../../encoding/calleeSteps.ts"
 import { undoneBefore } from "../../encoding/earlierVisits.ts"
 import { isDone, isRefused, type KeptItem, smallItem, writeItem } from "../../encoding/keptItems.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
+import { movingEntry, signalsOfBranches } from "../../encoding/signalsBehind.ts"
 import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../../journal/Journal.ts"
 import { metadataCell, usedParts } from "../../journal/names.ts"
 import { readAdded } from "../../versions/addedCompensations.ts"
@@ -64,6 +65,8 @@ export class VisitParts implements PartJournal {
   private calleeSteps: CalleeSteps | undefined
   /** Whether another function than the work of the state may have chosen the transition. */
   isChosenAside = false
+  /** Numbers of the signals that branches have taken. */
+  signals: ReadonlyArray<number> = none
   /** Results of steps that their schemas have refused, by key. The journal may have less of them. */
   private readonly refused = new Map<string, unknown>()
 
@@ -82,6 +85,7 @@ export class VisitParts implements PartJournal {
   recover({ cells, parts, visit }: Pick<LoadedRun, "cells" | "parts" | "visit">): void {
     if (cells[metadataCell] !== undefined)
       this.count = Math.max(this.count, this.owner.cells.metadata.get(usedParts(visit.seq)) ?? 0)
+    if (parts.length > 0) this.signals = signalsOfBranches({ cells, visit })
     for (const part of parts) this.recoverPart(part, visit)
   }
 
@@ -128,6 +132,7 @@ export class VisitParts implements PartJournal {
   clear(): void {
     this.count = 0
     this.isChosenAside = false
+    this.signals = none
     this.given = none
     this.recovered = undefined
     if (this.earlier.size > 0) this.earlier.clear()
@@ -234,7 +239,9 @@ export class VisitParts implements PartJournal {
           : [first]
       const { n, seq } = parts.at(-1)!
       this.replace(this.recovered?.takeRefused(generation))
-      return Effect.as(owner.write({ parts, taken }, branch.named), { ...read, key: { seq, n } })
+      if (taken) this.signals = [...this.signals, ...taken]
+      const cells = taken && movingEntry(seq, none, this.signals)
+      return Effect.as(owner.write({ parts, taken, cells }, branch.named), { ...read, key: { seq, n } })
     })
   }
 
