@@ -52,23 +52,31 @@ export const takeTicks = (job: JobSetup, state: JobState, skips: Skips, taking: 
   const isFree = run === undefined
   // A run that begins at once takes no place in the queue.
   const first = isFree && (backoffUntil <= now || triggered > 0) ? 1 : 0
-  const places = (overlap === "cancel" || overlap === "skip" ? Number(isFree) : queueOf(overlap) + first) - triggered
+  const hasTick = (after: number, until: number) => (job.timetable.after(after) ?? Number.POSITIVE_INFINITY) <= until
+  const overdue = overdueAt(job, state)
+  const isLeaving = isFree || overdue <= now
+  const places = (overlap === "cancel" || overlap === "skip" ? Number(isLeaving) : queueOf(overlap) + first) - triggered
+  // If the run of a missed tick becomes overdue while a process is up, the job would never catch up.
+  const isReplacing =
+    overdue <= now && now - overdue < late && !hasTick(overdue, now) && hasTick(run!.scheduled, run!.started)
   // A process of an earlier release begins a tick, and leaves it in the queue.
   const isNew = (tick: number) => !isKnown(state, tickId(job, tick))
   const queued = (state.queued ?? []).filter(isNew)
   let { last } = state
-  let behind = state.behind === true && missed === "all"
+  const makesUp = missed === "all" && !isReplacing
+  let behind = state.behind === true && makesUp
   let tick = ticks.after(last)
   for (let taken = 0; tick !== undefined && tick <= now && (isFinal || taken < mostAtOnce); taken++) {
     const following = ticks.after(tick)
     const isOvertaken = following !== undefined && following <= now
     const isMissed = isOvertaken || now - tick >= late
     const hasRoom = queued.length < places
-    behind ||= isMissed && missed === "all"
+    behind ||= isMissed && makesUp
     if (behind && !hasRoom && !isFinal) break
     if (isNew(tick) && !queued.includes(tick)) {
       if (behind) queued.push(tick)
-      else if (missed === "none" ? isMissed : isOvertaken) skips.add(tick, missed === "none" ? "none" : "last")
+      else if (missed === "none" ? isMissed : isOvertaken && !isReplacing)
+        skips.add(tick, missed === "none" ? "none" : "last")
       else if (overlap === "cancel") for (const old of queued.splice(0, queued.length, tick)) skips.add(old, "replaced")
       else if (hasRoom) queued.push(tick)
       else skips.add(tick, overlap === "skip" ? "busy" : "full")
@@ -107,9 +115,19 @@ export const beginTick = (job: JobSetup, state: JobState, scheduled: number, now
   return isKnown(begun, id) ? withQueue(begun, rest) : state
 }
 
-/** Returns the queued tick to which earlier runs have to give way, by `overlap: "cancel"`. A missed tick waits for its turn. */
-export const overtaking = ({ options }: JobSetup, { behind, queued }: JobState): number | undefined =>
-  options.overlap === "cancel" && behind !== true ? queued?.at(-1) : undefined
+/** Returns the queued tick to which earlier runs have to give way, by `overlap: "cancel"`. A missed tick waits until the run is overdue. */
+export const overtaking = (job: JobSetup, state: JobState): number | undefined => {
+  if (job.options.overlap !== "cancel") return undefined
+  if (state.behind !== true) return state.queued?.at(-1)
+  return overdueAt(job, state) <= job.now() ? state.queued?.[0] : undefined
+}
+
+/** Time at which the run in progress has had a whole interval, and gives way to a missed tick: that of the second tick since its start. */
+const overdueAt = ({ options, timetable }: JobSetup, { run }: JobState): number => {
+  const first =
+    run && options.overlap === "cancel" && options.missed === "all" ? timetable.after(run.started) : undefined
+  return (first === undefined ? undefined : timetable.after(first)) ?? Number.POSITIVE_INFINITY
+}
 
 /** Sets the timetable of a job, whose trigger has the text `of`. Until now, the ticks are those of the timetable that it had before. */
 export const withTimetable = (job: JobSetup, state: JobState, skips: Skips, of: string, now: number): JobState => {

@@ -101,6 +101,24 @@ describe('`missed: "all"`', () => {
     })
   )
 
+  it.effect.each(["a process", "calls of `work`"])("catches up in %s if runs end only by being replaced", (where) =>
+    Effect.gen(function* () {
+      const { billed, deploy } = business("1 day")
+      const { upUntil, work } = deploy({ missed: "all", overlap: "cancel" })
+      const from = (start: number, end: number) =>
+        Effect.andThen(
+          downUntil(start),
+          where === "a process"
+            ? Effect.asVoid(upUntil(end))
+            : Effect.forEach(Array.range(start, end), (at) => Effect.andThen(downUntil(at), work), { discard: true })
+        )
+      yield* from(0, 15)
+      yield* from(55, 95)
+      expect(billed()).toEqual([10, 20, 70, 80, 90])
+      expect(yield* upUntil(96)).toMatchObject({ waiting: 0, missed: 4 })
+    })
+  )
+
   it.effect("keeps missed ticks through a backoff and a trigger, and then skips overlaps again", () =>
     Effect.gen(function* () {
       const { billed, deploy } = business("1 minute", (tick) => tick === 10 || tick === 70)
