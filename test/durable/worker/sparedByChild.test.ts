@@ -102,6 +102,25 @@ describe.each(durableHosts)("the steps of a parent in %s", (host) => {
   )
 })
 
+it.effect.each(children)("the cancellation of a parent undoes the steps of a child that is %s", (child) =>
+  Effect.gen(function* () {
+    const bank = new Bank()
+    const pay = Order.split("Pay", { card: Workflow.call(Card, () => undefined), other: () => Effect.never })
+      .policy({ card: (branch) => branch.timeout("1 minute") })
+      .join(Join.allSettled, ({ to }) => to.Done())
+    const cancel = Effect.gen(function* () {
+      const id = yield* Durable.start(Order, undefined)
+      yield* Effect.sleep("1 hour")
+      bank.check("card")
+      yield* Durable.cancel(Order, id)
+      yield* Effect.sleep("1 minute")
+      return (yield* Durable.get(Order, id)).status
+    })
+    assert.strictEqual(yield* durably("one process", child, bank, [pay], cancel), "cancelled")
+    bank.check()
+  })
+)
+
 const actions = {
   retry: (id: string) => Durable.retry(Order, id),
   undoAgain: (id: string) => Durable.undoAgain(Order, id),
