@@ -4,7 +4,7 @@
  */
 import { Effect, Semaphore } from "effect"
 import { calleeIdOf, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { CompletedStep, Dropped, Run } from "../../../core/engine/model.ts"
+import type { CompletedStep, Dropped, Run, Undo } from "../../../core/engine/model.ts"
 import { keyOfUndo } from "../../../core/engine/storedNames.ts"
 import { type CalleeStep, writeCalleeStep } from "../../encoding/calleeSteps.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
@@ -25,6 +25,7 @@ interface Caller {
 interface Parts {
   newKey(): PartKey
   takeOver(name: string): PartKey | undefined
+  isRecovered(name: string): boolean
 }
 
 interface Kept extends Pick<CalleeStep, "path" | "workKey" | "work"> {
@@ -33,6 +34,8 @@ interface Kept extends Pick<CalleeStep, "path" | "workKey" | "work"> {
   readonly name: string
   key: PartKey | undefined
 }
+
+const completedKinds = ["target", "branch"] as const
 
 export class CalleeSteps {
   private readonly caller: Caller
@@ -95,8 +98,12 @@ export class CalleeSteps {
     if (caller.cells.metadata.has(finalStep(caller.seq, workKey))) return false
     const ofWork = undo.kind === "run" ? run.keys.calleeIdOf(generation) : workKey
     // The name of a part of this kind ends as the id of a callee does, which shows its branch.
-    const name = calleeIdOf(`${undo.kind} ${ofWork}`, caller.seq, { state: 1, number: 1, branch })
+    const nameAs = (kind: Undo["kind"]) => calleeIdOf(`${kind} ${ofWork}`, caller.seq, { state: 1, number: 1, branch })
+    const name = nameAs(undo.kind)
     const key = this.parts.takeOver(name)
+    // Work that an earlier process has completed does not become unfinished by being repeated. Its stored step undoes it.
+    const isRepeated = () => completedKinds.some((kind) => this.parts.isRecovered(nameAs(kind)))
+    if (undo.kind === "unfinished" && key === undefined && isRepeated()) return false
     this.kept.set(step, { run, path, workKey, work: run.keys.keptWork(seq, generation), name, key })
     // A write counts as progress. Work that is only repeated must not hide a poison run.
     if (key === undefined && !caller.cells.metadata.has(finishedStep(caller.seq, name))) this.store(step)

@@ -67,9 +67,15 @@ export class RecoveredParts {
     return this.begun.size === 0 ? undefined : this.takeNamed(`branch ${nameOfGeneration(generation)}`)
   }
 
-  takeNamed(name: string): BegunStep | undefined {
-    for (const step of this.begun) if (workOf(step) === name && this.begun.delete(step)) return step
+  named(name: string): BegunStep | undefined {
+    for (const step of this.begun) if (workOf(step) === name) return step
     return undefined
+  }
+
+  takeNamed(name: string): BegunStep | undefined {
+    const step = this.named(name)
+    if (step !== undefined) this.begun.delete(step)
+    return step
   }
 
   /** Removes and returns the steps of a branch's callee: the call of a durable run, or the steps of a callee in memory. */

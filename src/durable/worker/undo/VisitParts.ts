@@ -153,6 +153,11 @@ export class VisitParts implements PartJournal {
     return before?.storedAs
   }
 
+  /** Whether there is such a part, which no callee has taken over and nothing has undone. */
+  isRecovered(name: string): boolean {
+    return this.recovered?.named(name) !== undefined
+  }
+
   /** Returns the id of the run that a generation calls. After a crash, this is the run that the generation had called before. */
   calleeIdOf(generation: WorkId): string {
     const { calls, owner, recovered } = this
