@@ -30,6 +30,47 @@ const lives: Record<string, Life> = {
   "a completed task of a child in memory is undone once if its repetition is interrupted": interruptedRepeat({}),
   "so is a completed branch": interruptedRepeat({ kind: "split" }),
   "so is a completed item": interruptedRepeat({ kind: "forEach" }),
+  "a child in memory with another payload blocks its durable parent": {
+    steps: [
+      {
+        id: "S1",
+        child: { inMemory: true, steps: [{ id: "S1a", undo: true, receipt: true }, { id: "S1b" }] },
+        retry: "long"
+      }
+    ],
+    faults: [{ step: "S1b", how: "after" }]
+  },
+  "a child with another payload warns in a run without a journal": {
+    steps: [{ id: "S1", child: { steps: [{ id: "S1a", undo: true, receipt: true }, { id: "S1b" }] }, retry: "long" }],
+    noJournal: true,
+    faults: [{ step: "S1b", how: "after" }]
+  },
+  "unfinished work of a removed state is not undone by the state to which its run has moved": {
+    steps: [
+      { id: "S0", kind: "poll", undo: true, unfinished: true },
+      { id: "S1", undo: true, unfinished: true }
+    ],
+    events: [
+      { act: "halt", step: "S0", nth: 2 },
+      { act: "deploy", change: "remove", of: "S0", hard: true, step: "S0", nth: 2 }
+    ]
+  },
+  "a signal that was put back keeps its key after a retry": {
+    steps: [{ id: "S0", undo: true }, { id: "S1", kind: "wait", catch: "next" }, { id: "S3" }],
+    faults: [{ step: "S1", how: "after" }, { step: "S3" }],
+    acts: [{ act: "retry" }]
+  },
+  "two workers leave a run blocked that a migration would end with unfinished work": {
+    steps: [{ id: "S0" }, { id: "S1", undo: true, unfinished: true, retry: "long" }],
+    twoWorkers: true,
+    faults: [{ step: "S1" }],
+    events: [{ act: "deploy", change: "remove", of: "S1", step: "S1" }]
+  },
+  "items in memory keep their keys when their work changes them": {
+    steps: [{ id: "S1", kind: "forEach", retry: "long", mutates: true }],
+    noJournal: true,
+    faults: [{ step: "S1", how: "after" }]
+  },
   "a run that is moved into a wait does not wake for the timer of its old state": {
     steps: [
       { id: "S0", remind: true },

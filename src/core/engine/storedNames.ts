@@ -92,6 +92,8 @@ export const factPrefix = "callee "
 export const factKinds = {
   /** Number that a visit of the child has in its keys. */
   visit: "visit",
+  /** Mark that the child was called with an input. */
+  input: "input",
   /** Whether the handler of a signal, or that of the deadline, has the key of a wait. */
   holder: "holder",
   /** Mark that a generation has ended. */

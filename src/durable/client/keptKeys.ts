@@ -18,7 +18,7 @@ import { type Entries, metadataIn } from "../encoding/metadata.ts"
 import { joinRecords, recordOf } from "../encoding/onceRecords.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
-import { doubtedVisit, handlersName, metadataCell, pieces, unclaimedWait } from "../journal/names.ts"
+import { doubtedVisit, handlersName, metadataCell, pieces, putBackSignal, unclaimedWait } from "../journal/names.ts"
 import { type Starter, wasStartedWith } from "./repeatedStart.ts"
 
 /** Returns the earlier visits for a retry that goes back to the visit `from`. It fails if work might be repeated under another key. */
@@ -198,7 +198,7 @@ const signalOf = (
   metadata: Readonly<Record<string, number>>,
   last: Over | undefined
 ): EarlierWork["signal"] => {
-  if (seq < visit.seq) return metadata[unclaimedWait] === seq ? undefined : "taken"
+  if (seq < visit.seq) return metadata[unclaimedWait] === seq ? undefined : (metadata[putBackSignal(seq)] ?? "taken")
   const { firstCall, keyHolder = "time" } = readNotes(notes)
   if (keyHolder !== "time") return "taken"
   const { state } = new Generations(last?.lives).now(undefined, undefined)

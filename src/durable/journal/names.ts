@@ -106,6 +106,9 @@ export const isAboutStore = (name: string): boolean => /^store\/(first|last|work
 /** Name of the mark that a visit was blocked, because it may repeat an earlier one. No later visit repeats it. */
 export const doubtedVisit = (seq: number): string => useEntry(seq, "doubted")
 
+/** Name of the number of the signal whose handler has had the key of a visit, and which the run has put back. */
+export const putBackSignal = (seq: number): string => useEntry(seq, "signal put back")
+
 /** Name of the mark that an operator has declared the work of a visit to be new. */
 export const newWork = (seq: number): string => useEntry(seq, "new work")
 

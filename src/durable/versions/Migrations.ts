@@ -158,7 +158,9 @@ export class Migrations {
         // The state may have another name in the next version.
         state = at.place
       }
-      return this.places.has(part.state) ? part : { ...part, state }
+      // What undoes the unfinished work of another state knows nothing of this work.
+      const staysBehind = part.kind === "unfinished" && this.moves(visit)
+      return staysBehind || this.places.has(part.state) ? part : { ...part, state }
     }
     let { name: place, value: payload } = part
     for (const step of this.from(version)) {
@@ -235,7 +237,11 @@ class VersionStep {
       cells: renamed(cells, run.visit.place, visit.place),
       version: this.version,
       visit,
-      parts: run.parts.map((part) => ({ ...part, state: visit.place }))
+      parts: run.parts.map((part) =>
+        part.kind === "unfinished" && (part.state !== run.visit.place || this.isMove(part.state, visit.place))
+          ? part
+          : { ...part, state: visit.place }
+      )
     }
   }
 

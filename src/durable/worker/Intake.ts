@@ -7,7 +7,16 @@ import type { Migrated } from "../encoding/migratedRun.ts"
 import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
 import { writeLeft } from "../encoding/leftVisit.ts"
 import type { Change, Created, LoadedRun, NewRun, StatusRecord } from "../journal/Journal.ts"
-import { blocked, delayed, isSignal, queued, unblocked, undecidedOf, woken } from "../journal/runStatus.ts"
+import {
+  awaitingDecision,
+  blocked,
+  delayed,
+  isSignal,
+  queued,
+  unblocked,
+  undecidedOf,
+  woken
+} from "../journal/runStatus.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
 import { type Admission, decide } from "./admission.ts"
 import type { Host } from "./Host.ts"
@@ -145,7 +154,7 @@ export class Intake implements RunConsumer {
     if (admission._tag === "Execute") this.execute(admission.read, admission.migrated)
     else if (admission._tag === "Queue") this.queue(loaded)
     else if (admission._tag === "Delay") this.delay(loaded, admission.until)
-    else if (admission._tag === "Block") this.block(loaded, admission.reason)
+    else if (admission._tag === "Block") this.block(loaded, admission.reason, admission.needsDecision)
     else if (admission._tag === "Move") this.worker.fork(this.write(loaded, admission.change))
     else if (admission._tag === "MoveToExit") this.move(admission.read, admission.cells)
     else this.beginWhole(loaded)
@@ -206,7 +215,7 @@ export class Intake implements RunConsumer {
   }
 
   /** Blocks a run that the present code cannot continue. A terminated run ends instead: nothing is undone, so it needs no code. */
-  private block(run: LoadedRun, reason: string): void {
+  private block(run: LoadedRun, reason: string, needsDecision = false): void {
     const since = this.now()
     const isTerminated = run.inbox.some(({ kind }) => kind === "terminate")
     if (isTerminated) {
@@ -219,7 +228,8 @@ export class Intake implements RunConsumer {
       this.worker.fork(Effect.andThen(terminateCallees(this.worker, run.key), ended))
       return
     }
-    this.leave(run, blocked(run, since, reason))
+    const standing = blocked(run, since, reason)
+    this.leave(run, needsDecision ? awaitingDecision(standing, reason, {}) : standing)
     if (this.blockedFor.has(reason) || this.blockedFor.size === mostReasons) return
     this.blockedFor.add(reason)
     const { workflow: name } = this

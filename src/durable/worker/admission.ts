@@ -17,7 +17,7 @@ export type Admission =
   /** The run was woken before the time at which it joins its queue. */
   | { readonly _tag: "Delay"; readonly until: number }
   /** The present code cannot continue the run, or the run may kill its process. */
-  | { readonly _tag: "Block"; readonly reason: string }
+  | { readonly _tag: "Block"; readonly reason: string; readonly needsDecision?: true }
   /** A migration has to see all signals of the run. */
   | { readonly _tag: "LoadSignals" }
   /** A migration has moved the run to another state while none of its work was in progress. `change` begins the visit to that state. */
@@ -52,7 +52,7 @@ export const decide = (
   if (edges === undefined)
     return rollsBack || status === "undoing" || inbox.some(endsRun) || !hasWorkToUndo(loaded)
       ? { _tag: "MoveToExit", read, cells }
-      : { _tag: "Block", reason: describeOwed(loaded, run.visit.place) }
+      : { _tag: "Block", reason: describeOwed(loaded, run.visit.place), needsDecision: true }
   if (hasMoreSignals && !isWhole) return { _tag: "LoadSignals" }
   const left = new Set(run.inbox.map(({ n }) => n))
   // The migration has dropped these signals, so no later version may take them.
@@ -97,4 +97,4 @@ const hasWorkToUndo = (run: LoadedRun): boolean =>
   run.parts.some(({ kind }) => kind === "unfinished") || undoingParts(run).length > 0
 
 const describeOwed = ({ visit }: LoadedRun, exit: string): string =>
-  `A migration would end the run at '${exit}', but state '${visit.place}' has work that is unfinished or not undone yet. Cancel the run, which undoes all its steps, or migrate it to a state`
+  `A migration would end the run at '${exit}', but state '${visit.place}' has work that is unfinished or not undone yet. Cancel the run, which undoes all its steps, or migrate it to a state, and retry it`

@@ -1,7 +1,7 @@
 /** Makes a life from a seed. */
 import { Struct } from "effect"
 import { Dice } from "./Dice.ts"
-import type { Job, Life, Step } from "./Life.ts"
+import type { Job, Life } from "./Life.ts"
 import { randomSteps } from "./randomSteps.ts"
 import { randomTroubles } from "./randomTroubles.ts"
 
@@ -12,18 +12,9 @@ type Journal = (typeof journals)[number]
 const journalOf = (seed: number): Journal =>
   seed % 50 === 0 ? "PostgreSQL" : seed % 20 === 5 ? "SQLite" : seed % 10 === 3 ? "none" : "memory"
 
-/** Only a durable run is blocked if its work may be the same. Other programs must keep what changes out of repeated payloads and unnamed items. */
-const withSteadyKeys = (steps: ReadonlyArray<Step>, isChild = false): ReadonlyArray<Step> =>
-  steps.map((step) => ({
-    ...(isChild ? Struct.omit(step, ["receipt"]) : step),
-    ...(step.kind === "forEach" && step.mutates && { name: true }),
-    ...(step.child && { child: { ...step.child, steps: withSteadyKeys(step.child.steps, true) } })
-  }))
-
 /** Keeps what runs without a journal can do. Their refunds do not fail, because they have no `toUndo` that could name them. */
 const withoutJournal = ({ events = [], faults = [], ...life }: Life): Life => ({
-  steps: withSteadyKeys(life.steps),
-  ...Struct.pick(life, ["runTimeout", "tipReply", "zod", "extra", "keyOrder", "undefined"]),
+  ...Struct.pick(life, ["steps", "runTimeout", "tipReply", "zod", "extra", "keyOrder", "undefined"]),
   ...(life.approve !== "twice" && Struct.pick(life, ["approve"])),
   noJournal: true,
   faults: faults.filter(({ refund }) => !refund),

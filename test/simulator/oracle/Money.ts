@@ -70,7 +70,8 @@ export class Money {
     const { status } = report.run
     const own = this.inForce(order).filter((payment) => !this.accepted.has(payment))
     for (const payment of own)
-      if (own.find(({ id }) => id === payment.id) !== payment) world.violate("paid twice", payment.id)
+      if (own.find(({ id }) => id === payment.id) !== payment && !this.isWarnedOf(payment))
+        world.violate("paid twice", payment.id)
     const isPaid = (id: string) => bank.inForce(id).length > 0
     if (!order.isMoved)
       for (const id of this.wishes.permanent)
@@ -92,6 +93,12 @@ export class Money {
       const isWanted = isPassed || (order.isMoved ? this.wishes.isChosen(payment) : ids.includes(payment.id))
       if (isDone && !isWanted) world.violate("done, and an abandoned payment stays", payment.id)
     }
+  }
+
+  /** Whether a run without a journal, which cannot be blocked, has said that it may have repeated a step on the way to a payment. */
+  private isWarnedOf({ id }: Payment): boolean {
+    const names = framesOf(id).map(({ step }) => `under a new idempotency key: state '${step}' `)
+    return this.business.world.warnings.some((text) => names.some((name) => text.includes(name)))
   }
 
   private checkNew(order: Order, { account, at, id }: Payment): void {

@@ -3,6 +3,7 @@
  * earlier one that had the same state and the same payload: their work keeps its keys, unless it was undone.
  */
 
+import { Record, Result } from "effect"
 import { fingerprintOf } from "../../base/sameValue.ts"
 import { factKinds, factPrefix } from "../storedNames.ts"
 import { Generations, originOf, type WorkId } from "./idempotencyKeys.ts"
@@ -22,9 +23,10 @@ export interface KeptWork extends Pick<MatchedVisit, "origin" | "seq"> {
   readonly generation: WorkId
 }
 
-/** Fact about the callees of one origin: the number of a visit, the holder of the key of a wait, or an ended generation. */
+/** Fact about the callees of one origin: the number of a visit, an input, the holder of the key of a wait, or an ended generation. */
 type Fact =
   | readonly [kind: typeof factKinds.visit, origin: string, work: string]
+  | readonly [kind: typeof factKinds.input, origin: string, fingerprint: number]
   | readonly [kind: typeof factKinds.holder, origin: string, seq: number, generation: number]
   | readonly [kind: typeof factKinds.ended, origin: string, seq: number, generation: WorkId]
 
@@ -42,6 +44,8 @@ export class CalledVisits {
   private readonly generations = new Map<string, Generations>()
   /** First unused number of a visit, by origin. */
   private readonly unused = new Map<string, number>()
+  /** States of the visits, by origin and number. */
+  private readonly states = new Map<string, Map<number, string>>()
   private readonly calls = new Set<string>()
   private readonly texts = new WeakMap<object, string>()
   private readonly store: ((name: string, value: number) => void) | undefined
@@ -70,6 +74,22 @@ export class CalledVisits {
     const kept = this.noteFirst([factKinds.visit, origin, work], Math.max(seq, this.unused.get(origin) ?? 0))
     const generations = this.generationsOf(origin, kept)
     return { origin, seq: kept, generations, initial: new Generations(generations.data) }
+  }
+
+  /** Notes the input of a callee. Returns the states of the visits, by number, that earlier callees with that input have not undone. */
+  begin(origin: string, input: unknown): Map<number, string> {
+    const fingerprint = Result.getOrElse(
+      Result.try(() => fingerprintOf(input, this.texts)),
+      () => 0
+    )
+    const fact = [factKinds.input, origin, fingerprint] as const
+    const visits = this.facts.has(JSON.stringify(fact)) ? [...(this.states.get(origin) ?? [])] : []
+    this.noteFirst(fact, 1)
+    return new Map(visits.filter(([seq]) => Record.isEmptyRecord(this.generationsOf(origin, seq).data)))
+  }
+
+  hasVisit(origin: string, work: string): boolean {
+    return this.facts.has(JSON.stringify([factKinds.visit, origin, work] satisfies Fact))
   }
 
   /** Notes generations that have ended in a visit. */
@@ -116,7 +136,11 @@ export class CalledVisits {
   private learn(fact: Fact, value: number): void {
     const [, origin] = fact
     this.facts.set(JSON.stringify(fact), value)
-    if (fact[0] === factKinds.visit) this.unused.set(origin, Math.max(value + 1, this.unused.get(origin) ?? 0))
+    if (fact[0] === factKinds.visit) {
+      this.unused.set(origin, Math.max(value + 1, this.unused.get(origin) ?? 0))
+      const states = this.states.get(origin) ?? new Map<number, string>()
+      this.states.set(origin, states.set(value, fact[2].replace(/(\/\w+)?\/\d+$/, "")))
+    }
     if (fact[0] === factKinds.ended) this.generationsOf(origin, fact[2]).end(fact[3])
   }
 
@@ -136,6 +160,12 @@ export interface CalleeVisit {
   kept: MatchedVisit | undefined
 }
 
+/** What a callee tells its caller. */
+export interface CalleeHooks {
+  readonly acts: () => void
+  readonly doubt: (state: string) => void
+}
+
 /** Keys of one callee. A visit is looked up when it first needs a key, so other visits cost neither time nor memory. */
 export class CalleeKeys {
   readonly called: CalledVisits
@@ -145,15 +175,20 @@ export class CalleeKeys {
   onRead: (() => void) | undefined
   private readonly input: unknown
   private readonly findOrigin: () => string
+  /** Called before a state gets a new key for work that may be the same as earlier work. It may throw. */
+  private readonly doubt: (state: string) => void
   private origin: string | undefined
+  /** States of the earlier visits that were not undone, and that this callee has not repeated, by number. */
+  private remaining: Map<number, string> | undefined
   private readonly visits = new Map<number, MatchedVisit>()
   /** Number of visits so far, by their content. Equal visits of a loop are repeated in their order. */
   private readonly counts = new Map<string, number>()
   /** Present visit; `undefined` before the first one. */
   present: CalleeVisit | undefined
 
-  constructor(called: CalledVisits, input: unknown, findOrigin: () => string, acts: () => void) {
+  constructor(called: CalledVisits, input: unknown, findOrigin: () => string, { acts, doubt }: CalleeHooks) {
     this.acts = acts
+    this.doubt = doubt
     this.called = called
     this.input = input
     this.findOrigin = findOrigin
@@ -164,9 +199,14 @@ export class CalleeKeys {
     if (visit.kept !== undefined) return visit.kept
     const content = this.called.identify(this.input, visit.state, visit.payload)
     const count = this.counts.get(content) ?? 0
-    this.counts.set(content, count + 1)
     this.origin ??= this.findOrigin()
-    visit.kept = this.called.visitOf(this.origin, `${content}/${count}`, visit.seq)
+    this.remaining ??= this.called.begin(this.origin, this.input)
+    const work = `${content}/${count}`
+    if (!this.called.hasVisit(this.origin, work) && [...this.remaining.values()].some((state) => state === visit.state))
+      this.doubt(visit.state)
+    this.counts.set(content, count + 1)
+    visit.kept = this.called.visitOf(this.origin, work, visit.seq)
+    this.remaining.delete(visit.kept.seq)
     this.visits.set(visit.seq, visit.kept)
     return visit.kept
   }

@@ -3,7 +3,14 @@
 import type { Call } from "../model.ts"
 import { isCallOfSignal } from "../storedNames.ts"
 import type { Frame } from "../undo/frame.ts"
-import { asData, type CalledVisits, type CalleeKeys, type KeptWork, type MatchedVisit } from "./CalleeKeys.ts"
+import {
+  asData,
+  type CalledVisits,
+  type CalleeHooks,
+  type CalleeKeys,
+  type KeptWork,
+  type MatchedVisit
+} from "./CalleeKeys.ts"
 import { calleeIdOf, first, type Generations, keyOf, type Named, type WorkId } from "./idempotencyKeys.ts"
 import type { KeyUse } from "./keyUses.ts"
 import { type GivenIdentity, type Keyed, RunKeys } from "./RunKeys.ts"
@@ -86,11 +93,12 @@ export class RepeatedCalleeKeys extends RunKeys {
     }
   }
 
-  override keysOfCallee(call: Call, acts: () => void): CalleeKeys | undefined {
-    return super.keysOfCallee(call, () => {
+  override keysOfCallee(call: Call, hooks: CalleeHooks): CalleeKeys | undefined {
+    const acts = () => {
       this.callee.acts()
-      acts()
-    })
+      hooks.acts()
+    }
+    return super.keysOfCallee(call, { ...hooks, acts })
   }
 
   override keyAt(seq: number, generation: WorkId | undefined): string {

@@ -9,7 +9,7 @@ import type { OtherCallee } from "../../graph/Spec.ts"
 import type { Call, CompletedStep, ItemList, ItemLog, Keys, Node, Signals } from "../model.ts"
 import { isCallOfSignal, keyOfWaiting } from "../storedNames.ts"
 import { type Frame, guardStartOf } from "../undo/frame.ts"
-import { CalledVisits, CalleeKeys, type KeptWork } from "./CalleeKeys.ts"
+import { CalledVisits, type CalleeHooks, CalleeKeys, type KeptWork } from "./CalleeKeys.ts"
 import { FinalCalls } from "./FinalCalls.ts"
 import {
   calleeIdOf,
@@ -185,11 +185,11 @@ export class RunKeys implements Keys {
     return undefined
   }
 
-  keysOfCallee(call: Call, acts: () => void): CalleeKeys | undefined {
+  keysOfCallee(call: Call, hooks: CalleeHooks): CalleeKeys | undefined {
     if (!this.mayRepeatCalls) return undefined
     const { generation, input } = call
     const oldest = generation.number === 1 ? generation : this.generations.firstOf(generation)
-    return new CalleeKeys(this.calledVisits, input, this.originOfCallee(call, oldest), acts)
+    return new CalleeKeys(this.calledVisits, input, this.originOfCallee(call, oldest), hooks)
   }
 
   beforeRun(_call: Call): ReadonlyArray<OtherCallee> {

@@ -44,6 +44,7 @@ export const namingOfStored = (stored: StoredItem): Naming | undefined => {
  */
 export class ItemTexts {
   private readonly texts = new Map<number, string>()
+  private readonly ofObjects = new WeakMap<object, string>()
   private readonly withoutIdentity = new Map<number | undefined, StoredItem>()
 
   /** `noted` has the names of items by the fingerprints of their contents. */
@@ -53,6 +54,13 @@ export class ItemTexts {
       if (one.identity !== undefined) this.texts.set(fingerprintOfIdentity(one.identity), withoutNumber(one.name))
       else if (Predicate.isObjectKeyword(one.item)) this.withoutIdentity.set(one.index, one)
     }
+  }
+
+  /** Returns the text of an object in memory, which the work of an earlier attempt may have changed. */
+  textOfObject(item: object): string {
+    const text = this.ofObjects.get(item) ?? this.textOf({ item }, identityOf(item))
+    this.ofObjects.set(item, text)
+    return text
   }
 
   textOf({ index, item }: Item, identity: string): string {
@@ -84,6 +92,12 @@ export class ItemNames {
     return { name: this.numbered(this.texts.textOf(label, identity)), identity }
   }
 
+  nameInMemory(label: Item): string {
+    const { item, name } = label
+    const isContent = name === undefined && this.texts !== undefined && Predicate.isObjectKeyword(item)
+    return isContent ? this.numbered(this.texts.textOfObject(item)) : this.nameOf(label).name
+  }
+
   private numbered(given: string): string {
     const text = storable(given)
     this.seen ??= new Map()
@@ -97,7 +111,7 @@ export class ItemNames {
 export class ItemName implements Named {
   private readonly names: ItemNames
   private readonly label: Item
-  private own: Named | undefined = undefined
+  private own: string | undefined = undefined
 
   constructor(names: ItemNames, label: Item) {
     this.names = names
@@ -105,8 +119,8 @@ export class ItemName implements Named {
   }
 
   get name(): string {
-    this.own ??= this.names.nameOf(this.label)
-    return this.own.name
+    this.own ??= this.names.nameInMemory(this.label)
+    return this.own
   }
 }
 

@@ -7,7 +7,7 @@ import type { AnyEffect, BranchCall, CallOptions, CallWork, CompletedSteps, Othe
 import { IsCovered } from "../call/Awaiting.ts"
 import { withResults } from "../contexts.ts"
 import { first } from "../keys/idempotencyKeys.ts"
-import type { BegunStep, Perform, Steps, Transition, Undo, Visit } from "../model.ts"
+import type { BegunStep, Perform, Run, Steps, Transition, Undo, Visit } from "../model.ts"
 import { invalidResult, isUsable, tagOf } from "../result.ts"
 import { warnOfStepsInMemory } from "../run/durableCaller.ts"
 import { allOrNothing, type CalledRun, type Choosing, undoOfRun } from "../undo/compensations.ts"
@@ -67,7 +67,15 @@ const running = (
   const undoLog = run.undoLog?.ofCallee(callee.name, named)
   let others: ReadonlyArray<OtherCallee> = []
   const call = { input: given, attempt, isOfAttempt, generation: generation ?? first }
-  const calleeKeys = run.keys.keysOfCallee(call, () => takeTurns(frame))
+  const doubted = new Set<string>()
+  const doubt = (inner: string) => {
+    const reason = `state '${inner}' of the child workflow '${callee.name}' has another payload than in an earlier call, where its work was not undone`
+    run.undoLog?.block(
+      `${reason}. Check what has taken effect, and use \`Durable.retry\` with \`from\`: the next state skips the call, and this state repeats it under new keys`
+    )
+    doubted.add(reason)
+  }
+  const calleeKeys = run.keys.keysOfCallee(call, { acts: () => takeTurns(frame), doubt })
   const calling = callee.run(given, {
     isLeft,
     id: `${run.id}/${name}`,
@@ -101,7 +109,11 @@ const running = (
     address: run.journal?.waits.addressOf({ branch: named, comesFirst: false })
   })
   const isCovered = begunAround(frame) !== undefined || (named !== undefined && visit.node.hasCompensation(named))
-  return Effect.onExitPrimitive(isCovered ? Effect.provideService(calling, IsCovered, true) : calling, (exit) => {
+  const warned =
+    calleeKeys === undefined || run.undoLog !== undefined
+      ? calling
+      : Effect.onExitPrimitive(calling, () => (doubted.size === 0 ? undefined : warnOfNewKeys(run, doubted)))
+  return Effect.onExitPrimitive(isCovered ? Effect.provideService(warned, IsCovered, true) : warned, (exit) => {
     if (Exit.isSuccess(exit)) {
       if (called !== undefined) {
         called.mayBeMissing = false
@@ -119,6 +131,17 @@ const running = (
     return (called && noteCancelled(visit, called.id, exit.cause)) ?? undoLog?.steps?.write()
   })
 }
+
+/** No operator can decide for a run in memory, so it continues. */
+const warnOfNewKeys = ({ id, workflow }: Run, reasons: Iterable<string>): Effect.Effect<void> =>
+  Effect.forEach(
+    reasons,
+    (reason) =>
+      Effect.logWarning(
+        `Run '${id}' of workflow '${workflow}' may have done work twice, under a new idempotency key: ${reason}. Give that state a compensation and \`unfinished\`, or keep values that change out of its payload`
+      ),
+    { discard: true }
+  )
 
 /** Stores the failed compensations of an interrupted callee, which reports them by a defect. */
 const keepFailures = (steps: Steps, cause: Cause.Cause<unknown>): void => {

@@ -424,7 +424,7 @@ export class Execution implements RunJournal {
     if (holding !== undefined)
       return Effect.flatMap(Effect.exit(stop.whileKept(holding)), () => this.writeThen(change, then))
     const { forgotten, next } = change
-    noteRepeats(host.code, run, this.earlier, next)
+    noteRepeats(host.code, run, this.earlier, change)
     if (next !== undefined) markRecorded(this)
     const calls = this.inbox.takeSettled()
     const hasNotes = next !== undefined || !calls?.hasCall || this.status === "undoing"

@@ -7,7 +7,7 @@ import { type Entries, markOfLeft, metadataIn } from "../../encoding/metadata.ts
 import { type EarlierVisit, type EarlierVisits, readEarlier } from "../../encoding/earlierVisits.ts"
 import { storedIdentityOf } from "../../encoding/storedIdentity.ts"
 import type { Change, LoadedRun } from "../../journal/Journal.ts"
-import { metadataCell, newWork, unclaimedWait } from "../../journal/names.ts"
+import { metadataCell, newWork, putBackSignal, unclaimedWait } from "../../journal/names.ts"
 import { undecidedOf } from "../../journal/runStatus.ts"
 import type { WorkflowCode } from "../WorkflowCode.ts"
 
@@ -18,12 +18,14 @@ export const noteRepeats = (
   code: WorkflowCode,
   run: Run,
   earlier: EarlierVisits | undefined,
-  next: Next | undefined
+  { next, taken }: Pick<Change, "next" | "taken">
 ): void => {
   earlier?.takeBack(run.seq + 1)
   if (next === undefined) return
   forgetUses(run, earlier)
   if (isUnclaimedWait(code, run)) run.metadata.set(unclaimedWait, run.seq)
+  const { hasStayed, signal } = run.signalsIfAny?.waitNotes.firstCall ?? {}
+  if (signal !== undefined && !hasStayed && !taken?.includes(signal)) run.metadata.set(putBackSignal(run.seq), signal)
   if (earlier !== undefined) repeatSame(code, earlier, run.seq + 1, next)
 }
 

@@ -14,6 +14,7 @@ import type { CalleeSteps } from "./CalleeSteps.ts"
 interface Caller {
   readonly waits: Parking
   readonly stop: Stop
+  readonly doubts: Pick<UndoLog, "block">
   readonly isLeft: boolean
 }
 
@@ -45,6 +46,10 @@ export class CalleeUndoLog implements UndoLog {
 
   get isBlocked(): boolean {
     return this.caller.stop.blockedFor !== undefined
+  }
+
+  block(reason: string): never {
+    return this.caller.doubts.block(reason)
   }
 
   ofCallee(workflow: string): UndoLog {

@@ -4,7 +4,7 @@
  */
 
 import { Cause, Effect, Function, Option } from "effect"
-import { isSameGeneration, type Named, type WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { first, isSameGeneration, type Named, type WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { BegunStep, CompletedBranch, CompletedStep, PartJournal } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import type { Received } from "../../../core/engine/signals/mailbox.ts"
@@ -265,6 +265,8 @@ export class VisitParts implements PartJournal {
   register(step: BegunStep): Effect.Effect<void> {
     return Effect.suspend(() => {
       const { owner, recovered } = this
+      // The unfinished work of a state that a migration has left is not continued by that of the new one.
+      if (recovered?.isEmpty === false) owner.doubts.beforeWork(step.generation ?? first)
       const before = recovered?.takeBegun(step)
       step.storedAs = before?.storedAs ?? this.newKey()
       // A branch whose value is stored does no work.

@@ -22,6 +22,7 @@ interface LogOwner extends Timed {
   readonly parts: VisitParts
   readonly finality: Finality
   readonly stop: Stop
+  readonly doubts: Pick<UndoLog, "block">
   readonly isLeft: boolean
 }
 
@@ -46,6 +47,10 @@ export class VisitUndoLog implements UndoLog {
 
   get isBlocked(): boolean {
     return this.owner.stop.blockedFor !== undefined
+  }
+
+  block(reason: string): never {
+    return this.owner.doubts.block(reason)
   }
 
   ofCallee(workflow: string, branch: Named | undefined): UndoLog {
