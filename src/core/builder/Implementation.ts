@@ -71,8 +71,8 @@ export interface WorkflowOptions<
   /** States without the shared `policy`. An example is a state whose work a shared retry must not repeat. */
   readonly except?: ReadonlyArray<Except> | undefined
   /**
-   * Function that returns whether a failure that ends the run is rolled back. Default: all failures are. If the run continues, as after a
-   * retry, a catch or a lost race, the discarded work is always undone.
+   * Function that returns whether a failure is rolled back. Default: all failures are. Work that is retried, or has lost a race, is always
+   * undone.
    */
   readonly rollback?: ((cause: Cause.Cause<unknown>) => boolean) | undefined
   /**

@@ -141,7 +141,9 @@ const caught =
   (visit) => {
     const { named, node, runtime: run } = visit
     const recover = (error: unknown): AnyEffect => {
-      const undone = run.undoSpared(named)
+      // The branches that the option has spared stay. Work under the key of the catch cannot: its undo would hit that of the catch.
+      const keeps = named === undefined && run.machine.shouldRollBack !== undefined && !node.hasCompensation(undefined)
+      const undone = keeps ? undefined : run.undoSpared(named)
       return undone === undefined ? toEffect(recovering(visit, error)) : Effect.flatMap(undone, () => recover(error))
     }
     if (named !== undefined || !node.needsNoFiber || run.hasFiber) return catching(inner(visit), recover)

@@ -258,6 +258,7 @@ class Interpreter {
       const ears = this.earsOf(state)
       this.inbox.hear(time, begins > time ? ears : hearsOf(state, ears), this.earlyOf(state, isLate))
       this.visit = visit
+      this.rollback.keepSpared()
       this.enter(time, state.name)
       this.timeline.tell(time, "StateEntered", state.name, { payload })
       this.path.push(this.place)
@@ -621,7 +622,8 @@ class Interpreter {
       const { at, result } = pastHandler(run(start, limit))
       if (result._tag !== "failed") return { at, result }
       if (policy.tags.length > 0 && !policy.tags.includes(result.error._tag)) return { at, result }
-      const undone = this.undoSpared({ at, result }, limit)
+      const { undos, unfinished } = visit.state
+      const undone = undos.length > 0 || unfinished ? this.undoSpared({ at, result }, limit) : { at, result }
       return undone.result === result ? recover(policy.step, result.error, undone.at, limit) : undone
     }
   }

@@ -75,6 +75,11 @@ export class Rollback {
     return spared === undefined || !this.isClean ? start : this.unwind(spared.kept, spared.why, start)
   }
 
+  /** Lets those steps stay as completed ones, because a catch has left their state. */
+  keepSpared(): void {
+    this.spared = undefined
+  }
+
   /** Undoes one step before its turn. If its join fails, the step may stay. */
   undoAlone(step: Completed, why: Result, start: number, proceeds: boolean): number {
     if (!proceeds && !this.isUndoneFor(why)) return start

@@ -68,7 +68,7 @@ describe("the option `rollback`", () => {
     })
   )
 
-  it.effect("is asked about the failure of a join, too: what it spares is undone before a catch continues", () =>
+  it.effect("is asked about the failure of a join, too: what it does not undo then may be undone later", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const asked: Array<unknown> = []
@@ -90,8 +90,8 @@ describe("the option `rollback`", () => {
           }
         }
       )
-      expect((yield* valueOf(workflow.run("x"))).payload).toEqual(["a"])
-      expect(asked).toEqual([new Boom({ id: "b" })])
+      expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
+      expect(asked).toEqual([new Boom({ id: "b" }), boom])
       expect(ledger.undone).toEqual(["a"])
     })
   )

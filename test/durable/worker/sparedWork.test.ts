@@ -77,8 +77,8 @@ type Pay = Handler<typeof Order, "Pay", "Done", unknown, ServiceOf<typeof Card>>
 const cases: ReadonlyArray<readonly [what: string, pay: (bank: Bank) => Pay, kept: ReadonlyArray<string>]> = [
   ["a split that is retried", (bank) => both(bank).retry({ times: 2 }), ["card"]],
   ["a split that is retried an hour later", (bank) => both(bank).retry(hourly), ["card"]],
-  ["a split that is caught", (bank) => both(bank, down).catch(done), []],
-  ["a split whose timeout is caught", (bank) => both(bank).timeout("3 seconds").catch(done), []],
+  ["a split that is caught", (bank) => both(bank, down).catch(done), ["card"]],
+  ["a split whose timeout is caught", (bank) => both(bank).timeout("3 seconds").catch(done), ["card"]],
   ["a split that a guard starts again", (bank) => both(bank).guard(Effect.retry({ times: 2 })), ["card"]],
   ["a split that a timer ends", (bank) => both(bank).after("3 seconds", done), []],
   ["unfinished work that is retried", (bank) => unsureTask(bank).retry(hourly), ["card"]],
@@ -115,7 +115,7 @@ const cases: ReadonlyArray<readonly [what: string, pay: (bank: Bank) => Pay, kep
       Order.split("Pay", { card: Workflow.call(Card, () => "card"), stock: () => down })
         .join(Join.all, done)
         .catch(done),
-    []
+    ["card"]
   ]
 ]
 

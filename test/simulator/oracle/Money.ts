@@ -90,7 +90,10 @@ export class Money {
       // A migration lets a run pass a removed step, with the branches and children that the step had completed.
       const isRemoved = this.wishes.step(framesOf(payment.id)[0]!.step) === undefined
       const isPassed = isRemoved && payment.answers.length > 0 && this.wishes.isChosen(payment, 1)
-      const isWanted = isPassed || (order.isMoved ? this.wishes.isChosen(payment) : ids.includes(payment.id))
+      // The program has said that such a failure is not rolled back, and its catch continues with the branches that are complete.
+      const isKept =
+        world.life.rollback !== undefined && this.wishes.step(framesOf(payment.id)[0]!.step)?.catch !== undefined
+      const isWanted = isPassed || isKept || (order.isMoved ? this.wishes.isChosen(payment) : ids.includes(payment.id))
       if (isDone && !isWanted) world.violate("done, and an abandoned payment stays", payment.id)
     }
   }
