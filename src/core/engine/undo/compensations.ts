@@ -9,7 +9,7 @@ import { covered, isAwaited } from "../call/Awaiting.ts"
 import { performing } from "../call/performing.ts"
 import { isExit } from "../effectInternals.ts"
 import { generationOfCallee } from "../keys/idempotencyKeys.ts"
-import type { CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "../model.ts"
+import type { CalledRun, CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "../model.ts"
 import { tagOf, tapEffect, toEffect } from "../result.ts"
 import { runOf } from "../run/Run.ts"
 import { resumedFailure } from "../waits/failuresBefore.ts"
@@ -48,15 +48,6 @@ export const undoOfBegun = (state: string, compensation: Compensation | undefine
     target: undefined,
     compensation: { ...compensation, undo: compensation.unfinished }
   }
-
-/** Durable callee, in the form that its compensation receives. */
-export interface CalledRun {
-  readonly id: string
-  /** Whether the caller may have died before it created this run. If `false`, the run was created, and a missing run cannot be undone. */
-  mayBeMissing: boolean
-  /** Present while the call is undone for a failure that may end the caller. */
-  spare?: (() => void) | undefined
-}
 
 /** Compensation of a durable callee, which ends or undoes it. */
 export const undoOfRun = (state: string, { name, undo }: Pick<Callee, "name" | "undo">): Undo => ({

@@ -10,10 +10,20 @@ import { CompensationFailed, CompensationTimeout } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, CompletedSteps } from "../../graph/Spec.ts"
 import { storeOf, withInput } from "../contexts.ts"
 import type { WorkId } from "../keys/idempotencyKeys.ts"
-import type { BegunStep, CompletedBranch, CompletedStep, Dropped, Run, StepKey, Steps, Undo, Undone } from "../model.ts"
+import type {
+  BegunStep,
+  CalledRun,
+  CompletedBranch,
+  CompletedStep,
+  Dropped,
+  Run,
+  StepKey,
+  Steps,
+  Undo,
+  Undone
+} from "../model.ts"
 import { keyOfUndo } from "../storedNames.ts"
 import { compensating } from "./compensating.ts"
-import type { CalledRun } from "./compensations.ts"
 import type { Discarded, Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
 import { failingOnRead, unlessUnreadable } from "./unreadable.ts"
