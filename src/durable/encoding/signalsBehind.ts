@@ -74,10 +74,10 @@ export const behindEntry = Effect.fnUntraced(function* (
     // A fork begins with the entry of another run.
     if (seq < to || seq >= before) break
     const isFinal = finals.length > 0 && (yield* journal.firstVisit(run.key, finals, seq + 1)) !== undefined
-    const isKept = isFinal || kept > seq
+    const staysTaken = isFinal || kept > seq
     for (const { key, n, store } of signals) {
       const isKeyUsed = key && !isUndone(seq, pieces.state) && !isUndone(seq, pieceOf({ call: callOfSignal(n) }))
-      behind[n] = !isKept && (by === "visit" || !(store || isKeyUsed))
+      behind[n] = !staysTaken && (by === "visit" || !(store || isKeyUsed))
     }
     // The join comes after the signal of a branch, in the same visit.
     for (const n of branches) behind[n] = !isFinal && kept < seq

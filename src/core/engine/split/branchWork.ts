@@ -180,9 +180,9 @@ export class BranchWork {
   private produce(branch: Branch, visit: Visit, complete: Complete): AnyEffect {
     const { kind, named, original: label = branch.label } = branch
     const { payload, runtime: run } = visit
-    const { journal } = run
+    const parts = run.journal?.parts
     const check = kind.undo?.compensation.check
-    if (journal === undefined || !kind.isStored) {
+    if (parts === undefined || !kind.isStored) {
       const receive = (value: unknown) => void (isUsable(value) && complete(value, undefined))
       const logged = run.undoLog?.steps
       const work = tapEffect(coveredBranch(branch, visit, this.beginning(branch, visit), receive), (value) => {
@@ -191,19 +191,19 @@ export class BranchWork {
       })
       return logged === undefined ? work : Effect.tap(work, () => logged.write() ?? Effect.void)
     }
-    const known = journal.parts.valueOf(run.keys.generationOf(named, visit.frame))
+    const known = parts.valueOf(run.keys.generationOf(named, visit.frame))
     if (Option.isSome(known)) {
       const { key, value } = known.value
-      if (kind.calls) journal.parts.completeCall(named, visit.frame)
+      if (kind.calls) parts.completeCall(named, visit.frame)
       return tapEffect(Exit.succeed(value), () => complete(value, key))
     }
     const keep = ({ signal, value }: Produced): AnyEffect => {
       if (!isUsable(value)) return Effect.succeed(value)
       // Once the value is stored, a restart takes all steps of the branch for those of its callee.
-      const undone = kind.calls ? journal.parts.undoUnrepeated(named) : undefined
+      const undone = kind.calls ? parts.undoUnrepeated(named) : undefined
       if (undone !== undefined) return Effect.flatMap(undone, () => keep({ signal, value }))
       const generation = run.keys.generationOf(named, visit.frame)
-      const kept = journal.parts.keep(visit.node.name, { named, value, payload, label }, generation, signal)
+      const kept = parts.keep(visit.node.name, { named, value, payload, label }, generation, signal)
       return Effect.flatMap(kept, ({ key, refusal, value }) => {
         complete(value, key)
         check?.(value)
