@@ -414,6 +414,7 @@ printAsText(
   ToleranceExceeded,
   RunTimeout,
   PollExhausted,
+  RunCancelled,
   RunNotFound,
   NotWaiting,
   InvalidSignal,

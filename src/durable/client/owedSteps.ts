@@ -46,7 +46,8 @@ export const refuseIfUnfinished = (run: LoadedRun, state: string): Effect.Effect
   const { id: runId, notes, parts, status, workflow } = run
   const isUnfinished = parts.some((part) => part.kind === "unfinished" && part.state === state)
   // The operator of an undecided run says what has become of its work.
-  if (status !== "blocked" || !isUnfinished || readNotes(notes).undecided !== undefined) return Effect.void
+  const { undecided } = readNotes(notes)
+  if (status !== "blocked" || !isUnfinished || (undecided !== undefined && !undecided.isOwed)) return Effect.void
   const needs = `\`retry\` with \`from\` would repeat the unfinished work of state '${state}' under a new key. Leave out \`from\`, or cancel the run first`
   return Effect.fail(new RunNotReady({ workflow, runId, status, needs }))
 }

@@ -68,6 +68,11 @@ export const writeData = (whole: unknown, limit: number): StoredData | undefined
   return data === undefined || sizeOver(JSON.stringify(data), limit) !== undefined ? undefined : { data, isWhole }
 }
 
+// Only some platforms have this class.
+const { Buffer } = globalThis as { readonly Buffer?: { from(bytes: Uint8Array): Uint8Array } }
+
+const bytesOf = (text: string): Uint8Array => Result.getOrThrow(Base64.decode(text))
+
 /** Reads a value. Reading a part of it that was not stored throws. */
 export const readData = (data: Data): unknown => {
   if (data === null || typeof data !== "object") return data
@@ -85,9 +90,9 @@ export const readData = (data: Data): unknown => {
     case "Utc":
       return DateTime.makeUnsafe(Number(data[1]))
     case "bytes":
-      return Result.getOrThrow(Base64.decode(data[1]))
+      return bytesOf(data[1])
     case "Buffer":
-      return (globalThis.Buffer ?? Uint8Array).from(Result.getOrThrow(Base64.decode(data[1])))
+      return Buffer?.from(bytesOf(data[1])) ?? bytesOf(data[1])
     case "list":
       return data[1].map(readData)
     case "Set":

@@ -229,7 +229,7 @@ export class Intake implements RunConsumer {
       return
     }
     const standing = blocked(run, since, reason)
-    this.leave(run, needsDecision ? awaitingDecision(standing, reason, {}) : standing)
+    this.leave(run, needsDecision ? awaitingDecision(standing, reason, { isOwed: true }) : standing)
     if (this.blockedFor.has(reason) || this.blockedFor.size === mostReasons) return
     this.blockedFor.add(reason)
     const { workflow: name } = this

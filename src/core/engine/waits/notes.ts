@@ -114,6 +114,8 @@ export interface Undecided {
   readonly key?: string
   /** Whether that function executes beside the work of its state. */
   readonly isBeside?: boolean
+  /** Present if the work has yet to be undone or continued, whatever the operator finds. */
+  readonly isOwed?: true
 }
 
 /** Notes of the times that a visit hears during its work. */
