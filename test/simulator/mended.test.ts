@@ -27,6 +27,11 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a renamed step keeps its key in a retry by a client without the migration": {
+    steps: [{ id: "S0", undo: true }, { id: "S1" }, { id: "S2" }],
+    faults: [{ step: "S2" }],
+    acts: [{ act: "deploy", change: "rename", of: "S1" }, { act: "retry" }]
+  },
   "a completed task of a child in memory is undone once if its repetition is interrupted": interruptedRepeat({}),
   "so is a completed branch": interruptedRepeat({ kind: "split" }),
   "so is a completed item": interruptedRepeat({ kind: "forEach" }),

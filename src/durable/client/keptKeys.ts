@@ -120,8 +120,18 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
       const metadata = metadataIn(cells)
       if (doubtedVisit(seq) in metadata) continue
       const once = recordOf(run, seq, cells, metadata)
-      const signal = waits ? signalOf(run, seq, metadata, last) : undefined
-      const work = { id, origin, seq, undone, signal, once, uses: usesOf(seq, metadata), before: earlier?.workOf(seq) }
+      const presumed = waits ? signalOf(run, seq, metadata, last) : undefined
+      const signal = presumed === "taken" && handler === undefined && seq < present.seq ? "unknown" : presumed
+      const work: EarlierWork = {
+        id,
+        origin,
+        seq,
+        undone,
+        signal,
+        once,
+        uses: usesOf(seq, metadata),
+        before: earlier?.workOf(seq)
+      }
       visits.push({
         place,
         payload,

@@ -31,8 +31,8 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   readonly undone?: ReadonlyArray<string> | undefined
   /** Pieces that have a compensation; only if generations have ended. */
   readonly compensated?: ReadonlyArray<string> | undefined
-  /** Signal whose function had the key of the visit: its number if the run still has it, otherwise `taken`. */
-  readonly signal?: number | "taken" | undefined
+  /** Signal whose function had the key of the visit: its number if the run still has it, otherwise `taken`; `unknown` if the retry did not know the state. */
+  readonly signal?: number | "taken" | "unknown" | undefined
   /** What the visit has used its keys for, by the name of the use. */
   readonly uses?: Readonly<Record<string, number>> | undefined
   /** Only an earlier release writes it: a callee has failed in the visit, and the work of the state has got a new key. */
@@ -77,15 +77,26 @@ export const writeEarlier = (
   [earlierCell]: JSON.stringify({ origin, visits })
 })
 
-/** Reads the earlier visits of a run; `undefined` if it has none. A fork by an earlier release has the entry of another run. */
+/**
+ * Reads the earlier visits of a run; `undefined` if it has none. A fork by an earlier release has the entry of another run. A worker
+ * passes `isWait`, because it has the migrations that a client may lack.
+ */
 export const readEarlier = (
   { cells, id, origin = id }: Pick<RunRecord, "id" | "origin"> & { readonly cells: Readonly<Record<string, string>> },
-  store: { readonly metadata: Map<string, number> }
+  store: { readonly metadata: Map<string, number> },
+  isWait?: (visit: EarlierVisit) => boolean
 ): EarlierVisits | undefined => {
   const text = cells[earlierCell]
   if (text === undefined) return undefined
   const stored: { readonly origin: string; readonly visits: ReadonlyArray<EarlierVisit> } = JSON.parse(text)
-  return stored.origin === origin ? new EarlierVisits(stored.visits, store.metadata) : undefined
+  if (stored.origin !== origin) return undefined
+  const known = (visit: EarlierVisit, work: EarlierWork): EarlierWork => ({
+    ...work,
+    ...(work.signal === "unknown" && { signal: isWait!(visit) ? "taken" : undefined }),
+    before: work.before && known(visit, work.before)
+  })
+  const visits = isWait && stored.visits.map((visit) => ({ ...visit, work: known(visit, visit.work) }))
+  return new EarlierVisits(visits ?? stored.visits, store.metadata)
 }
 
 interface Row {

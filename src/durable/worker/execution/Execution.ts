@@ -43,7 +43,7 @@ import { KeptEvents } from "./KeptEvents.ts"
 import { isCompensationFailed, statusAfter, statusOfFailure, statusRecord } from "./nextStatus.ts"
 import { Parking } from "./Parking.ts"
 import { inputReader, ReadBack } from "./ReadBack.ts"
-import { noteRepeats } from "./repeatedVisits.ts"
+import { isWait, noteRepeats } from "./repeatedVisits.ts"
 import { Stop } from "./Stop.ts"
 import { StoreWrites } from "./StoreWrites.ts"
 
@@ -99,7 +99,7 @@ export class Execution implements RunJournal {
     this.resumed = whyResumed(loaded, this.visit)
     this.cells = cells
     this.values = new ReadBack(codecs, inputReader(codecs, graph.start, loaded.input), visit)
-    this.earlier = readEarlier(loaded, cells)
+    this.earlier = readEarlier(loaded, cells, (earlier) => isWait(host.code, earlier))
     this.doubts = new Doubts(host.code, this)
     this.payload = payload
     const timeout = deadline === undefined ? undefined : Duration.millis(deadline - startedAt)

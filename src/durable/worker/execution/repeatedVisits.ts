@@ -81,6 +81,13 @@ const isUnclaimedWait = ({ graph }: WorkflowCode, run: Run): boolean => {
   return graph.places.some(({ name, work }) => name === run.state && work?.kind === "wait")
 }
 
+/** Whether the state of an earlier visit waits for signals in the present code. */
+export const isWait = (code: WorkflowCode, visit: EarlierVisit): boolean => {
+  const { place } = presentVisitOf(code, visit)
+  const work = code.graph.places.find(({ name }) => name === place)?.work
+  return work?.kind === "wait" && !!work.signals?.length
+}
+
 const identityOfVisit = ({ codecs }: Texts, { payload, place }: Pick<Next, "place" | "payload">): string =>
   `${place} ${storedIdentityOf(codecs.payload(place), payload)}`
 
