@@ -57,7 +57,7 @@ const readRecord = (
   })
 
 /** Blocks a run at a function that may have written its SQL. */
-export const blockForDecision = ({ run, stop }: Execution, undecided: Required<Undecided>): Effect.Effect<never> =>
+export const blockForDecision = ({ run, stop }: Execution, undecided: Undecided): Effect.Effect<never> =>
   Effect.suspend(() => {
     stop.block(
       `state '${run.state}' repeats \`Durable.once\` under the key '${undecided.key}', and an earlier release has not recorded whether its SQL was written. Check your data. If the SQL was written, use \`Durable.retry\` with \`from\` to continue in the next state. If not, \`Durable.retry\` without options executes it`,
