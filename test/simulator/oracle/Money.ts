@@ -89,7 +89,10 @@ export class Money {
       if (!isDone && !this.isNamed(report, payment)) world.violate("rolled back, and a payment stays", payment.id)
       // A migration lets a run pass a removed step, with the branches and children that the step had completed.
       const isRemoved = this.wishes.step(framesOf(payment.id)[0]!.step) === undefined
-      const isPassed = isRemoved && payment.answers.length > 0 && this.wishes.isChosen(payment, 1)
+      const isStep = ({ kind, state }: StepToUndo) =>
+        kind === "target" && state.replaceAll("_", "") === framesOf(payment.id)[0]!.step
+      const isComplete = payment.answers.length > 0 || report.toUndo.some(isStep)
+      const isPassed = isRemoved && isComplete && this.wishes.isChosen(payment, 1)
       // The program has said that such a failure is not rolled back, and its catch continues with the branches that are complete.
       const isKept =
         world.life.rollback !== undefined && this.wishes.step(framesOf(payment.id)[0]!.step)?.catch !== undefined
