@@ -27,6 +27,25 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a result of `once` that the old version has committed is migrated": {
+    steps: [{ id: "S3", kind: "once", undo: true }],
+    events: [{ act: "deploy", change: "field", of: "S3", hard: true, step: "S3", on: "pay" }]
+  },
+  "a child in memory calls no child of its own again with another payload": {
+    steps: [
+      {
+        id: "S2",
+        child: {
+          steps: [
+            { id: "S2a", undo: true, receipt: true },
+            { id: "S2b", child: { steps: [{ id: "S2ba" }] } }
+          ],
+          inMemory: true
+        }
+      }
+    ],
+    acts: [{ act: "retry" }]
+  },
   "a renamed step keeps its key in a retry by a client without the migration": {
     steps: [{ id: "S0", undo: true }, { id: "S1" }, { id: "S2" }],
     faults: [{ step: "S2" }],

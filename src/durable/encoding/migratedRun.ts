@@ -3,6 +3,7 @@ import { Record } from "effect"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Change, LoadedRun } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell } from "../journal/names.ts"
+import type { StoredResult } from "./onceResult.ts"
 import { type SeparateStore, storeChange } from "./runStore.ts"
 
 /** Changes of a migration to the input, the store and the inbox. */
@@ -11,6 +12,8 @@ export interface Migrated extends Pick<Change, "input" | "cells" | "taken"> {
   readonly separateKeys: ReadonlySet<string>
   /** Whether the migration has changed the payload or the input, from which work takes its items and the inputs of its calls. */
   readonly hasOtherPayload: boolean
+  /** Converts a result of `once` that a process with the old version may have written. */
+  readonly resultOf: (stored: StoredResult) => StoredResult
   /** State from which the migration has moved the run to another one, and whose work may have the keys of the visit. */
   readonly movedFrom: string | undefined
 }

@@ -2,7 +2,7 @@
  * Converts runs of older versions of a definition to the present version. It applies the migrations of a workflow one after another.
  */
 
-import { Array, Record, Result } from "effect"
+import { Array, Predicate, Record, Result } from "effect"
 import type { CompletedBranch } from "../../core/engine/model.ts"
 import { timerOf } from "../../core/engine/storedNames.ts"
 import { orUnreadable } from "../../core/engine/undo/unreadable.ts"
@@ -11,6 +11,7 @@ import type { AnyFunction } from "../../core/types/Result.ts"
 import { asAccepted, isAccepted, readSignal } from "../encoding/acceptedSignals.ts"
 import { asKnown, asNew, type Codecs, codecsOf, type ValueCodec, type Write } from "../encoding/codecs.ts"
 import { hasValue, readItem, textOf } from "../encoding/keptItems.ts"
+import type { Changes, StoredResult } from "../encoding/onceResult.ts"
 import type { SeparateStore } from "../encoding/runStore.ts"
 import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
@@ -99,6 +100,22 @@ export class Migrations {
       now = next
     }
     return false
+  }
+
+  /** Converts a result of `once` in a run of an older version, unless it fits the present one. A row does not contain its version. */
+  result(stored: StoredResult, version: number): StoredResult {
+    const { "": reply, ...changes }: Changes = JSON.parse(stored.cells)
+    const values = Record.filter(changes, Predicate.isString)
+    const read = Result.try(() => {
+      if (stored.target !== "") this.codecs.payload(stored.target).decode(stored.payload)
+      for (const [name, text] of Object.entries(values)) this.codecs.cell(name).decode(text)
+    })
+    if (Result.isSuccess(read)) return stored
+    const visit = { seq: 0, at: 0, place: stored.target, payload: stored.payload, version }
+    const { payload, place } = stored.target === "" ? visit : this.visit(visit)
+    const converted = this.from(version).reduce((values, step) => step.cells(values), values)
+    const removed = Record.filter(changes, Predicate.isNull)
+    return { ...stored, target: place, payload, cells: JSON.stringify({ ...removed, ...converted, "": reply }) }
   }
 
   /** Returns the definition of an older version, if a migration leads from it. */

@@ -72,7 +72,12 @@ export const decide = (
   const separateKeys = code.migrations.separateKeys(loaded.version)
   const movedFrom = isMoved ? loaded.visit.place : undefined
   const hasOtherPayload = !isSameJson(visit.payload, loaded.visit.payload) || !isSameJson(input, loaded.input)
-  return { _tag: "Execute", read, migrated: { input, cells, taken, separateKeys, hasOtherPayload, movedFrom } }
+  const resultOf: Migrated["resultOf"] = (stored) => code.migrations.result(stored, loaded.version)
+  return {
+    _tag: "Execute",
+    read,
+    migrated: { input, cells, taken, separateKeys, hasOtherPayload, resultOf, movedFrom }
+  }
 }
 
 const isSameJson = (one: string, other: string): boolean =>

@@ -3,7 +3,7 @@
  * earlier one that had the same state and the same payload: their work keeps its keys, unless it was undone.
  */
 
-import { Record, Result } from "effect"
+import { Result } from "effect"
 import { fingerprintOf } from "../../base/sameValue.ts"
 import { factKinds, factPrefix } from "../storedNames.ts"
 import { Generations, originOf, type WorkId } from "./idempotencyKeys.ts"
@@ -85,7 +85,7 @@ export class CalledVisits {
     const fact = [factKinds.input, origin, fingerprint] as const
     const visits = this.facts.has(JSON.stringify(fact)) ? [...(this.states.get(origin) ?? [])] : []
     this.noteFirst(fact, 1)
-    return new Map(visits.filter(([seq]) => Record.isEmptyRecord(this.generationsOf(origin, seq).data)))
+    return new Map(visits.filter(([seq]) => !this.generationsOf(origin, seq).hasUndoneWork))
   }
 
   hasVisit(origin: string, work: string): boolean {

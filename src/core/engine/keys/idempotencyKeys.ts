@@ -131,6 +131,12 @@ export class Generations {
     return Object.fromEntries(this.ended)
   }
 
+  /** Whether some work was undone, and none has only lost its callee, whose steps may remain. */
+  get hasUndoneWork(): boolean {
+    const names = [...this.ended.keys()]
+    return names.length > 0 && !names.some((name) => name.startsWith(`/${continuedCall("")}`))
+  }
+
   /** Returns the present generation of the work of a state, or of one of its branches. */
   now(branch: Named | undefined, start: GuardStart | undefined): WorkId {
     let ofState = start

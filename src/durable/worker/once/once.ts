@@ -304,7 +304,8 @@ export const once = <Context extends object, Out = Unchecked>(
       if (noted !== "unknown" && noted?.stored !== undefined)
         return { names, ...(yield* replaying(noted.stored, noted.before)) }
       if (rows[0] !== undefined) {
-        const { run: _, visit: __, ...stored } = rows[0]
+        const { run: _, visit: __, ...written } = rows[0]
+        const stored = journal?.visit.migrated?.resultOf(written) ?? written
         const latest = ofWork?.upToDate(key, stored, codecs) ?? stored
         return { names, ...(yield* replaying(latest, undefined)) }
       }

@@ -14,6 +14,7 @@ import { codecsOf } from "../../encoding/codecs.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { backoff } from "../../journal/whenAvailable.ts"
 import { readGeneration } from "../../versions/completedParts.ts"
+import type { CurrentVisit } from "../execution/CurrentVisit.ts"
 import type { Stop } from "../execution/Stop.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
 import { onceTable, readRows, rowNameOf, slotsOf } from "./onceRows.ts"
@@ -27,6 +28,7 @@ const checked = new WeakSet<Run>()
 interface RecoveredRun {
   readonly loaded: LoadedRun
   readonly run: Run
+  readonly visit: CurrentVisit
   readonly parts: VisitParts
   readonly stop: Stop
 }
@@ -99,7 +101,8 @@ export const recoverCommitted = (owner: RecoveredRun): Effect.Effect<void> | und
       Effect.orElseSucceed(() => [])
     )
     const steps = suspects.flatMap(({ generation, undos }) => {
-      const row = rows.find(({ visit }) => visit === run.keys.keyAt(run.seq, generation))
+      const written = rows.find(({ visit }) => visit === run.keys.keyAt(run.seq, generation))
+      const row = written && (owner.visit.migrated?.resultOf(written) ?? written)
       const undo = row && undos.get(row.target)
       if (row === undefined || undo === undefined) return []
       const produced = codecsOf(run.machine.graph).payload(row.target).decode(row.payload)
