@@ -28,6 +28,10 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 
 const lives: Record<string, Life> = {
   "a result of `once` that the old version has committed is migrated": {
+    steps: [{ id: "S3", kind: "once", undo: true }, { id: "S4" }],
+    events: [{ act: "deploy", change: "field", of: "S3", hard: true, step: "S3", on: "pay" }]
+  },
+  "such a result is undone if it has the old payload of an exit": {
     steps: [{ id: "S3", kind: "once", undo: true }],
     events: [{ act: "deploy", change: "field", of: "S3", hard: true, step: "S3", on: "pay" }]
   },

@@ -111,11 +111,15 @@ export class Migrations {
       for (const [name, text] of Object.entries(values)) this.codecs.cell(name).decode(text)
     })
     if (Result.isSuccess(read)) return stored
-    const visit = { seq: 0, at: 0, place: stored.target, payload: stored.payload, version }
-    const { payload, place } = stored.target === "" ? visit : this.visit(visit)
-    const converted = this.from(version).reduce((values, step) => step.cells(values), values)
-    const removed = Record.filter(changes, Predicate.isNull)
-    return { ...stored, target: place, payload, cells: JSON.stringify({ ...removed, ...converted, "": reply }) }
+    const convert = (): StoredResult => {
+      const visit = { seq: 0, at: 0, place: stored.target, payload: stored.payload, version }
+      const { payload, place } = stored.target === "" ? visit : this.visit(visit)
+      const converted = this.from(version).reduce((values, step) => step.cells(values), values)
+      const removed = Record.filter(changes, Predicate.isNull)
+      return { ...stored, target: place, payload, cells: JSON.stringify({ ...removed, ...converted, "": reply }) }
+    }
+    // No migration converts the payload of an exit.
+    return Result.getOrElse(Result.try(convert), () => stored)
   }
 
   /** Returns the definition of an older version, if a migration leads from it. */

@@ -238,8 +238,17 @@ export const once = <Context extends object, Out = Unchecked>(
             error
           )
       })
+    /** Reads a result. If a deploy has changed its schema, the run fails, and the committed step is undone. */
+    const readCommitted = (stored: StoredResult) => {
+      try {
+        return readResult(stored, to, codecs, answered, journal?.accepted)
+      } catch (error) {
+        if (stored.target !== "") keep({ _tag: stored.target, payload: JSON.parse(stored.payload) })
+        throw error
+      }
+    }
     const replaying = Effect.fnUntraced(function* (stored: StoredResult, before: Changes | undefined) {
-      const { changes, result } = readResult(stored, to, codecs, answered, journal?.accepted)
+      const { changes, result } = readCommitted(stored)
       if (applied.get(running) === key) return { chosen: result, stored, before }
       const present = textsOf(yield* valuesOf(store), Object.keys(changes))
       for (const [name, text] of Object.entries(changes)) {

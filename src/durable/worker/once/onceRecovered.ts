@@ -2,7 +2,7 @@
  * Steps that `Durable.once` has committed in a process that died before their transition. Usually the step restarts, and finds its row. If a
  * cancellation or a timeout comes first, only that row shows that there is something to undo.
  */
-import { Effect, Option } from "effect"
+import { Effect, Option, Result } from "effect"
 import { SqlClient } from "effect/sql"
 import { isSameGeneration, type WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { Undos } from "../../../core/engine/model.ts"
@@ -105,7 +105,8 @@ export const recoverCommitted = (owner: RecoveredRun): Effect.Effect<void> | und
       const row = written && (owner.visit.migrated?.resultOf(written) ?? written)
       const undo = row && undos.get(row.target)
       if (row === undefined || undo === undefined) return []
-      const produced = codecsOf(run.machine.graph).payload(row.target).decode(row.payload)
+      const decode = () => codecsOf(run.machine.graph).payload(row.target).decode(row.payload)
+      const produced: unknown = Result.getOrElse(Result.try(decode), () => JSON.parse(row.payload))
       return { undo, produced, frame: undefined, generation }
     })
     const written = Effect.forEach(steps, (step) => parts.addRecovered(step))
