@@ -147,9 +147,9 @@ export class Money {
   }
 }
 
-/** An item without a name has only an index, which need not be that of its row. */
+/** An item without a name has only an index, which need not be that of its row. A branch without a name stands for all items. */
 const means = ({ kind, name, state }: StepToUndo, step: Step, { part }: Frame): boolean => {
   if (state.replaceAll("_", "") !== step.id) return false
-  if (kind === "branch") return name === `p${part}`
+  if (kind === "branch") return name === `p${part}` || name === ""
   return kind !== "item" || !step.name || step.child !== undefined || name.includes(part)
 }
