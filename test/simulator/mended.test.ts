@@ -58,6 +58,12 @@ const lives: Record<string, Life> = {
   "a completed task of a child in memory is undone once if its repetition is interrupted": interruptedRepeat({}),
   "so is a completed branch": interruptedRepeat({ kind: "split" }),
   "so is a completed item": interruptedRepeat({ kind: "forEach" }),
+  "a hedge whose loser cannot be refunded fails, and names the payment": {
+    steps: [{ id: "S0", kind: "split", undo: true, unfinished: true, guard: "hedge", joinPays: true }],
+    rollback: "never",
+    faults: [{ step: "S0", refund: true }],
+    acts: [{ act: "retry" }]
+  },
   "a child in memory with another payload blocks its durable parent": {
     steps: [
       {

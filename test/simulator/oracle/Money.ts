@@ -69,8 +69,10 @@ export class Money {
     const { bank, world } = this.business
     const { status } = report.run
     const own = this.inForce(order).filter((payment) => !this.accepted.has(payment))
+    // A hedge pays twice by design, and undoes the loser. If that fails, the run has to say so.
+    const losers = this.owed(order, report).filter((payment) => this.isHedged(payment))
     for (const payment of own)
-      if (own.find(({ id }) => id === payment.id) !== payment && !this.isWarnedOf(payment))
+      if (own.find(({ id }) => id === payment.id) !== payment && !this.isWarnedOf(payment) && !losers.includes(payment))
         world.violate("paid twice", payment.id)
     const isPaid = (id: string) => bank.inForce(id).length > 0
     if (!order.isMoved)
@@ -105,6 +107,10 @@ export class Money {
   private isWarnedOf({ id }: Payment): boolean {
     const names = framesOf(id).map(({ step }) => `under a new idempotency key: state '${step}' `)
     return this.business.world.warnings.some((text) => names.some((name) => text.includes(name)))
+  }
+
+  private isHedged({ id }: Payment): boolean {
+    return framesOf(id).some(({ step }) => this.wishes.original(step)?.guard === "hedge")
   }
 
   private checkNew(order: Order, { account, at, id }: Payment): void {
