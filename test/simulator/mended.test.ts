@@ -64,6 +64,16 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S0", refund: true }],
     acts: [{ act: "retry" }]
   },
+  "a call of `work` ends while a child in memory waits for its cancelled durable child": {
+    steps: [
+      { id: "S0", child: { steps: [{ id: "S0a" }, { id: "S0b" }] } },
+      { id: "S1", kind: "forEach", concurrency: 2 },
+      { id: "S2" },
+      { id: "S3", child: { steps: [{ id: "S3a", child: { steps: [{ id: "S3ab", kind: "poll" }] } }], inMemory: true } }
+    ],
+    work: 10_000,
+    events: [{ act: "halt", step: "S0b", after: 8000 }]
+  },
   "a child in memory with another payload blocks its durable parent": {
     steps: [
       {

@@ -301,7 +301,7 @@ export class Rollback implements Steps {
                   isSpared = true
                 }
               : undefined
-        return Effect.flatMap(Effect.exit(log?.undo(key, undo) ?? undo()), (exit) => {
+        return Effect.flatMap(Effect.exit(log?.undo(key, undo, step.undo.callee !== undefined) ?? undo()), (exit) => {
           current = undefined
           if (isSpared) {
             this.push(step)

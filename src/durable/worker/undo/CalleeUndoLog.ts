@@ -98,8 +98,11 @@ export class CalleeUndoLog implements UndoLog {
       )
   }
 
-  undo(_key: string, compensation: () => AnyEffect): AnyEffect {
-    const undo = this.caller.stop.unlessTerminated(compensation)
+  /** A process that stops executes no other run, so it leaves the wait for one to the next process. */
+  undo(_key: string, compensation: () => AnyEffect, awaitsRun: boolean): AnyEffect {
+    const { stop } = this.caller
+    const own = stop.unlessTerminated(compensation)
+    const undo = awaitsRun ? stop.whileKept(own) : own
     const written = this.all.write()
     return written === undefined ? undo : Effect.andThen(written, undo)
   }
