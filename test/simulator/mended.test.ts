@@ -74,6 +74,10 @@ const lives: Record<string, Life> = {
     work: 10_000,
     events: [{ act: "halt", step: "S0b", after: 8000 }]
   },
+  "a reminder that a deploy moves behind a compensation is not sent again": {
+    steps: [{ id: "S0", kind: "wait", remind: true }],
+    events: [{ act: "deploy", change: "undo", of: "S0", step: "S0", on: "pay" }]
+  },
   "a child in memory with another payload blocks its durable parent": {
     steps: [
       {

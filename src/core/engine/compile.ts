@@ -105,7 +105,7 @@ const allPolicies = ({ policies, work }: Spec): ReadonlyArray<Policy> => {
 interface Compiled extends Pick<Node, "perform" | "watched" | "layers" | "policySignals"> {
   /** Compensations by target, if the state loop registers them; otherwise `undefined`. */
   readonly undos: Undos | undefined
-  readonly hasTimers?: boolean
+  readonly timers?: ReadonlyArray<string>
 }
 
 /** Work of an exit, which does nothing. */
@@ -119,7 +119,7 @@ const noWork: Compiled = {
 
 const makeNode = (
   place: GraphPlace,
-  { hasTimers = false, policySignals, layers, perform, watched }: Compiled,
+  { timers = [], policySignals, layers, perform, watched }: Compiled,
   edges: ReadonlyMap<string, Edge>,
   to: Targets,
   spec: Spec | undefined,
@@ -144,7 +144,7 @@ const makeNode = (
     waitsFor,
     acceptedSignals: new Set([...waitsFor, ...policySignals]),
     policySignals,
-    hasTimers,
+    timers,
     needsSignals: early !== undefined || policySignals.size > 0 || (waitsFor.size > 0 && work?._tag !== "wait"),
     rollsBack: place.rollback === true,
     isFinal: place.final === true,
@@ -213,7 +213,7 @@ const compileHandler = (graph: Graph, state: string, spec: Spec, shared: SharedP
   if (heard !== undefined) {
     const around = isBare ? repeatable(once) : withShared(withPolicies(repeatable(once), own), others, work)
     const perform = listening(around, heard)
-    return { perform, watched: perform, layers, undos: undefined, policySignals, hasTimers: heard.times.length > 0 }
+    return { perform, watched: perform, layers, undos: undefined, policySignals, timers: heard.times.map(({ name }) => name) }
   }
   if (!isBare) {
     const watched = withShared(withPolicies(repeatable(once), own), others, work)

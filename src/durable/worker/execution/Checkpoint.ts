@@ -175,8 +175,8 @@ export class Checkpoint implements VisitNotes {
   }
 
   /** Earliest time that the visit hears, in milliseconds since the epoch. A deploy may have left its state without timers. */
-  hearsAt({ hasTimers }: { readonly hasTimers: boolean }): number {
-    const times = hasTimers ? Object.values(this.heard?.times ?? {}) : []
+  hearsAt({ timers }: { readonly timers: ReadonlyArray<string> }): number {
+    const times = timers.length > 0 ? Object.values(this.heard?.times ?? {}) : []
     return Math.min(...times.map(({ at }) => at ?? Number.POSITIVE_INFINITY))
   }
 

@@ -179,6 +179,11 @@ export class Execution implements RunJournal {
     if (stopped !== undefined && this.loaded.recoveries > 0) run.signalsIfAny?.presumeFirstCall()
     if (stopped !== undefined && stopped !== "paused") return startUnwinding(run, Cause.interrupt())
     const isOver = timeLeft !== undefined && !Duration.isPositive(timeLeft)
+    const moved = stopped === undefined && !isOver ? this.doubts.ofMovedTimer() : undefined
+    if (moved !== undefined) {
+      this.stop.block(moved, {})
+      return Effect.interrupt
+    }
     if (stopped === undefined && this.inbox.mayMiss(run.node))
       return Effect.flatMap(this.inbox.readSignals, () => this.begin())
     // While a run waits, its state still hears the signals and times of its policies. It handles them at once.

@@ -183,3 +183,37 @@ it.effect.each(["durable", "in memory"] as const)("a retried item pays no second
     office.bank.check("fee seller")
   })
 )
+
+describe("a reminder that a deploy moves", () => {
+  class Bill extends Workflow.define("Bill")
+    .failure(Failure)
+    .signal("Go")
+    .state("Open", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Open") {}
+
+  const billing = (office: Office, isDeadline: boolean) => {
+    const wait = Bill.wait("Open", { Go: ({ to }) => to.Done() })
+    const Open = isDeadline
+      ? wait.after("5 seconds", (c) => Effect.as(office.pay("reminder", c), c.stay()))
+      : wait
+          .compensate({ Done: () => Effect.void })
+          .after("5 seconds", (c) => Effect.as(office.pay("reminder", c), c.stay()))
+    return Durable.layer(Bill.implement({ Open }), options)
+  }
+  const look = Effect.andThen(minute, Durable.get(Bill, "o"))
+  const cases = [true, false].flatMap((isDeadline) => [true, false].map((isCutOff) => ({ isDeadline, isCutOff })))
+
+  it.effect.each(cases)("blocks its run until the old order is back: %o", ({ isCutOff, isDeadline }) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      if (isCutOff) office.hanging.add("reminder")
+      yield* office.process(billing(office, isDeadline), Durable.start(Bill, undefined, { id: "o" }), "crash")
+      const go = Effect.andThen(Durable.signal(Bill, "o", { signal: "Go", payload: undefined }), look)
+      assertBlocked(yield* office.process(billing(office, !isDeadline), go), /a deploy has moved or replaced it/)
+      const again = Effect.andThen(Durable.retry(Bill, "o"), look)
+      assert.strictEqual((yield* office.process(billing(office, isDeadline), again)).status, "done")
+      office.bank.check("reminder")
+    })
+  )
+})
