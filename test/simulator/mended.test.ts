@@ -78,6 +78,10 @@ const lives: Record<string, Life> = {
     steps: [{ id: "S0", kind: "wait", remind: true }],
     events: [{ act: "deploy", change: "undo", of: "S0", step: "S0", on: "pay" }]
   },
+  "a run does not wake for a deadline that its wait no longer has": {
+    steps: [{ id: "S0", kind: "wait", remind: true }],
+    events: [{ act: "deploy", change: "undo", of: "S0", step: "start", after: 100 }]
+  },
   "a child in memory with another payload blocks its durable parent": {
     steps: [
       {

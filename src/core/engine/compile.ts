@@ -213,7 +213,14 @@ const compileHandler = (graph: Graph, state: string, spec: Spec, shared: SharedP
   if (heard !== undefined) {
     const around = isBare ? repeatable(once) : withShared(withPolicies(repeatable(once), own), others, work)
     const perform = listening(around, heard)
-    return { perform, watched: perform, layers, undos: undefined, policySignals, timers: heard.times.map(({ name }) => name) }
+    return {
+      perform,
+      watched: perform,
+      layers,
+      undos: undefined,
+      policySignals,
+      timers: heard.times.map(({ name }) => name)
+    }
   }
   if (!isBare) {
     const watched = withShared(withPolicies(repeatable(once), own), others, work)

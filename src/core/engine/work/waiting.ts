@@ -91,8 +91,9 @@ class Wait implements Receiver<Timer> {
 
   private noteDeadline(): void {
     const [alarm] = this.times
-    if (alarm === undefined) return
     const { node, runtime: run } = this.visit
+    // A deadline that a deploy has removed would wake the run again and again.
+    if (alarm === undefined) return void run.journal?.visit.notes.limits.delete(work)
     this.isUnwritten = run.journal?.visit.notes.setDeadline(alarm.at) === true && Number.isFinite(alarm.at)
     if (this.plan.deadline?.since === "first" && (alarm.calls > 0 || Number.isFinite(alarm.at)))
       noteFirstDeadline(run.metadata, node.name, alarm.at)
