@@ -135,6 +135,43 @@ const lives: Record<string, Life> = {
     steps: [{ id: "S0" }, { id: "S1", date: true }],
     runTimeout: 30_000,
     acts: [{ act: "retry" }]
+  },
+  "a failed refund of a late success is retried after `unfinished`": {
+    steps: [{ id: "S1", undo: true, unfinished: true, async: true, timeout: "all" }],
+    faults: [
+      { step: "S1", how: "slow" },
+      { step: "S1", refund: true }
+    ],
+    acts: [{ act: "retry" }]
+  },
+  "a branch that has completed before a crash is not undone as unfinished": {
+    steps: [{ id: "S1", kind: "split", undo: true, unfinished: true, async: true, join: "any" }],
+    faults: [{ step: "S1", how: "late" }],
+    events: [{ act: "deploy", of: "S1", hard: true, step: "S1", after: 3000 }]
+  },
+  "`unfinished` follows the refund of a late success that a deploy has cut off": {
+    steps: [
+      { id: "S0", undo: true },
+      {
+        id: "S1",
+        kind: "poll",
+        undo: true,
+        unfinished: true,
+        undoRetry: "long",
+        back: "S0",
+        async: true,
+        retry: "short",
+        timeout: "attempt"
+      }
+    ],
+    twoWorkers: true,
+    grace: 100,
+    faults: [{ step: "S1", how: "late", times: 99 }],
+    events: [
+      { act: "deploy", change: "rowField", of: "S1", step: "S1", on: "pay" },
+      { act: "deploy", of: "S0", step: "S0", on: "refund" },
+      { act: "kill", step: "S0" }
+    ]
   }
 }
 

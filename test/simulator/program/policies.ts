@@ -18,19 +18,26 @@ const guards = {
 
 const compensated = ({ program, step, steps }: State, handler: Handler): Handler => {
   if (!step.undo || step.child || (hasBranches(step) && !joinPays(step))) return handler
-  const of = ({ payload }: Context) => `${payload.path}/${step.id}:`
+  const of = (isSure: boolean) => (context: Context) => {
+    if (isSure) program.business.bank.called.add(context.run.workKey)
+    return `${context.payload.path}/${step.id}:`
+  }
   const credit = (isSure: boolean) => (context: Context) =>
     Effect.andThen(
-      program.business.bank.hesitate(`${of(context)}/x`, "refund"),
-      enter({ credit: { of: of(context), payment: context.run.workKey, key: context.run.idempotencyKey, isSure } })
+      program.business.bank.hesitate(`${of(isSure)(context)}/x`, "refund"),
+      enter({
+        credit: { of: of(isSure)(context), payment: context.run.workKey, key: context.run.idempotencyKey, isSure }
+      })
     )
   const byKey = (isSure: boolean) =>
-    step.kind === "once" && step.undoOnce ? Durable.once(credit(isSure)) : program.refund(step, of, () => isSure)
+    step.kind === "once" && step.undoOnce
+      ? Durable.once(credit(isSure))
+      : program.refund(step, of(isSure), () => isSure)
   const done =
     step.receipt && !step.kind
       ? program.refund(
           step,
-          of,
+          of(true),
           () => true,
           ({ payload }) => payload.receipt!
         )

@@ -45,6 +45,10 @@ export class Bank {
   private readonly failures = new Map<Fault, number>()
   /** Keys that were refunded before any payment had them. */
   private readonly cancelled = new Set<string>()
+  /** Keys of work for which the compensation of a target was called. */
+  readonly called = new Set<string>()
+  /** Payments that `unfinished` has refunded after that compensation had failed. It may still come, under one key. */
+  private readonly overtaken = new Set<Payment>()
 
   constructor(world: World) {
     this.world = world
@@ -113,7 +117,10 @@ export class Bank {
     this.world.log(`refund ${payment?.id ?? "nothing"} by ${name} with the key ${key}`)
     if (payment === undefined) return void this.cancelled.add(name)
     if (!payment.id.startsWith(of)) this.world.violate("refund of another payment", `${payment.id} in place of ${of}`)
+    const isOvertaken = isSure && this.overtaken.delete(payment)
+    if (isOvertaken) payment.refundedBy = key
     if (isSure && (payment.refundedBy ?? key) !== key) this.world.violate("refunded twice", payment.id)
+    if (!isSure && payment.refundedBy === undefined && this.called.has(payment.key)) this.overtaken.add(payment)
     payment.refundedBy ??= key
   }
 

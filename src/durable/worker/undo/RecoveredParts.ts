@@ -127,7 +127,7 @@ export const isOfCallee = ({ undo }: CompletedStep): boolean => undo.kind === "r
 
 const nameOf = ({ produced }: CompletedStep): string | undefined => (produced as CompletedBranch).named?.name
 
-const nameOfGeneration = ({ branch, call, number }: WorkId = first): string =>
+export const nameOfGeneration = ({ branch, call, number }: WorkId = first): string =>
   JSON.stringify([branch?.name, call, number])
 
 /** Returns a name that distinguishes steps: the id of a called run, or the kind and the generation of other work. */

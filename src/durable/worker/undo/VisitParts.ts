@@ -26,7 +26,7 @@ import type { Stop } from "../execution/Stop.ts"
 import type { Host } from "../Host.ts"
 import { CalleeSteps } from "./CalleeSteps.ts"
 import { FinishedWork } from "./FinishedWork.ts"
-import { isOfCallee, RecoveredParts } from "./RecoveredParts.ts"
+import { isOfCallee, nameOfGeneration, RecoveredParts } from "./RecoveredParts.ts"
 import { stepsToUndo } from "./stepsToUndo.ts"
 import { UndoProgress } from "./UndoProgress.ts"
 
@@ -63,6 +63,8 @@ export class VisitParts implements PartJournal {
   /** Steps of any visit that this process has undone, or has tried to undo. */
   private tried: Set<string> | undefined
   private calleeSteps: CalleeSteps | undefined
+  /** Unfinished work of the branches that are executing, by generation. */
+  private readonly unfinished = new Map<string, BegunStep>()
   /** Whether another function than the work of the state may have chosen the transition. */
   isChosenAside = false
   /** Numbers of the signals that branches have taken. */
@@ -244,6 +246,9 @@ export class VisitParts implements PartJournal {
           : [first]
       const { n, seq } = parts.at(-1)!
       this.replace(this.recovered?.takeRefused(generation))
+      // The write of the value removes the unfinished work. With two writes, a crash would leave two compensations for one key.
+      const begun = this.takeUnfinished(generation)
+      if (begun !== undefined) this.finished.remove(begun)
       if (taken) this.signals = [...this.signals, ...taken]
       const cells = taken && movingEntry(seq, none, this.signals)
       return Effect.as(owner.write({ parts, taken, cells }, branch.named), { ...read, key: { seq, n } })
@@ -269,6 +274,8 @@ export class VisitParts implements PartJournal {
       if (recovered?.isEmpty === false) owner.doubts.beforeWork(step.generation ?? first)
       const before = recovered?.takeBegun(step)
       step.storedAs = before?.storedAs ?? this.newKey()
+      if (step.undo.kind === "unfinished" && step.generation?.branch !== undefined)
+        this.unfinished.set(nameOfGeneration(step.generation), step)
       // A branch whose value is stored does no work.
       if (before === undefined && step.undo.kind === "unfinished" && recovered?.hasDone(step.generation))
         return Effect.void
@@ -288,11 +295,22 @@ export class VisitParts implements PartJournal {
   }
 
   ended(step: BegunStep, hasFinished: boolean): void {
+    const isOfBranch = step.generation?.branch !== undefined
+    const isRemoved =
+      isOfBranch && step.undo.kind === "unfinished" && this.takeUnfinished(step.generation) === undefined
     // `register` has set the key before the step started.
     if (!hasFinished) this.owner.visit.notes.giveUp(step.storedAs!.n)
+    else if (!isOfBranch) this.finished.hold(step)
     // A branch has written its value already.
-    else if (step.generation?.branch !== undefined) this.finished.remove(step)
-    else this.finished.hold(step)
+    else if (!isRemoved) this.finished.remove(step)
+  }
+
+  private takeUnfinished(generation: WorkId | undefined): BegunStep | undefined {
+    if (this.unfinished.size === 0) return undefined
+    const name = nameOfGeneration(generation)
+    const step = this.unfinished.get(name)
+    this.unfinished.delete(name)
+    return step
   }
 
   /** Returns the steps completed since the last call, to be written to the journal. After that, the journal knows what a rollback has to undo. */
