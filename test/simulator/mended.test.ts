@@ -149,7 +149,7 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S1", how: "late" }],
     events: [{ act: "deploy", of: "S1", hard: true, step: "S1", after: 3000 }]
   },
-  "`unfinished` follows the refund of a late success that a deploy has cut off": {
+  "a late success of the old version is undone once by the new one": {
     steps: [
       { id: "S0", undo: true },
       {

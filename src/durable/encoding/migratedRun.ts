@@ -8,6 +8,8 @@ import { type SeparateStore, storeChange } from "./runStore.ts"
 
 /** Changes of a migration to the input, the store and the inbox. */
 export interface Migrated extends Pick<Change, "input" | "cells" | "taken"> {
+  /** Version of the visit in the journal. */
+  readonly version: number
   /** Store keys whose values a process with the old version of the run cannot read. */
   readonly separateKeys: ReadonlySet<string>
   /** Whether the migration has changed the payload or the input, from which work takes its items and the inputs of its calls. */

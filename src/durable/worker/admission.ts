@@ -77,7 +77,7 @@ export const decide = (
   return {
     _tag: "Execute",
     read,
-    migrated: { input, cells, taken, separateKeys, hasOtherPayload, resultOf, movedFrom }
+    migrated: { input, cells, taken, version: loaded.visit.version, separateKeys, hasOtherPayload, resultOf, movedFrom }
   }
 }
 

@@ -114,8 +114,11 @@ export class VisitParts implements PartJournal {
     else if (isCalledRun(part) && run.keys.format.storesItems && run.keys.generations.hasEnded(readGeneration(part)))
       this.recovered.cutOff.add(n)
     else if (!isDone(part)) {
+      // A migration has converted the visit, but not the payload of a target that was chosen in it.
+      const { version } = (kind === "target" && owner.visit.migrated) || visit
+      const read = host.code.parts.read({ ...part, kind }, { ...visit, version }, run)
       // If work around this part is discarded before the part starts again, this part is undone with it.
-      const { frame, storedAs, generation, produced, undo } = host.code.parts.read({ ...part, kind }, visit, run)
+      const { frame, storedAs, generation, produced, undo } = read
       const by = notes.over.get(n)
       const within = by === undefined ? frame : notes.leftBy(by)
       const step = run.steps.begin(undo, produced as CompletedBranch, within, generation, storedAs)
