@@ -27,6 +27,17 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a child in memory that a crash has cut off may have worked, too": {
+    steps: [
+      { id: "S0", undo: true, receipt: true },
+      { id: "S1", child: { steps: [{ id: "S1a" }], inMemory: true } }
+    ],
+    events: [
+      { act: "kill", step: "S1", on: "pay" },
+      { act: "cancel", step: "S1", on: "pay" }
+    ],
+    acts: [{ act: "retry" }]
+  },
   "a result of `once` that the old version has committed is migrated": {
     steps: [{ id: "S3", kind: "once", undo: true }, { id: "S4" }],
     events: [{ act: "deploy", change: "field", of: "S3", hard: true, step: "S3", on: "pay" }]

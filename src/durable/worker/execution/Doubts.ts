@@ -136,9 +136,7 @@ export class Doubts {
     const before = own ?? this.inputIn(earlier?.workOf(run.seq), generation)
     const isRepeated = own === undefined ? !call.isOfAttempt : this.useOf("attempt", generation) === attempt
     const isOtherInput = (before ?? input) !== input && (isRepeated || this.isSameCall(call))
-    const hasCalled = ({ work }: EarlierVisit) =>
-      this.callsLike(work, generation).some((like) => this.inputIn(work, like) !== undefined)
-    if (isOtherInput || this.otherVisits().some(hasCalled))
+    if (isOtherInput || this.otherVisits().some(({ work }) => this.remains(work, generation)))
       this.block(
         `the child workflow of state '${run.state}' is in memory, and has worked for another input or payload, so its work would get new idempotency keys. ${check}: the next state skips the call, and this state with its present payload repeats it under new keys`
       )
