@@ -27,6 +27,19 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "the items of a repeated child keep their keys when their columns come in another order": {
+    steps: [
+      {
+        id: "S0",
+        kind: "split",
+        child: { steps: [{ id: "S0a", kind: "forEach", catch: "next", voucher: true, source: "stream" }] },
+        retry: "short"
+      }
+    ],
+    keyOrder: true,
+    noJournal: true,
+    faults: [{ step: "S0", times: 99 }]
+  },
   "a child in memory that a crash has cut off may have worked, too": {
     steps: [
       { id: "S0", undo: true, receipt: true },

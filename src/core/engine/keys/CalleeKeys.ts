@@ -7,6 +7,7 @@ import { Result } from "effect"
 import { fingerprintOf } from "../../base/sameValue.ts"
 import { factKinds, factPrefix } from "../storedNames.ts"
 import { Generations, originOf, type WorkId } from "./idempotencyKeys.ts"
+import { ItemTexts } from "./itemNames.ts"
 
 /** Visit of a callee, as the keys of its work have it. */
 export interface MatchedVisit {
@@ -49,6 +50,8 @@ export class CalledVisits {
   private readonly calls = new Set<string>()
   private readonly texts = new WeakMap<object, string>()
   private readonly store: ((name: string, value: number) => void) | undefined
+  /** Texts that have named the items of these callees in this process. */
+  readonly itemTexts: ItemTexts = new ItemTexts()
   /** Whether a generation has ended that the journal of the caller does not have. */
   isUnwritten = false
 

@@ -12,6 +12,7 @@ import {
   type MatchedVisit
 } from "./CalleeKeys.ts"
 import { calleeIdOf, first, type Generations, keyOf, type Named, type WorkId } from "./idempotencyKeys.ts"
+import type { ItemTexts } from "./itemNames.ts"
 import type { KeyUse } from "./keyUses.ts"
 import { type GivenIdentity, type Keyed, RunKeys } from "./RunKeys.ts"
 
@@ -63,6 +64,10 @@ export class RepeatedCalleeKeys extends RunKeys {
 
   protected override get earlierGenerations(): Generations | undefined {
     return this.present?.generations
+  }
+
+  protected override makeItemTexts(): ItemTexts {
+    return this.callee.called.itemTexts
   }
 
   override get calledVisits(): CalledVisits {

@@ -106,7 +106,8 @@ export const joinItems = (
     (visit, services) => {
       const { runtime: run } = visit
       const isDurable = run.journal !== undefined
-      const names = new ItemNames(visit.node.repeats || isDurable ? run.keys.itemTexts : undefined)
+      const mayRepeat = visit.node.repeats || isDurable || run.keys.outlastsVisits
+      const names = new ItemNames(mayRepeat ? run.keys.itemTexts : undefined)
       // The work may change its item, so a durable run names it before that.
       const namedBy = (label: Label): Named => {
         if (!isDurable) return new ItemName(names, label)
