@@ -196,6 +196,22 @@ const lives: Record<string, Life> = {
       { act: "deploy", of: "S0", step: "S0", on: "refund" },
       { act: "kill", step: "S0" }
     ]
+  },
+  "a hedge whose starts both fail names both payments that the option `rollback` keeps": {
+    steps: [{ id: "S0", undo: true, unfinished: true, guard: "hedge" }],
+    rollback: "unlessTyped",
+    faults: [{ step: "S0", how: "after", times: 2 }]
+  },
+  "a retry after a hedge whose starts both have failed leaves one payment": {
+    steps: [{ id: "S0", undo: true, unfinished: true, guard: "hedge" }],
+    rollback: "unlessTyped",
+    faults: [{ step: "S0", how: "after", times: 2 }],
+    acts: [{ act: "retry" }]
+  },
+  "a retry repeats the failed refund of a hedge's winner, which `unfinished` has refunded since": {
+    steps: [{ id: "S0", undo: true, unfinished: true, guard: "hedge" }],
+    faults: [{ step: "S0", refund: true, times: 2 }],
+    acts: [{ act: "retry" }]
   }
 }
 

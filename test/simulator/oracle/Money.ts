@@ -69,8 +69,10 @@ export class Money {
     const { bank, world } = this.business
     const { status } = report.run
     const own = this.inForce(order).filter((payment) => !this.accepted.has(payment))
-    // A hedge pays twice by design, and undoes the loser. If that fails, the run has to say so.
-    const losers = this.owed(order, report).filter((payment) => this.isHedged(payment))
+    // A hedge pays twice by design, and undoes the loser. If that fails, or if no start wins, the run has to say so.
+    const losers = [...this.owed(order, report), ...this.kept(order, report)].filter((payment) =>
+      this.isHedged(payment)
+    )
     for (const payment of own)
       if (own.find(({ id }) => id === payment.id) !== payment && !this.isWarnedOf(payment) && !losers.includes(payment))
         world.violate("paid twice", payment.id)
@@ -109,6 +111,15 @@ export class Money {
     return this.business.world.warnings.some((text) => names.some((name) => text.includes(name)))
   }
 
+  /** Returns the payments that the option `rollback` has kept in a failed run, if the run has a step to undo for each. */
+  private kept(order: Order, report: Report): ReadonlyArray<Payment> {
+    if (this.business.world.life.rollback === undefined || report.run.status !== "failed") return []
+    const named = this.named(order, report)
+    return named.filter(
+      (payment) => this.timesNamed(report, payment) >= named.filter(({ id }) => id === payment.id).length
+    )
+  }
+
   private isHedged({ id }: Payment): boolean {
     return framesOf(id).some(({ step }) => this.wishes.original(step)?.guard === "hedge")
   }
@@ -137,19 +148,25 @@ export class Money {
   }
 
   /** Whether the run of an order has a payment among its steps to undo, by itself or through a child. */
-  private isNamed(report: Report, { id, key }: Payment): boolean {
+  private isNamed(report: Report, payment: Payment): boolean {
+    return this.timesNamed(report, payment) > 0
+  }
+
+  /** Counts the steps to undo that may mean a payment. The count has no limit if one has its key, or is a child that has not ended. */
+  private timesNamed(report: Report, { id, key }: Payment): number {
     const frames = framesOf(id)
-    const names = ({ toUndo }: Statement, frame: Frame): boolean =>
-      toUndo.some((entry) => {
-        if (entry.kind !== "run") return means(entry, this.wishes.original(frame.step)!, frame)
+    const count = ({ toUndo }: Statement, frame: Frame): number =>
+      toUndo.reduce((sum, entry) => {
+        if (entry.kind !== "run") return sum + Number(means(entry, this.wishes.original(frame.step)!, frame))
         // For a step of a child in memory, the key of its work or the id of its call is between a kind and two further words.
         const name = entry.name.replace(/^\w+ (.*)\/\d+\/[^/]+$/, "$1")
         const child = report.children.find(({ run }) => run.id === name)
-        if (child === undefined) return name === key
+        if (child === undefined) return name === key ? Infinity : sum
         const inner = frames.find(({ path }) => path === child.run.input?.path)
-        return inner !== undefined && (!endedStatuses.has(child.run.status) || names(child, inner))
-      })
-    return report.run.status !== "done" && names(report, frames[0]!)
+        if (inner === undefined) return sum
+        return endedStatuses.has(child.run.status) ? sum + count(child, inner) : Infinity
+      }, 0)
+    return report.run.status === "done" ? 0 : count(report, frames[0]!)
   }
 }
 
