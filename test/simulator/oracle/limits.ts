@@ -26,7 +26,8 @@ export const judgeLimits = (business: Business, orders: ReadonlyArray<Order>): v
       if (from < before * 60_000) world.violate("more runs begin than the rate allows", order.id)
     return
   }
-  for (const { from, order } of periods)
+  // Work that is cancelled in the moment of its start gives way to a run that begins in that moment, too.
+  for (const { from, order } of periods.filter(({ from, to }) => from < to))
     if (periods.filter((other) => other.order !== order && other.from <= from && from < other.to).length >= limit)
       world.violate("more runs work than the limit allows", order.id)
   // A paused run lets others pass.
