@@ -27,6 +27,20 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "`unfinished` of the state to which a run has moved does not get the key of the old one": {
+    steps: [{ id: "S1" }, { id: "S2", undo: true, unfinished: true }],
+    events: [{ act: "deploy", change: "remove", of: "S1", hard: true, step: "S1", on: "answer" }],
+    acts: [{ act: "cancel" }]
+  },
+  "nor does that of a wait": {
+    steps: [
+      { id: "S1", kind: "poll" },
+      { id: "S2", kind: "wait", undo: true, unfinished: true, deadline: true }
+    ],
+    approve: "late",
+    events: [{ act: "deploy", change: "remove", of: "S1", step: "S1" }],
+    acts: [{ act: "retryVisit" }]
+  },
   "the items of a repeated child keep their keys when their columns come in another order": {
     steps: [
       {

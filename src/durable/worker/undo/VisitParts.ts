@@ -273,8 +273,8 @@ export class VisitParts implements PartJournal {
   register(step: BegunStep): Effect.Effect<void> {
     return Effect.suspend(() => {
       const { owner, recovered } = this
-      // The unfinished work of a state that a migration has left is not continued by that of the new one.
-      if (recovered?.isEmpty === false) owner.doubts.beforeWork(step.generation ?? first)
+      // The key of the step would reach its compensation, although it may be that of other work.
+      owner.doubts.beforeWork(step.generation ?? first)
       const before = recovered?.takeBegun(step)
       step.storedAs = before?.storedAs ?? this.newKey()
       if (step.undo.kind === "unfinished" && step.generation?.branch !== undefined)
