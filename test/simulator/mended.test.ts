@@ -27,6 +27,14 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "the work that a step has done before it was blocked is in doubt after the next retry": {
+    steps: [
+      { id: "S0", undo: true, receipt: true },
+      { id: "S1", kind: "poll", undo: true, remind: true },
+      { id: "S2", child: { steps: [{ id: "S2a", undo: true }], inMemory: true } }
+    ],
+    acts: [{ act: "retry" }, { act: "cancel" }, { act: "retry" }]
+  },
   "`unfinished` of the state to which a run has moved does not get the key of the old one": {
     steps: [{ id: "S1" }, { id: "S2", undo: true, unfinished: true }],
     events: [{ act: "deploy", change: "remove", of: "S1", hard: true, step: "S1", on: "answer" }],

@@ -44,7 +44,10 @@ export const forSameRun = (
   if (visits !== undefined)
     return withMetadata(
       { ...cells, ...writeEarlier(run.origin ?? run.id, visits) },
-      { ...metadata, ...(!isMoved && visits[0]?.work.seq === to && repeatingFirst(run.visit.seq + 1)) }
+      {
+        ...metadata,
+        ...(!isMoved && visits[0]?.work.seq === to && !visits[0].isOther && repeatingFirst(run.visit.seq + 1))
+      }
     )
   const earlier = run.cells[earlierCell]
   if (earlier === undefined) return withMetadata(cells, metadata)

@@ -95,6 +95,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
     const earlier = readEarlier(run, { metadata: new Map(Object.entries(metadataIn(run.cells))) })
     const last = overs.get(present.seq)
     const visits: Array<EarlierVisit> = []
+    const doubted: Array<EarlierVisit> = []
     const handlerOf = (state: string): GraphWork | undefined => JSON.parse(handlers.get(state) ?? "null") ?? undefined
     const isLost = deletedStates(client, all).some((state) => mayRepeatWork(handlerOf(state)))
     let doubt = isLost ? "some of its visits were deleted" : undefined
@@ -118,7 +119,6 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
       const waits = handler ? handler.kind === "wait" && !!handler.signals?.length : client.graph.signals.length > 0
       const cells = seq < present.seq ? yield* journal.cellsAt(key, seq + 1) : run.cells
       const metadata = metadataIn(cells)
-      if (doubtedVisit(seq) in metadata) continue
       const once = recordOf(run, seq, cells, metadata)
       const presumed = waits ? signalOf(run, seq, metadata, last) : undefined
       const signal = presumed === "taken" && handler === undefined && seq < present.seq ? "unknown" : presumed
@@ -132,14 +132,16 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
         uses: usesOf(seq, metadata),
         before: earlier?.workOf(seq)
       }
-      visits.push({
+      const own = {
         place,
         payload,
         version,
         work: shortened({ ...work, ...(lives && { lives, compensated }) }, handler)
-      })
+      }
+      if (doubtedVisit(seq) in metadata) doubted.push({ ...own, isOther: true })
+      else visits.push(own)
     }
-    return { visits: [...visits, ...(earlier?.rest ?? [])], doubt }
+    return { visits: [...visits, ...(earlier?.rest ?? []), ...doubted], doubt }
   })
 
 /** Returns the uses of the keys of a visit, from the metadata of the run at its end. */

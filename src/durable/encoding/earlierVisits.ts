@@ -45,7 +45,7 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
 
 export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version"> {
   readonly work: EarlierWork
-  /** Present if the visit is that of a callee with another input, or of another call. It may be the same work or not. */
+  /** Present if the visit is that of a callee with another input, or was blocked before some of its work. It may be the same work or not. */
   readonly isOther?: true
 }
 

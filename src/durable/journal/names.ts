@@ -103,7 +103,7 @@ export const changeName = (key: string, what: "first" | "last" | "work"): string
 /** Whether a metadata entry is one of `changeName`. */
 export const isAboutStore = (name: string): boolean => /^store\/(first|last|work)\//.test(name)
 
-/** Name of the mark that a visit was blocked, because it may repeat an earlier one. No later visit repeats it. */
+/** Name of the mark that a visit was blocked, because it may repeat an earlier one. Its other work may have had keys. */
 export const doubtedVisit = (seq: number): string => useEntry(seq, "doubted")
 
 /** Name of the number of the signal whose handler has had the key of a visit, and which the run has put back. */
