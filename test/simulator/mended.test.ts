@@ -27,6 +27,18 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a request that a lost process has handled keeps the key of its wait when the run times out": {
+    steps: [{ id: "S0", kind: "wait", request: "keep" }],
+    runTimeout: 3000,
+    approve: "early",
+    events: [{ act: "cutOff", step: "S0" }],
+    acts: [{ act: "retry" }]
+  },
+  "a child that has completed stays when a deploy removes its step": {
+    steps: [{ id: "S2" }, { id: "S3", child: { steps: [{ id: "S3a", kind: "once", undo: true }] } }],
+    events: [{ act: "kill", step: "S3", on: "pay" }],
+    acts: [{ act: "deploy", change: "remove", of: "S3" }]
+  },
   "the work that a step has done before it was blocked is in doubt after the next retry": {
     steps: [
       { id: "S0", undo: true, receipt: true },

@@ -94,7 +94,7 @@ export class Money {
       // A migration lets a run pass a removed step, with the branches and children that the step had completed.
       const isRemoved = this.wishes.step(framesOf(payment.id)[0]!.step) === undefined
       const isStep = ({ kind, state }: StepToUndo) =>
-        kind === "target" && state.replaceAll("_", "") === framesOf(payment.id)[0]!.step
+        kind !== "unfinished" && state.replaceAll("_", "") === framesOf(payment.id)[0]!.step
       const isComplete = payment.answers.length > 0 || report.toUndo.some(isStep)
       const isPassed = isRemoved && isComplete && this.wishes.isChosen(payment, 1)
       // The program has said that such a failure is not rolled back, and its catch continues with the branches that are complete.

@@ -176,9 +176,9 @@ export class Execution implements RunJournal {
     // A run that is undone at an exit has no reason.
     if (status === "undoing")
       return reason === undefined ? start(run, payload) : startUnwinding(run, host.code.codecs.cause.decode(reason))
-    if (stopped !== undefined && this.loaded.recoveries > 0) run.signalsIfAny?.presumeFirstCall()
-    if (stopped !== undefined && stopped !== "paused") return startUnwinding(run, Cause.interrupt())
     const isOver = timeLeft !== undefined && !Duration.isPositive(timeLeft)
+    if ((stopped !== undefined || isOver) && this.loaded.recoveries > 0) run.signalsIfAny?.presumeFirstCall()
+    if (stopped !== undefined && stopped !== "paused") return startUnwinding(run, Cause.interrupt())
     const moved = stopped === undefined && !isOver ? this.doubts.ofMovedTimer() : undefined
     if (moved !== undefined) {
       this.stop.block(moved, {})
