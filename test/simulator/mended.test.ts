@@ -27,6 +27,19 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a request that a dead process has handled, and a paused run has refused, is not handled again": {
+    steps: [
+      { id: "S0", kind: "forEach", undo: true },
+      { id: "S1", retry: "long" }
+    ],
+    tipReply: true,
+    faults: [{ step: "S1", times: 99 }],
+    events: [
+      { act: "pause", step: "S0" },
+      { act: "tip", again: 40000, step: "S0", on: "pay" },
+      { act: "kill", step: "S0", on: "write", nth: 4 }
+    ]
+  },
   "a request that a lost process has handled keeps the key of its wait when the run times out": {
     steps: [{ id: "S0", kind: "wait", request: "keep" }],
     runTimeout: 3000,

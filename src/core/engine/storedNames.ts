@@ -20,6 +20,12 @@ export const signalCalls = "signal/"
 /** Name of the call for a signal, from the number of the signal. Once that call was undone, the metadata of the run has its next generation under this name. */
 export const callOfSignal = (n: number): string => `${signalCalls}${n}`
 
+/** Name of the metadata entry for a request that has no reply, although its handler may have used its key. A repetition would have another key. */
+export const usedRequest = (n: number): string => `${callOfSignal(n)}/used`
+
+/** Whether a metadata entry is about one signal. */
+export const isAboutSignal = (name: string): boolean => isCallOfSignal(name.replace(/\/used$/, ""))
+
 /** Whether a name is that of the call for a signal. The signal may be put back, and have the same call in a later visit. */
 export const isCallOfSignal = (call: string): boolean => /^signal\/\d+$/.test(call)
 

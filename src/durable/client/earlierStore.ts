@@ -1,7 +1,7 @@
 /** The store with which a run goes back to an earlier visit, or with which another run starts from there. */
 import { Effect, Record } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import { isCallOfSignal } from "../../core/engine/storedNames.ts"
+import { isAboutSignal } from "../../core/engine/storedNames.ts"
 import { changedIn } from "../encoding/changedBySignals.ts"
 import { type EarlierVisit, repeatingFirst, writeEarlier } from "../encoding/earlierVisits.ts"
 import { type Entries, markOfLeft, metadataIn } from "../encoding/metadata.ts"
@@ -18,7 +18,7 @@ const withMetadata = (cells: Entries, metadata: Readonly<Record<string, number>>
 export const forAnotherRun = (cells: Entries): Entries =>
   withMetadata(
     Record.remove(cells, earlierCell),
-    Record.filter(metadataIn(cells), (_, name) => !isCallOfSignal(name) && !isAboutStore(name) && !isAboutKeys(name))
+    Record.filter(metadataIn(cells), (_, name) => !isAboutSignal(name) && !isAboutStore(name) && !isAboutKeys(name))
   )
 
 /**
@@ -38,7 +38,7 @@ export const forSameRun = (
   const cells = { ...past, ...Record.filter(run.cells, (_, name) => name === onceCell) }
   const metadata = {
     ...Record.filter(metadataIn(cells), (_, name) => !isAboutKeys(name)),
-    ...Record.filter(present, (_, name) => isCallOfSignal(name)),
+    ...Record.filter(present, (_, name) => isAboutSignal(name)),
     ...markOfLeft(run)
   }
   if (visits !== undefined)

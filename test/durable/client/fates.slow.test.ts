@@ -112,6 +112,40 @@ describe.each([
     )
   })
 
+  it.live("a refused request whose handler has used its key is not handled again under another key", () => {
+    const keys = new Set<string>()
+    let isDown = true
+    const payment = Payment.implement({
+      Create: ({ to }) => to.Pending(),
+      Pending: Payment.wait("Pending", {
+        Settled: ({ run, signal, stay }) => {
+          keys.add(run.idempotencyKey)
+          if (!isDown) return stay(signal)
+          isDown = false
+          return Effect.die("The bank has paid, and its answer is lost")
+        },
+        Close: ({ to }) => to.Closed()
+      })
+    })
+    const webhook = Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-1" }).pipe(
+      Effect.catchTag("NotWaiting", () => Effect.succeed("refused"))
+    )
+    return inProcess(Durable.layer(payment), (warnings) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Payment, undefined, { id: "p" })
+        yield* until(Durable.get(Payment, "p"), isWaiting)
+        expect(yield* webhook).toBe("refused")
+        yield* Durable.retry(Payment, "p")
+        yield* until(Durable.get(Payment, "p"), isWaiting)
+        expect([yield* webhook, keys.size]).toEqual(["refused", 1])
+        expect(warnings).toEqual([
+          expect.stringContaining("Request 'Settled' to run 'p' of workflow 'Payment' is refused for its `id`")
+        ])
+        expect(yield* Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-2" })).toBe(100)
+      })
+    )
+  })
+
   it.live.each([
     {
       name: "during a rollback",

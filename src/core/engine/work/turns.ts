@@ -11,6 +11,7 @@ import { inCall, StayResult, signalled, timed } from "../contexts.ts"
 import type { Run, Visit } from "../model.ts"
 import type { Around } from "../policies.ts"
 import type { Time, Turn } from "../signals/SignalQueue.ts"
+import { usedRequest } from "../storedNames.ts"
 import { checkLimit, instantOf } from "../time.ts"
 import type { Frame } from "../undo/frame.ts"
 
@@ -93,6 +94,7 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
     if (values instanceof Revocable) values.end()
     call.ended(exit)
     turn.isCalling = false
+    if (!isFinal && isAnswered && turn.hasReadKey) run.metadata.set(usedRequest(signal.number), 1)
     if (!isFinal) return void signals.queue.notify()
     signals.reply(turn)
     return void signals.queue.finish(turn)

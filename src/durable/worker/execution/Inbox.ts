@@ -6,6 +6,7 @@ import type { JournalInbox, Node } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import type { Happening } from "../../../core/engine/signals/SignalQueue.ts"
+import { usedRequest } from "../../../core/engine/storedNames.ts"
 import { isFleeting } from "../../../core/graph/heardSignals.ts"
 import type { AcceptedValues } from "../../encoding/AcceptedValues.ts"
 import { readSignal } from "../../encoding/acceptedSignals.ts"
@@ -81,6 +82,10 @@ export class Inbox implements JournalInbox {
     this.lastLoaded = messages.findLast(({ kind }) => kind === "signal")?.n ?? 0
     this.readAt = owner.loaded.isBeingSent ? Number.NEGATIVE_INFINITY : host.now()
     for (const message of messages) this.receive(message)
+    // The process that has died may have called the handlers of these requests.
+    if (owner.loaded.recoveries > 0)
+      for (const { name, number } of owner.run.signalsIfAny?.mailbox.all ?? [])
+        if (host.code.machine.answered.has(name)) owner.cells.metadata.set(usedRequest(number), 1)
     for (const n of this.ends?.keys() ?? []) this.ends!.set(n, "")
     this.hasMoreSignals = hasMoreSignals
   }
@@ -203,9 +208,9 @@ export class Inbox implements JournalInbox {
     if (signal !== undefined) this.settled.taken.push(signal.number)
     this.settled.parts.push(...replies)
     Object.assign(this.settled.cells, Object.fromEntries(texts))
+    Object.assign(this.settled.cells, cells.takeMetadata(), ofOnce)
     if (call === undefined) return
     this.settled.hasCall = true
-    Object.assign(this.settled.cells, cells.takeMetadata(), ofOnce)
     // The first call for a time is progress, as a completed part is. A time that comes again and again must not hide a poison run.
     if (visit.notes.heard?.times[visit.calling ?? ""]?.calls === 0) parts.finished.countAsProgress(parts.newKey())
     visit.calling = undefined
@@ -269,6 +274,7 @@ export class Inbox implements JournalInbox {
 
   private writeReply(signal: Received, reply: Option.Option<unknown>): ReadonlyArray<Part> {
     if (Option.isNone(reply)) return []
+    this.owner.cells.metadata.delete(usedRequest(signal.number))
     const value = this.owner.accepted.encode(this.host.code.codecs.reply(signal.name), reply.value)
     const name = String(signal.number)
     return [{ ...this.owner.parts.newKey(), state: this.owner.run.state, kind: "reply", name, value, undo: false }]

@@ -1,0 +1,21 @@
+/** When a signal that is sent again with its `id` counts as a new one. It gets a new idempotency key then, so its handler must not have had an effect. */
+import { Effect } from "effect"
+import { usedRequest } from "../../core/engine/storedNames.ts"
+import { metadataIn } from "../encoding/metadata.ts"
+import { readBehind } from "../encoding/signalsBehind.ts"
+import type { LoadedRun } from "../journal/Journal.ts"
+
+/** Whether a retry has freed the id of a taken signal. Warns if it has gone behind the signal, and could not do that. */
+export const isFreed = (run: LoadedRun, signal: string, n: number): Effect.Effect<boolean> => {
+  const isFree = readBehind(run)[n]
+  if (isFree !== false) return Effect.succeed(isFree === true)
+  const warning = `Signal '${signal}' to run '${run.id}' of workflow '${run.workflow}' is ignored for its \`id\`. A retry has gone behind it, but what its handler or a later step has done is final, or not undone. To have that done a second time, send another \`id\``
+  return Effect.as(Effect.logWarning(warning), false)
+}
+
+/** Whether the id of a refused request is free. Warns if it is not. */
+export const isUnused = (run: LoadedRun, signal: string, n: number): Effect.Effect<boolean> => {
+  if (!(usedRequest(n) in metadataIn(run.cells))) return Effect.succeed(true)
+  const warning = `Request '${signal}' to run '${run.id}' of workflow '${run.workflow}' is refused for its \`id\`. Its handler may have had an effect before it failed or was cut off. Check that. To have it called under a new idempotency key, send another \`id\``
+  return Effect.as(Effect.logWarning(warning), false)
+}
