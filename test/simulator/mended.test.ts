@@ -27,6 +27,11 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a target that was chosen too late for a stop is undone before the unfinished work": {
+    steps: [{ id: "S0", undo: true, unfinished: true, async: true }],
+    work: 2000,
+    faults: [{ step: "S0", how: "slow" }, { step: "S0" }]
+  },
   "a request that a dead process has handled, and a paused run has refused, is not handled again": {
     steps: [
       { id: "S0", kind: "forEach", undo: true },
@@ -265,4 +270,24 @@ const lives: Record<string, Life> = {
 it.each(Object.entries(lives))("%s", async (_, life) => {
   const { violation } = await withStorages((storages) => play(life, storages))
   expect(violation).toBeUndefined()
+})
+
+it("a caught timeout does not start again if the run parks while it undoes the children that were spared", async () => {
+  const child = {
+    steps: [
+      { id: "S0a", undo: true },
+      { id: "S0b", retry: "long" }
+    ]
+  } as const
+  const life: Life = {
+    steps: [
+      { id: "S0", kind: "forEach", child, undo: true, retry: "short", timeout: "all", catch: "refuse", name: true }
+    ],
+    rollback: "never",
+    lag: 40,
+    work: 2000,
+    faults: [{ step: "S0b", times: 99 }]
+  }
+  const { payments, violation } = await withStorages((storages) => play(life, storages))
+  expect({ payments, violation }).toEqual({ payments: 3, violation: undefined })
 })

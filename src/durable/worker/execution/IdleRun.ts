@@ -109,8 +109,10 @@ export class IdleRun {
       // Unfinished work that no retry has followed starts again under its key.
       over: Object.fromEntries(Object.entries(data.over ?? {}).filter(([, layer]) => layer > 0))
     }
+    // Work that has ended has no notes left. Without those of the journal, its timeout would start again.
+    const hasEnded = owner.continuing.status === "undoing" || owner.parts.isLeaving
     return {
-      ...(owner.continuing.status === "undoing" ? visit.notes.forRestart(visit.loaded) : ofWork),
+      ...(hasEnded ? visit.notes.forRestart(visit.loaded) : ofWork),
       positions: Object.fromEntries(notes.positions.all),
       failures: this.failures
     }

@@ -67,6 +67,11 @@ export class RecoveredParts {
     return this.begun.size === 0 ? undefined : this.takeNamed(`branch ${nameOfGeneration(generation)}`)
   }
 
+  /** Removes and returns the step of a target that has led to no transition. */
+  takeTarget(generation: WorkId | undefined): BegunStep | undefined {
+    return this.begun.size === 0 ? undefined : this.takeNamed(`target ${nameOfGeneration(generation)}`)
+  }
+
   named(name: string): BegunStep | undefined {
     for (const step of this.begun) if (workOf(step) === name) return step
     return undefined

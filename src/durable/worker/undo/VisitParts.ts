@@ -67,6 +67,8 @@ export class VisitParts implements PartJournal {
   private readonly unfinished = new Map<string, BegunStep>()
   /** Whether another function than the work of the state may have chosen the transition. */
   isChosenAside = false
+  /** Whether the work has ended, and its transition waits for the undo of what earlier processes have left. */
+  isLeaving = false
   /** Numbers of the signals that branches have taken. */
   signals: ReadonlyArray<number> = none
   /** Results of steps that their schemas have refused, by key. The journal may have less of them. */
@@ -137,6 +139,7 @@ export class VisitParts implements PartJournal {
   clear(): void {
     this.count = 0
     this.isChosenAside = false
+    this.isLeaving = false
     this.signals = none
     this.given = none
     this.recovered = undefined
@@ -284,8 +287,20 @@ export class VisitParts implements PartJournal {
         return Effect.void
       if (before === undefined) return owner.write({ parts: this.withItem(step, this.partOf(step, step.storedAs)) })
       owner.run.steps.finish(before)
+      if (step.undo.kind === "unfinished") this.moveTargetToEnd(step.generation)
       return Effect.void
     })
+  }
+
+  /** A target that an earlier process has chosen too late is undone before the unfinished work with the same key. */
+  private moveTargetToEnd(generation: WorkId | undefined): void {
+    const { steps } = this.owner.run
+    const target = this.recovered?.takeTarget(generation)
+    if (target === undefined) return
+    steps.finish(target)
+    // `recoverPart` has begun this step with the same arguments.
+    const produced = target.produced as CompletedBranch
+    this.recovered!.addBegun(steps.begin(target.undo, produced, target.frame, generation, target.storedAs))
   }
 
   /** Adds the item to the part of the run that it calls. The numbers of the other parts are in keys, so it has one below 0. */
@@ -391,7 +406,8 @@ export class VisitParts implements PartJournal {
     this.recovered = undefined
     for (const step of abandoned) owner.run.steps.finish(step)
     const left = [...abandoned.map(({ storedAs }) => storedAs!), ...unasked]
-    return left.length === 0 ? undefined : this.undo(left, Cause.interrupt())
+    this.isLeaving = left.length > 0
+    return this.isLeaving ? this.undo(left, Cause.interrupt()) : undefined
   }
 
   /** Undoes the remaining steps of an undo during which an earlier process has died; `undefined` if there are none. */
