@@ -98,8 +98,9 @@ export class Money {
       const isComplete = payment.answers.length > 0 || report.toUndo.some(isStep)
       const isPassed = isRemoved && isComplete && this.wishes.isChosen(payment, 1)
       // The program has said that such a failure is not rolled back, and its catch continues with the branches that are complete.
-      const isKept =
-        world.life.rollback !== undefined && this.wishes.step(framesOf(payment.id)[0]!.step)?.catch !== undefined
+      const step = this.wishes.step(framesOf(payment.id)[0]!.step)
+      const hasBranches = step?.kind === "split" || step?.kind === "forEach"
+      const isKept = world.life.rollback !== undefined && hasBranches && step.catch !== undefined
       const isWanted = isPassed || isKept || (order.isMoved ? this.wishes.isChosen(payment) : ids.includes(payment.id))
       if (isDone && !isWanted) world.violate("done, and an abandoned payment stays", payment.id)
     }
