@@ -126,7 +126,7 @@ export class BegunItems implements ItemLog {
     return noted.length === 0 ? Effect.void : this.owner.writeMetadata
   }
 
-  /** Returns whether an item is certainly an earlier one, or certainly none. Otherwise it may have no key. */
+  /** Returns whether an item is certainly an earlier one, or certainly none. An item in doubt blocks the run when it uses its key. */
   private isCertain(item: NamedItem): boolean {
     const { doubts, run, visit } = this.owner
     const { named } = item
