@@ -293,6 +293,10 @@ export const fork = (
     const own = { id: newId, origin, startedAt: now, deadline: undefined, caller: undefined, trace: undefined }
     const { isNew } = yield* client.create({ ...copied, ...own }, now)
     if (!isNew) yield* new RunIdInUse({ workflow, runId: newId })
+    if (run.status === "failed" && (yield* isOwing(client, run)))
+      yield* Effect.logWarning(
+        `Run '${id}' of workflow '${workflow}' still has steps to undo, which its fork '${newId}' does not undo. Use \`undoAgain\` or \`resolve\` for '${id}'`
+      )
   })
 
 /** Reads an earlier visit of a run and the store of that time, in the present version of the run. */

@@ -112,7 +112,11 @@ const purge =
   (core: JournalCore): Journal["purge"] =>
   (workflow, status, endedBefore, limit) =>
     Effect.gen(function* () {
-      const old = (yield* allRuns(core, { workflow, statuses: [status] })).filter(({ since }) => since < endedBefore)
+      const old = yield* Effect.filter(yield* allRuns(core, { workflow, statuses: [status] }), ({ key, since }) =>
+        since < endedBefore && status === "failed"
+          ? Effect.map(core.toUndo(key, undefined, 1), ({ length }) => length === 0)
+          : Effect.succeed(since < endedBefore)
+      )
       const keys = new Set(old.map(({ key }) => key))
       // A callee is not deleted in the same call as its caller.
       const candidates = old

@@ -1413,6 +1413,21 @@ export const testJournal = (
         })
       )
 
+      it.effect("keeps a failed run until its steps are undone, and deletes a younger one in its place", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("owing"))
+          const parts = [part(0, 0, { undo: true }), part(0, 1, { undo: false })]
+          yield* journal.commit({ run: key, seq: 0, parts, standing: standing("failed", { since: 1000 }) })
+          yield* parked(journal, "younger", { status: "failed", since: 2000 })
+          expect(yield* journal.purge("Order", "failed", 9000, 1)).toBe(1)
+          expect(ids(yield* journal.list({}, undefined, 9))).toEqual(["owing"])
+          const settled = [{ seq: 0, n: 0 }]
+          yield* journal.revise({ run: key, seq: 0, settled, standing: standing("failed") }, ["failed"])
+          expect(yield* journal.purge("Order", "failed", 9000, 1)).toBe(1)
+        })
+      )
+
       it.effect("deletes younger runs in place of a callee that has to stay, up to the limit", () =>
         Effect.gen(function* () {
           const journal = yield* owned

@@ -1,0 +1,103 @@
+/** A failed run is the only record of the refunds that it owes. It outlasts its retention, its parent and a fork. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Logger } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { memoryJournal, sqliteJournal } from "../../kinds.ts"
+import { Approve, cancelled, Down, define, ended, Order, openShop, paid, type Shop } from "./shop.ts"
+
+class Batch extends define("Batch").start("Pay") {}
+
+const receipt = { cents: 1 }
+
+const options = { keep: { done: "1 hour", failed: "1 hour", cancelled: "1 hour" } } as const
+
+const orders = (shop: Shop) => {
+  const Pay = Order.task("Pay", (c) =>
+    c.payload > 0 ? Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt)) : Effect.fail(new Down())
+  ).compensate({ Approve: (c) => shop.refund(c) })
+  return Durable.layer(Order.implement({ Pay, Approve }), options)
+}
+
+const hours = Effect.repeat(TestClock.adjust("1 hour"), { times: 5 })
+
+const ids = Effect.map(Durable.list(Order), (runs) => runs.map(({ id }) => id))
+
+const refunded = (shop: Shop, id: string) =>
+  Effect.gen(function* () {
+    shop.bank.isDown = false
+    yield* Effect.andThen(Durable.undoAgain(Order, id), Effect.exit(Durable.wait(Order, id)))
+  })
+
+describe.each([
+  ["memory", memoryJournal],
+  ["SQLite", sqliteJournal]
+] as const)("in %s", (_, journal) => {
+  it.effect("retention deletes a failed run only when it owes nothing", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      shop.bank.isDown = true
+      const operating = Effect.gen(function* () {
+        assert.deepStrictEqual(yield* Effect.andThen(paid, cancelled), ["failed", 1])
+        yield* Effect.andThen(Durable.start(Order, 0, { id: "unpaid" }), Effect.exit(Durable.wait(Order, "unpaid")))
+        assert.deepStrictEqual(yield* Effect.andThen(hours, ids), ["o"])
+        yield* refunded(shop, "o")
+        assert.deepStrictEqual(yield* Effect.andThen(hours, ids), [])
+      })
+      yield* shop.process(orders(shop), operating)
+      shop.bank.check()
+    })
+  )
+
+  it.effect("a child that owes a refund outlasts its parent", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      shop.bank.isDown = true
+      const batch = Batch.implement({
+        Pay: Batch.split("Pay", { one: Workflow.call(Order, () => 1) }).join(Join.allSettled, ({ to }) =>
+          to.Approve(receipt)
+        ),
+        Approve: ({ to }) => to.Done()
+      })
+      const operating = Effect.gen(function* () {
+        const id = yield* Durable.start(Batch, 1)
+        const [child] = yield* Effect.repeat(Effect.andThen(TestClock.adjust(10), ids), {
+          until: ({ length }) => length > 0,
+          times: 5000
+        })
+        yield* Durable.wait(Order, child!, { until: "Approve" })
+        yield* Effect.all([Durable.cancel(Order, child!), Durable.wait(Batch, id), hours])
+        assert.deepStrictEqual([yield* Durable.list(Batch), yield* ids], [[], [child]])
+        yield* refunded(shop, child!)
+      })
+      yield* shop.process(Layer.provideMerge(Durable.layer(batch, options), orders(shop)), operating)
+      shop.bank.check()
+    })
+  )
+})
+
+it.effect("a fork pays again, warns of the refund, and leaves it with the first run", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    shop.bank.isDown = true
+    const logged: Array<unknown> = []
+    const fork = (id: string) =>
+      Effect.provide(
+        Durable.fork(Order, "o", { from: 0, id }),
+        Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
+      )
+    const operating = Effect.gen(function* () {
+      yield* Effect.all([paid, cancelled, fork("again"), Durable.wait(Order, "again", { until: "Approve" })])
+      shop.bank.check("card", "card")
+      assert.deepStrictEqual(yield* ended, ["failed", 1])
+      yield* refunded(shop, "o")
+      shop.bank.check("card")
+      yield* fork("later")
+    })
+    yield* shop.process(orders(shop), operating)
+    assert.deepStrictEqual(logged, [
+      "Run 'o' of workflow 'Order' still has steps to undo, which its fork 'again' does not undo. Use `undoAgain` or `resolve` for 'o'"
+    ])
+  })
+)
