@@ -92,6 +92,12 @@ export const useKinds = {
 /** Beginnings of the uses that have the fingerprints of items, by what names an item. Its name follows. */
 export const itemUses = { name: "named.", value: "value.", content: "item." } as const
 
+/** Beginning of the uses for calls that a cancellation has failed. The name of the branch and the id of the child follow, as JSON. */
+export const cancelledPrefix = "cancelled "
+
+/** Values of these uses: the call may be repeated again; the child was cancelled; it has failed because a run below it was. */
+export const cancelledFates = { over: 0, cancelled: 1, below: 2 } as const
+
 /** Beginning of the uses that are facts about children in memory. The fact follows as JSON, and begins with one of `factKinds`. */
 export const factPrefix = "callee "
 

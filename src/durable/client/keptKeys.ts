@@ -2,6 +2,7 @@
 import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
+import { hasCancellation, withoutCancelled } from "../../core/engine/keys/CancelledCalls.ts"
 import { Generations } from "../../core/engine/keys/idempotencyKeys.ts"
 import { pieceOf, usesIn } from "../../core/engine/keys/keyUses.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
@@ -79,6 +80,15 @@ export const entriesOfCallee = (
     return undefined
   })
 
+/** Returns the entry that lets a run repeat the calls whose cancellation has failed it. Only an operator's retry gets so far. */
+export const liftedCancellations = (
+  { codecs }: Starter,
+  { cells, reason, status, visit }: LoadedRun
+): Entries | undefined =>
+  status === "failed" && reason !== undefined && hasCancellation(codecs.cause.decode(reason))
+    ? { [metadataCell]: JSON.stringify(withoutCancelled(metadataIn(cells), visit.seq)) }
+    : undefined
+
 /** Reads the visits of an ended run from the number `from` on. `doubt` says why some work may not keep its key. */
 const readVisits = (client: Starter, run: LoadedRun, from: number) =>
   Effect.gen(function* () {
@@ -117,7 +127,8 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
           doubt ??= `an earlier release has not stored what it has undone in state '${place}'`
       }
       const waits = handler ? handler.kind === "wait" && !!handler.signals?.length : client.graph.signals.length > 0
-      const cells = seq < present.seq ? yield* journal.cellsAt(key, seq + 1) : run.cells
+      const cells =
+        seq < present.seq ? yield* journal.cellsAt(key, seq + 1) : { ...run.cells, ...liftedCancellations(client, run) }
       const metadata = metadataIn(cells)
       const once = recordOf(run, seq, cells, metadata)
       const presumed = waits ? signalOf(run, seq, metadata, last) : undefined

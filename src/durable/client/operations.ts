@@ -23,7 +23,7 @@ import { metadataFor } from "../worker/execution/repeatedVisits.ts"
 import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
 import { forAnotherRun, forSameRun, valuesOfSignals } from "./earlierStore.ts"
-import { visitsOfRetry } from "./keptKeys.ts"
+import { liftedCancellations, visitsOfRetry } from "./keptKeys.ts"
 import {
   addedStepsOf,
   isOwing,
@@ -137,7 +137,7 @@ const retryHere = (
       // With these notes, a run of a queue takes no slot before its date.
       if (plannedStart(run) !== undefined) return { standing: going(now, { notes: run.notes }) }
       const notes = run.notes && JSON.stringify({ ...readNotes(run.notes), undecided: undefined, endedAt: run.since })
-      const cells = undecided?.key === undefined ? undefined : asUnwritten(run, undecided.key)
+      const cells = undecided?.key === undefined ? liftedCancellations(client, run) : asUnwritten(run, undecided.key)
       return { cells, standing: going(now, { notes }) }
     }
     const { payload, state: place } = entry

@@ -284,7 +284,8 @@ export class EarlierVisits {
 
 const calleeOf = ({ generation, work: { id, origin = id, seq } }: Found): string => calleeIdOf(origin, seq, generation)
 
-const usesOf = (work: EarlierWork | undefined): ReadonlyArray<readonly [string, number]> =>
+/** Returns the uses of earlier work, after those of the work that it has repeated. */
+export const usesOf = (work: EarlierWork | undefined): ReadonlyArray<readonly [string, number]> =>
   work === undefined ? [] : [...usesOf(work.before), ...Object.entries(work.uses ?? {})]
 
 const signalOf = ({ before, signal }: EarlierWork): EarlierWork["signal"] => signal ?? (before && signalOf(before))

@@ -10,6 +10,7 @@ import type { Call, CompletedStep, ItemList, ItemLog, Keys, Node, Signals } from
 import { isCallOfSignal, keyOfWaiting } from "../storedNames.ts"
 import { type Frame, guardStartOf } from "../undo/frame.ts"
 import { CalledVisits, type CalleeHooks, CalleeKeys, type KeptWork } from "./CalleeKeys.ts"
+import { type CancelledCall, CancelledCalls, type Fate } from "./CancelledCalls.ts"
 import { FinalCalls } from "./FinalCalls.ts"
 import {
   calleeIdOf,
@@ -53,6 +54,7 @@ export class RunKeys implements Keys {
   private ownOrigin: string | undefined = undefined
   private ownGenerations: Generations | undefined = undefined
   protected called: CalledVisits | undefined = undefined
+  protected cancelled: CancelledCalls | undefined = undefined
   private ownItemTexts: ItemTexts | undefined = undefined
   finalCalls: FinalCalls | undefined = undefined
 
@@ -135,7 +137,18 @@ export class RunKeys implements Keys {
   enter(_seq: number, _state: string, _payload: unknown): void {
     this.ownGenerations = undefined
     this.called = undefined
+    this.cancelled = undefined
     this.ownItemTexts = undefined
+  }
+
+  cancelledCall(branch: Named | undefined): CancelledCall | undefined {
+    return this.cancelled?.of(branch)
+  }
+
+  noteCancelled(branch: Named | undefined, id: string, fate: Fate): Effect.Effect<void> | undefined {
+    this.cancelled ??= new CancelledCalls()
+    this.cancelled.set(branch?.name ?? null, id, fate)
+    return undefined
   }
 
   /** Whether nothing was undone in the present visit. Most visits are so, and need no `Generations`. */

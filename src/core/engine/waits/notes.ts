@@ -96,8 +96,6 @@ export interface NotesData {
   readonly failures?: string | undefined
   /** Present if the run has parked in its rollback, and has taken its cancellation. */
   readonly isCancelled?: true | undefined
-  /** Entries of `WaitNotes.cancelledCalls`. */
-  readonly cancelledCalls?: ReadonlyArray<readonly [branch: string, id: string]> | undefined
   /** Present if a callee was cancelled, and has ended as `failed` because of a compensation. */
   readonly wasCancelled?: true | undefined
   /** Present if an operator has ordered the rollback by `undoAgain`. */
@@ -140,8 +138,6 @@ export interface WaitNotes {
   alarm?: StoredTimer | undefined
   keyHolder?: KeyHolder | undefined
   firstCall?: FirstCall | undefined
-  /** Ids of the callees that an operator has cancelled, by the name of their branch. The call of the state itself has an empty name. */
-  cancelledCalls?: Map<string, string> | undefined
 }
 
 /** Notes of the present visit of a durable run, as its work reads and changes them. */

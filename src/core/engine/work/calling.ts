@@ -13,7 +13,7 @@ import { warnOfStepsInMemory } from "../run/durableCaller.ts"
 import { allOrNothing, type Choosing, undoOfRun } from "../undo/compensations.ts"
 import { begunAround, guardStartOf, takeTurns } from "../undo/frame.ts"
 import { Parked } from "../waits/notes.ts"
-import { noteCancelled, refusedCall } from "./repeatedCalls.ts"
+import { noteEnd, refusedCall } from "./repeatedCalls.ts"
 
 /** Makes the work of a call. In memory, signals find the callee by its id: the id of this run, and the name of the state. */
 export const callWorkflow = (state: string, { callee, cases, input }: CallWork, choosing: Choosing): Perform => {
@@ -115,20 +115,16 @@ const running = (
       : Effect.onExitPrimitive(calling, () => (doubted.size === 0 ? undefined : warnOfNewKeys(run, doubted)))
   return Effect.onExitPrimitive(isCovered ? Effect.provideService(warned, IsCovered, true) : warned, (exit) => {
     if (Exit.isSuccess(exit)) {
-      if (called !== undefined) {
-        called.mayBeMissing = false
-        // An operator may have retried the callee after its cancellation.
-        run.signals.waitNotes.cancelledCalls?.delete(named?.name ?? "")
-      }
+      if (called !== undefined) called.mayBeMissing = false
       if (step !== undefined && callee.finalExits.includes(tagOf(exit.value))) {
         run.steps.finish(step)
         run.undoLog?.ended(step, true)
       }
-      return undoLog?.steps?.write()
+    } else {
+      keepFailures(run.steps, exit.cause)
+      if (!Cause.hasInterrupts(exit.cause)) run.keys.failGeneration(generation)
     }
-    keepFailures(run.steps, exit.cause)
-    if (!Cause.hasInterrupts(exit.cause)) run.keys.failGeneration(generation)
-    return (called && noteCancelled(visit, called.id, exit.cause)) ?? undoLog?.steps?.write()
+    return (called && noteEnd(visit, called.id, exit)) ?? undoLog?.steps?.write()
   })
 }
 

@@ -1,5 +1,5 @@
 /** Calls that start a new run in place of an earlier one. They are refused if that run has final steps, or was cancelled. */
-import { Cause, Effect } from "effect"
+import { Cause, Effect, Exit } from "effect"
 import {
   AllBranchesFailed,
   CompensationFailed,
@@ -8,7 +8,8 @@ import {
   ToleranceExceeded
 } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, RetryOptions } from "../../graph/Spec.ts"
-import { generationOfCallee, isFirstGeneration, type WorkId } from "../keys/idempotencyKeys.ts"
+import { hasCancellation } from "../keys/CancelledCalls.ts"
+import { generationOfCallee, type WorkId } from "../keys/idempotencyKeys.ts"
 import type { Run, Visit } from "../model.ts"
 
 /**
@@ -16,10 +17,14 @@ import type { Run, Visit } from "../model.ts"
  * Final steps are left for a guard, and for a visit that restarts. After a restart, a callee that has failed gives its failure once more.
  */
 export const refusedCall = (run: Run, callee: Callee, generation: WorkId | undefined): AnyEffect | undefined => {
-  const cancelled = generation && !isFirstGeneration(generation) ? run.signals.waitNotes.cancelledCalls : undefined
-  const runId = cancelled?.get(generation?.branch?.name ?? "")
-  if (runId !== undefined && runId !== run.keys.calleeIdOf(generation))
-    return Effect.fail(new RunCancelled({ workflow: callee.name, runId }))
+  const cancelled = run.keys.cancelledCall(generation?.branch)
+  if (cancelled !== undefined && cancelled.id !== run.keys.calleeIdOf(generation)) {
+    const { fate, id } = cancelled
+    // A retry of this run may lift only what its own visit has noted.
+    const noted = run.keys.noteCancelled(generation?.branch, id, fate) ?? Effect.void
+    const before = fate === "below" ? Effect.andThen(noted, callee.failAgain(id)) : noted
+    return Effect.andThen(before, Effect.fail(new RunCancelled({ workflow: callee.name, runId: id })))
+  }
   const { finalCalls } = run.keys
   const repeated = finalCalls?.repeatedBy(run.keys.calleeIdOf(generation))
   if (repeated === undefined) return undefined
@@ -27,19 +32,17 @@ export const refusedCall = (run: Run, callee: Callee, generation: WorkId | undef
   return finalCalls!.recovered.delete(repeated) ? Effect.andThen(callee.failAgain(repeated), refused) : refused
 }
 
-/** Notes for the rest of the visit that an operator has cancelled a callee, if its call has failed for that reason. */
-export const noteCancelled = (
-  { named, runtime: run }: Visit,
+/** Notes whether a call has failed because an operator has cancelled its callee, or a run below it. */
+export const noteEnd = (
+  { named, runtime: { keys } }: Visit,
   id: string,
-  cause: Cause.Cause<unknown>
+  exit: Exit.Exit<unknown, unknown>
 ): Effect.Effect<void> | undefined => {
-  const failure = Cause.squash(cause)
-  if (!(failure instanceof RunCancelled) || failure.runId !== id) return undefined
-  const { waitNotes } = run.signals
-  const name = named?.name ?? ""
-  if (waitNotes.cancelledCalls?.get(name) === id) return undefined
-  waitNotes.cancelledCalls = (waitNotes.cancelledCalls ?? new Map()).set(name, id)
-  return run.journal?.inbox.write
+  // An operator may have retried the callee after its cancellation.
+  if (Exit.isSuccess(exit)) return keys.cancelledCall(named) && keys.noteCancelled(named, id, "over")
+  if (!hasCancellation(exit.cause)) return undefined
+  const failure = Cause.squash(exit.cause)
+  return keys.noteCancelled(named, id, failure instanceof RunCancelled && failure.runId === id ? "cancelled" : "below")
 }
 
 /** Makes a retry end with the failure of its attempt, if the next attempt would repeat final steps, or its failure forbids it. */

@@ -42,7 +42,6 @@ export class Checkpoint implements VisitNotes {
   keyHolder: KeyHolder | undefined
   firstCall: FirstCall | undefined
   calling: string | undefined
-  cancelledCalls: Map<string, string> | undefined
   readonly durations: Set<string>
   /** Last deadline of the work, in milliseconds since the epoch. It stays when the work is interrupted, for a restart of the visit. */
   private deadline: number | undefined
@@ -58,7 +57,6 @@ export class Checkpoint implements VisitNotes {
       attempt,
       begun,
       calling,
-      cancelledCalls,
       durations,
       firstCall,
       hasRefused,
@@ -82,7 +80,6 @@ export class Checkpoint implements VisitNotes {
     this.keyHolder = isForEarlier ? undefined : (keyHolder ?? (hasRefused ? "both" : undefined))
     this.firstCall = firstCall
     this.calling = isExpiring ? deadlineOfWait : calling
-    this.cancelledCalls = cancelledCalls && new Map(cancelledCalls)
     this.durations = new Set(durations)
     this.attempt = attempt
     this.begun = begun
@@ -104,7 +101,6 @@ export class Checkpoint implements VisitNotes {
       limits: Object.fromEntries(ends),
       tries: Object.fromEntries(tries),
       ...this.ofCalls,
-      ...this.ofCancelled,
       ...(this.calling !== undefined && callingNotes(this.calling)),
       ...(this.layers.size === 0 ? {} : { layers: Object.fromEntries(this.layers) })
     }
@@ -126,11 +122,6 @@ export class Checkpoint implements VisitNotes {
     }
   }
 
-  /** Notes of the cancelled callees. They end with the run, so that an operator's retry repeats these calls. */
-  private get ofCancelled(): Partial<NotesData> {
-    return this.cancelledCalls === undefined ? {} : { cancelledCalls: [...this.cancelledCalls] }
-  }
-
   /** Returns the notes from which another process restarts the visit: those that the journal has, with the calls and times since. */
   forRestart(written: NotesData): NotesData {
     const { [beginning]: _, [work]: before, ...others } = written.limits
@@ -138,7 +129,7 @@ export class Checkpoint implements VisitNotes {
     const limits = Record.filter(own as Record<string, number | undefined>, (end): end is number =>
       Number.isFinite(end)
     )
-    return { ...written, ...this.ofCalls, ...this.ofCancelled, limits: { ...others, ...limits } }
+    return { ...written, ...this.ofCalls, limits: { ...others, ...limits } }
   }
 
   setDeadline(until: number): boolean {

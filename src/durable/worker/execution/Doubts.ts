@@ -2,6 +2,7 @@
  * Work of which only an operator can say whether it repeats earlier work. Under the earlier key it might never be done, and under a new key
  * twice. So the run is blocked as soon as such work asks for a key, or calls a child. Work that needs no key is not held up.
  */
+import { CancelledCalls } from "../../../core/engine/keys/CancelledCalls.ts"
 import type { Named, WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
 import { isOfBranch, readItemUse, type UseKind, useName } from "../../../core/engine/keys/keyUses.ts"
 import type { Call } from "../../../core/engine/model.ts"
@@ -9,7 +10,7 @@ import type { Run } from "../../../core/engine/run/Run.ts"
 import { isCallOfSignal, useEntry } from "../../../core/engine/storedNames.ts"
 import { findUndo } from "../../../core/engine/undo/compensations.ts"
 import { work as workLayer } from "../../../core/engine/waits/notes.ts"
-import type { EarlierVisit, EarlierVisits, EarlierWork } from "../../encoding/earlierVisits.ts"
+import { type EarlierVisit, type EarlierVisits, type EarlierWork, usesOf } from "../../encoding/earlierVisits.ts"
 import { doubtedVisit, pieces } from "../../journal/names.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
 import type { WorkflowCode } from "../WorkflowCode.ts"
@@ -32,6 +33,7 @@ const check = "Check what has taken effect, and use `Durable.retry` with `from`"
 export class Doubts {
   private readonly code: WorkflowCode
   private readonly owner: Doubted
+  private readonly cancelled = new Map<EarlierWork, CancelledCalls>()
 
   constructor(code: WorkflowCode, owner: Doubted) {
     this.code = code
@@ -103,7 +105,18 @@ export class Doubts {
   beforeRun(generation: WorkId): void {
     const { earlier, run } = this.owner
     this.beforeWork(generation)
-    const visits = [earlier?.workOf(run.seq), ...this.otherVisits().map(({ work }) => work)]
+    const others = this.otherVisits().map(({ work }) => work)
+    for (const work of others) {
+      const calls = this.cancelled.get(work) ?? new CancelledCalls(usesOf(work))
+      this.cancelled.set(work, calls)
+      const call = calls.of(generation.branch)
+      if (call === undefined) continue
+      run.metadata.set(doubtedVisit(run.seq), 1)
+      this.block(
+        `state '${run.state}' is about to call a child workflow whose earlier run '${call.id}' has ended by an operator's cancellation, in a step with another payload or input. Use \`Durable.retry\` with \`from\`: the next state skips the work, this state with the earlier payload keeps the cancellation, and with its present payload repeats all its work under new keys`
+      )
+    }
+    const visits = [earlier?.workOf(run.seq), ...others]
     const hasUsedKeys = this.useOf("call", generation) ?? visits.find((work) => this.inputIn(work, generation))
     if (hasUsedKeys !== undefined)
       this.block(

@@ -2,6 +2,7 @@
 import type { Cause, Effect } from "effect"
 import { fingerprintOf } from "../../../core/base/sameValue.ts"
 import { CalledVisits } from "../../../core/engine/keys/CalleeKeys.ts"
+import { type CancelledCall, CancelledCalls, type Fate } from "../../../core/engine/keys/CancelledCalls.ts"
 import {
   calleeIdOf,
   first,
@@ -60,9 +61,9 @@ export class DurableKeys extends RunKeys {
   }
 
   protected override makeItemTexts(): ItemTexts {
-    const { earlier, loaded } = this.owner
-    const { metadata, seq } = this.run
-    const noted = [...(earlier?.usesAt(seq) ?? []), ...usesIn(metadata, seq)].flatMap(([use, fingerprint]) => {
+    const { loaded } = this.owner
+    const { seq } = this.run
+    const noted = this.uses.flatMap(([use, fingerprint]) => {
       const item = readItemUse(use)
       return item?.naming === "content" ? [[fingerprint, item.name] as const] : []
     })
@@ -146,12 +147,32 @@ export class DurableKeys extends RunKeys {
     return ids.map((id) => ({ id, isWhole: true }))
   }
 
+  /** Uses of the present visit, after those of the visits that it repeats. */
+  private get uses(): ReadonlyArray<readonly [string, number]> {
+    const { metadata, seq } = this.run
+    return [...(this.owner.earlier?.usesAt(seq) ?? []), ...usesIn(metadata, seq)]
+  }
+
+  private get cancelledCalls(): CancelledCalls {
+    this.cancelled ??= new CancelledCalls(this.uses)
+    return this.cancelled
+  }
+
+  override cancelledCall(branch: Named | undefined): CancelledCall | undefined {
+    return this.cancelledCalls.of(branch)
+  }
+
+  override noteCancelled(branch: Named | undefined, id: string, fate: Fate): Effect.Effect<void> | undefined {
+    const { metadata, seq } = this.run
+    const [use, value] = this.cancelledCalls.set(branch?.name ?? null, id, fate)
+    if (metadata.get(useEntry(seq, use)) === value) return undefined
+    metadata.set(useEntry(seq, use), value)
+    return this.owner.writeMetadata
+  }
+
   override get calledVisits(): CalledVisits {
     const { metadata, seq } = this.run
-    this.called ??= new CalledVisits(
-      [...(this.owner.earlier?.usesAt(seq) ?? []), ...usesIn(metadata, seq)],
-      (name, value) => metadata.set(useEntry(seq, name), value)
-    )
+    this.called ??= new CalledVisits(this.uses, (name, value) => metadata.set(useEntry(seq, name), value))
     return this.called
   }
 
