@@ -92,6 +92,9 @@ export const useKinds = {
 /** Beginnings of the uses that have the fingerprints of items, by what names an item. Its name follows. */
 export const itemUses = { name: "named.", value: "value.", content: "item." } as const
 
+/** Beginning of the use that shows how a function `name` has named an item. The name and the fields that it has read follow, as JSON. */
+export const samplePrefix = "sample "
+
 /** Beginning of the uses for calls that a cancellation has failed. The name of the branch and the id of the child follow, as JSON. */
 export const cancelledPrefix = "cancelled "
 

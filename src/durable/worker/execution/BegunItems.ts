@@ -8,7 +8,7 @@
  */
 import { Effect, Option, Result } from "effect"
 import { fingerprintOf } from "../../../core/base/sameValue.ts"
-import { generationOfCallee } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { generationOfCallee, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import { isNamed, type Naming, namingOf, namingOfStored, type StoredItem } from "../../../core/engine/keys/itemNames.ts"
 import { itemUse, readItemUse, usesIn } from "../../../core/engine/keys/keyUses.ts"
 import type { ItemList, ItemLog, Label, NamedItem } from "../../../core/engine/model.ts"
@@ -17,6 +17,7 @@ import { hasItem, type KeptItem, nameOfBranch, readItem, storedItems } from "../
 import { readData } from "../../encoding/withoutSchema.ts"
 import type { LoadedRun, Part } from "../../journal/Journal.ts"
 import type { Doubted, Doubts } from "./Doubts.ts"
+import { outdatedNames, sampleUse } from "./nameSamples.ts"
 
 /** Largest number of items that the metadata has. Each item of a stream needs a write of all of them. */
 const mostNoted = { list: 10_000, stream: 250 }
@@ -58,18 +59,24 @@ export class BegunItems implements ItemLog {
     this.list = list
     this.begun = begunBefore(owner)
     const repeated = earlier?.workOf(run.seq)
-    for (const [use, fingerprint] of earlier?.usesAt(run.seq) ?? []) {
+    const [before, own] = [earlier?.usesAt(run.seq) ?? [], usesIn(run.metadata, run.seq)]
+    const outdated = list.nameOf === undefined ? [] : outdatedNames(list.nameOf, [...before, ...own])
+    const noted = ({ name, naming }: Named & { readonly naming: Naming }, fingerprint: number): Earlier => ({
+      naming: outdated.includes(name) ? "other" : naming,
+      fingerprint
+    })
+    for (const [use, fingerprint] of before) {
       const item = readItemUse(use)
       if (item === undefined) continue
       const remains = doubts.remains(repeated!, { state: 1, number: 1, branch: item })
-      this.add(item.name, remains ? { naming: item.naming, fingerprint } : undefined)
+      this.add(item.name, remains ? noted(item, fingerprint) : undefined)
     }
-    for (const [use, fingerprint] of usesIn(run.metadata, run.seq)) {
+    for (const [use, fingerprint] of own) {
       const item = readItemUse(use)
       if (item === undefined) continue
       this.noted[item.naming]++
       // With `unfinished`, all work that was not undone has a part.
-      this.add(item.name, list.hasUnfinished ? undefined : { naming: item.naming, fingerprint })
+      this.add(item.name, list.hasUnfinished ? undefined : noted(item, fingerprint))
     }
     for (const [name, part] of this.begun) {
       const [item] = storedItems(part === undefined ? [] : [part])
@@ -153,6 +160,8 @@ export class BegunItems implements ItemLog {
     const entry = useEntry(run.seq, itemUse(naming, named))
     if (run.metadata.has(entry)) return false
     run.metadata.set(entry, fingerprintOf(label.item))
+    const sample = this.list.nameOf && sampleUse(this.list.nameOf, { label, named })
+    if (sample !== undefined) run.metadata.set(useEntry(run.seq, sample), label.index ?? 0)
     this.noted[naming]++
     return true
   }

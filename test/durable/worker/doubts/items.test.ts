@@ -264,3 +264,50 @@ it.effect("`retry` of a failed run blocks it if the rows have changed since", ()
     office.bank.check("A", "B", "C")
   })
 )
+
+describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
+  "of %s of rows that change, without `.journal`",
+  (source) => {
+    const program = (office: Office): Program => ({
+      rows: () => abc({ due: new Date(office.paid.size) }),
+      name: byId,
+      source
+    })
+    const renamed = (office: Office): Program => ({ ...program(office), name: ({ id }) => `row ${id}` })
+
+    it.effect.each(ends)("another `name` blocks the run after a %s, until it is restored", (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        assertBlocked(yield* restarted(office, program(office), renamed(office), end), /may be the same/)
+        office.bank.check("A", "B")
+        const run = yield* office.process(
+          layerOf(office, program(office)),
+          Effect.andThen(Durable.retry(Batch, "b"), later)
+        )
+        assert.strictEqual(run.status, "done")
+        office.bank.check("A", "B", "C")
+      })
+    )
+
+    it.effect("the same `name` continues with the unpaid rows", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const all = program(office)
+        const unpaid = { ...all, rows: () => all.rows().filter(({ id }) => !office.paid.has(id)) }
+        assert.strictEqual((yield* restarted(office, unpaid, unpaid)).status, "done")
+        office.bank.check("A", "B", "C")
+      })
+    )
+
+    it.effect("another `name` blocks the retry of a failed run", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.failing.add("B")
+        yield* office.process(layerOf(office, { ...program(office), rule: Join.all }), start)
+        const retried = Effect.andThen(Durable.retry(Batch, "b"), later)
+        assertBlocked(yield* office.process(layerOf(office, renamed(office)), retried), /may be the same/)
+        office.bank.check("A", "B")
+      })
+    )
+  }
+)
