@@ -230,6 +230,57 @@ describe.each(["PostgreSQL", "SQLite"] as const)("in %s", (kind) => {
     )
   )
 
+  const strict = [
+    { isolation: "repeatable read", message: "cancellation" },
+    { isolation: "serializable", message: "signal" }
+  ] as const
+
+  it.live.each(strict)("a $message under $isolation fails for a run that has ended beside a sender", (given) =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        const sql = yield* SqlClient.SqlClient
+        const [begun, over] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+        const send =
+          given.message === "signal"
+            ? Durable.signal(Order, "o", { signal: "Paid", payload: undefined })
+            : Durable.cancel(Order, "o")
+        const begin = Effect.andThen(sql.unsafe(`set transaction isolation level ${given.isolation}`), sql`select 1`)
+        yield* Durable.start(Order, "Charge", { id: "o" })
+        yield* Effect.andThen(shop.charging.await, keepBusy)
+        const late = yield* Effect.forkChild(sql.withTransaction(Effect.all([begin, begun.open, over.await, send])))
+        yield* Effect.all([begun.await, shop.charged.open, ended("o"), over.open])
+        expect(yield* Effect.flip(Fiber.join(late))).toMatchObject({ _tag: "JournalUnavailable" })
+        expect(yield* Effect.flip(sql.withTransaction(Effect.andThen(begin, Order.signal("o", "Paid"))))).toMatchObject(
+          {
+            _tag: "RunNotFound"
+          }
+        )
+        expect([(yield* ended("o")).status, shop.balance]).toEqual(["done", 1])
+      }).pipe(Effect.scoped)
+    )
+  )
+
+  it.live("a cancellation under repeatable read reaches a run that has moved on since the snapshot", () =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        const sql = yield* SqlClient.SqlClient
+        const [begun, moved] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+        const begin = Effect.andThen(sql`set transaction isolation level repeatable read`, sql`select 1`)
+        // The worker has room for one run, so the second one begins after the snapshot.
+        yield* Durable.start(Order, "Charge", { id: "first" })
+        yield* Effect.andThen(shop.charging.await, Durable.start(Order, "Pack", { id: "o" }))
+        yield* keepBusy
+        const late = yield* Effect.forkChild(
+          sql.withTransaction(Effect.all([begin, begun.open, moved.await, Durable.cancel(Order, "o")]))
+        )
+        yield* Effect.all([begun.await, shop.charged.open])
+        yield* until(Durable.get(Order, "o"), ({ state }) => state === "Pack")
+        yield* Effect.andThen(moved.open, Fiber.join(late))
+        expect((yield* ended("o")).status).toBe("cancelled")
+      }).pipe(Effect.scoped)
+    )
+  )
+
   it.live("a signal that waits for a transaction with its id holds up no write", () =>
     withShop((shop) =>
       Effect.gen(function* () {
