@@ -1,5 +1,6 @@
 /** When a signal that is sent again with its `id` counts as a new one. It gets a new idempotency key then, so its handler must not have had an effect. */
 import { Effect } from "effect"
+import { warnOfUsed } from "../../core/engine/signals/signalDelivery.ts"
 import { usedRequest } from "../../core/engine/storedNames.ts"
 import { metadataIn } from "../encoding/metadata.ts"
 import { readBehind } from "../encoding/signalsBehind.ts"
@@ -14,8 +15,7 @@ export const isFreed = (run: LoadedRun, signal: string, n: number): Effect.Effec
 }
 
 /** Whether the id of a refused request is free. Warns if it is not. */
-export const isUnused = (run: LoadedRun, signal: string, n: number): Effect.Effect<boolean> => {
-  if (!(usedRequest(n) in metadataIn(run.cells))) return Effect.succeed(true)
-  const warning = `Request '${signal}' to run '${run.id}' of workflow '${run.workflow}' is refused for its \`id\`. Its handler may have had an effect before it failed or was cut off. Check that. To have it called under a new idempotency key, send another \`id\``
-  return Effect.as(Effect.logWarning(warning), false)
-}
+export const isUnused = (run: LoadedRun, signal: string, n: number): Effect.Effect<boolean> =>
+  usedRequest(n) in metadataIn(run.cells)
+    ? Effect.as(warnOfUsed(run.workflow, run.id, signal), false)
+    : Effect.succeed(true)

@@ -1,8 +1,8 @@
 /** Signals that are answered: by the state that takes them, or by nobody. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Exit, Fiber } from "effect"
+import { Effect, Exit, Fiber, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
-import { NotWaiting, RunNotFound } from "sluice"
+import { NotWaiting, RunNotFound, Workflow } from "sluice"
 import { untyped } from "../../support/loose.ts"
 import { Confirm, Create, Onboarding, onboarding, Send } from "../../support/onboarding.ts"
 import { Boom, defectsOf, ended, errorOf } from "../../support/runs.ts"
@@ -182,4 +182,44 @@ describe("a signal that is answered", () => {
       expect(defectsOf(yield* Fiber.await(handle.fiber))).toMatchObject([{ _tag: "InvalidTransition" }])
     })
   )
+})
+
+describe("a refused request that is sent again with its id", () => {
+  class Account extends Workflow.define("Account")
+    .signal("Pay", Schema.Void, { reply: Schema.String })
+    .state("Open", Schema.Void, ["Closed"])
+    .state("Closed", Schema.Void, ["Open"])
+    .start("Open") {}
+
+  it.effect.each([
+    { hasPaid: true, answers: ["refused", "refused", "refused"], warnings: 2 },
+    { hasPaid: false, answers: ["refused", "paid", "paid"], warnings: 0 }
+  ])("pays once if a timeout has cut off its handler (after the payment: $hasPaid)", (given) => {
+    const bank = new Set<string>()
+    const warnings: Array<string> = []
+    let calls = 0
+    const account = Account.implement({
+      Open: Account.wait("Open", {
+        Pay: ({ run, stay }) => {
+          const isSlow = calls++ === 0
+          if (given.hasPaid || !isSlow) bank.add(run.idempotencyKey)
+          return isSlow ? Effect.never : Effect.succeed(stay("paid"))
+        }
+      })
+        .timeout("1 minute")
+        .catchTag("StateTimeout", ({ to }) => to.Closed()),
+      Closed: ({ to }) => Effect.as(Effect.sleep("1 second"), to.Open())
+    })
+    const webhook = account
+      .signal("a", "Pay", undefined, { id: "event-1" })
+      .pipe(Effect.catchTag("NotWaiting", () => Effect.succeed("refused")))
+    return Effect.gen(function* () {
+      yield* Effect.andThen(account.fork(undefined, { id: "a" }), TestClock.adjust(1))
+      const first = yield* Effect.forkChild(webhook)
+      yield* TestClock.adjust("90 seconds")
+      const answers = [yield* Fiber.join(first), yield* webhook, yield* webhook]
+      expect([bank.size, answers]).toEqual([1, given.answers])
+      expect(warnings).toEqual(Array(given.warnings).fill(expect.stringContaining("is refused for its `id`")))
+    }).pipe(Effect.provide(Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))])))
+  })
 })

@@ -46,7 +46,7 @@ export class Turn {
   signal: Received | undefined
   /** Whether the function has not returned yet. */
   isCalling = true
-  /** Whether the function has read its idempotency key. Only known for a signal of a durable run. */
+  /** Whether the function has read its idempotency key. Only known for a request, and for any signal of a durable run. */
   hasReadKey = false
   reply: Option.Option<unknown> = Option.none()
   /** Store in the context of the function. */

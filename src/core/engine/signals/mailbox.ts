@@ -10,6 +10,8 @@ export interface Sent {
   readonly at: number
   /** Sends the reply to the sender; `None` if there will be no reply. */
   readonly answer?: (reply: Option.Option<unknown>) => void
+  /** Notes that the handler of a request may have had an effect under its key. A durable run has this in its metadata instead. */
+  readonly noteUsed?: () => void
 }
 
 /** A signal that has come. */

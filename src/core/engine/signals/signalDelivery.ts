@@ -85,11 +85,24 @@ const ask = (run: Run, sent: Sent, key?: string): Effect.Effect<unknown, NotWait
   const reply = Deferred.await(replied)
   if (key !== undefined) deliveries.set(key, reply)
   run.hooks?.signalled(signal, payload)
+  let isUsed = false
+  const noteUsed = () => {
+    isUsed = true
+  }
   const answer = (reply: Option.Option<unknown>) => {
-    // The run has not taken the signal. It may take the signal when the sender sends it again.
-    if (key !== undefined && Option.isNone(reply)) deliveries.delete(key)
+    // The run has not taken the signal. It would take a repetition under another idempotency key.
+    if (key !== undefined && Option.isNone(reply)) {
+      if (isUsed) deliveries.set(key, Effect.andThen(warnOfUsed(run.workflow, run.id, signal), notWaiting()))
+      else deliveries.delete(key)
+    }
     Deferred.doneUnsafe(replied, Option.match(reply, { onNone: notWaiting, onSome: Exit.succeed }))
   }
-  run.signals.mailbox.put({ ...sent, answer })
+  run.signals.mailbox.put({ ...sent, answer, noteUsed })
   return reply
 }
+
+/** Logs why a refused request is refused again. */
+export const warnOfUsed = (workflow: string, runId: string, signal: string): Effect.Effect<void> =>
+  Effect.logWarning(
+    `Request '${signal}' to run '${runId}' of workflow '${workflow}' is refused for its \`id\`. Its handler may have had an effect before it failed or was cut off. Check that. To have it called under a new idempotency key, send another \`id\``
+  )

@@ -50,6 +50,7 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
   const payload = stored === undefined ? visit.payload : stored.nextAttempt()
   const store = run.storeOver(values)
   turn.store = store
+  const isAnswered = signal !== undefined && run.machine.answered.has(signal.name)
   const frame = {
     ...run.frame(visit.frame),
     call: {
@@ -57,11 +58,10 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
       stored,
       store,
       beside: call.beside,
-      watched: stored && signal && turn,
+      watched: isAnswered ? turn : stored && signal && turn,
       dropChanges: () => values.drop()
     }
   }
-  const isAnswered = signal !== undefined && run.machine.answered.has(signal.name)
   const own = inCall(visit, payload, frame)
   const perform = Effect.suspend(() =>
     call.perform(signal === undefined ? timed(own) : signalled(own, signal.payload, isAnswered))
@@ -94,7 +94,10 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
     if (values instanceof Revocable) values.end()
     call.ended(exit)
     turn.isCalling = false
-    if (!isFinal && isAnswered && turn.hasReadKey) run.metadata.set(usedRequest(signal.number), 1)
+    if (!isFinal && isAnswered && turn.hasReadKey) {
+      if (journal === undefined) signal.noteUsed?.()
+      else run.metadata.set(usedRequest(signal.number), 1)
+    }
     if (!isFinal) return void signals.queue.notify()
     signals.reply(turn)
     return void signals.queue.finish(turn)
