@@ -4,12 +4,14 @@
  */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { isEnded } from "../../core/base/status.ts"
 import { pieceOf } from "../../core/engine/keys/keyUses.ts"
 import type { Turn } from "../../core/engine/signals/SignalQueue.ts"
 import { callOfSignal } from "../../core/engine/storedNames.ts"
 import type { GraphWork } from "../../core/graph/Graph.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { behindCell, handlersName, movingCell, pieces } from "../journal/names.ts"
+import { behindCell, handlersName, movingCell, pieces, unusedVisit } from "../journal/names.ts"
+import { metadataIn } from "./metadata.ts"
 import { overOf } from "./overPart.ts"
 
 type Entries = Readonly<Record<string, string>>
@@ -89,7 +91,7 @@ export const behindEntry = Effect.fnUntraced(function* (
     : { [behindCell]: JSON.stringify({ ...readBehind(run), ...behind }) }
 })
 
-/** Returns the number of the last visit that may have completed work, and is not undone as a whole. */
+/** Returns the number of the last visit that may have had an effect, and is not undone as a whole. */
 const lastKept = Effect.fnUntraced(function* (
   journal: Journal,
   run: LoadedRun
@@ -98,6 +100,8 @@ const lastKept = Effect.fnUntraced(function* (
   const work: GraphWork | null = JSON.parse(handlers[run.visit.place] ?? "null")
   // A journal does not have all completed branches, nor all steps of a child.
   if (work === null || ["split", "forEach", "call"].includes(work.kind)) return run.visit.seq
+  // A step that has failed may have paid before.
+  if (!isEnded(run.status) || metadataIn(run.cells)[unusedVisit] !== run.visit.seq) return run.visit.seq
   const undone = overOf(run)?.undone
   let seq = run.visit.seq - 1
   while (undone?.[seq]?.includes(pieces.state)) seq--

@@ -91,9 +91,12 @@ export const recordedVisit = "keys/recorded"
 /** Name of the number of the last visit whose timers have lost no result of `Durable.once` so far. */
 export const recordedTimes = "keys/times"
 
+/** Name of the number of the visit in which the run has last failed or was cancelled, if no work of that visit has read a key. */
+export const unusedVisit = "keys/unused"
+
 /** Whether a metadata entry is about the keys of visits. */
 export const isAboutKeys = (name: string): boolean =>
-  [noMoreRepeats, unclaimedWait, recordedVisit, recordedTimes].includes(name) ||
+  [noMoreRepeats, unclaimedWait, recordedVisit, recordedTimes, unusedVisit].includes(name) ||
   repeatsPattern.test(name) ||
   readUse(name) !== undefined
 

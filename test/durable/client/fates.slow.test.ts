@@ -283,6 +283,47 @@ describe.each([
     }
   )
 
+  const failedBookings = ["throws", "is cancelled", "had failed in place before", "fails in place again"] as const
+
+  it.live.each(kind === "memory" || isLong ? failedBookings : failedBookings.slice(0, 1))(
+    "a duplicate books nothing twice after `from`, if the task has booked and %s",
+    (how) => {
+      const bank = new Set<string>()
+      const booked = Latch.makeUnsafe()
+      // In this attempt, the task books. All others fail before they read their key.
+      const booking = how === "had failed in place before" ? 2 : 1
+      let attempts = 0
+      let isMended = false
+      const loan = Loan.implement({
+        Await: Loan.wait("Await", { Paid: ({ signal, to }) => to[signal]() }),
+        Book: ({ run, to }) => {
+          if (isMended || ++attempts === booking) bank.add(run.idempotencyKey)
+          if (isMended) return Effect.succeed(to.Mail())
+          if (how === "is cancelled") return Effect.andThen(booked.open, Effect.never)
+          return Effect.die("The answer of the bank is lost")
+        },
+        Both: ({ to }) => to.Done(),
+        Seal: ({ to }) => to.Done(),
+        Mail: ({ to }) => to.Done()
+      })
+      const webhook = Durable.signal(Loan, "l", { signal: "Paid", payload: "Book", id: "event-1" })
+      const end = until(Durable.get(Loan, "l"), ({ status }) => status === "failed" || status === "cancelled")
+      return inProcess(Durable.layer(loan), (warnings) =>
+        Effect.gen(function* () {
+          yield* Effect.andThen(Durable.start(Loan, undefined, { id: "l" }), webhook)
+          if (how === "is cancelled") yield* Effect.andThen(booked.await, Durable.cancel(Loan, "l"))
+          yield* end
+          if (how.includes("in place")) yield* Effect.andThen(Durable.retry(Loan, "l"), end)
+          isMended = true
+          yield* Durable.retry(Loan, "l", { from: { Await: undefined } })
+          yield* Effect.andThen(until(Durable.get(Loan, "l"), isWaiting), webhook)
+          if (warnings.length === 0) yield* Durable.wait(Loan, "l")
+          expect([bank.size, warnings]).toEqual([1, [expect.stringContaining("is ignored for its `id`")]])
+        })
+      )
+    }
+  )
+
   describe.each(["Paid", "Confirmed"] as const)("after a retry, %s with the same id", (signal) => {
     const cases = [
       { handler: "sets", retry: {}, isTaken: true, captured: 0 },

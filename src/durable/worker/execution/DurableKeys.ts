@@ -21,6 +21,7 @@ import { useEntry } from "../../../core/engine/storedNames.ts"
 import { begunAround, type Frame } from "../../../core/engine/undo/frame.ts"
 import type { OtherCallee } from "../../../core/graph/Spec.ts"
 import { storedItems } from "../../encoding/keptItems.ts"
+import { unusedVisit } from "../../journal/names.ts"
 import type { Finality } from "../undo/Finality.ts"
 import { BegunItems, type ItemsOwner } from "./BegunItems.ts"
 
@@ -33,6 +34,8 @@ export class DurableKeys extends RunKeys {
   private readonly owner: KeyOwner
   /** Names of the uses for which the work of the present visit has read a key. */
   private read: Set<string> | undefined = undefined
+  /** Whether this process has given a key to any function of the present visit. */
+  private isUsed = false
 
   constructor(run: Keyed, owner: KeyOwner) {
     const { id, origin = id } = owner.loaded
@@ -45,7 +48,25 @@ export class DurableKeys extends RunKeys {
   }
 
   override get isWatched(): boolean {
-    return this.run.node.catches || this.owner.doubts.arePossible
+    return this.run.node.catches || this.hasSignals || this.owner.doubts.arePossible
+  }
+
+  private get hasSignals(): boolean {
+    return this.owner.run.machine.graph.signals.length > 0
+  }
+
+  /** Notes whether the visit that ends the run has read no key. Only then may a retry with `from` free the ids of earlier signals. */
+  noteEnd(): void {
+    if (!this.hasSignals) return
+    const { metadata, seq } = this.run
+    if (this.isUsed || this.isRestarted) metadata.delete(unusedVisit)
+    else metadata.set(unusedVisit, seq)
+  }
+
+  /** Whether an earlier process may have executed work of the present visit. */
+  private get isRestarted(): boolean {
+    const { resumed, visit } = this.owner
+    return resumed !== undefined && visit.past !== undefined && visit.hasBegun
   }
 
   protected override get mayRepeatCalls(): boolean {
@@ -77,6 +98,7 @@ export class DurableKeys extends RunKeys {
   override enter(seq: number, state: string, payload: unknown): void {
     super.enter(seq, state, payload)
     this.read = undefined
+    this.isUsed = false
   }
 
   override keyFor(use: KeyUse, named: Named | undefined, frame: Frame | undefined): () => string {
@@ -86,6 +108,7 @@ export class DurableKeys extends RunKeys {
       const { doubts } = this.owner
       if (seq === this.run.seq && doubts.arePossible)
         doubts.beforeKey(generation ?? first, typeof use === "string" ? undefined : fingerprintOf(use.input))
+      this.isUsed = true
       this.noteUse(use, seq, generation)
       return this.keyAt(seq, generation)
     }
@@ -93,14 +116,12 @@ export class DurableKeys extends RunKeys {
 
   /** Notes what a key is used for. A retry that goes back gives the key to the same use. */
   private noteUse(use: KeyUse, seq: number, generation: WorkId = first): void {
-    const { earlier, resumed, visit } = this.owner
+    const { earlier } = this.owner
     const { metadata } = this.run
     const nameOf = (kind: UseKind) => useEntry(seq, useName(kind, generation))
     const reading = `${nameOf("catch")}/${generation.number}`
     if (use === "catch") {
-      // An earlier process may have executed the work.
-      const isRestarted = resumed !== undefined && visit.past !== undefined && visit.hasBegun
-      if (!isRestarted && !this.read?.has(reading)) metadata.set(nameOf("catch"), generation.number)
+      if (!this.isRestarted && !this.read?.has(reading)) metadata.set(nameOf("catch"), generation.number)
       if (earlier !== undefined) metadata.set(nameOf("caught"), 1)
       return
     }

@@ -364,6 +364,7 @@ export class Execution implements RunJournal {
       const { host, isLeft, key, parts, run, status, stop } = this
       const { notes } = this.visit
       if (isLeft) return false
+      if (status !== "undoing") this.keys.noteEnd()
       // A rollback that has begun continues, and each of its compensations fails at once.
       if (stop.reason === "terminated" && !this.hasBegunUndo) return false
       if (status !== "undoing") yield* this.finality.beforeRollback ?? Effect.void
