@@ -105,4 +105,4 @@ export const addedStepsOf = (
   )
 
 const addedTo = (journal: Journal, { workflow }: LoadedRun) =>
-  readAdded(journal, workflow, workerOf(journal, workflow)?.code.graph)
+  readAdded(journal, workflow, workerOf(journal, workflow)?.code)

@@ -1,6 +1,7 @@
 /** Compensations that deploys have added to a workflow. Work that was completed before such a deploy has no step in the journal. */
 import { Array, Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import type { Machine } from "../../core/engine/model.ts"
 import type { Graph, GraphPolicy, GraphWork } from "../../core/graph/Graph.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { addedName, handlersName } from "../journal/names.ts"
@@ -8,10 +9,31 @@ import { addedName, handlersName } from "../journal/names.ts"
 /** Time for which a deploy may leave processes of an older version running, in milliseconds. */
 export const longestDeploy: number = 24 * 3600 * 1000
 
-/** What a compensation undoes: the step to a target, a branch, the items of a forEach, or the unfinished work of a state. The last two have an empty name. */
+/** What a compensation undoes. The items of a forEach are a branch with an empty name, and the unfinished work of a state has one, too. */
 interface Compensated {
-  readonly kind: "target" | "branch" | "unfinished"
+  readonly kind: "target" | "branch" | "unfinished" | "unfinished branch"
   readonly name: string
+}
+
+/** The handlers of this process. */
+export interface Code {
+  readonly graph: Graph
+  readonly machine: Pick<Machine, "specs">
+}
+
+/** What the journal has of a handler beside its graph. Releases up to e4a4cf55 do not write it. */
+interface WithUnfinished {
+  /** Branches that have `unfinished`; absent if no branch has a compensation. */
+  readonly unfinishedBranches?: ReadonlyArray<string>
+}
+
+export const unfinishedIn = ({ machine }: Code, state: string): WithUnfinished => {
+  const work = machine.specs.get(state)?.work
+  const all = work?._tag === "split" ? Object.entries(work.compensations) : []
+  if (work?._tag === "forEach" && work.compensation !== undefined) all.push(["", work.compensation])
+  return all.length === 0
+    ? {}
+    : { unfinishedBranches: all.flatMap(([name, { unfinished }]) => (unfinished ? [name] : [])) }
 }
 
 export interface Added extends Compensated {
@@ -44,30 +66,32 @@ export interface AddedCompensations {
   readonly markedSince: number
 }
 
-/** Reads the added compensations. `graph` has the handlers of this process, which may be newer than those of the journal. */
+/** Reads the added compensations. The handlers of `code` may be newer than those of the journal. */
 export const readAdded = (
   journal: Journal,
   workflow: string,
-  graph: Graph | undefined
+  code: Code | undefined
 ): Effect.Effect<AddedCompensations, JournalUnavailable> =>
   Effect.gen(function* () {
     // A deploy writes these notes in the other order.
-    const handlers = graph && (yield* journal.note(handlersName(workflow)))
+    const handlers = code && (yield* journal.note(handlersName(workflow)))
     const text = yield* journal.note(addedName(workflow))
     const now = yield* Clock.currentTimeMillis
     const stored: AddedCompensations =
       text === undefined ? { all: [], markedSince: handlers === undefined ? -1 : now } : JSON.parse(text)
-    if (graph === undefined || handlers === undefined) return stored
+    if (code === undefined || handlers === undefined) return stored
+    const { graph } = code
     const texts = Object.entries<string>(JSON.parse(handlers))
     const before = new Map(texts.map(([state, text]): [string, GraphWork] => [state, JSON.parse(text)]))
     const all = graph.places.flatMap(({ name: state, work }) => {
       if (work === undefined) return []
       const old = before.get(state)
       const had = old === undefined ? [] : compensatedBy(old)
-      return compensatedBy(work).flatMap((one): ReadonlyArray<Added> => {
+      return compensatedBy({ ...work, ...unfinishedIn(code, state) }).flatMap((one): ReadonlyArray<Added> => {
         const isSame = ({ kind, name }: Compensated) => kind === one.kind && name === one.name
         const aside = asideOf(graph, work, one)
-        const isNewWork = old === undefined || (one.kind === "branch" && old.branches?.includes(one.name) === false)
+        const isNewWork =
+          old === undefined || (one.kind.endsWith("branch") && old.branches?.includes(one.name) === false)
         if (!had.some(isSame)) return [{ ...one, state, at: now, isNewWork, aside }]
         return stored.all.flatMap((added) => (added.state === state && isSame(added) ? { ...added, aside } : []))
       })
@@ -80,23 +104,29 @@ export const readAdded = (
   })
 
 /** Stores which compensations the handlers of this process add to those of the journal. */
-export const noteAdded = (journal: Journal, graph: Graph): Effect.Effect<unknown, JournalUnavailable> =>
-  Effect.flatMap(readAdded(journal, graph.name, graph), (added) =>
-    journal.note(addedName(graph.name), JSON.stringify(added))
+export const noteAdded = (journal: Journal, code: Code): Effect.Effect<unknown, JournalUnavailable> =>
+  Effect.flatMap(readAdded(journal, code.graph.name, code), (added) =>
+    journal.note(addedName(code.graph.name), JSON.stringify(added))
   )
 
 /** Returns the compensations that code without them may have missed in a run. */
 export const addedFor = ({ all }: AddedCompensations, { startedAt }: LoadedRun): ReadonlyArray<Added> =>
   all.filter(({ at }) => startedAt <= at + longestDeploy)
 
-const compensatedBy = ({ compensated = false, policies }: GraphWork): ReadonlyArray<Compensated> => {
+const compensatedBy = ({
+  compensated = false,
+  policies,
+  unfinishedBranches
+}: GraphWork & WithUnfinished): ReadonlyArray<Compensated> => {
   const targets = policies.flatMap((policy) => (policy.kind === "compensate" ? policy.targets : []))
   const branches = compensated === true ? [""] : compensated || []
   const hasUnfinished = policies.some((policy) => policy.kind === "compensate" && policy.unfinished)
   return [
     ...(hasUnfinished ? [{ kind: "unfinished", name: "" } as const] : []),
     ...targets.map((name): Compensated => ({ kind: "target", name })),
-    ...branches.map((name): Compensated => ({ kind: "branch", name }))
+    ...branches.map((name): Compensated => ({ kind: "branch", name })),
+    // Any compensated branch of an earlier release may have had it.
+    ...(unfinishedBranches ?? branches).map((name): Compensated => ({ kind: "unfinished branch", name }))
   ]
 }
 

@@ -7,7 +7,7 @@ import { Array, Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { reaches } from "../../core/base/reaches.ts"
 import { first, Generations, type WorkId } from "../../core/engine/keys/idempotencyKeys.ts"
-import { pieceOf } from "../../core/engine/keys/keyUses.ts"
+import { isOfBranch, pieceOf } from "../../core/engine/keys/keyUses.ts"
 import { type Graph, targetsOf } from "../../core/graph/Graph.ts"
 import { readEarlier } from "../encoding/earlierVisits.ts"
 import { readLeft } from "../encoding/leftVisit.ts"
@@ -15,6 +15,7 @@ import { metadataIn } from "../encoding/metadata.ts"
 import { lostText, unknownWork } from "../encoding/withoutSchema.ts"
 import type { Journal, LoadedRun, Over, Part, PartKey, Step, Visit } from "../journal/Journal.ts"
 import { pieces } from "../journal/names.ts"
+import { mayHaveWorked } from "../journal/runStatus.ts"
 import { type Added, type AddedCompensations, addedFor } from "./addedCompensations.ts"
 import { readGeneration, writeGeneration } from "./completedParts.ts"
 import type { Migrations, Way } from "./Migrations.ts"
@@ -50,12 +51,24 @@ export const addedSteps = (
     if (all.length === 0) return { parts, settled }
     const visits = yield* journal.visits(key, since, Number.MAX_SAFE_INTEGER)
     const steps = byVisit(yield* journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER, since))
-    const past = all.some(({ kind }) => kind === "branch") ? yield* journal.past?.(key) ?? Effect.undefined : undefined
+    const past = all.some(({ kind }) => kind.endsWith("branch"))
+      ? yield* journal.past?.(key) ?? Effect.undefined
+      : undefined
     const branches = byVisit(past?.parts ?? [])
     const overParts = yield* journal.over?.(key) ?? Effect.undefined
     const overs = new Map(overParts?.map(({ seq, value }): [number, Over] => [seq, JSON.parse(value)]))
     const rollbacks = [...overs].filter(([seq, { from }]) => from < seq)
     const isRolledBackIn = (seq: number) => rollbacks.some(([end]) => end === seq)
+    /** Whether a visit has stored, owes or has undone a branch. For the items of a forEach, one that is unfinished or undone counts. */
+    const hasMet = (seq: number, name: string) =>
+      [...(steps[seq] ?? []), ...(branches[seq] ?? [])].some((part) =>
+        name === "" ? part.kind === "unfinished" : part.kind !== "target" && part.name === name
+      ) ||
+      Object.keys(overs.get(seq)?.lives ?? {}).some((piece) =>
+        name === "" ? isOfBranch(piece) : piece === pieceOf({ branch: { name } })
+      )
+    /** Steps that ask for unfinished branches. */
+    const ofBranches = new Set<Step>()
     /** Visits whose work has chosen their transition. */
     const completed = new Set<number>()
     for (const [index, visit] of visits.entries()) {
@@ -81,6 +94,17 @@ export const addedSteps = (
         const { aside, at, kind, name } = added
         const mayBeAside = left === "aside" || (aside !== undefined && visit.at <= compensations.markedSince)
         const isByWork = next !== undefined && left !== "moved" && !mayBeAside && overParts !== undefined
+        if (kind === "unfinished branch") {
+          const isCutOff = next === undefined && seq === run.visit.seq && mayHaveWorked(run)
+          // A failed forEach has undone its completed items with any code.
+          const isOpen = isRolledBackIn(seq)
+            ? (name === "" && !added.isNewWork) || !hasMet(seq, name)
+            : isCutOff && !hasMet(seq, name)
+          if (!isOpen || visit.at > at) continue
+          parts.push(unknown(added, seq, ofUnstored + number))
+          ofBranches.add(parts.at(-1)!)
+          continue
+        }
         const step = { seq, state, kind, name, undo: true }
         const ask = (n: number, until = at) => visit.at <= Math.min(at, until) && parts.push(unknown(added, seq, n))
         if (kind === "unfinished") {
@@ -128,6 +152,7 @@ export const addedSteps = (
       repeats(step.seq).some(
         (seq) =>
           (completed.has(seq) && step.n >= ofUnstored) ||
+          (ofBranches.has(step) && hasMet(seq, step.name)) ||
           covers([...(steps[seq] ?? []), ...(added[seq] ?? [])].map(pieceOfPart), step) ||
           isUndone(seq, step)
       )
@@ -169,8 +194,12 @@ const covers = (names: ReadonlyArray<string>, step: Step): boolean =>
 const byVisit = (parts: ReadonlyArray<Part>): Readonly<Record<string, ReadonlyArray<Part>>> =>
   Array.groupBy(parts, ({ seq }) => String(seq))
 
-const unknown = ({ kind, name, state }: Pick<Step, "kind" | "name" | "state">, seq: number, n: number): Step => ({
-  ...{ seq, n, state, kind, name },
+const unknown = (
+  { kind, name, state }: Pick<Added | Step, "kind" | "name" | "state">,
+  seq: number,
+  n: number
+): Step => ({
+  ...{ seq, n, state, kind: kind === "unfinished branch" ? "unfinished" : kind, name },
   ...{ value: unknownWork, undo: true }
 })
 
@@ -193,7 +222,7 @@ const inDeletedVisits = (
   const after = (state: string) => targets.get(state) ?? []
   return all.find(
     ({ at, isNewWork, kind, state }) =>
-      kind !== "unfinished" &&
+      !kind.startsWith("unfinished") &&
       !isNewWork &&
       startedAt <= at &&
       reaches(state, after, (one) => after(one).includes(place))

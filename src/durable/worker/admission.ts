@@ -1,10 +1,10 @@
 /** Decides what becomes of a run that this process has taken from its journal. */
 import { Result } from "effect"
 import { identityOf } from "../../core/base/sameValue.ts"
-import { beginning, readNotes } from "../../core/engine/waits/notes.ts"
+import { readNotes } from "../../core/engine/waits/notes.ts"
 import { type Migrated, migratedCells } from "../encoding/migratedRun.ts"
 import type { Change, LoadedRun, Message } from "../journal/Journal.ts"
-import { hasToQueue, plannedStart, woken } from "../journal/runStatus.ts"
+import { hasToQueue, mayHaveWorked, plannedStart, woken } from "../journal/runStatus.ts"
 import { undoingParts } from "../encoding/overPart.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
 import { metadataFor } from "./execution/repeatedVisits.ts"
@@ -83,18 +83,6 @@ export const decide = (
 
 const isSameJson = (one: string, other: string): boolean =>
   one === other || identityOf(JSON.parse(one)) === identityOf(JSON.parse(other))
-
-/** Whether the present visit may have work that has begun and has not completed. It has none before its start, or while it waits for signals. */
-const mayHaveWorked = ({ notes, parts, recoveries, since, visit }: LoadedRun): boolean => {
-  if (recoveries > 0 || parts.some(({ kind, undo }) => undo || kind === "called")) return true
-  // An operator's retry leaves no notes, but a later status.
-  if (notes === undefined) return since > visit.at
-  const { attempt, begun, calling, firstCall, isExpiring, limits, positions, tries } = readNotes(notes)
-  const isInHandler = calling !== undefined || isExpiring || (firstCall !== undefined && !firstCall.hasStayed)
-  if (attempt > 0 || isInHandler || Object.keys({ ...positions, ...tries }).length > 0) return true
-  // Only a run that parks notes that its attempt has begun.
-  return begun === 0 && limits[beginning] === undefined
-}
 
 const endsRun = ({ kind }: Message): boolean => kind === "cancel" || kind === "terminate"
 

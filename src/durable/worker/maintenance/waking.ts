@@ -6,7 +6,7 @@ import type { Graph } from "../../../core/graph/Graph.ts"
 import { heardAtWork } from "../../../core/graph/heardSignals.ts"
 import type { Journal, Waiting } from "../../journal/Journal.ts"
 import { fingerprintName, handlersName, removedSignalsName } from "../../journal/names.ts"
-import { longestDeploy, noteAdded } from "../../versions/addedCompensations.ts"
+import { type Code, longestDeploy, noteAdded, unfinishedIn } from "../../versions/addedCompensations.ts"
 import { changes, type Fingerprint, fingerprint } from "../../versions/fingerprint.ts"
 import type { AnyMigration } from "../../versions/Migration.ts"
 
@@ -103,8 +103,9 @@ export const heardByWorkers = (
  * Wakes the runs that wait in states whose handlers have changed since the last start. The journal has stored what they wait for as the old
  * handlers defined it. Also stores which compensations are new.
  */
-export const wakeChanged = (journal: Journal, graph: Graph): Effect.Effect<void, JournalUnavailable> =>
+export const wakeChanged = (journal: Journal, code: Code): Effect.Effect<void, JournalUnavailable> =>
   Effect.gen(function* () {
+    const { graph } = code
     const { name: workflow, places } = graph
     const note = handlersName(workflow)
     const handlers = places.flatMap(({ name, work }) => {
@@ -112,7 +113,7 @@ export const wakeChanged = (journal: Journal, graph: Graph): Effect.Effect<void,
       const { kept: _, ...does } = work ?? { policies: [] }
       const hears = heardAtWork(graph, name)
       const said = hears.length === 0 ? does : ({ ...does, hears } satisfies Handled & typeof does)
-      return work === undefined ? [] : [[name, JSON.stringify(said)] as const]
+      return work === undefined ? [] : [[name, JSON.stringify({ ...said, ...unfinishedIn(code, name) })] as const]
     })
     const now: Readonly<Record<string, string>> = Object.fromEntries(handlers)
     const text = JSON.stringify(now)
@@ -120,8 +121,8 @@ export const wakeChanged = (journal: Journal, graph: Graph): Effect.Effect<void,
     if (kept === text) return
     // A first process may be short. Without its handlers, the next one could not see what has changed.
     if (kept === undefined)
-      return void (yield* Effect.uninterruptible(Effect.andThen(noteAdded(journal, graph), journal.note(note, text))))
-    yield* noteAdded(journal, graph)
+      return void (yield* Effect.uninterruptible(Effect.andThen(noteAdded(journal, code), journal.note(note, text))))
+    yield* noteAdded(journal, code)
     const before: typeof now = JSON.parse(kept)
     const changed = Object.keys(before).filter((state) => before[state] !== now[state])
     if (changed.length > 0) yield* wakeAll(journal, { workflow, signals: [], states: changed })

@@ -438,7 +438,7 @@ export class VisitParts implements PartJournal {
     const { host, owner, undoProgress } = this
     const { code, journal } = host
     if (!code.machine.hasCompensations || (undoProgress.value?.from ?? owner.seq) < owner.seq) return Effect.void
-    const reading = Effect.flatMap(readAdded(journal, code.graph.name, code.graph), (added) =>
+    const reading = Effect.flatMap(readAdded(journal, code.graph.name, code), (added) =>
       addedSteps({ ...code, journal }, owner.loaded, added, since)
     )
     return Effect.flatMap(host.waitFor(reading), (change) =>
