@@ -619,3 +619,42 @@ describe("after the function for a deadline has failed", () => {
     })
   })
 })
+
+describe("a function that wakes a run within its second attempt", () => {
+  class Offer extends Workflow.define("Offer")
+    .signal("Accept")
+    .signal("Withdraw")
+    .state("Open", Schema.Void, ["Closed"])
+    .exit("Closed", Schema.Array(Schema.Int))
+    .start("Open") {}
+
+  it.effect.each(["timer", "signal"] as const)("sees that attempt, as does its catch: a %s", (by) => {
+    const seen: Array<number> = []
+    const see = ({ attempt }: { readonly attempt: number }) => seen.push(attempt)
+    const giveUp = (context: { readonly attempt: number }) =>
+      Effect.andThen(
+        Effect.sync(() => see(context)),
+        Effect.fail("over" as const)
+      )
+    const offer = Offer.implement({
+      Open: Offer.wait("Open", { Accept: ({ to }) => to.Closed([]) })
+        .timeout("1 hour")
+        .retry(Schedule.spaced("1 hour"))
+        .after("130 minutes", (context) =>
+          Effect.as(
+            Effect.sync(() => see(context)),
+            context.stay()
+          )
+        )
+        .after("150 minutes", giveUp)
+        .on({ Withdraw: giveUp })
+        .catch(({ attempt, to }) => to.Closed([...seen, attempt]))
+    })
+    const closed = Effect.gen(function* () {
+      yield* Durable.start(Offer, undefined, { id: "o" })
+      if (by === "signal") yield* Effect.delay(Offer.signal("o", "Withdraw"), "140 minutes")
+      return (yield* Durable.wait(Offer, "o")).payload
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(offer), Layer.succeed(Durable.Journal, make(new Memory())))))
+    return Effect.map(passing(closed), (attempts) => assert.deepEqual(attempts, [2, 2, 2]))
+  })
+})

@@ -119,11 +119,17 @@ class Listener implements Beside {
     return run.signals.queue.take(
       this,
       frame,
-      (turn, happening) =>
-        Effect.flatMap(this.call(turn, happening), (result) =>
+      (turn, happening) => {
+        // An attempt that was parked counts, although it has not started again yet.
+        const { attempt } = run
+        run.attempt = Math.max(attempt, run.journal?.visit.notes.begun ?? 0)
+        return Effect.flatMap(this.call(turn, happening), (result) => {
           // The work does not start again, but an earlier process may have started it. Its completed steps are undone.
-          result instanceof StayResult ? this.beforeWork() : this.discard(Exit.succeed(result))
-        ),
+          if (!(result instanceof StayResult)) return this.discard(Exit.succeed(result))
+          run.attempt = attempt
+          return this.beforeWork()
+        })
+      },
       () => (run.journal?.visit.notes.isPostponed ? this.untilWork() : this.besideWork())
     )
   }
