@@ -264,6 +264,37 @@ const lives: Record<string, Life> = {
     steps: [{ id: "S0", undo: true, unfinished: true, guard: "hedge" }],
     faults: [{ step: "S0", refund: true, times: 2 }],
     acts: [{ act: "retry" }]
+  },
+  "an unnamed item of a child in memory keeps its key if its properties come in another order": {
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a", kind: "forEach", source: "table" }], inMemory: true } }],
+    keyOrder: true,
+    events: [{ act: "kill", step: "S0a", on: "answer" }]
+  },
+  "an item of a child in memory is not paid again after a deploy has named it": {
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a", kind: "forEach", source: "table" }], inMemory: true } }],
+    events: [{ act: "deploy", change: "name", of: "S0a", hard: true, step: "S0a", on: "answer" }]
+  },
+  "an item of a child in memory does not pay again by a child of its own if its row has changed": {
+    steps: [
+      {
+        id: "S0",
+        child: {
+          steps: [
+            {
+              id: "S0a",
+              kind: "forEach",
+              source: "table",
+              name: true,
+              child: { steps: [{ id: "S0aa" }], inMemory: true }
+            }
+          ],
+          inMemory: true
+        },
+        retry: "short"
+      }
+    ],
+    extra: "changing",
+    faults: [{ step: "S0aa", how: "after" }]
   }
 }
 

@@ -112,7 +112,9 @@ export const factKinds = {
   /** Whether the handler of a signal, or that of the deadline, has the key of a wait. */
   holder: "holder",
   /** Mark that a generation has ended. */
-  ended: "ended"
+  ended: "ended",
+  /** Fingerprint of an item of a forEach of the child. */
+  item: "item"
 } as const
 
 // Waits of branches and compensations: the names in `positions` and `failures` of the notes. Earlier releases begin these retries anew.

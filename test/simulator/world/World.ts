@@ -28,6 +28,9 @@ export class Process {
   }
 }
 
+/** Length of a trace that only endless work reaches. */
+const mostLines = 20_000
+
 let worlds = 0
 
 export class World {
@@ -64,6 +67,7 @@ export class World {
 
   log(text: string): void {
     this.trace.push(`${this.time.now.toFixed(3).padStart(9)} ${text}`)
+    if (this.trace.length === mostLines) this.violate("never rests", `the trace has ${mostLines} lines`)
   }
 
   /** Ends the life. Only the first violation counts. */

@@ -3,11 +3,13 @@
  * earlier one that had the same state and the same payload: their work keeps its keys, unless it was undone.
  */
 
-import { Result } from "effect"
+import { Effect, Result } from "effect"
+import { hash } from "../../base/hash.ts"
 import { fingerprintOf } from "../../base/sameValue.ts"
 import { factKinds, factPrefix } from "../storedNames.ts"
 import { Generations, originOf, type WorkId } from "./idempotencyKeys.ts"
-import { ItemTexts } from "./itemNames.ts"
+import { ItemTexts, type Naming } from "./itemNames.ts"
+import type { EarlierItem } from "./MissingItems.ts"
 
 /** Visit of a callee, as the keys of its work have it. */
 export interface MatchedVisit {
@@ -24,12 +26,24 @@ export interface KeptWork extends Pick<MatchedVisit, "origin" | "seq"> {
   readonly generation: WorkId
 }
 
-/** Fact about the callees of one origin: the number of a visit, an input, the holder of the key of a wait, or an ended generation. */
+/** Fact about the callees of one origin: the number of a visit, an input, the holder of the key of a wait, an ended generation, or an item. */
 type Fact =
   | readonly [kind: typeof factKinds.visit, origin: string, work: string]
   | readonly [kind: typeof factKinds.input, origin: string, fingerprint: number]
   | readonly [kind: typeof factKinds.holder, origin: string, seq: number, generation: number]
   | readonly [kind: typeof factKinds.ended, origin: string, seq: number, generation: WorkId]
+  | readonly [kind: typeof factKinds.item, place: string, naming: Naming, name: string]
+
+/** The durable run that keeps the facts. */
+interface Keeper {
+  /** Uses of keys that it has noted so far. */
+  readonly metadata: Iterable<readonly [name: string, value: number]>
+  readonly note: (name: string, value: number) => void
+  readonly write: Effect.Effect<void>
+}
+
+/** Largest number of items that the facts have. Each write of the metadata has all of them. */
+const mostItems = 1000
 
 /** Returns a generation that JSON can write. */
 export const asData = ({ branch, call, number, state }: WorkId): WorkId => ({
@@ -49,17 +63,40 @@ export class CalledVisits {
   private readonly states = new Map<string, Map<number, string>>()
   private readonly calls = new Set<string>()
   private readonly texts = new WeakMap<object, string>()
-  private readonly store: ((name: string, value: number) => void) | undefined
+  /** Items that have begun, by place and name. */
+  private readonly items = new Map<string, Map<string, EarlierItem>>()
+  private itemCount = 0
+  private readonly keeper: Keeper | undefined
   /** Texts that have named the items of these callees in this process. */
   readonly itemTexts: ItemTexts = new ItemTexts()
   /** Whether a generation has ended that the journal of the caller does not have. */
   isUnwritten = false
 
-  /** `metadata` has the uses of keys that a durable caller has noted so far, and `store` notes another one. */
-  constructor(metadata: Iterable<readonly [name: string, value: number]> = [], store?: CalledVisits["store"]) {
-    for (const [name, value] of metadata)
+  constructor(keeper?: Keeper) {
+    for (const [name, value] of keeper?.metadata ?? [])
       if (name.startsWith(factPrefix)) this.learn(JSON.parse(name.slice(factPrefix.length)), value)
-    this.store = store
+    this.keeper = keeper
+  }
+
+  get areDurable(): boolean {
+    return this.keeper !== undefined
+  }
+
+  get write(): Effect.Effect<void> {
+    return this.keeper?.write ?? Effect.void
+  }
+
+  itemsAt(place: string): ReadonlyMap<string, EarlierItem> {
+    return this.items.get(place) ?? new Map()
+  }
+
+  /** Notes an item, and returns whether that was needed. Unless items are named by their content, one is enough to show how they are named. */
+  noteItem(place: string, naming: Naming, name: string, fingerprint: () => number): boolean {
+    const items = this.itemsAt(place)
+    if (this.itemCount >= mostItems || items.has(name)) return false
+    if (naming !== "content" && [...items.values()].some((item) => item.naming === naming)) return false
+    this.noteFirst([factKinds.item, place, naming, name], fingerprint())
+    return true
   }
 
   /** Returns a text that is the same for visits with the same content. */
@@ -79,14 +116,17 @@ export class CalledVisits {
     return { origin, seq: kept, generations, initial: new Generations(generations.data) }
   }
 
-  /** Notes the input of a callee. Returns the states of the visits, by number, that earlier callees with that input have not undone. */
-  begin(origin: string, input: unknown): Map<number, string> {
+  /**
+   * Notes the input of a callee. Returns the states of the visits, by number, that earlier callees have not undone. Those with another
+   * input count only if the call `isRepeated`.
+   */
+  begin(origin: string, input: unknown, isRepeated: boolean): Map<number, string> {
     const fingerprint = Result.getOrElse(
       Result.try(() => fingerprintOf(input, this.texts)),
       () => 0
     )
     const fact = [factKinds.input, origin, fingerprint] as const
-    const visits = this.facts.has(JSON.stringify(fact)) ? [...(this.states.get(origin) ?? [])] : []
+    const visits = isRepeated || this.facts.has(JSON.stringify(fact)) ? [...(this.states.get(origin) ?? [])] : []
     this.noteFirst(fact, 1)
     return new Map(visits.filter(([seq]) => !this.generationsOf(origin, seq).hasUndoneWork))
   }
@@ -132,7 +172,7 @@ export class CalledVisits {
     const known = this.facts.get(JSON.stringify(fact))
     if (known !== undefined) return known
     this.learn(fact, value)
-    this.store?.(factPrefix + JSON.stringify(fact), value)
+    this.keeper?.note(factPrefix + JSON.stringify(fact), value)
     return value
   }
 
@@ -145,6 +185,12 @@ export class CalledVisits {
       this.states.set(origin, states.set(value, fact[2].replace(/(\/\w+)?\/\d+$/, "")))
     }
     if (fact[0] === factKinds.ended) this.generationsOf(origin, fact[2]).end(fact[3])
+    if (fact[0] === factKinds.item) {
+      const [, place, naming, name] = fact
+      this.items.set(place, (this.items.get(place) ?? new Map()).set(name, { naming, fingerprint: value }))
+      this.itemCount++
+      if (naming === "content") this.itemTexts.add(value, name)
+    }
   }
 
   private generationsOf(origin: string, seq: number): Generations {
@@ -161,12 +207,22 @@ export interface CalleeVisit {
   readonly state: string
   readonly payload: unknown
   kept: MatchedVisit | undefined
+  place?: string
+}
+
+/** Where a callee is called. */
+interface CallSite {
+  readonly origin: () => string
+  readonly place: () => string
+  /** Whether the call means the work of earlier calls from there, whatever its input is. */
+  readonly isRepeated: boolean
 }
 
 /** What a callee tells its caller. */
 export interface CalleeHooks {
   readonly acts: () => void
-  readonly doubt: (state: string) => void
+  /** `reason` completes a sentence about the state. */
+  readonly doubt: (state: string, reason: string) => void
 }
 
 /** Keys of one callee. A visit is looked up when it first needs a key, so other visits cost neither time nor memory. */
@@ -177,24 +233,26 @@ export class CalleeKeys {
   /** Called when a function of the callee reads its key. */
   onRead: (() => void) | undefined
   private readonly input: unknown
-  private readonly findOrigin: () => string
+  private readonly site: CallSite
   /** Called before a state gets a new key for work that may be the same as earlier work. It may throw. */
-  private readonly doubt: (state: string) => void
+  readonly doubt: CalleeHooks["doubt"]
   private origin: string | undefined
   /** States of the earlier visits that were not undone, and that this callee has not repeated, by number. */
   private remaining: Map<number, string> | undefined
   private readonly visits = new Map<number, MatchedVisit>()
   /** Number of visits so far, by their content. Equal visits of a loop are repeated in their order. */
   private readonly counts = new Map<string, number>()
+  /** The same for the visits that have needed a place. */
+  private readonly placeCounts = new Map<string, number>()
   /** Present visit; `undefined` before the first one. */
   present: CalleeVisit | undefined
 
-  constructor(called: CalledVisits, input: unknown, findOrigin: () => string, { acts, doubt }: CalleeHooks) {
+  constructor(called: CalledVisits, input: unknown, site: CallSite, { acts, doubt }: CalleeHooks) {
     this.acts = acts
     this.doubt = doubt
     this.called = called
     this.input = input
-    this.findOrigin = findOrigin
+    this.site = site
   }
 
   /** Returns a visit as the keys of its work have it. */
@@ -202,16 +260,26 @@ export class CalleeKeys {
     if (visit.kept !== undefined) return visit.kept
     const content = this.called.identify(this.input, visit.state, visit.payload)
     const count = this.counts.get(content) ?? 0
-    this.origin ??= this.findOrigin()
-    this.remaining ??= this.called.begin(this.origin, this.input)
+    this.origin ??= this.site.origin()
+    this.remaining ??= this.called.begin(this.origin, this.input, this.site.isRepeated)
     const work = `${content}/${count}`
     if (!this.called.hasVisit(this.origin, work) && [...this.remaining.values()].some((state) => state === visit.state))
-      this.doubt(visit.state)
+      this.doubt(visit.state, "has another payload or input than in an earlier call, where its work was not undone")
     this.counts.set(content, count + 1)
     visit.kept = this.called.visitOf(this.origin, work, visit.seq)
     this.remaining.delete(visit.kept.seq)
     this.visits.set(visit.seq, visit.kept)
     return visit.kept
+  }
+
+  /** Returns a text that the visit has in each call. Unlike `find`, this does not count as the use of a key. */
+  placeOf(visit: CalleeVisit): string {
+    if (visit.place !== undefined) return visit.place
+    const content = this.called.identify(this.input, visit.state, visit.payload)
+    const count = this.placeCounts.get(content) ?? 0
+    this.placeCounts.set(content, count + 1)
+    visit.place = hash(`${this.site.place()}/${content}/${count}`)
+    return visit.place
   }
 
   /** Returns the visit with a number; `undefined` if it has ended without using a key. */

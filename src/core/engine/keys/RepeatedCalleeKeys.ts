@@ -1,8 +1,9 @@
 /** Keys of a callee in memory whose call may be repeated. A visit that repeats one of an earlier callee has the keys of that one. */
 
-import type { Call } from "../model.ts"
+import type { Call, ItemList, ItemLog } from "../model.ts"
 import { isCallOfSignal } from "../storedNames.ts"
 import type { Frame } from "../undo/frame.ts"
+import { CalleeItems } from "./CalleeItems.ts"
 import {
   asData,
   type CalledVisits,
@@ -18,6 +19,8 @@ import { type GivenIdentity, type Keyed, RunKeys } from "./RunKeys.ts"
 
 export class RepeatedCalleeKeys extends RunKeys {
   private readonly callee: CalleeKeys
+  /** Items of the latest attempt of the present visit. */
+  private items: CalleeItems | undefined
 
   constructor(run: Keyed, given: GivenIdentity, callee: CalleeKeys) {
     super(run, given)
@@ -70,18 +73,48 @@ export class RepeatedCalleeKeys extends RunKeys {
     return this.callee.called.itemTexts
   }
 
+  protected override get place(): string {
+    const { present } = this.callee
+    return present === undefined ? "" : this.callee.placeOf(present)
+  }
+
+  /** A first attempt that finds earlier work has restarted. A later one may choose its input, such as another card, unless it is of an item. */
+  protected override isRepeated({ attempt, generation, isOfAttempt }: Call): boolean {
+    const isOfItem = generation.branch !== undefined && this.items !== undefined
+    return this.callee.called.areDurable && (attempt === 1 || (isOfItem && !isOfAttempt))
+  }
+
+  override itemLog(list: ItemList): ItemLog | undefined {
+    const { called } = this.callee
+    this.items = called.areDurable ? new CalleeItems(called, this.place, list) : undefined
+    return this.items
+  }
+
+  /** Returns the check that an item makes before it uses a key. */
+  private checkOf(named: Named | undefined): () => void {
+    const { callee, items } = this
+    const state = callee.present?.state
+    return () => {
+      const reason = items && named && items.doubts.get(named.name)
+      if (reason !== undefined) callee.doubt(state!, reason)
+    }
+  }
+
   override get calledVisits(): CalledVisits {
     return this.callee.called
   }
 
   override enter(seq: number, state: string, payload: unknown): void {
     super.enter(seq, state, payload)
+    this.items = undefined
     this.callee.present = { seq, state, payload, kept: undefined }
   }
 
   override keyFor(use: KeyUse, named: Named | undefined, frame: Frame | undefined): () => string {
     const read = this.readerOf(use, named, frame)
+    const check = this.checkOf(named)
     return () => {
+      check()
       this.callee.acts()
       this.callee.onRead?.()
       return read()
@@ -131,7 +164,9 @@ export class RepeatedCalleeKeys extends RunKeys {
   override laterCalleeIdOf(generation: WorkId = first): () => string {
     const visit = this.callee.present
     if (visit === undefined) return super.laterCalleeIdOf(generation)
+    const check = this.checkOf(generation.branch)
     return () => {
+      check()
       const { origin, seq } = this.callee.find(visit)
       return calleeIdOf(origin, seq, generation)
     }

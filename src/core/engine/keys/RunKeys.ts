@@ -23,7 +23,7 @@ import {
   type WorkId
 } from "./idempotencyKeys.ts"
 import { ItemTexts } from "./itemNames.ts"
-import type { KeyUse } from "./keyUses.ts"
+import { type KeyUse, pieceOf } from "./keyUses.ts"
 import { presentFormat, type RunFormat } from "./RunFormat.ts"
 import { makeRunId } from "./runId.ts"
 
@@ -202,7 +202,18 @@ export class RunKeys implements Keys {
     if (!this.mayRepeatCalls) return undefined
     const { generation, input } = call
     const oldest = generation.number === 1 ? generation : this.generations.firstOf(generation)
-    return new CalleeKeys(this.calledVisits, input, this.originOfCallee(call, oldest), hooks)
+    const place = () => this.place + pieceOf(generation)
+    const site = { origin: this.originOfCallee(call, oldest), place, isRepeated: this.isRepeated(call) }
+    return new CalleeKeys(this.calledVisits, input, site, hooks)
+  }
+
+  protected isRepeated(_call: Call): boolean {
+    return false
+  }
+
+  /** Text that tells the present visit from the others that share its `calledVisits`. */
+  protected get place(): string {
+    return ""
   }
 
   beforeRun(_call: Call): ReadonlyArray<OtherCallee> {

@@ -49,11 +49,15 @@ export class ItemTexts {
 
   /** `noted` has the names of items by the fingerprints of their contents. */
   constructor(stored: ReadonlyArray<StoredItem> = [], noted: Iterable<readonly [number, string]> = []) {
-    for (const [fingerprint, name] of noted) this.texts.set(fingerprint, withoutNumber(name))
+    for (const [fingerprint, name] of noted) this.add(fingerprint, name)
     for (const one of stored) {
-      if (one.identity !== undefined) this.texts.set(fingerprintOfIdentity(one.identity), withoutNumber(one.name))
+      if (one.identity !== undefined) this.add(fingerprintOfIdentity(one.identity), one.name)
       else if (Predicate.isObjectKeyword(one.item)) this.withoutIdentity.set(one.index, one)
     }
+  }
+
+  add(fingerprint: number, name: string): void {
+    this.texts.set(fingerprint, withoutNumber(name))
   }
 
   /** Returns the text of an object in memory, which the work of an earlier attempt may have changed. */

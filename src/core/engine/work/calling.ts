@@ -52,7 +52,7 @@ const running = (
     isOfAttempt = true
     return attempt
   }
-  if (run.journal !== undefined) Object.defineProperty(context, "attempt", { get: readAttempt })
+  if (run.undoLog !== undefined) Object.defineProperty(context, "attempt", { get: readAttempt })
   // The context has what its type promises.
   const given: unknown = input(context as never)
   if (!isUsable(given)) throw invalidResult(run.workflow, state, `the input of '${callee.name}'`, given)
@@ -68,8 +68,8 @@ const running = (
   let others: ReadonlyArray<OtherCallee> = []
   const call = { input: given, attempt, isOfAttempt, generation: generation ?? first }
   const doubted = new Set<string>()
-  const doubt = (inner: string) => {
-    const reason = `state '${inner}' of the child workflow '${callee.name}' has another payload than in an earlier call, where its work was not undone`
+  const doubt = (inner: string, why: string) => {
+    const reason = `state '${inner}' of the child workflow '${callee.name}' ${why}`
     run.undoLog?.block(
       `${reason}. Check what has taken effect, and use \`Durable.retry\` with \`from\`: the next state skips the call, and this state repeats it under new keys`
     )

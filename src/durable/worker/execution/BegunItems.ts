@@ -11,6 +11,7 @@ import { fingerprintOf } from "../../../core/base/sameValue.ts"
 import { generationOfCallee, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import { isNamed, type Naming, namingOf, namingOfStored, type StoredItem } from "../../../core/engine/keys/itemNames.ts"
 import { itemUse, readItemUse, usesIn } from "../../../core/engine/keys/keyUses.ts"
+import { describeMissing, type EarlierItem, MissingItems } from "../../../core/engine/keys/MissingItems.ts"
 import type { ItemList, ItemLog, Label, NamedItem } from "../../../core/engine/model.ts"
 import { useEntry } from "../../../core/engine/storedNames.ts"
 import { hasItem, type KeptItem, nameOfBranch, readItem, storedItems } from "../../encoding/keptItems.ts"
@@ -29,27 +30,15 @@ export interface ItemsOwner extends Doubted {
   readonly writeMetadata: Effect.Effect<void>
 }
 
-/** An earlier item whose work may have taken effect. Parts of earlier releases do not always show its naming and its content. */
-interface Earlier {
-  /** `other` is a function `name` that the program does not have any more. */
-  readonly naming: Naming | "other" | undefined
-  readonly fingerprint: number | undefined
-}
-
 export class BegunItems implements ItemLog {
   private readonly owner: ItemsOwner
   private readonly list: ItemList
-  /** Names of the items that the visit has had, or the one that it repeats. */
-  private readonly known = new Set<string>()
-  /** Earlier items that the list has not had so far, by their naming. */
-  private readonly missing = new Map<Earlier["naming"], Set<string>>()
-  private readonly byContent = new Map<number, string>()
+  /** Items that the visit has had, or the one that it repeats. */
+  private readonly missing = new MissingItems()
   /** Items that an earlier process has begun and the list has not had so far, with the parts that have their content. */
   private readonly begun: Map<string, Part | undefined>
   /** Numbers of the items that the metadata has, by their naming. */
   private readonly noted = { name: 0, value: 0, content: 0 }
-  /** Earlier item that has come under another name. All other names may have changed, too. */
-  private renamed: string | undefined
   /** Whether earlier items have begun again before the list has had them. */
   private hasTaken = false
 
@@ -61,7 +50,7 @@ export class BegunItems implements ItemLog {
     const repeated = earlier?.workOf(run.seq)
     const [before, own] = [earlier?.usesAt(run.seq) ?? [], usesIn(run.metadata, run.seq)]
     const outdated = list.nameOf === undefined ? [] : outdatedNames(list.nameOf, [...before, ...own])
-    const noted = ({ name, naming }: Named & { readonly naming: Naming }, fingerprint: number): Earlier => ({
+    const noted = ({ name, naming }: Named & { readonly naming: Naming }, fingerprint: number): EarlierItem => ({
       naming: outdated.includes(name) ? "other" : naming,
       fingerprint
     })
@@ -69,23 +58,23 @@ export class BegunItems implements ItemLog {
       const item = readItemUse(use)
       if (item === undefined) continue
       const remains = doubts.remains(repeated!, { state: 1, number: 1, branch: item })
-      this.add(item.name, remains ? noted(item, fingerprint) : undefined)
+      this.missing.add(item.name, remains ? noted(item, fingerprint) : undefined)
     }
     for (const [use, fingerprint] of own) {
       const item = readItemUse(use)
       if (item === undefined) continue
       this.noted[item.naming]++
       // With `unfinished`, all work that was not undone has a part.
-      this.add(item.name, list.hasUnfinished ? undefined : noted(item, fingerprint))
+      this.missing.add(item.name, list.hasUnfinished ? undefined : noted(item, fingerprint))
     }
     for (const [name, part] of this.begun) {
       const [item] = storedItems(part === undefined ? [] : [part])
-      this.add(name, { naming: item && this.namingOf(item), fingerprint: undefined })
+      this.missing.add(name, { naming: item && this.namingOf(item), fingerprint: undefined })
     }
   }
 
   /** Returns the naming of a stored item. The present function `name` shows whether it is the one that has named the item. */
-  private namingOf(stored: StoredItem & KeptItem): Earlier["naming"] {
+  private namingOf(stored: StoredItem & KeptItem): EarlierItem["naming"] {
     const { nameOf } = this.list
     if (nameOf === undefined || stored.identity !== undefined) return namingOfStored(stored)
     // The function may read what is not stored.
@@ -94,41 +83,22 @@ export class BegunItems implements ItemLog {
     return isNamed(stored, name) ? "name" : "other"
   }
 
-  private add(name: string, item: Earlier | undefined): void {
-    this.known.add(name)
-    if (item === undefined) return
-    this.missing.set(item.naming, (this.missing.get(item.naming) ?? new Set<string>()).add(name))
-    if (item.fingerprint !== undefined) this.byContent.set(item.fingerprint, name)
+  private get isMigrated(): boolean {
+    return this.owner.visit.migrated?.hasOtherPayload === true
   }
 
   see({ named: { name } }: NamedItem): void {
-    for (const names of this.missing.values()) names.delete(name)
+    this.missing.see(name)
     this.begun.delete(name)
   }
 
-  /** Returns the name of a missing item that may be the same as a new one. */
-  private repeatedBy({ label, named }: NamedItem): string | undefined {
-    if (this.known.has(named.name)) return undefined
-    if (this.renamed !== undefined) return this.renamed
-    const own = namingOf(label)
-    const mayChange = own === "content" || (own === "value" && this.owner.visit.migrated?.hasOtherPayload === true)
-    for (const [naming = own, names] of this.missing) {
-      if (names.size === 0) continue
-      const [first] = names
-      if (mayChange || naming !== own) return first
-      const same = this.byContent.get(fingerprintOf(label.item))
-      if (same !== undefined && names.has(same)) this.renamed = same
-    }
-    return this.renamed
-  }
-
   awaitsEarlier(item: NamedItem): boolean {
-    return this.repeatedBy(item) !== undefined && this.renamed === undefined
+    return this.missing.isAwaitedBy(item, this.isMigrated)
   }
 
   admit(items: ReadonlyArray<NamedItem>, source: keyof typeof mostNoted): Effect.Effect<void> {
     // A later item may show that all names have changed.
-    for (const item of items) this.repeatedBy(item)
+    for (const item of items) this.missing.repeatedBy(item, this.isMigrated)
     const noted = items.filter((item) => this.isCertain(item) && this.note(item, mostNoted[source]))
     return noted.length === 0 ? Effect.void : this.owner.writeMetadata
   }
@@ -137,9 +107,9 @@ export class BegunItems implements ItemLog {
   private isCertain(item: NamedItem): boolean {
     const { doubts, run, visit } = this.owner
     const { named } = item
-    const repeated = this.repeatedBy(item)
+    const repeated = this.missing.repeatedBy(item, this.isMigrated)
     if (repeated !== undefined) {
-      const reason = `state '${run.state}' has begun item '${repeated}', which \`items\` does not return any more. The new item '${named.name}' may be the same, and would get another idempotency key. Restore the earlier items and their \`name\`, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
+      const reason = `state '${run.state}' ${describeMissing(repeated, named.name)}. Or check what has taken effect, and continue with \`from\``
       // The missing item would be undone, or be complete beside the new one.
       if (this.hasTaken || (this.list.hasUndo && this.begun.size > 0)) doubts.block(reason)
       visit.doubtedItems = (visit.doubtedItems ?? new Map<string, string>()).set(named.name, reason)

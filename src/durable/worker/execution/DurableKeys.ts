@@ -193,7 +193,11 @@ export class DurableKeys extends RunKeys {
 
   override get calledVisits(): CalledVisits {
     const { metadata, seq } = this.run
-    this.called ??= new CalledVisits(this.uses, (name, value) => metadata.set(useEntry(seq, name), value))
+    this.called ??= new CalledVisits({
+      metadata: this.uses,
+      note: (name, value) => metadata.set(useEntry(seq, name), value),
+      write: this.owner.writeMetadata
+    })
     return this.called
   }
 
