@@ -265,6 +265,25 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S0", refund: true, times: 2 }],
     acts: [{ act: "retry" }]
   },
+  "the payment of a failed handler is undone if its request is dropped, and the deadline ends the wait": {
+    steps: [{ id: "S0", kind: "wait", undo: true, unfinished: true, retry: "long", deadline: true, request: "drop" }],
+    faults: [{ step: "S0", how: "after" }]
+  },
+  "a retry does not pay a failed item of `allSettled` again after a deploy has changed its row": {
+    steps: [{ id: "S1", kind: "forEach", undo: true, join: "allSettled", each: "long" }, { id: "S2" }],
+    faults: [{ step: "S1", how: "slow", times: 99 }],
+    events: [{ act: "cancel", step: "S2" }],
+    acts: [{ act: "deploy", change: "rowField", of: "S2" }, { act: "retry" }]
+  },
+  "a retry with another payload does not pay a failed branch of `allSettled` again": {
+    steps: [
+      { id: "S0", undo: true, receipt: true },
+      { id: "S1", kind: "split", undo: true, join: "allSettled" },
+      { id: "S2" }
+    ],
+    faults: [{ step: "S1", how: "after" }, { step: "S2" }],
+    acts: [{ act: "retry" }]
+  },
   "an unnamed item of a child in memory keeps its key if its properties come in another order": {
     steps: [{ id: "S0", child: { steps: [{ id: "S0a", kind: "forEach", source: "table" }], inMemory: true } }],
     keyOrder: true,

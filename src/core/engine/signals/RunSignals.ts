@@ -119,6 +119,12 @@ export class RunSignals implements Signals {
     return true
   }
 
+  hasLostFirstCall(frame: Frame | undefined): boolean {
+    const { hasStayed, life, signal } = this.waitNotes.firstCall ?? {}
+    if (signal === undefined || hasStayed || this.mailbox.includes(signal)) return false
+    return life === (this.run.keys.generationOf(undefined, frame)?.state ?? 1)
+  }
+
   /**
    * Notes that the oldest signal of a wait has the key of the visit. A process that has died may have called its function, and the signal
    * may be dropped before that call is repeated.

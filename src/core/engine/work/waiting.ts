@@ -1,5 +1,5 @@
 /** States that wait for signals, or for a time. */
-import { type Clock, Duration, Effect, Exit } from "effect"
+import { Cause, type Clock, Duration, Effect, Exit } from "effect"
 import { type LimitInput, toLimit } from "../../base/numbersAndTimes.ts"
 import { toGraphPolicy } from "../../graph/fromHandlers.ts"
 import { namesOfTimes } from "../../graph/heardSignals.ts"
@@ -126,6 +126,21 @@ class Wait implements Receiver<Timer> {
   }
 
   private take(): AnyEffect {
+    const { frame, runtime: run } = this.visit
+    const begun = begunAround(frame)
+    if (begun?.frame !== undefined && run.signals.hasLostFirstCall(frame)) {
+      // A transition by another function would finish the work of the state, and leave what this one has done.
+      const undone = run.discard(begun.frame, Cause.interrupt()) ?? Effect.void
+      const renewed = Effect.suspend(() => begun.moveTo(run.keys.generationOf(undefined, frame)))
+      return Effect.andThen(
+        undone,
+        Effect.andThen(renewed, () => this.takeNext())
+      )
+    }
+    return this.takeNext()
+  }
+
+  private takeNext(): AnyEffect {
     const { frame, runtime: run } = this.visit
     const { queue } = run.signals
     return queue.take(
