@@ -174,18 +174,21 @@ export class Doubts {
 
   /**
    * Whether a piece of earlier work may have taken effect, and was not undone. The journal does not name the work that never began. So if it
-   * shows that a compensation was called, that has undone all the work which it covers.
+   * shows that a compensation was called, that has undone all the work which it covers. Only `Join.all` leaves no failed branch behind.
    */
   remains(work: EarlierWork, piece: WorkId): boolean {
     const { earlier, run } = this.owner
     if (!earlier!.keeps(work, piece)) return false
     if (piece.call !== undefined) return true
+    const spec = run.machine.specs.get(run.state)!
     const has = (kind: "branch" | "unfinished", branch?: Named) =>
-      findUndo(run.state, run.machine.specs.get(run.state)!, kind, branch?.name) !== undefined
+      findUndo(run.state, spec, kind, branch?.name) !== undefined
     const ended = Object.keys(work.lives ?? {})
     if (ended.includes(pieces.state) && has("unfinished")) return false
     if (piece.branch === undefined) return true
-    if (work.undone?.some(isOfBranch) && has("branch", piece.branch)) return false
+    const areAllCovered =
+      ("strategy" in spec.work && spec.work.strategy._tag === "all") || has("unfinished", piece.branch)
+    if (areAllCovered && work.undone?.some(isOfBranch) && has("branch", piece.branch)) return false
     return !(ended.some(isOfBranch) && has("unfinished", piece.branch))
   }
 
