@@ -2,7 +2,7 @@
 import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
-import { hasCancellation, withoutCancelled } from "../../core/engine/keys/CancelledCalls.ts"
+import { cancellationOf, withoutCancelled } from "../../core/engine/keys/CancelledCalls.ts"
 import { Generations } from "../../core/engine/keys/idempotencyKeys.ts"
 import { pieceOf, usesIn } from "../../core/engine/keys/keyUses.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
@@ -80,14 +80,14 @@ export const entriesOfCallee = (
     return undefined
   })
 
-/** Returns the entry that lets a run repeat the calls whose cancellation has failed it. Only an operator's retry gets so far. */
+/** Returns the entry that lets a run repeat the call whose cancellation has failed it. Only an operator's retry gets so far. */
 export const liftedCancellations = (
   { codecs }: Starter,
   { cells, reason, status, visit }: LoadedRun
-): Entries | undefined =>
-  status === "failed" && reason !== undefined && hasCancellation(codecs.cause.decode(reason))
-    ? { [metadataCell]: JSON.stringify(withoutCancelled(metadataIn(cells), visit.seq)) }
-    : undefined
+): Entries | undefined => {
+  const failure = status === "failed" && reason !== undefined ? cancellationOf(codecs.cause.decode(reason)) : undefined
+  return failure && { [metadataCell]: JSON.stringify(withoutCancelled(metadataIn(cells), visit.seq, failure.runId)) }
+}
 
 /** Reads the visits of an ended run from the number `from` on. `doubt` says why some work may not keep its key. */
 const readVisits = (client: Starter, run: LoadedRun, from: number) =>

@@ -11,6 +11,7 @@ import { type DurableHost, durableHosts, serve } from "../hosts.ts"
 class Payout extends Workflow.define("Payout")
   .failure(CompensationFailed)
   .failure(RunCancelled)
+  .failure(Schema.String)
   .state("Send", Schema.String, ["Clear"])
   .state("Clear", Schema.String, ["Paid"])
   .exit("Paid")
@@ -30,13 +31,15 @@ class Month extends define("Month").start("Pay") {}
 interface Story {
   /** The run that is started, and the place that fails for two hours. */
   readonly top: "Batch" | "Month"
-  readonly down?: "join" | "Batch" | "Month"
+  readonly down?: "join" | "Batch" | "Month" | "b"
   readonly rule?: object
   /** What repeats the call of the batch within the month, after two hours. */
   readonly again?: "retry" | "guard"
   /** Number of times that an operator retries the failed run. Only the last time is after the second hour. */
   readonly retries?: number
   readonly hasOtherInput?: true
+  /** Whether the operator cancels `b`, too, and the join fails with that cancellation. */
+  readonly failsOfSecond?: true
 }
 
 const hour = 3_600_000
@@ -44,7 +47,7 @@ const hour = 3_600_000
 /** Cancels the payout `stuck` after a minute. Returns the first run and the batches at the end. */
 const play = (host: DurableHost, bank: Bank, story: Story) =>
   Effect.gen(function* () {
-    const { again, down, hasOtherInput, retries = 0, rule = Join.allSettled, top } = story
+    const { again, down, failsOfSecond, hasOtherInput, retries = 0, rule = Join.allSettled, top } = story
     const unlessDown = (place: Story["down"]) =>
       Effect.clockWith((clock) =>
         place === down && clock.currentTimeMillisUnsafe() < 2 * hour ? Effect.fail("down") : Effect.void
@@ -53,14 +56,17 @@ const play = (host: DurableHost, bank: Bank, story: Story) =>
       Send: Payout.task("Send", (c) =>
         Effect.as(bank.pay(c.payload, c), c.to.Clear.after("10 minutes", c.payload))
       ).compensate({ Clear: bank.refund }),
-      Clear: ({ to }) => to.Paid()
+      Clear: ({ payload, to }) => (payload === "b" ? Effect.as(unlessDown("b"), to.Paid()) : Effect.succeed(to.Paid()))
     })
     const batch = Batch.implement({
       Pay: Batch.forEach(
         "Pay",
         () => ["a", "stuck", "b"],
         Workflow.call(Payout, ({ item }) => item)
-      ).join(untyped<typeof Join.allSettled>(rule), ({ to }) => Effect.as(unlessDown("join"), to.Book())),
+      ).join(untyped<typeof Join.allSettled>(rule), ({ results, to }) => {
+        const second = failsOfSecond && results.failures.find(({ item }) => item === "b")
+        return second ? Effect.fail(second.error) : Effect.as(unlessDown("join"), to.Book())
+      }),
       Book: ({ to }) => Effect.as(unlessDown("Batch"), to.Done())
     })
     let input = 0
@@ -85,8 +91,8 @@ const play = (host: DurableHost, bank: Bank, story: Story) =>
     const scenario = Effect.gen(function* () {
       const id = yield* Durable.start(Top, 0)
       yield* Effect.sleep("1 minute")
-      const stuck = (yield* Durable.list(Payout)).find(({ id }) => id.endsWith("stuck"))!
-      yield* Durable.cancel(Payout, stuck.id)
+      for (const { id } of yield* Durable.list(Payout))
+        if (id.endsWith("stuck") || (failsOfSecond && id.endsWith("b"))) yield* Durable.cancel(Payout, id)
       for (let left = retries; left > 0; left--) {
         yield* Effect.sleep(left === retries && retries > 1 ? hour : 2 * hour)
         if (hasOtherInput) input++
@@ -119,7 +125,24 @@ const stories: ReadonlyArray<readonly [what: string, story: Story, status: strin
   ],
   ["is repeated by the retry of a batch that it has failed", { top: "Batch", rule: Join.all, retries: 1 }, "done", all],
   ["is repeated by that of its grandparent", { top: "Month", rule: Join.all, retries: 1 }, "done", all],
-  ["is repeated if a quorum has lacked it", { top: "Month", rule: Join.atLeast(3), retries: 1 }, "done", all]
+  ["stays so if a quorum lacks it", { top: "Month", rule: Join.atLeast(3), retries: 1 }, "failed", []],
+  [
+    "stays so if another cancellation has failed the batch",
+    { top: "Batch", failsOfSecond: true, retries: 1 },
+    "done",
+    two
+  ],
+  ...(["Batch", "Month"] as const).flatMap((top) =>
+    Object.entries({ tolerance: Join.allSettled({ failures: 1 }), quorum: Join.atLeast(2) }).map(
+      ([name, rule]) =>
+        [
+          `stays so in a retried ${top}, if a ${name} has failed of it and an outage`,
+          { top, rule, down: "b", retries: 1 },
+          "done",
+          two
+        ] as const
+    )
+  )
 ]
 
 describe.each(durableHosts)("a cancelled payout, in %s,", (host) => {

@@ -2,7 +2,8 @@
  * Calls of a visit that have failed because an operator has cancelled a run. A new callee would do the cancelled work, so they fail again.
  * A durable run has them among its uses, which a visit hands on to those that repeat it.
  */
-import { type Cause, Predicate, Record } from "effect"
+import { Cause, Record } from "effect"
+import { RunCancelled } from "../../base/Errors.ts"
 import { cancelledFates, cancelledPrefix, readUse } from "../storedNames.ts"
 import type { Named } from "./idempotencyKeys.ts"
 
@@ -22,7 +23,7 @@ export class CancelledCalls {
   constructor(uses: Iterable<readonly [string, number]> = []) {
     for (const [use, value] of uses) {
       if (!use.startsWith(cancelledPrefix)) continue
-      const [branch, id]: [string | null, string] = JSON.parse(use.slice(cancelledPrefix.length))
+      const [branch, id] = callOf(use)
       this.set(branch, id, Record.keys(cancelledFates).find((fate) => cancelledFates[fate] === value)!)
     }
   }
@@ -39,22 +40,27 @@ export class CancelledCalls {
   }
 }
 
-/** Returns metadata in which the cancelled calls of a visit may be repeated. */
+const callOf = (use: string): readonly [branch: string | null, id: string] =>
+  JSON.parse(use.slice(cancelledPrefix.length))
+
+/** Returns metadata in which a visit may repeat its call of the cancelled run `runId`, or else those of callees that may have called it. */
 export const withoutCancelled = (
   metadata: Readonly<Record<string, number>>,
-  seq: number
-): Readonly<Record<string, number>> =>
-  Record.map(metadata, (value, name) => {
+  seq: number,
+  runId: string
+): Readonly<Record<string, number>> => {
+  const calls = Object.entries(metadata).flatMap(([name, fate]) => {
     const use = readUse(name)
-    return use?.seq === seq && use.name.startsWith(cancelledPrefix) ? cancelledFates.over : value
+    return use?.seq === seq && use.name.startsWith(cancelledPrefix) ? [{ name, fate, id: callOf(use.name)[1] }] : []
   })
+  const own = calls.filter(({ id }) => id === runId)
+  const lifted = own.length > 0 ? own : calls.filter(({ fate }) => fate === cancelledFates.below)
+  return { ...metadata, ...Object.fromEntries(lifted.map(({ name }) => [name, cancelledFates.over])) }
+}
 
-/** Whether a cause is `RunCancelled`, or the failure of a join with one. Read from a journal, the latter is no instance of its class. */
-export const hasCancellation = ({ reasons }: Cause.Cause<unknown>): boolean =>
-  reasons.some((reason) => reason._tag === "Fail" && isCancellation(reason.error))
-
-const isCancellation = (error: unknown): boolean =>
-  Predicate.isTagged(error, "RunCancelled") ||
-  (Predicate.hasProperty(error, "failures") &&
-    Array.isArray(error.failures) &&
-    error.failures.some((one) => Predicate.hasProperty(one, "error") && isCancellation(one.error)))
+/** Returns the cancellation that is itself a failure. One among the failures of a join is none: the others may be what a retry is for. */
+export const cancellationOf = ({ reasons }: Cause.Cause<unknown>): RunCancelled | undefined =>
+  reasons
+    .filter(Cause.isFailReason)
+    .map(({ error }) => error)
+    .find((error) => error instanceof RunCancelled)

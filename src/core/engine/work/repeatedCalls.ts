@@ -1,5 +1,5 @@
 /** Calls that start a new run in place of an earlier one. They are refused if that run has final steps, or was cancelled. */
-import { Cause, Effect, Exit } from "effect"
+import { Effect, Exit } from "effect"
 import {
   AllBranchesFailed,
   CompensationFailed,
@@ -8,7 +8,7 @@ import {
   ToleranceExceeded
 } from "../../base/Errors.ts"
 import type { AnyEffect, Callee, RetryOptions } from "../../graph/Spec.ts"
-import { hasCancellation } from "../keys/CancelledCalls.ts"
+import { cancellationOf } from "../keys/CancelledCalls.ts"
 import { generationOfCallee, type WorkId } from "../keys/idempotencyKeys.ts"
 import type { Run, Visit } from "../model.ts"
 
@@ -40,9 +40,8 @@ export const noteEnd = (
 ): Effect.Effect<void> | undefined => {
   // An operator may have retried the callee after its cancellation.
   if (Exit.isSuccess(exit)) return keys.cancelledCall(named) && keys.noteCancelled(named, id, "over")
-  if (!hasCancellation(exit.cause)) return undefined
-  const failure = Cause.squash(exit.cause)
-  return keys.noteCancelled(named, id, failure instanceof RunCancelled && failure.runId === id ? "cancelled" : "below")
+  const cancellation = cancellationOf(exit.cause)
+  return cancellation && keys.noteCancelled(named, id, cancellation.runId === id ? "cancelled" : "below")
 }
 
 /** Makes a retry end with the failure of its attempt, if the next attempt would repeat final steps, or its failure forbids it. */
