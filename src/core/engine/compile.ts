@@ -22,7 +22,15 @@ import {
 } from "./policies.ts"
 import { Checks } from "./schemaChecks.ts"
 import { isPlain, joinItems, joinNamed } from "./split/plan.ts"
-import { computedTimer, equalLayers, equalTimers, retryLayer, timeoutLayer } from "./storedNames.ts"
+import {
+  computedTimer,
+  equalLayers,
+  equalTimers,
+  retryLayer,
+  timeoutLayer,
+  deadlineOfWait,
+  withoutCount
+} from "./storedNames.ts"
 import { checkLimit, instantOf } from "./time.ts"
 import {
   type Choosing,
@@ -144,7 +152,13 @@ const makeNode = (
     waitsFor,
     acceptedSignals: new Set([...waitsFor, ...policySignals]),
     policySignals,
-    timers,
+    timers: [
+      ...(work?._tag === "wait" && work.limit
+        ? [{ name: deadlineOfWait, limit: nameOfTime(work.limit.until, []) }]
+        : []),
+      ...timers.map((name) => ({ name, limit: withoutCount(name) }))
+    ],
+    isWait: work?._tag === "wait",
     needsSignals: early !== undefined || policySignals.size > 0 || (waitsFor.size > 0 && work?._tag !== "wait"),
     rollsBack: place.rollback === true,
     isFinal: place.final === true,

@@ -50,6 +50,9 @@ export const computedTimer = "computed"
 /** Beginning of the names of further timers with the same name. Their number follows, from 2. */
 export const equalTimers = (name: string): string => `${name}-`
 
+/** Returns the name of a timer without that number. */
+export const withoutCount = (name: string): string => name.replace(/(?<=.)-\d+$/, "")
+
 /** Name of a retry of a state. */
 export const retryLayer = "retry"
 

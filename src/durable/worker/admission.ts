@@ -65,8 +65,7 @@ export const decide = (
     const notes = readNotes(loaded.notes)
     // A delay stays. The deadline of a wait means nothing to other work.
     const keepsTimes = notes.begun === 0 || code.machine.specs.get(visit.place)!.work._tag === "wait"
-    const heard = code.machine.nodes.get(visit.place)!.timers.length > 0 ? notes.heard : undefined
-    const times = { ...notes, heard, parts: 0, firstCall: undefined, keyHolder: undefined, hasRefused: undefined }
+    const times = { ...notes, parts: 0, firstCall: undefined, keyHolder: undefined, hasRefused: undefined }
     const standing = { ...woken(loaded, now), notes: loaded.notes && keepsTimes ? JSON.stringify(times) : undefined }
     return { _tag: "Move", change: { next, input, cells: all, taken, standing } }
   }

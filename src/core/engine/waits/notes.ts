@@ -74,6 +74,8 @@ export interface NotesData {
   readonly tries: Readonly<Record<string, Tries>>
   /** Layer of each policy when the notes were written. Notes without `layers` belong to the present policies. */
   readonly layers?: Readonly<Record<string, number>>
+  /** Timers of the state when the notes were written. */
+  readonly timers?: ReadonlyArray<NotedTimer>
   /** Times that the visit hears during its work, if there are any. */
   readonly heard?: HeardNotes | undefined
   /** Present if the function for the deadline of a wait has let the wait continue. */
@@ -124,6 +126,18 @@ export interface HeardNotes {
   readonly times: Readonly<Record<string, StoredTimer>>
 }
 
+/** An `.after` of a state. */
+export interface NotedTimer {
+  /** Its name in the other notes. */
+  readonly name: string
+  /** Its limit in milliseconds, or `computedTimer`. */
+  readonly limit: string
+  /** Its name in idempotency keys, if a deploy has made that another one. */
+  readonly key?: string
+  /** Start of a deadline that a deploy has brought into a waiting visit, until its end is noted. */
+  readonly since?: number | undefined
+}
+
 /** A time that a visit hears. */
 export interface StoredTimer {
   /** Instant at which the time comes, in milliseconds since the epoch; `null` if it does not come again. */
@@ -148,6 +162,8 @@ export interface VisitNotes extends WaitNotes {
   readonly limits: Map<number, number>
   /** End of the earliest time limit. */
   readonly end: number
+  /** Returns the timer of the state with a name. */
+  timer(name: string): NotedTimer
   heard: HeardNotes | undefined
   /** Name of the time whose function an earlier process has called, until this process calls it again. */
   calling: string | undefined

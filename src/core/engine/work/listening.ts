@@ -15,7 +15,7 @@ import { checkLimit, firstDeadlineIn, instantOf, noteFirstDeadline, sleepUntil }
 import type { Frame } from "../undo/frame.ts"
 import { failedBefore, noting } from "../waits/failuresBefore.ts"
 import { Parked, work } from "../waits/notes.ts"
-import { callInTurn, hasStayed, setAgain, storedAlarm, type Timer } from "./turns.ts"
+import { callInTurn, hasStayed, nameInKeys, setAgain, storedAlarm, type Timer } from "./turns.ts"
 
 /** A time that a state hears, and the function for it. */
 export interface HeardTime extends Pick<WaitLimit, "since"> {
@@ -80,8 +80,7 @@ class Listener implements Beside {
     this.clock = clock
     this.names = new Set(heard.signals.keys())
     this.since = journal?.visit.begins ?? signals.beginsAt ?? clock.currentTimeMillisUnsafe()
-    const names = storedNames(heard.times, Object.keys(journal?.visit.notes.heard?.times ?? {}))
-    this.times = heard.times.map((time, index) => this.alarmOf(time, names[index]!))
+    this.times = heard.times.map((time) => this.alarmOf(time))
     this.timesOfWork = storedTimesOf(visit)
     this.hasOvertaken = failedBefore(journal, ofOvertaken) !== undefined
     this.finalAt = visit.node.isFinal ? (signals.beginsAt ?? visit.runtime.undoLog?.finalAt) : undefined
@@ -231,7 +230,7 @@ class Listener implements Beside {
     const alarm = "time" in happening ? happening.time : undefined
     const perform = signal ? this.heard.signals.get(signal.name)! : alarm!.time.perform
     return callInTurn(this.visit, turn, {
-      name: signal ? callOfSignal(signal.number) : callOfTime(run.keys.seq, alarm!.name, alarm!.calls),
+      name: signal ? callOfSignal(signal.number) : callOfTime(run.keys.seq, nameInKeys(alarm!, run), alarm!.calls),
       alarm,
       beside: this.frame,
       perform: (own) => {
@@ -250,16 +249,16 @@ class Listener implements Beside {
     })
   }
 
-  private alarmOf(time: HeardTime, name: string): HeardTimer {
+  private alarmOf(time: HeardTime): HeardTimer {
     const { runtime: run } = this.visit
-    const { since, until } = time
+    const { name, since, until } = time
     const visit = run.journal?.visit
     const notes = visit?.notes
     const hasBegun = notes?.calling === name
     if (notes !== undefined && hasBegun) notes.calling = undefined
     const known = notes?.heard?.times[name]
-    // Until its first call, a time is calculated again if a deploy has changed it, or if it was noted before the work began.
-    if (known !== undefined && ((visit?.hasBegun && name === time.name) || known.calls > 0 || hasBegun))
+    // Until its first call, a time is calculated again if it was noted before the work began.
+    if (known !== undefined && (visit?.hasBegun || known.calls > 0 || hasBegun))
       return { time, name, hasBegun, at: known.at ?? Number.POSITIVE_INFINITY, calls: known.calls }
     const first = since === "first" ? firstDeadlineIn(run.metadata, this.nameOf(time)) : undefined
     if (first !== undefined) {
@@ -288,17 +287,6 @@ class Listener implements Beside {
         times: Object.fromEntries(times.map((time) => [time.name, storedAlarm(time)]))
       }
   }
-}
-
-/**
- * Returns the names of times in the notes of a visit. If a deploy has removed as many times as it has added, it has changed their limits.
- * They keep their names then, and with these their keys and their calls.
- */
-const storedNames = (times: ReadonlyArray<HeardTime>, stored: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const names = times.map(({ name }) => name)
-  const gone = stored.filter((name) => !names.includes(name))
-  const added = names.filter((name) => !stored.includes(name))
-  return gone.length === added.length ? names.map((name) => gone[added.indexOf(name)] ?? name) : names
 }
 
 /** Returns the deadline that the wait or the join of a visit has stored, if any. */

@@ -133,6 +133,9 @@ export const setAgain = (alarm: Timer, { reply }: StayResult, run: Run, clock: C
   run.journal?.visit.notes.noteLimit(alarm.name, limit)
 }
 
+/** Returns the name of a time in idempotency keys. */
+export const nameInKeys = ({ name }: Timer, { journal }: Run): string => journal?.visit.notes.timer(name).key ?? name
+
 /** Returns a time as the notes of a visit have it. */
 export const storedAlarm = ({ at, calls }: Timer): { readonly at: number | null; readonly calls: number } => ({
   at: Number.isFinite(at) ? at : null,

@@ -14,7 +14,7 @@ import { checkLimit, firstDeadlineIn, instantOf, noteFirstDeadline } from "../ti
 import { allOrNothing, type Choosing } from "../undo/compensations.ts"
 import { begunAround, guardStartOf } from "../undo/frame.ts"
 import { type Park, Parked, work } from "../waits/notes.ts"
-import { callInTurn, hasStayed, setAgain, storedAlarm, type Timer } from "./turns.ts"
+import { callInTurn, hasStayed, nameInKeys, setAgain, storedAlarm, type Timer } from "./turns.ts"
 
 /** Parts of a wait that are the same for every visit. */
 interface Plan {
@@ -78,13 +78,15 @@ class Wait implements Receiver<Timer> {
     if (alarm !== undefined) return { ...begun, at: alarm.at ?? Number.POSITIVE_INFINITY }
     const known = notes?.limits.get(work)
     if (known !== undefined) return { ...begun, at: known }
-    const first = since === "first" ? firstDeadlineIn(metadata, node.name) : undefined
+    const from = notes?.timer(deadlineOfWait).since
+    const first = since === "first" && from === undefined ? firstDeadlineIn(metadata, node.name) : undefined
     if (first !== undefined) {
       notes?.noteLimit(deadlineOfWait, typeof until === "function" ? undefined : toLimit(until))
       return { ...begun, at: first }
     }
     const limit = checkLimit("the deadline", valueFor<LimitInput>(this.visit, until), run)
     notes?.noteLimit(deadlineOfWait, limit)
+    if (from !== undefined) return { ...begun, at: instantOf(limit, from) }
     const at = instantOf(limit, this.clock.currentTimeMillisUnsafe())
     return { ...begun, at, limit: Duration.isDuration(limit) ? limit : undefined }
   }
@@ -161,8 +163,10 @@ class Wait implements Receiver<Timer> {
     hooks?.woken(attempt)
     const { signal } = turn
     const alarm = "time" in happening ? happening.time : undefined
-    const hasKey = (alarm?.calls ?? 0) === 0 && signals.claimKey(signal?.number, frame)
-    const name = signal ? callOfSignal(signal.number) : callOfTime(run.keys.seq, deadlineOfWait, alarm!.calls)
+    const time = alarm && nameInKeys(alarm, run)
+    const mayHaveKey = alarm === undefined || (alarm.calls === 0 && time === deadlineOfWait)
+    const hasKey = mayHaveKey && signals.claimKey(signal?.number, frame)
+    const name = signal ? callOfSignal(signal.number) : callOfTime(run.keys.seq, time!, alarm!.calls)
     const perform = signal ? plan.functions.get(signal.name)! : plan.deadline!.perform
     // The compensation of unfinished work knows only one key, so a call with another key needs its own.
     const undo = hasKey ? undefined : begunAround(frame)?.undo

@@ -2,6 +2,7 @@
 import { Duration, Effect, Function, Record } from "effect"
 import type { Limit } from "../../../core/base/numbersAndTimes.ts"
 import type { FirstCall, KeyHolder } from "../../../core/engine/keys/idempotencyKeys.ts"
+import type { Node } from "../../../core/engine/model.ts"
 import { deadlineOfWait, timeoutLayer } from "../../../core/engine/storedNames.ts"
 import { AbandonedAttempts, type Frame } from "../../../core/engine/undo/frame.ts"
 import {
@@ -11,6 +12,7 @@ import {
   type DescribeWait,
   type HeardNotes,
   type Layers,
+  type NotedTimer,
   type NotesData,
   noNotes,
   type Park,
@@ -48,6 +50,7 @@ export class Checkpoint implements VisitNotes {
   /** Whether timeouts start again, because they cannot be matched to the timeouts that had started. */
   readonly restartsTimeouts: boolean
   private readonly layers: Layers
+  private timers: ReadonlyArray<NotedTimer>
   private readonly left = new Map<number, AbandonedAttempts>()
 
   /** Reads notes for the present layers of the policies. Notes of a removed policy are dropped. */
@@ -67,13 +70,15 @@ export class Checkpoint implements VisitNotes {
       limits,
       over = {},
       parts,
+      timers,
       tries
     }: NotesData = noNotes,
-    layers: Layers
+    { layers, timers: present }: Pick<Node, "layers" | "timers">
   ) {
     const { layerNow, restartsTimeouts } = noted === undefined ? byPosition : compareLayers(noted, layers, limits)
     this.restartsTimeouts = restartsTimeouts
     this.layers = layers
+    this.timers = timers ?? present
     this.heard = heard
     this.alarm = alarm
     const isForEarlier = keyHolder === "time" && firstCall !== undefined && alarm === undefined
@@ -113,13 +118,15 @@ export class Checkpoint implements VisitNotes {
   get ofCalls(): Partial<NotesData> {
     const { alarm, durations, firstCall, heard } = this
     const keyHolder = this.keyHolder ?? (firstCall !== undefined && firstCall.signal === undefined ? "time" : undefined)
-    return {
+    const calls: Partial<NotesData> = {
       ...(heard && { heard }),
       ...(alarm && { alarm }),
       ...(durations.size > 0 && { durations: [...durations] }),
       ...(keyHolder && { hasRefused: true, keyHolder }),
       ...(firstCall && { firstCall })
     }
+    const hasTimes = Object.keys(calls).length > 0 || this.deadline !== undefined || this.limits.has(work)
+    return hasTimes && this.timers.length > 0 ? { ...calls, timers: this.timers } : calls
   }
 
   /** Returns the notes from which another process restarts the visit: those that the journal has, with the calls and times since. */
@@ -136,7 +143,12 @@ export class Checkpoint implements VisitNotes {
     const isFirst = this.deadline === undefined && !this.limits.has(work)
     this.deadline = until
     this.limits.set(work, until)
+    this.timers = this.timers.map(({ since: _, ...timer }) => timer)
     return isFirst
+  }
+
+  timer(name: string): NotedTimer {
+    return this.timers.find((timer) => timer.name === name)!
   }
 
   noteLimit(name: string, limit: Limit | undefined): void {
@@ -165,10 +177,16 @@ export class Checkpoint implements VisitNotes {
     return Math.min(...this.limits.values())
   }
 
-  /** Earliest time that the visit hears, in milliseconds since the epoch. A deploy may have left its state without timers. */
-  hearsAt({ timers }: { readonly timers: ReadonlyArray<string> }): number {
-    const times = timers.length > 0 ? Object.values(this.heard?.times ?? {}) : []
+  /** Earliest time that the visit hears, in milliseconds since the epoch. */
+  get hearsAt(): number {
+    const times = Object.values(this.heard?.times ?? {})
     return Math.min(...times.map(({ at }) => at ?? Number.POSITIVE_INFINITY))
+  }
+
+  /** Whether a deploy has brought a timer whose time is not noted yet. */
+  get hasNewTimer(): boolean {
+    const { heard, timers } = this
+    return heard !== undefined && timers.some(({ name }) => name !== deadlineOfWait && !(name in heard.times))
   }
 
   /** Start of a postponed visit, in milliseconds since the epoch; `undefined` if the visit is not postponed. */

@@ -1,15 +1,9 @@
-import type { NamedItem, StoredVisit, VisitPast } from "../../../core/engine/model.ts"
-import {
-  afterPause,
-  callingNotes,
-  type Layers,
-  type NotesData,
-  noNotes,
-  readNotes
-} from "../../../core/engine/waits/notes.ts"
+import type { NamedItem, Node, StoredVisit, VisitPast } from "../../../core/engine/model.ts"
+import { afterPause, callingNotes, type NotesData, noNotes, readNotes } from "../../../core/engine/waits/notes.ts"
 import type { Migrated } from "../../encoding/migratedRun.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { Checkpoint } from "./Checkpoint.ts"
+import { forPresentTimers } from "./presentTimers.ts"
 
 /** A run that was loaded in a visit. */
 interface Loaded {
@@ -28,8 +22,9 @@ export class CurrentVisit implements StoredVisit {
   readonly past: VisitPast | undefined
   /** Start of the work, if it is not the time of the transition. */
   private readonly began: number | undefined
-  /** Layers of the policies of the state. */
-  private readonly layers: Layers
+  private readonly node: Node
+  /** Whether a deploy has changed the timers so that the visit cannot continue. Its notes are those of the former timers then. */
+  readonly hasMovedTimer: boolean
   /** Notes of the visit; `undefined` until there is something to remember. */
   notesIfAny: Checkpoint | undefined
   /** Notes with which the visit was loaded, or has last rested. */
@@ -44,14 +39,17 @@ export class CurrentVisit implements StoredVisit {
   callingItems: Map<string, NamedItem> | undefined
 
   /** `at` is the time of the transition to the visit. `loaded` is absent if this process has made that transition. */
-  constructor(seq: number, at: number, layers: Layers, loaded?: Loaded) {
+  constructor(seq: number, at: number, node: Node, loaded?: Loaded) {
     const text = loaded?.run.notes
     const stored = readNotes(text)
     const { endedAt } = stored
-    this.loaded = endedAt === undefined ? stored : afterPause({ ...stored, endedAt: undefined }, endedAt, loaded!.now)
-    const notes = text === undefined ? undefined : new Checkpoint(this.loaded, layers)
+    const resumed = endedAt === undefined ? stored : afterPause({ ...stored, endedAt: undefined }, endedAt, loaded!.now)
+    const present = forPresentTimers(resumed, node, at)
+    this.hasMovedTimer = present.inDoubt
+    this.loaded = present.notes
+    const notes = text === undefined ? undefined : new Checkpoint(this.loaded, node)
     this.seq = seq
-    this.layers = layers
+    this.node = node
     this.notesIfAny = notes
     this.calling = notes?.calling
     this.migrated = loaded?.migrated
@@ -70,7 +68,7 @@ export class CurrentVisit implements StoredVisit {
   }
 
   get notes(): Checkpoint {
-    this.notesIfAny ??= new Checkpoint(undefined, this.layers)
+    this.notesIfAny ??= new Checkpoint(undefined, this.node)
     return this.notesIfAny
   }
 

@@ -9,7 +9,6 @@ import type { Call } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { isCallOfSignal, useEntry } from "../../../core/engine/storedNames.ts"
 import { findUndo } from "../../../core/engine/undo/compensations.ts"
-import { work as workLayer } from "../../../core/engine/waits/notes.ts"
 import { type EarlierVisit, type EarlierVisits, type EarlierWork, usesOf } from "../../encoding/earlierVisits.ts"
 import { doubtedVisit, pieces } from "../../journal/names.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
@@ -76,29 +75,6 @@ export class Doubts {
       )
     const reason = branch && visit.doubtedItems?.get(branch.name)
     if (reason !== undefined) this.block(reason)
-  }
-
-  /**
-   * Returns the reason for a block if a deploy has turned the deadline of a wait into another timer, or the reverse, after its function was
-   * called. The two have other keys, and the notes do not show whether it is the same function.
-   */
-  ofMovedTimer(): string | undefined {
-    const { run, visit } = this.owner
-    const { alarm, calling, heard, isExpiring, limits } = visit.loaded
-    if (alarm === undefined && !isExpiring && heard === undefined) return undefined
-    const handler = run.machine.specs.get(run.state)?.work
-    if (handler?._tag !== "wait") return undefined
-    const { timers } = run.node
-    const stored = Object.entries(heard?.times ?? {})
-    const hasExpired = alarm !== undefined || isExpiring === true
-    const lacksCalled = stored.some(([name, { calls }]) => !timers.includes(name) && (calls > 0 || name === calling))
-    const isMoved =
-      handler.limit === undefined
-        ? hasExpired && timers.length > stored.length
-        : lacksCalled && timers.length < stored.length && !hasExpired && limits[workLayer] === undefined
-    if (!isMoved) return undefined
-    const where = handler.limit === undefined ? "directly after `wait`" : "after another policy"
-    return `an \`.after\` of state '${run.state}' has been called, and a deploy has moved or replaced it, so it may be called again under a new idempotency key. Deploy it ${where} again, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
   }
 
   /** Throws if a durable child may not start. It cannot know which keys a child in memory has used for the same call. */

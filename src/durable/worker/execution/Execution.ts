@@ -41,6 +41,7 @@ import { Inbox } from "./Inbox.ts"
 import { joined } from "./joined.ts"
 import { KeptEvents } from "./KeptEvents.ts"
 import { isCompensationFailed, statusAfter, statusOfFailure, statusRecord } from "./nextStatus.ts"
+import { describeMovedTimer } from "./presentTimers.ts"
 import { Parking } from "./Parking.ts"
 import { inputReader, ReadBack } from "./ReadBack.ts"
 import { isWait, noteRepeats } from "./repeatedVisits.ts"
@@ -95,7 +96,7 @@ export class Execution implements RunJournal {
     this.loaded = loaded
     this.status = loaded.status
     this.reason = loaded.reason
-    this.visit = new CurrentVisit(visit.seq, visit.at, node.layers, { run: loaded, isNew, now: host.now(), migrated })
+    this.visit = new CurrentVisit(visit.seq, visit.at, node, { run: loaded, isNew, now: host.now(), migrated })
     this.resumed = whyResumed(loaded, this.visit)
     this.cells = cells
     this.values = new ReadBack(codecs, inputReader(codecs, graph.start, loaded.input), visit)
@@ -179,16 +180,15 @@ export class Execution implements RunJournal {
     const isOver = timeLeft !== undefined && !Duration.isPositive(timeLeft)
     if ((stopped !== undefined || isOver) && this.loaded.recoveries > 0) run.signalsIfAny?.presumeFirstCall()
     if (stopped !== undefined && stopped !== "paused") return startUnwinding(run, Cause.interrupt())
-    const moved = stopped === undefined && !isOver ? this.doubts.ofMovedTimer() : undefined
-    if (moved !== undefined) {
-      this.stop.block(moved, {})
+    if (stopped === undefined && !isOver && this.visit.hasMovedTimer) {
+      this.stop.block(describeMovedTimer(run.state), {})
       return Effect.interrupt
     }
     if (stopped === undefined && this.inbox.mayMiss(run.node))
       return Effect.flatMap(this.inbox.readSignals, () => this.begin())
     // While a run waits, its state still hears the signals and times of its policies. It handles them at once.
     const hasNews = () =>
-      run.signalsIfAny?.mailbox.has(run.node.policySignals) || notes!.hearsAt(run.node) <= host.now()
+      run.signalsIfAny?.mailbox.has(run.node.policySignals) || notes!.hearsAt <= host.now() || notes!.hasNewTimer
     if (stopped === undefined && (isOver || notes === undefined || notes.isDue(host.now()) || hasNews())) {
       if (!this.visit.hasBegun) run.signalsIfAny?.arrive(run.node)
       return notes?.restartsTimeouts ? Effect.andThen(warnOfTimeouts(run), start(run, payload)) : start(run, payload)
@@ -318,7 +318,7 @@ export class Execution implements RunJournal {
     // A cancellation between the write and this code would undo the previous visit. The journal would reject that.
     const { parts: completed, taken } = this.inbox.withTurns(parts.takeCompleted(), commands)
     return this.writeThen({ next, standing, taken, parts: completed, forgotten }, () => {
-      this.visit = new CurrentVisit(this.seq + 1, at, node.layers)
+      this.visit = new CurrentVisit(this.seq + 1, at, node)
       this.values.enter(next)
       parts.clear()
       run.commit()

@@ -152,7 +152,7 @@ export class IdleRun {
     const limits =
       first.length > 0
         ? [notes.positions.all.get(ofRollback)?.until]
-        : [...[...notes.limits].map(({ until }) => until), visit.notes.end, visit.notes.hearsAt(run.node)]
+        : [...[...notes.limits].map(({ until }) => until), visit.notes.end, visit.notes.hearsAt]
     const times = [
       ...waits.map(({ needsProcess, until }) => (needsProcess ? host.now() : until)),
       ...limits,

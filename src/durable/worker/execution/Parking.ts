@@ -181,8 +181,8 @@ export class Parking implements JournalWaits {
   /** Status of a run that waits until its own deadline, or the first deadline of its visit. */
   private waiting(rest: Partial<StatusRecord>): StatusRecord {
     const { deadline = Number.POSITIVE_INFINITY } = this.owner.loaded
-    const { run, visit } = this.owner
-    const wakeAt = Math.min(deadline, visit.notes.end, visit.notes.hearsAt(run.node))
+    const { visit } = this.owner
+    const wakeAt = Math.min(deadline, visit.notes.end, visit.notes.hearsAt)
     return statusRecord("waiting", this.host.now(), { ...rest, wakeAt })
   }
 }

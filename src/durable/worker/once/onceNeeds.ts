@@ -16,9 +16,9 @@ export const signalOfKey = (key: string, origin: string): number | undefined => 
 
 /** Whether a key is that of a call for a time, and the stored notes of its visit count that call as done. */
 export const isCountedTime = (key: string, notes: string | undefined): boolean => {
-  const { alarm, heard } = readNotes(notes)
+  const { alarm, heard, timers } = readNotes(notes)
   return Object.entries({ ...heard?.times, ...(alarm && { [deadlineOfWait]: alarm }) }).some(([name, { calls }]) => {
-    const [, ...waitSet] = key.split(timerOf("", name))
+    const [, ...waitSet] = key.split(timerOf("", timers?.find((timer) => timer.name === name)?.key ?? name))
     const match = waitSet.length === 0 ? null : /^(?:\.(\d+))?(?:\/\d+)?$/.exec(waitSet.at(-1)!)
     return match !== null && Number(match[1] ?? 1) <= calls
   })

@@ -204,16 +204,21 @@ describe("a reminder that a deploy moves", () => {
   const look = Effect.andThen(minute, Durable.get(Bill, "o"))
   const cases = [true, false].flatMap((isDeadline) => [true, false].map((isCutOff) => ({ isDeadline, isCutOff })))
 
-  it.effect.each(cases)("blocks its run until the old order is back: %o", ({ isCutOff, isDeadline }) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      if (isCutOff) office.hanging.add("reminder")
-      yield* office.process(billing(office, isDeadline), Durable.start(Bill, undefined, { id: "o" }), "crash")
-      const go = Effect.andThen(Durable.signal(Bill, "o", { signal: "Go", payload: undefined }), look)
-      assertBlocked(yield* office.process(billing(office, !isDeadline), go), /a deploy has moved or replaced it/)
-      const again = Effect.andThen(Durable.retry(Bill, "o"), look)
-      assert.strictEqual((yield* office.process(billing(office, isDeadline), again)).status, "done")
-      office.bank.check("reminder")
-    })
+  it.effect.each(cases)(
+    "is sent once. During its call under the key of the visit, it blocks its run: %o",
+    ({ isCutOff, isDeadline }) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        if (isCutOff) office.hanging.add("reminder")
+        yield* office.process(billing(office, isDeadline), Durable.start(Bill, undefined, { id: "o" }), "crash")
+        const go = Effect.andThen(Durable.signal(Bill, "o", { signal: "Go", payload: undefined }), look)
+        let run = yield* office.process(billing(office, !isDeadline), go)
+        if (isCutOff && isDeadline) {
+          assertBlocked(run, /a deploy has moved or replaced it/)
+          run = yield* office.process(billing(office, isDeadline), Effect.andThen(Durable.retry(Bill, "o"), look))
+        }
+        assert.strictEqual(run.status, "done")
+        office.bank.check("reminder")
+      })
   )
 })
