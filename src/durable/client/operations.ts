@@ -199,7 +199,7 @@ const goBack = (
 export const stepsLeft = (client: Client, id: string): Effect.Effect<ReadonlyArray<Step>, Failure> =>
   Effect.gen(function* () {
     const run = yield* client.find(id)
-    const stored = yield* client.journal.toUndo(run.key, undefined, Number.MAX_SAFE_INTEGER)
+    const stored = yield* allToUndo(client, run.key)
     const added = beforeRollback.includes(run.status) ? yield* addedStepsOf(client, run) : []
     const all = [...stored, ...added].sort((one, other) => other.seq - one.seq || other.n - one.n)
     const steps = yield* withoutIdleCalls(client.journal, all)
@@ -217,7 +217,12 @@ const beforeRollback: ReadonlyArray<RunStatus> = ["running", "waiting", "queued"
 export const undoAgain = (client: Client, id: string): Effect.Effect<void, Failure | RunNotReady> =>
   Effect.gen(function* () {
     const run = yield* client.find(id)
-    if (run.status === "failed") yield* undoCalleesAgain(client, run)
+    const hasFailedSo = ({ reason }: LoadedRun) =>
+      Effect.succeed(reason !== undefined && client.codecs.cause.decode(reason).reasons.some(isCompensationFailed))
+    if (run.status === "failed")
+      yield* reviseCallees(client, run, "undoAgain", hasFailedSo, (callee, now) =>
+        Effect.succeed(undoingAgain(client, callee, now))
+      )
     yield* revise(client, id, "undoAgain", "a run that is failed", ["failed"], (run, now) =>
       undoingAgain(client, run, now)
     )
@@ -231,23 +236,30 @@ const undoingAgain = (client: Client, { notes, reason }: LoadedRun, now: number)
   })
 })
 
-/** The callees come first, so that their caller finds them undoing, and waits for their ends. */
-const undoCalleesAgain = (client: Client, { key }: LoadedRun): Effect.Effect<void, JournalUnavailable> =>
+/** Changes the failed runs that have steps of a run to undo, the deepest first. So a caller finds its callees undoing, and waits for them. */
+const reviseCallees = (
+  client: Client,
+  { key }: LoadedRun,
+  action: OperatorActionName,
+  isMeant: (callee: LoadedRun) => Effect.Effect<boolean, JournalUnavailable>,
+  changeOf: (callee: LoadedRun, now: number) => Effect.Effect<Revision, JournalUnavailable>
+): Effect.Effect<void, JournalUnavailable> =>
   Effect.gen(function* () {
     const { journal } = client
-    for (const { name, value } of (yield* journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER)).flatMap(
-      calledRunOf
-    )) {
+    for (const { name, value } of (yield* allToUndo(client, key)).flatMap(calledRunOf)) {
       const callee = yield* journal.find(JSON.parse(value), name)
-      if (callee?.status !== "failed" || callee.reason === undefined) continue
-      if (!client.codecs.cause.decode(callee.reason).reasons.some(isCompensationFailed)) continue
-      yield* undoCalleesAgain(client, callee)
+      if (callee?.status !== "failed" || !(yield* isMeant(callee))) continue
+      yield* reviseCallees(client, callee, action, isMeant, changeOf)
       const now = yield* Clock.currentTimeMillis
-      const cells = cellOf("undoAgain", yield* Operator, now)
-      const change = { ...undoingAgain(client, callee, now), cells, run: callee.key, seq: callee.visit.seq }
+      const cells = cellOf(action, yield* Operator, now)
+      const change = { ...(yield* changeOf(callee, now)), cells, run: callee.key, seq: callee.visit.seq }
       if (yield* journal.revise(change, ["failed"])) workerOf(journal, callee.workflow)?.wake(now)
     }
   })
+
+type Revision = Pick<Change, "settled"> & { readonly standing: StatusRecord }
+
+const allToUndo = ({ journal }: Client, key: number) => journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER)
 
 /** Returns the original reason of a rollback, also if the run has failed because of a compensation. A rollback at an exit has no reason. */
 const firstReason = ({ codecs }: Client, reason: string): string | undefined => {
@@ -260,18 +272,24 @@ const firstReason = ({ codecs }: Client, reason: string): string | undefined => 
   return failure.exit === undefined ? codecs.cause.encode(failure.cause) : undefined
 }
 
-/** Records that an operator has undone by hand what a run could not undo. */
+/** Records that an operator has undone by hand what a run could not undo, and its failed callees. */
 export const resolve = (client: Client, id: string, why: string): Effect.Effect<void, Failure | RunNotReady> =>
   Effect.gen(function* () {
     const run = yield* client.find(id)
-    const settled = yield* client.journal.toUndo(run.key, undefined, Number.MAX_SAFE_INTEGER)
+    const settled = yield* allToUndo(client, run.key)
     const reason = client.codecs.cause.encode(Cause.fail(why))
-    // Releases up to e4a4cf55 have given this status to a run that was terminated in its rollback.
-    const from = run.status === "cancelled" && (yield* isOwing(client, run)) ? "cancelled" : "failed"
-    yield* revise(client, id, "resolve", "a run that is failed", [from], (_, now) => ({
+    const resolved = (settled: ReadonlyArray<Step>, now: number): Revision => ({
       settled,
       standing: going(now, { status: "undone", wakeAt: undefined, reason })
-    }))
+    })
+    // Releases up to e4a4cf55 have given this status to a run that was terminated in its rollback.
+    const from = run.status === "cancelled" && (yield* isOwing(client, run)) ? "cancelled" : "failed"
+    const hasSteps = ({ key }: LoadedRun) => Effect.map(allToUndo(client, key), ({ length }) => length > 0)
+    if (run.status === from)
+      yield* reviseCallees(client, run, "resolve", hasSteps, ({ key }, now) =>
+        Effect.map(allToUndo(client, key), (steps) => resolved(steps, now))
+      )
+    yield* revise(client, id, "resolve", "a run that is failed", [from], (_, now) => resolved(settled, now))
   })
 
 /** Starts a new run from a visit of an existing run, with the same input and the store as it was then. */

@@ -137,3 +137,19 @@ it.live("a run that an earlier release has terminated while it owed a refund is 
     yield* shop.process(kinds["unfinished work"](shop), operating)
   })
 )
+
+it.live("`resolve` settles the failed child of a run, too, so that retention deletes both", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    shop.bank.isDown = true
+    const operating = Effect.gen(function* () {
+      const journal = yield* Durable.Journal
+      yield* Effect.andThen(start, ended)
+      yield* Durable.resolve(Order, "o", "refunded by hand")
+      const purged = (workflow: string) => journal.purge(workflow, "undone", Number.MAX_SAFE_INTEGER, 10)
+      assert.deepStrictEqual([yield* purged("Order"), yield* purged("Child")], [1, 1])
+    })
+    yield* shop.process(kinds["a durable child"](shop), operating)
+    shop.bank.check("card")
+  })
+)
