@@ -1,13 +1,21 @@
 import { Function, Predicate } from "effect"
 
+/** Depth to which an item is kept for later. A row with a link to the next one must not bring all others with it. */
+export const itemDepth = 32
+
 /**
  * Returns a deep copy of data: plain objects, lists, Dates, Maps, Sets and bytes. `other` decides what takes the place of any other object,
- * such as an instance of a class. By default, it stays as it is.
+ * such as an instance of a class. By default, it stays as it is. So does what is within more than `mostDepth` objects.
  */
-export const copyOf = <A>(value: A, other: (value: object) => unknown = Function.identity): A => {
+export const copyOf = <A>(
+  value: A,
+  other: (value: object) => unknown = Function.identity,
+  mostDepth = Number.POSITIVE_INFINITY
+): A => {
   if (typeof value !== "object") return value
   // An object may occur several times, and may contain itself.
   const copies = new Map<object, object>()
+  let depth = 0
   const copy = (part: unknown): unknown => {
     if (typeof part !== "object" || part === null) return part
     const prototype: unknown = Object.getPrototypeOf(part)
@@ -15,10 +23,13 @@ export const copyOf = <A>(value: A, other: (value: object) => unknown = Function
     if (prototype === Uint8Array.prototype && part instanceof Uint8Array) return part.slice()
     const known = copies.get(part)
     if (known !== undefined) return known
+    if (depth >= mostDepth) return part
     const made = emptyLike(part, prototype)
     if (made === undefined) return other(part)
     copies.set(part, made)
+    depth++
     fill(made, part, copy)
+    depth--
     return made
   }
   // The copy has the form of the value.

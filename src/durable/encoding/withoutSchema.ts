@@ -1,6 +1,7 @@
 /** Values that a compensation needs, and that no schema stores: the items of a forEach, and results that their schema refuses. */
 import { DateTime, Predicate, Record, Result } from "effect"
 import { Base64 } from "effect/encoding"
+import { itemDepth } from "../../core/base/copyOf.ts"
 import { failingOnRead, Unreadable } from "../../core/engine/undo/unreadable.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
 import type { ValueCodec } from "./codecs.ts"
@@ -23,18 +24,24 @@ export interface StoredData {
   readonly isWhole: boolean
 }
 
-/** Writes a value without a schema; `undefined` if it has more than `limit` bytes, or is no data at all. */
+/** One error for all values, as a stack costs more than writing a row. */
+const noData = /* @__PURE__ */ new Error("no data")
+
+/** Writes a value without a schema; `undefined` if it has more than `limit` bytes, or is no data at all. Deep parts are lost. */
 export const writeData = (whole: unknown, limit: number): StoredData | undefined => {
   let isWhole = true
+  /** Least size of the data so far. */
+  let size = 0
   const around = new Set<unknown>()
-  const ofProperty = (value: unknown): Data =>
-    Result.getOrElse(
-      Result.try(() => write(value)),
-      () => {
-        isWhole = false
-        return ["lost"]
-      }
-    )
+  const ofProperty = (value: unknown): Data => {
+    try {
+      return write(value)
+    } catch {
+      if (size > limit) throw noData
+      isWhole = false
+      return ["lost"]
+    }
+  }
   const ofObject = (value: object): Data => {
     if (value instanceof Date) return ["Date", String(value.getTime())]
     if (DateTime.isDateTime(value) && DateTime.isUtc(value)) return ["Utc", String(DateTime.toEpochMillis(value))]
@@ -45,18 +52,20 @@ export const writeData = (whole: unknown, limit: number): StoredData | undefined
     if (value instanceof Map) return ["Map", Array.from(value, ([key, inner]) => [write(key), write(inner)] as const)]
     const isRecord = [Object.prototype, null].includes(Object.getPrototypeOf(value))
     // An instance within the value may be a connection, with its password.
-    if (!isRecord && (value !== whole || ArrayBuffer.isView(value))) throw new Error("no data")
+    if (!isRecord && (value !== whole || ArrayBuffer.isView(value))) throw noData
     isWhole &&= isRecord
     const fields = Object.entries(value).map(([name, inner]) => [name, ofProperty(inner)] as const)
     return [isRecord ? "object" : "instance", Object.fromEntries(fields)]
   }
   const write = (value: unknown): Data => {
+    size += typeof value === "string" ? value.length + 2 : 1
+    if (size > limit) throw noData
     if (value === null || typeof value === "string" || typeof value === "boolean") return value
     if (value === undefined) return ["undefined"]
     if (typeof value === "bigint") return ["bigint", String(value)]
     if (Object.is(value, -0)) return ["number", "-0"]
     if (typeof value === "number") return Number.isFinite(value) ? value : ["number", String(value)]
-    if (typeof value !== "object" || around.has(value)) throw new Error("no data")
+    if (typeof value !== "object" || around.has(value) || around.size >= itemDepth) throw noData
     around.add(value)
     try {
       return ofObject(value)
@@ -115,8 +124,11 @@ const onlyFields: ProxyHandler<Readonly<Record<string, unknown>>> = {
   }
 }
 
+/** Thrown by reading a part of a value that the journal does not have. */
+export class NotStored extends Error {}
+
 const notStored = (what: string): Error =>
-  new Error(
+  new NotStored(
     `The compensation reads ${what} that the journal could not store: undo the step by \`run.workKey\` and call \`undoAgain\`, or by hand and call \`resolve\``
   )
 

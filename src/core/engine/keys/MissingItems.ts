@@ -1,7 +1,6 @@
 /** Earlier items of a forEach that its present list has not had so far. A new item may be one of them, with other content or another name. */
-import { fingerprintOf } from "../../base/sameValue.ts"
 import type { NamedItem } from "../model.ts"
-import { type Naming, namingOf } from "./itemNames.ts"
+import { fingerprintOfItem, type Naming, namingOf, noFingerprint } from "./itemNames.ts"
 
 /** An earlier item whose work may have taken effect. Parts of earlier releases do not always show its naming and its content. */
 export interface EarlierItem {
@@ -23,7 +22,8 @@ export class MissingItems {
     this.known.add(name)
     if (item === undefined) return
     this.byNaming.set(item.naming, (this.byNaming.get(item.naming) ?? new Set<string>()).add(name))
-    if (item.fingerprint !== undefined) this.byContent.set(item.fingerprint, name)
+    const { fingerprint = noFingerprint } = item
+    if (fingerprint !== noFingerprint) this.byContent.set(fingerprint, name)
   }
 
   see(name: string): void {
@@ -40,7 +40,7 @@ export class MissingItems {
       if (names.size === 0) continue
       const [first] = names
       if (mayChange || naming !== own) return first
-      const same = this.byContent.get(fingerprintOf(label.item))
+      const same = this.byContent.size === 0 ? undefined : this.byContent.get(fingerprintOfItem(label))
       if (same !== undefined && names.has(same)) this.renamed = same
     }
     return this.renamed

@@ -4,7 +4,7 @@
  */
 import { Formatter, Predicate } from "effect"
 import { hash } from "../../base/hash.ts"
-import { fingerprintOfIdentity, identityOf } from "../../base/sameValue.ts"
+import { fingerprintIfSmall, fingerprintOf, fingerprintOfIdentity, identityOf } from "../../base/sameValue.ts"
 import type { Named } from "./idempotencyKeys.ts"
 
 /** An item with its position, and with the name that the program gives it. */
@@ -27,6 +27,13 @@ export const namingOf = ({ item, name }: Item): Naming => {
   if (name !== undefined) return "name"
   return Predicate.isObjectKeyword(item) ? "content" : "value"
 }
+
+/** Stored in place of the fingerprint of a large item. */
+export const noFingerprint = -1
+
+/** Returns the fingerprint of an item. Unless its content names it, that only helps to notice another `name`, and must cost little. */
+export const fingerprintOfItem = (label: Item): number =>
+  namingOf(label) === "content" ? fingerprintOf(label.item) : (fingerprintIfSmall(label.item) ?? noFingerprint)
 
 /** Whether a stored item has got its name from a text. */
 export const isNamed = ({ name }: Named, text: string): boolean => [name, withoutNumber(name)].includes(storable(text))

@@ -1,6 +1,6 @@
 /** Makes the work of a split or a forEach: everything about its branches that is the same for all visits. */
 import { type Context, Effect, Function, Predicate } from "effect"
-import { copyOf } from "../../base/copyOf.ts"
+import { copyOf, itemDepth } from "../../base/copyOf.ts"
 import type { AnyEffect, BranchSignal, BranchWork, ForEachWork, SplitWork } from "../../graph/Spec.ts"
 import { asking, performing } from "../call/performing.ts"
 import { giving, ItemVisit } from "../contexts.ts"
@@ -117,7 +117,9 @@ export const joinItems = (
         const label = labelItem(visit, name, item, index)
         const branch = { index, named: namedBy(label), label, kind }
         if (isDurable) checkItem(run, label, branch.named, services)
-        return isDurable && kind.undo !== undefined ? { ...branch, original: { ...label, item: copyOf(item) } } : branch
+        return isDurable && kind.undo !== undefined
+          ? { ...branch, original: { ...label, item: copyOf(item, undefined, itemDepth) } }
+          : branch
       })
     },
     // An item that only waits for a signal does no work, and so needs no key.

@@ -7,9 +7,15 @@
  * The metadata of the run has the items that are named by their content. Of the others, one is enough to show how they are named.
  */
 import { Effect, Option, Result } from "effect"
-import { fingerprintOf } from "../../../core/base/sameValue.ts"
 import { generationOfCallee, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import { isNamed, type Naming, namingOf, namingOfStored, type StoredItem } from "../../../core/engine/keys/itemNames.ts"
+import {
+  fingerprintOfItem,
+  isNamed,
+  type Naming,
+  namingOf,
+  namingOfStored,
+  type StoredItem
+} from "../../../core/engine/keys/itemNames.ts"
 import { itemUse, readItemUse, usesIn } from "../../../core/engine/keys/keyUses.ts"
 import { describeMissing, type EarlierItem, MissingItems } from "../../../core/engine/keys/MissingItems.ts"
 import type { ItemList, ItemLog, Label, NamedItem } from "../../../core/engine/model.ts"
@@ -129,7 +135,7 @@ export class BegunItems implements ItemLog {
     if (this.noted[naming] >= wanted) return false
     const entry = useEntry(run.seq, itemUse(naming, named))
     if (run.metadata.has(entry)) return false
-    run.metadata.set(entry, fingerprintOf(label.item))
+    run.metadata.set(entry, fingerprintOfItem(label))
     const sample = this.list.nameOf && sampleUse(this.list.nameOf, { label, named })
     if (sample !== undefined) run.metadata.set(useEntry(run.seq, sample), label.index ?? 0)
     this.noted[naming]++

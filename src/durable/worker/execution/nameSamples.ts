@@ -7,16 +7,16 @@ import { isNamed } from "../../../core/engine/keys/itemNames.ts"
 import type { ItemList, NamedItem } from "../../../core/engine/model.ts"
 import { samplePrefix } from "../../../core/engine/storedNames.ts"
 import { smallItem } from "../../encoding/keptItems.ts"
-import { readData, type StoredData, writeData } from "../../encoding/withoutSchema.ts"
+import { NotStored, readData, type StoredData, writeData } from "../../encoding/withoutSchema.ts"
 
 type NameOf = NonNullable<ItemList["nameOf"]>
 
 type Sample = readonly [name: string, data: StoredData["data"]]
 
-/** Returns the use for an item; `undefined` if it is no object, or if its name does not follow from what the journal can store. */
+/** Returns the use for an item; `undefined` if the fields are large, or its name does not follow from them. */
 export const sampleUse = (nameOf: NameOf, { label: { index = 0, item }, named }: NamedItem): string | undefined => {
-  if (!Predicate.isObjectKeyword(item)) return undefined
-  const stored = writeData(Array.isArray(item) ? item : fieldsRead(nameOf, item, index), smallItem)
+  const hasFields = Predicate.isObjectKeyword(item) && !Array.isArray(item)
+  const stored = writeData(hasFields ? fieldsRead(nameOf, item, index) : item, smallItem)
   const sample: Sample | undefined = stored && [named.name, stored.data]
   return sample && fits(nameOf, sample, index) ? samplePrefix + JSON.stringify(sample) : undefined
 }
@@ -29,10 +29,15 @@ export const outdatedNames = (nameOf: NameOf, uses: ReadonlyArray<readonly [stri
     return fits(nameOf, sample, index) ? [] : [sample[0]]
   })
 
-const fits = (nameOf: NameOf, [name, data]: Sample, index: number): boolean => {
-  const now = Result.getOrUndefined(Result.try(() => nameOf(readData(data), index)))
-  return now !== undefined && isNamed({ name }, now)
-}
+/** Whether a function may be the one of a sample. If the journal could not store a field, it is enough that the function reads this field. */
+const fits = (nameOf: NameOf, [name, data]: Sample, index: number): boolean =>
+  Result.match(
+    Result.try(() => nameOf(readData(data), index)),
+    {
+      onSuccess: (now) => now !== undefined && isNamed({ name }, now),
+      onFailure: (error) => error instanceof NotStored
+    }
+  )
 
 /** The other fields stay out of the journal: without `.journal`, no program expects them there. */
 const fieldsRead = (nameOf: NameOf, item: object, index: number): object => {

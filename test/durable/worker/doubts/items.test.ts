@@ -17,6 +17,7 @@ interface Row {
   readonly id: string
   readonly readAt?: number
   readonly due?: Date
+  readonly more?: unknown
 }
 
 const sources = {
@@ -308,6 +309,118 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         assertBlocked(yield* office.process(layerOf(office, renamed(office)), retried), /may be the same/)
         office.bank.check("A", "B")
       })
+    )
+  }
+)
+
+describe("of unpaid items, without `.journal`,", () => {
+  class ObjectId {
+    readonly #text: string
+    constructor(text: string) {
+      this.#text = text
+    }
+    toString(): string {
+      return this.#text
+    }
+  }
+
+  const play = <Item>(office: Office, itemOf: (id: string) => Item, names: ReadonlyArray<(item: Item) => string>) => {
+    const [before, after] = names.map((name) => {
+      const ids = new Map(["A", "B", "C"].map((id) => [itemOf(id), id]))
+      const unpaid = () => [...ids].filter(([, id]) => id === "B" || !office.paid.has(id)).map(([item]) => item)
+      const settings = { concurrency: 1, name: ({ item }: { item: Item }) => name(item) }
+      const batch = Batch.implement({
+        Pay: Batch.forEach("Pay", unpaid, (c) => office.pay(ids.get(c.item)!, c), settings).join(Join.all, ({ to }) =>
+          to.Book([])
+        ),
+        Book: ({ payload, to }) => to.Paid(payload)
+      })
+      return Durable.layer(batch, options)
+    })
+    office.hanging.add("B")
+    return Effect.andThen(office.process(before!, start, "crash"), office.process(after!, later))
+  }
+
+  const named = <Item>(what: string, itemOf: (id: string) => Item, name: (item: Item) => string, other: typeof name) =>
+    it.effect(`${what} continue with the same \`name\`, and are blocked with another`, () =>
+      Effect.gen(function* () {
+        const [same, changed] = [new Office(), new Office()]
+        assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
+        same.bank.check("A", "B", "C")
+        assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
+        changed.bank.check("A", "B")
+      })
+    )
+
+  named(
+    "texts",
+    (id) => id,
+    (id) => id,
+    (id) => `invoice ${id}`
+  )
+  named(
+    "numbers",
+    (id) => id.charCodeAt(0),
+    String,
+    (id) => `invoice ${id}`
+  )
+  named(
+    "rows with an instance as id",
+    (id) => ({ _id: new ObjectId(id), email: `${id}@example.org` }),
+    ({ _id }) => _id.toString(),
+    ({ email }) => email
+  )
+  named(
+    "large rows",
+    (id) => ({ id, bytes: new Uint8Array(100_000) }),
+    byId,
+    ({ id }) => `invoice ${id}`
+  )
+})
+
+describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
+  "a named item with %s work",
+  (work) => {
+    const play = (more: unknown) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const run = yield* office.process(
+          layerOf(office, { rows: () => abc({ more }), name: byId, work }),
+          Effect.andThen(start, later)
+        )
+        assert.strictEqual(run.status, "done", run.reason)
+      })
+
+    it.effect("does not read all that it links to", () =>
+      Effect.gen(function* () {
+        let reads = 0
+        const rowAt = (at: number): object => ({
+          due: new Date(0),
+          get next() {
+            reads++
+            return at < 100_000 ? rowAt(at + 1) : undefined
+          }
+        })
+        yield* play(rowAt(0))
+        assert.isBelow(reads, 2000)
+      })
+    )
+
+    it.effect("does not read its bytes", () =>
+      Effect.gen(function* () {
+        let reads = 0
+        class File extends Uint8Array {
+          toJSON() {
+            return ++reads
+          }
+        }
+        yield* play(new File(5_000_000))
+        assert.strictEqual(reads, 0)
+      })
+    )
+
+    it.effect("may hold what cannot be read", () =>
+      play(Object.assign(new Date(0), { toJSON: () => assert.fail("closed") }))
     )
   }
 )
