@@ -45,7 +45,11 @@ export class CalleeItems implements ItemLog {
   }
 
   private note({ label, named }: NamedItem): boolean {
-    return this.called.noteItem(this.place, namingOf(label), named.name, () => fingerprintOf(label.item))
+    const naming = namingOf(label)
+    // A named item may be large, and a child stores none.
+    return this.called.noteItem(this.place, naming, named.name, () =>
+      naming === "name" ? 0 : fingerprintOf(label.item)
+    )
   }
 
   takeBegun(): ReadonlyArray<NamedItem> {

@@ -111,9 +111,20 @@ export class CalledVisits {
 
   /** Returns the visit that does a piece of work. New work gets the number `seq`, unless that is used. */
   visitOf(origin: string, work: string, seq: number): MatchedVisit {
-    const kept = this.noteFirst([factKinds.visit, origin, work], Math.max(seq, this.unused.get(origin) ?? 0))
+    const known = this.facts.get(JSON.stringify([factKinds.visit, origin, work] satisfies Fact))
+    const kept = known ?? Math.max(seq, this.unused.get(origin) ?? 0)
+    this.reserve(origin, kept)
     const generations = this.generationsOf(origin, kept)
     return { origin, seq: kept, generations, initial: new Generations(generations.data) }
+  }
+
+  /** Notes that a visit has used its keys, so that later callees repeat it. */
+  noteVisit({ origin, seq }: MatchedVisit, work: string): void {
+    this.noteFirst([factKinds.visit, origin, work], seq)
+  }
+
+  private reserve(origin: string, seq: number): void {
+    this.unused.set(origin, Math.max(seq + 1, this.unused.get(origin) ?? 0))
   }
 
   /**
@@ -180,7 +191,7 @@ export class CalledVisits {
     const [, origin] = fact
     this.facts.set(JSON.stringify(fact), value)
     if (fact[0] === factKinds.visit) {
-      this.unused.set(origin, Math.max(value + 1, this.unused.get(origin) ?? 0))
+      this.reserve(origin, value)
       const states = this.states.get(origin) ?? new Map<number, string>()
       this.states.set(origin, states.set(value, fact[2].replace(/(\/\w+)?\/\d+$/, "")))
     }
@@ -207,12 +218,16 @@ export interface CalleeVisit {
   readonly state: string
   readonly payload: unknown
   kept: MatchedVisit | undefined
+  /** Present while the work of the visit is in doubt: its text among the facts. */
+  doubted?: string | undefined
   place?: string
 }
 
 /** Where a callee is called. */
 interface CallSite {
   readonly origin: () => string
+  /** Called before the callee uses its first key. It may throw. */
+  readonly beforeKey: () => void
   readonly place: () => string
   /** Whether the call means the work of earlier calls from there, whatever its input is. */
   readonly isRepeated: boolean
@@ -237,6 +252,7 @@ export class CalleeKeys {
   /** Called before a state gets a new key for work that may be the same as earlier work. It may throw. */
   readonly doubt: CalleeHooks["doubt"]
   private origin: string | undefined
+  private hasUsedKey = false
   /** States of the earlier visits that were not undone, and that this callee has not repeated, by number. */
   private remaining: Map<number, string> | undefined
   private readonly visits = new Map<number, MatchedVisit>()
@@ -263,16 +279,29 @@ export class CalleeKeys {
     this.origin ??= this.site.origin()
     this.remaining ??= this.called.begin(this.origin, this.input, this.site.isRepeated)
     const work = `${content}/${count}`
-    if (!this.called.hasVisit(this.origin, work) && [...this.remaining.values()].some((state) => state === visit.state))
-      this.doubt(visit.state, "has another payload or input than in an earlier call, where its work was not undone")
+    const isInDoubt = !this.called.hasVisit(this.origin, work) && [...this.remaining.values()].includes(visit.state)
     this.counts.set(content, count + 1)
     visit.kept = this.called.visitOf(this.origin, work, visit.seq)
+    if (isInDoubt) visit.doubted = work
+    else this.called.noteVisit(visit.kept, work)
     this.remaining.delete(visit.kept.seq)
     this.visits.set(visit.seq, visit.kept)
     return visit.kept
   }
 
-  /** Returns a text that the visit has in each call. Unlike `find`, this does not count as the use of a key. */
+  /** Called before a visit uses a key, or lets a callee use one. Work that needs no key is never in doubt. */
+  beforeKey(visit: CalleeVisit | undefined): void {
+    if (!this.hasUsedKey) this.site.beforeKey()
+    this.hasUsedKey = true
+    if (visit === undefined) return
+    const kept = this.find(visit)
+    if (visit.doubted === undefined) return
+    this.doubt(visit.state, "has another payload or input than in an earlier call, where its work was not undone")
+    this.called.noteVisit(kept, visit.doubted)
+    visit.doubted = undefined
+  }
+
+  /** Returns a text that the visit has in each call. Unlike `find`, this notes nothing. */
   placeOf(visit: CalleeVisit): string {
     if (visit.place !== undefined) return visit.place
     const content = this.called.identify(this.input, visit.state, visit.payload)

@@ -86,17 +86,19 @@ export class RepeatedCalleeKeys extends RunKeys {
 
   override itemLog(list: ItemList): ItemLog | undefined {
     const { called } = this.callee
-    this.items = called.areDurable ? new CalleeItems(called, this.place, list) : undefined
+    this.items = called.areDurable && list.mayUseKey ? new CalleeItems(called, this.place, list) : undefined
     return this.items
   }
 
-  /** Returns the check that an item makes before it uses a key. */
-  private checkOf(named: Named | undefined): () => void {
+  /** Returns what the present visit, or one of its items, calls before it acts. It throws if the run is blocked. */
+  private actingOf(named: Named | undefined): () => void {
     const { callee, items } = this
-    const state = callee.present?.state
+    const { present } = callee
     return () => {
+      callee.acts()
+      callee.beforeKey(present)
       const reason = items && named && items.doubts.get(named.name)
-      if (reason !== undefined) callee.doubt(state!, reason)
+      if (reason !== undefined) callee.doubt(present!.state, reason)
     }
   }
 
@@ -112,10 +114,9 @@ export class RepeatedCalleeKeys extends RunKeys {
 
   override keyFor(use: KeyUse, named: Named | undefined, frame: Frame | undefined): () => string {
     const read = this.readerOf(use, named, frame)
-    const check = this.checkOf(named)
+    const acts = this.actingOf(named)
     return () => {
-      check()
-      this.callee.acts()
+      acts()
       this.callee.onRead?.()
       return read()
     }
@@ -132,8 +133,9 @@ export class RepeatedCalleeKeys extends RunKeys {
   }
 
   override keysOfCallee(call: Call, hooks: CalleeHooks): CalleeKeys | undefined {
+    const own = this.actingOf(call.generation.branch)
     const acts = () => {
-      this.callee.acts()
+      own()
       hooks.acts()
     }
     return super.keysOfCallee(call, { ...hooks, acts })
@@ -164,9 +166,7 @@ export class RepeatedCalleeKeys extends RunKeys {
   override laterCalleeIdOf(generation: WorkId = first): () => string {
     const visit = this.callee.present
     if (visit === undefined) return super.laterCalleeIdOf(generation)
-    const check = this.checkOf(generation.branch)
     return () => {
-      check()
       const { origin, seq } = this.callee.find(visit)
       return calleeIdOf(origin, seq, generation)
     }

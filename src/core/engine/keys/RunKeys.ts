@@ -4,7 +4,7 @@
  *
  * These are the keys of a run in memory. `RepeatedCalleeKeys` and `DurableKeys` add what an earlier callee or process has done.
  */
-import type { Cause, Effect } from "effect"
+import { type Cause, type Effect, Function } from "effect"
 import type { OtherCallee } from "../../graph/Spec.ts"
 import type { Call, CompletedStep, ItemList, ItemLog, Keys, Node, Signals } from "../model.ts"
 import { isCallOfSignal, keyOfWaiting } from "../storedNames.ts"
@@ -203,8 +203,14 @@ export class RunKeys implements Keys {
     const { generation, input } = call
     const oldest = generation.number === 1 ? generation : this.generations.firstOf(generation)
     const place = () => this.place + pieceOf(generation)
-    const site = { origin: this.originOfCallee(call, oldest), place, isRepeated: this.isRepeated(call) }
+    const beforeKey = this.beforeKeyOfCallee(call)
+    const site = { origin: this.originOfCallee(call, oldest), beforeKey, place, isRepeated: this.isRepeated(call) }
     return new CalleeKeys(this.calledVisits, input, site, hooks)
+  }
+
+  /** Returns what a callee in memory calls before it uses its first key. */
+  protected beforeKeyOfCallee(_call: Call): () => void {
+    return Function.constVoid
   }
 
   protected isRepeated(_call: Call): boolean {

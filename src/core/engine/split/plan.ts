@@ -3,6 +3,7 @@ import { type Context, Effect, Function, Predicate } from "effect"
 import { copyOf, itemDepth } from "../../base/copyOf.ts"
 import type { AnyEffect, BranchSignal, BranchWork, ForEachWork, SplitWork } from "../../graph/Spec.ts"
 import { asking, performing } from "../call/performing.ts"
+import { reachOf } from "../call/reach.ts"
 import { giving, ItemVisit } from "../contexts.ts"
 import { checkItem } from "../discouragedForms.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
@@ -81,6 +82,7 @@ export const joinItems = (
         claims.claim(signal, named, (signal) => giving(visit, { item, index, signal }, named))),
     calls: isCall(each)
   }
+  const mayUseKey = !Predicate.isFunction(each) || reachOf(each).sees("run")
   // Such a rule waits for the end of the items.
   const countsAll = strategy._tag === "all" || (strategy._tag === "allSettled" && strategy.within === undefined)
   const continued: Continued = (visit, branches) => {
@@ -88,6 +90,7 @@ export const joinItems = (
       hasUndo: kind.undo !== undefined,
       hasUnfinished: kind.unfinished !== undefined,
       calls: kind.calls,
+      mayUseKey,
       nameOf: name && ((item, index) => labelItem(visit, name, item, index).name),
       showsItems: strategy._tag !== "all"
     })

@@ -142,16 +142,20 @@ export class DurableKeys extends RunKeys {
     return this.owner.writeMetadata
   }
 
-  protected override originOfCallee(call: Call, oldest: WorkId): () => string {
+  protected override originOfCallee({ input }: Call, oldest: WorkId): () => string {
+    const { seq } = this.run
+    const own = this.laterCalleeIdOf(oldest)
+    return () => this.owner.earlier?.originAt(seq, oldest, fingerprintOf(input)) ?? own()
+  }
+
+  protected override beforeKeyOfCallee(call: Call): () => void {
     const { generation, input } = call
     const { metadata, seq } = this.run
-    const own = this.laterCalleeIdOf(oldest)
     return () => {
       const [fingerprint, attempt] = [fingerprintOf(input), fingerprintOf([call.attempt, generation.number])]
       if (seq === this.run.seq) this.owner.doubts.beforeCalleeInMemory(call, fingerprint, attempt)
       metadata.set(useEntry(seq, useName("attempt", generation)), attempt)
       metadata.set(useEntry(seq, useName("call", generation)), fingerprint)
-      return this.owner.earlier?.originAt(seq, oldest, fingerprint) ?? own()
     }
   }
 
