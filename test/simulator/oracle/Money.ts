@@ -69,7 +69,7 @@ export class Money {
     const { bank, world } = this.business
     const { status } = report.run
     const own = this.inForce(order).filter((payment) => !this.accepted.has(payment))
-    // A hedge pays twice by design, and undoes the loser. If that fails, or if no start wins, the run has to say so.
+    // A hedge pays twice by design, and undoes the loser. If that fails, or if no start has won, the run has to say so.
     const losers = [...this.owed(order, report), ...this.kept(order, report)].filter((payment) =>
       this.isHedged(payment)
     )
@@ -112,9 +112,11 @@ export class Money {
     return this.business.world.warnings.some((text) => names.some((name) => text.includes(name)))
   }
 
-  /** Returns the payments that the option `rollback` has kept in a failed run, if the run has a step to undo for each. */
+  /** Returns the payments of a run that still works, or that the option `rollback` has kept, if the run has a step to undo for each. */
   private kept(order: Order, report: Report): ReadonlyArray<Payment> {
-    if (this.business.world.life.rollback === undefined || report.run.status !== "failed") return []
+    const { status } = report.run
+    const isKept = this.business.world.life.rollback !== undefined && status === "failed"
+    if (!isKept && status !== "running") return []
     const named = this.named(order, report)
     return named.filter(
       (payment) => this.timesNamed(report, payment) >= named.filter(({ id }) => id === payment.id).length
