@@ -27,6 +27,19 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a signal that is sent again after `keep.visits` has deleted its step is taken once": {
+    steps: [
+      { id: "S0", back: "S0" },
+      { id: "S1", date: true }
+    ],
+    keepVisits: true,
+    events: [{ act: "tip", again: 40000, step: "S0" }]
+  },
+  "a hedge that no call of `work` can finish has a step to undo for each start": {
+    steps: [{ id: "S1", undo: true, unfinished: true, guard: "hedge" }],
+    work: 2000,
+    faults: [{ step: "S1", how: "slow", times: 99 }]
+  },
   "a target that was chosen too late for a stop is undone before the unfinished work": {
     steps: [{ id: "S0", undo: true, unfinished: true, async: true }],
     work: 2000,

@@ -15,6 +15,7 @@ import {
   type StatusRecord
 } from "../../../src/durable/journal/Journal.ts"
 import type { Feature } from "../../../src/durable/journal/makeJournal.ts"
+import { makeId } from "../../../src/durable/journal/messageIds.ts"
 import { limitsName } from "../../../src/durable/journal/names.ts"
 import { initialStatus, queued } from "../../../src/durable/journal/runStatus.ts"
 import type { QueueLimits } from "../../../src/durable/journal/tagLimits.ts"
@@ -1534,6 +1535,38 @@ export const testJournal = (
               "Sent"
             )
           })
+      )
+
+      it.effect("keeps the messages that senders have given an id since a time, with their replies", () =>
+        Effect.gen(function* () {
+          const journal = yield* owned
+          const { key } = yield* journal.create(newRun("o-1"))
+          const send = (message: Partial<NewMessage>) =>
+            journal.send({ workflow: "Order", id: "o-1" }, signal("Price", message))
+          const messages = [
+            { id: "early", at: 1000 },
+            { id: "told", at: 2000 },
+            { id: "asked", at: 2000 },
+            { id: makeId(), at: 2000, isAskedOnce: true }
+          ]
+          for (const [seq, message] of messages.entries()) {
+            const delivery = yield* send(message)
+            if (delivery._tag !== "Sent") throw new Error(delivery._tag)
+            const { n } = delivery.message
+            const parts = message.id === "told" ? [] : [part(seq, 0, { kind: "reply", name: String(n) })]
+            yield* journal.commit({ run: key, seq, next: to("Next", { at: 3000 }), taken: [n], parts })
+          }
+          const replies = Effect.forEach(messages, ({ id }) =>
+            Effect.map(journal.asked(key, "Price", id), (asked) => asked && (asked.reply ?? "taken"))
+          )
+          expect(yield* journal.trim(key, 4, 9, 2000)).toBe(4)
+          expect(yield* replies).toEqual([undefined, "taken", '"2/0"', undefined])
+          expect((yield* send({ id: "told" }))._tag).toBe("Known")
+
+          yield* journal.commit({ run: key, seq: 4, next: to("Next", { at: 4000 }) })
+          expect(yield* journal.trim(key, 5, 9, 2001)).toBe(1)
+          expect(yield* replies).toEqual([undefined, undefined, undefined, undefined])
+        })
       )
 
       it.effect("deletes nothing of a run that is undone or has ended: a retry may go back to any visit", () =>

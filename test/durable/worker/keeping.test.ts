@@ -56,6 +56,24 @@ const deskWith = (undone: Array<string>) =>
   })
 
 describe("keep.visits", () => {
+  it.effect("leaves a request its id and its reply for 7 days", () =>
+    Effect.gen(function* () {
+      const live = Durable.layer(deskWith([]), { keep: { visits: 2 } }).pipe(Layer.provide(over(new Memory())))
+      const askAfterTrim = (payload: number) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Desk, "room 7", { id: "desk" })
+          for (let n = 0; n < 5; n++) yield* Desk.signal(id, "Ask", n)
+          yield* TestClock.adjust("20 seconds")
+          return yield* Durable.signal(Desk, id, { signal: "Ask", payload, id: "event-1" })
+        }).pipe(Effect.provide(live))
+      assert.strictEqual(yield* askAfterTrim(1), 2)
+      yield* TestClock.adjust("6 days")
+      assert.strictEqual(yield* askAfterTrim(2), 2)
+      yield* TestClock.adjust("1 day")
+      assert.strictEqual(yield* askAfterTrim(3), 6)
+    })
+  )
+
   it.effect("leaves a run its last steps, all that may have to be undone, its store and its id", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []

@@ -14,7 +14,7 @@ const isShown = ({ leftOver = [], setAside = [] }: Run, signal: string, payload:
   )
 
 const judgeTips = ({ world }: Business, order: Order, run: Run): void => {
-  // An operator who goes back to a visit gets the store of that time. A run forgets the ids of signals with its old visits.
+  // An operator who goes back to a visit gets the store of that time.
   if (run.state === undefined || order.isMoved) return
   const tips = order.sent.filter(({ signal }) => signal === "Tip")
   for (const { answer, payload } of tips) {
@@ -22,7 +22,7 @@ const judgeTips = ({ world }: Business, order: Order, run: Run): void => {
     const isRefused = tips.every(
       (other) => other.payload !== payload || !["accepted", "unknown"].includes(other.answer)
     )
-    if (count > 1 && !world.life.keepVisits) world.violate("signal obeyed twice", payload)
+    if (count > 1) world.violate("signal obeyed twice", payload)
     if (count > 0 && isRefused) world.violate("signal refused, and obeyed", payload)
     if (count > 0 || answer !== "accepted") continue
     if (world.life.tipReply) world.violate("signal answered, and not obeyed", payload)

@@ -66,10 +66,11 @@ export class StoredParts {
     return new Set(this.ordered.flatMap(({ seq, undo }) => (undo ? seq : [])))
   }
 
-  /** Deletes the parts of visits. */
-  trim(visits: ReadonlySet<number>): void {
-    this.ordered = this.ordered.filter(({ seq }) => !visits.has(seq))
-    for (const [message, reply] of this.replies) if (visits.has(visitOfReply(reply))) this.replies.delete(message)
+  /** Deletes the parts of deleted visits, except the replies to `messages`. */
+  trim(isDeleted: (seq: number) => boolean, messages: ReadonlySet<number>): void {
+    this.ordered = this.ordered.filter(({ seq }) => !isDeleted(seq))
+    for (const [message, reply] of this.replies)
+      if (isDeleted(visitOfReply(reply)) && !messages.has(message)) this.replies.delete(message)
   }
 
   private indexOf(key: PartKey): number {

@@ -1,4 +1,5 @@
 /** Data that a memory gives up when its storage is full. */
+import { idsStay } from "../../journal/messageIds.ts"
 import { mayBeTrimmed } from "../../journal/runStatus.ts"
 import { isOver, type Memory, remove, trim } from "./MemoryJournal.ts"
 
@@ -12,7 +13,9 @@ export const trimHistories = (memory: Memory, keptVisits: ReadonlyMap<string, nu
     const limit = keptVisits.get(run.record.workflow) ?? Number.POSITIVE_INFINITY
     // The visit before the present one may have a reply that its sender has not read yet.
     const kept = isToEnd(memory, run.key) ? 1 : Math.max(2, limit)
-    if (mayBeTrimmed(run.standing)) trim(run, run.visits.at(-1)!.seq + 1 - kept, Number.POSITIVE_INFINITY)
+    const present = run.visits.at(-1)!
+    const idsSince = isToEnd(memory, run.key) ? undefined : present.at - idsStay
+    if (mayBeTrimmed(run.standing)) trim(run, present.seq + 1 - kept, Number.POSITIVE_INFINITY, idsSince)
   }
 }
 

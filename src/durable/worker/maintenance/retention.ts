@@ -6,6 +6,7 @@ import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.t
 import type { EndedStatus } from "../../../core/base/status.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import type { Journal } from "../../journal/Journal.ts"
+import { idsStay } from "../../journal/messageIds.ts"
 import { oldVisitsName } from "../../journal/names.ts"
 import { limitsOf } from "../../journal/tagLimits.ts"
 import type { Tidied } from "../Invocation.ts"
@@ -125,7 +126,8 @@ export class OldVisits {
 
   private trimRun(journal: Journal, run: number, present: number): Effect.Effect<void, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
-      while ((yield* journal.trim(run, present + 1 - this.visits, batch)) === batch) yield* Effect.yieldNow
+      const idsSince = (yield* Clock.currentTimeMillis) - idsStay
+      while ((yield* journal.trim(run, present + 1 - this.visits, batch, idsSince)) === batch) yield* Effect.yieldNow
     })
   }
 }
