@@ -82,12 +82,26 @@ export class Inbox implements JournalInbox {
     this.lastLoaded = messages.findLast(({ kind }) => kind === "signal")?.n ?? 0
     this.readAt = owner.loaded.isBeingSent ? Number.NEGATIVE_INFINITY : host.now()
     for (const message of messages) this.receive(message)
-    // The process that has died may have called the handlers of these requests.
-    if (owner.loaded.recoveries > 0)
-      for (const { name, number } of owner.run.signalsIfAny?.mailbox.all ?? [])
-        if (host.code.machine.answered.has(name)) owner.cells.metadata.set(usedRequest(number), 1)
+    if (owner.loaded.recoveries > 0) this.noteUsed()
     for (const n of this.ends?.keys() ?? []) this.ends!.set(n, "")
     this.hasMoreSignals = hasMoreSignals
+  }
+
+  /**
+   * Notes the requests whose handlers a process that has died may have called. A request has its turn only when the journal has taken the one
+   * before it, unless the end of a delay drops that one, or a guard starts the work twice.
+   */
+  private noteUsed(): void {
+    const { cells, run, visit } = this.owner
+    const { graph, machine } = this.host.code
+    const policies = [
+      ...(machine.specs.get(run.state)?.policies ?? []).map(({ _tag }) => _tag),
+      ...(graph.policies ?? []).map(({ kind }) => kind)
+    ]
+    const areInTurn = visit.hasBegun && !policies.includes("guard")
+    const requests = run.signalsIfAny?.mailbox.all.filter(({ name }) => machine.answered.has(name)) ?? []
+    for (const [index, { name, number }] of requests.entries())
+      if (!areInTurn || requests[index - 1]?.name !== name) cells.metadata.set(usedRequest(number), 1)
   }
 
   /**
