@@ -20,7 +20,7 @@ import {
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
 import { type Admission, decide } from "./admission.ts"
 import type { Host } from "./Host.ts"
-import { reportLeftOver } from "./leftOver.ts"
+import { reportLeftOver, warnOfRemoved } from "./leftOver.ts"
 import { catchUp, mayBeOvertaken } from "./overtakenRuns.ts"
 import type { PoisonRuns } from "./PoisonRuns.ts"
 import type { Admitted, RunConsumer } from "./Poller.ts"
@@ -155,7 +155,7 @@ export class Intake implements RunConsumer {
     else if (admission._tag === "Queue") this.queue(loaded)
     else if (admission._tag === "Delay") this.delay(loaded, admission.until)
     else if (admission._tag === "Block") this.block(loaded, admission.reason, admission.needsDecision)
-    else if (admission._tag === "Move") this.worker.fork(this.write(loaded, admission.change))
+    else if (admission._tag === "Move") this.moveToState(loaded, admission.change)
     else if (admission._tag === "MoveToExit") this.move(admission.read, admission.cells)
     else this.beginWhole(loaded)
   }
@@ -210,6 +210,15 @@ export class Intake implements RunConsumer {
     const moved = Effect.map(this.worker.commit(change), (committed) => {
       if (committed === "Lost") return
       this.execute({ ...read, run: { ...read.run, visit: { ...next, seq: visit.seq + 1 }, parts: [] } })
+    })
+    this.worker.fork(this.transfer(moved))
+  }
+
+  /** Begins the visit to the state to which a migration has moved a run. The run drops the signals that the migration removes. */
+  private moveToState(run: LoadedRun, change: Omit<Change, "run" | "seq">): void {
+    const moved = Effect.flatMap(this.worker.commit({ ...change, run: run.key, seq: run.visit.seq }), (committed) => {
+      this.worker.wake()
+      return committed !== "Lost" && change.taken?.length ? warnOfRemoved(run, change.taken.length) : Effect.void
     })
     this.worker.fork(this.transfer(moved))
   }
