@@ -220,6 +220,27 @@ const lives: Record<string, Life> = {
     grace: 0,
     events: [{ act: "deploy", change: "remove", of: "S0", step: "S0" }]
   },
+  "a run that is moved out of its wait warns of the approval that it drops": {
+    steps: [{ id: "S0", kind: "wait" }, { id: "S1" }],
+    orders: 3,
+    events: [{ act: "deploy", change: "remove", of: "S0", step: "S0" }]
+  },
+  "a debit that was committed in a crash is undone, although a deploy has added `unfinished`": {
+    steps: [{ id: "S0", kind: "once", undo: true, retry: "long" }],
+    faults: [{ step: "S0" }],
+    events: [
+      { act: "deploy", change: "unfinished", of: "S0", hard: true, step: "S0", on: "pay" },
+      { act: "cancel", step: "start", after: 8000 }
+    ]
+  },
+  "it is undone once if the cancellation comes while its step restarts": {
+    steps: [{ id: "S0", kind: "once", undo: true }, { id: "S1" }],
+    lag: 40,
+    events: [
+      { act: "deploy", change: "unfinished", of: "S0", hard: true, step: "S0", on: "pay" },
+      { act: "cancel", step: "start", after: 1400 }
+    ]
+  },
   "a run that has timed out before a date waits for it after a retry": {
     steps: [{ id: "S0" }, { id: "S1", date: true }],
     runTimeout: 30_000,

@@ -5,10 +5,10 @@
 import { Effect, Option, Result } from "effect"
 import { SqlClient } from "effect/sql"
 import { isSameGeneration, type WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { Undos } from "../../../core/engine/model.ts"
+import type { CompletedBranch, CompletedStep, Undo, Undos } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { callOfSignal } from "../../../core/engine/storedNames.ts"
-import { undosOf } from "../../../core/engine/undo/compensations.ts"
+import { undoOfWork, undosOf } from "../../../core/engine/undo/compensations.ts"
 import type { Policy, Spec } from "../../../core/graph/Spec.ts"
 import { codecsOf } from "../../encoding/codecs.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
@@ -37,7 +37,11 @@ interface RecoveredRun {
 interface Suspect {
   readonly generation: WorkId | undefined
   readonly undos: Undos
+  readonly unfinished: Undo | undefined
 }
+
+/** Unfinished work of a state, as far as its part needs it. */
+const wholeWork: Pick<CompletedBranch, "named" | "label"> = { named: undefined, label: {} }
 
 const hasOnce = (functions: ReadonlyArray<object | undefined>): boolean =>
   functions.some((one) => one !== undefined && onceFunctions.has(one))
@@ -59,9 +63,9 @@ const suspectsOf = ({ loaded, run }: RecoveredRun, spec: Spec): ReadonlyArray<Su
   const { policies, work } = spec
   // A compensation covers only what is before it in the chain. `last` is the position of the policy, or -1 for the work.
   const suspect = (generation: WorkId | undefined, last: number, isInWork: boolean): ReadonlyArray<Suspect> => {
-    const undos = last >= 0 || isInWork ? undosOf(run.state, policies.slice(last + 1)) : undefined
-    // The journal has work that `unfinished` covers.
-    return undos === undefined || undos.hasUnfinished ? [] : [{ generation, undos }]
+    const later = policies.slice(last + 1)
+    const undos = last >= 0 || isInWork ? undosOf(run.state, later) : undefined
+    return undos === undefined ? [] : [{ generation, undos, unfinished: undoOfWork(run.state, later) }]
   }
   const caught = policies.findLastIndex((policy) => hasOnce(catchesOf(policy)))
   const ofSignals = loaded.inbox.flatMap(({ n, name }) => {
@@ -71,7 +75,8 @@ const suspectsOf = ({ loaded, run }: RecoveredRun, spec: Spec): ReadonlyArray<Su
     return suspect({ state: 1, call, number }, heard, work._tag === "wait" && hasOnce([work.cases[name]]))
   })
   const all = [...suspect(run.keys.generationOf(undefined, undefined), caught, hasOnce(choosersOf(spec))), ...ofSignals]
-  const stored = loaded.parts.filter(({ kind }) => kind === "target").map(readGeneration)
+  // Work that `unfinished` covers has a part, unless a deploy has added that compensation since.
+  const stored = loaded.parts.filter(({ kind }) => kind === "target" || kind === "unfinished").map(readGeneration)
   return all.filter(({ generation }) => !stored.some((one) => isSameGeneration(one, generation)))
 }
 
@@ -100,11 +105,14 @@ export const recoverCommitted = (owner: RecoveredRun): Effect.Effect<void> | und
       ),
       Effect.orElseSucceed(() => [])
     )
-    const steps = suspects.flatMap(({ generation, undos }) => {
+    const steps = suspects.flatMap(({ generation, undos, unfinished }): CompletedStep | [] => {
       const written = rows.find(({ visit }) => visit === run.keys.keyAt(run.seq, generation))
       const row = written && (owner.visit.migrated?.resultOf(written) ?? written)
-      const undo = row && undos.get(row.target)
-      if (row === undefined || undo === undefined) return []
+      if (row === undefined || !run.node.edges!.has(row.target)) return []
+      // The restarted work registers the same step. A second one for its target would undo the work twice.
+      if (unfinished !== undefined) return { undo: unfinished, produced: wholeWork, frame: undefined, generation }
+      const undo = undos.get(row.target)
+      if (undo === undefined) return []
       const decode = () => codecsOf(run.machine.graph).payload(row.target).decode(row.payload)
       const produced: unknown = Result.getOrElse(Result.try(decode), () => JSON.parse(row.payload))
       return { undo, produced, frame: undefined, generation }
