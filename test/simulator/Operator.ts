@@ -1,5 +1,6 @@
 /** Performs the acts of a life, and tells the oracle what the API has answered. */
 import { Cause, Effect, Exit } from "effect"
+import { Operator as OperatorName } from "sluice/durable"
 import type { Auditor, Report } from "./Auditor.ts"
 import type { Cluster } from "./Cluster.ts"
 import { type Act, needsApproval } from "./life/Life.ts"
@@ -241,16 +242,21 @@ export class Operator {
       const [inForce, owed, since] = [money.inForce(order), money.owed(order, report), business.world.now]
       const actions = yield* auditor.actions(runId)
       const answer = yield* cluster.call(`${act} ${order.id}`, local ? { local } : {}, (Order) =>
-        act === "fork"
-          ? Durable.fork(Order, order.runId, { from: before, id: runId })
-          : Durable.retry(Order, runId, options)
+        // Only the action of a named operator is stored, which shows its fate if the answer is lost.
+        Effect.provideService(
+          act === "fork"
+            ? Durable.fork(Order, order.runId, { from: before, id: runId })
+            : Durable.retry(Order, runId, options),
+          OperatorName,
+          "operator"
+        )
       )
       if (answer === "unknown" ? (yield* auditor.actions(runId)) === actions : answer !== "accepted") return
       order.runId = runId
       order.attempts.push({ since })
       // A fork leaves the failed run as it is, with what it owes. A retry must not forget that.
       if (act !== "retry")
-        money.moved(order, act === "fork" ? inForce : inForce.filter((payment) => !owed.includes(payment)))
+        money.moved(order, act === "fork" ? inForce : inForce.filter((payment) => !owed.includes(payment)), since)
       this.approve(order)
     })
   }

@@ -318,6 +318,22 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S1", how: "after" }, { step: "S2" }],
     acts: [{ act: "retry" }]
   },
+  "a rewind whose answer is lost counts as the choice of its operator": {
+    steps: [{ id: "S1", kind: "split", join: "allSettled", journal: true }],
+    faults: [{ step: "S1" }],
+    events: [{ act: "deploy", of: "S0", step: "S1", on: "written", nth: 4 }],
+    acts: [{ act: "retryVisit", local: true }]
+  },
+  "so does a fork that ends before its operator gives up": {
+    steps: [{ id: "S0", undo: true, unfinished: true }, { id: "S1" }],
+    orders: 3,
+    limit: 1,
+    events: [
+      { act: "deploy", of: "S1", step: "S1", on: "written", nth: 4 },
+      { act: "cancel", step: "start" }
+    ],
+    acts: [{ act: "fork", local: true }]
+  },
   "an unnamed item of a child in memory keeps its key if its properties come in another order": {
     steps: [{ id: "S0", child: { steps: [{ id: "S0a", kind: "forEach", source: "table" }], inMemory: true } }],
     keyOrder: true,

@@ -49,9 +49,9 @@ export class Money {
   }
 
   /** An operator has chosen where a run continues, and so has accepted that these payments stay or are repeated. */
-  moved(order: Order, accepted: ReadonlyArray<Payment>): void {
+  moved(order: Order, accepted: ReadonlyArray<Payment>, at: number): void {
     order.isMoved = true
-    this.wishes.forget(order)
+    this.wishes.forget(order, at)
     for (const payment of accepted) this.accepted.add(payment)
   }
 

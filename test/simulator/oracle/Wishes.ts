@@ -78,9 +78,9 @@ export class Wishes {
   }
 
   /** After an operator has chosen a place, the earlier decisions of a run say nothing more. */
-  forget(order: Order): void {
+  forget(order: Order, until: number): void {
     for (const id of this.permanent) if (orderOf(id) === order.id) this.permanent.delete(id)
-    for (const visit of this.latest.keys()) if (orderOf(visit) === order.id) this.latest.delete(visit)
+    for (const [visit, { at }] of this.latest) if (orderOf(visit) === order.id && at <= until) this.latest.delete(visit)
   }
 
   private entersFinal(order: Order, { at, next, path }: Decision): boolean {
