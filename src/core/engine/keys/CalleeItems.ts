@@ -3,10 +3,9 @@
  * cannot continue an item that has left the list, so it only stops a new item that may be the same.
  */
 import { Effect } from "effect"
-import { fingerprintOf } from "../../base/sameValue.ts"
 import type { ItemList, ItemLog, NamedItem } from "../model.ts"
 import type { CalledVisits } from "./CalleeKeys.ts"
-import { namingOf } from "./itemNames.ts"
+import { fingerprintOfItem, namingOf } from "./itemNames.ts"
 import { describeMissing, MissingItems } from "./MissingItems.ts"
 
 export class CalleeItems implements ItemLog {
@@ -35,7 +34,7 @@ export class CalleeItems implements ItemLog {
     // A later item may show that all names have changed.
     for (const item of items) this.missing.repeatedBy(item)
     const noted = items.filter((item) => this.isCertain(item) && this.note(item))
-    return noted.length === 0 ? Effect.void : this.called.write
+    return noted.length === 0 ? Effect.void : this.called.store.write
   }
 
   private isCertain(item: NamedItem): boolean {
@@ -45,11 +44,7 @@ export class CalleeItems implements ItemLog {
   }
 
   private note({ label, named }: NamedItem): boolean {
-    const naming = namingOf(label)
-    // A named item may be large, and a child stores none.
-    return this.called.noteItem(this.place, naming, named.name, () =>
-      naming === "name" ? 0 : fingerprintOf(label.item)
-    )
+    return this.called.noteItem(this.place, namingOf(label), named.name, () => fingerprintOfItem(label))
   }
 
   takeBegun(): ReadonlyArray<NamedItem> {

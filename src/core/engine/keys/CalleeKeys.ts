@@ -3,7 +3,7 @@
  * earlier one that had the same state and the same payload: their work keeps its keys, unless it was undone.
  */
 
-import { Effect, Result } from "effect"
+import { Effect, Function, Result } from "effect"
 import { hash } from "../../base/hash.ts"
 import { fingerprintOf } from "../../base/sameValue.ts"
 import { factKinds, factPrefix } from "../storedNames.ts"
@@ -34,13 +34,16 @@ type Fact =
   | readonly [kind: typeof factKinds.ended, origin: string, seq: number, generation: WorkId]
   | readonly [kind: typeof factKinds.item, place: string, naming: Naming, name: string]
 
-/** The durable run that keeps the facts. */
-interface Keeper {
-  /** Uses of keys that it has noted so far. */
+/** Where a run keeps the facts beyond its process. */
+interface FactStore {
+  readonly isDurable: boolean
+  /** Uses of keys that the run has noted so far. */
   readonly metadata: Iterable<readonly [name: string, value: number]>
   readonly note: (name: string, value: number) => void
   readonly write: Effect.Effect<void>
 }
+
+const inMemory: FactStore = { isDurable: false, metadata: [], note: Function.constVoid, write: Effect.void }
 
 /** Largest number of items that the facts have. Each write of the metadata has all of them. */
 const mostItems = 1000
@@ -66,24 +69,16 @@ export class CalledVisits {
   /** Items that have begun, by place and name. */
   private readonly items = new Map<string, Map<string, EarlierItem>>()
   private itemCount = 0
-  private readonly keeper: Keeper | undefined
+  readonly store: FactStore
   /** Texts that have named the items of these callees in this process. */
   readonly itemTexts: ItemTexts = new ItemTexts()
   /** Whether a generation has ended that the journal of the caller does not have. */
   isUnwritten = false
 
-  constructor(keeper?: Keeper) {
-    for (const [name, value] of keeper?.metadata ?? [])
+  constructor(store: FactStore = inMemory) {
+    for (const [name, value] of store.metadata)
       if (name.startsWith(factPrefix)) this.learn(JSON.parse(name.slice(factPrefix.length)), value)
-    this.keeper = keeper
-  }
-
-  get areDurable(): boolean {
-    return this.keeper !== undefined
-  }
-
-  get write(): Effect.Effect<void> {
-    return this.keeper?.write ?? Effect.void
+    this.store = store
   }
 
   itemsAt(place: string): ReadonlyMap<string, EarlierItem> {
@@ -183,7 +178,7 @@ export class CalledVisits {
     const known = this.facts.get(JSON.stringify(fact))
     if (known !== undefined) return known
     this.learn(fact, value)
-    this.keeper?.note(factPrefix + JSON.stringify(fact), value)
+    this.store.note(factPrefix + JSON.stringify(fact), value)
     return value
   }
 

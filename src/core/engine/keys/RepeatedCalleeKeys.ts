@@ -81,12 +81,12 @@ export class RepeatedCalleeKeys extends RunKeys {
   /** A first attempt that finds earlier work has restarted. A later one may choose its input, such as another card, unless it is of an item. */
   protected override isRepeated({ attempt, generation, isOfAttempt }: Call): boolean {
     const isOfItem = generation.branch !== undefined && this.items !== undefined
-    return this.callee.called.areDurable && (attempt === 1 || (isOfItem && !isOfAttempt))
+    return this.callee.called.store.isDurable && (attempt === 1 || (isOfItem && !isOfAttempt))
   }
 
   override itemLog(list: ItemList): ItemLog | undefined {
     const { called } = this.callee
-    this.items = called.areDurable && list.mayUseKey ? new CalleeItems(called, this.place, list) : undefined
+    this.items = called.store.isDurable && list.mayUseKey ? new CalleeItems(called, this.place, list) : undefined
     return this.items
   }
 

@@ -198,6 +198,7 @@ export class DurableKeys extends RunKeys {
   override get calledVisits(): CalledVisits {
     const { metadata, seq } = this.run
     this.called ??= new CalledVisits({
+      isDurable: true,
       metadata: this.uses,
       note: (name, value) => metadata.set(useEntry(seq, name), value),
       write: this.owner.writeMetadata
