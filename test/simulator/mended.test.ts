@@ -364,6 +364,13 @@ const lives: Record<string, Life> = {
     ],
     extra: "changing",
     faults: [{ step: "S0aa", how: "after" }]
+  },
+  "a signal to a run that is on its way back to its queue starts only one search": {
+    steps: [{ id: "S0", kind: "once", back: "S0" }],
+    lag: 5,
+    orders: 3,
+    limit: "rate",
+    events: [{ act: "tip", order: 2, step: "S0", on: "written", nth: 2 }]
   }
 }
 

@@ -71,11 +71,13 @@ export class WorkerGroup<Worker extends Member> {
   /** Delivers messages to the runs of this process, from the `n`th message on. Default: all that were not read yet. */
   readMessages(n: number = this.lastMessage + 1): Effect.Effect<void, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
+      const read = this.lastMessage
       const last = yield* this.journal.lastMessage
       const messages = yield* this.journal.messagesSince(n - 1)
       const workers = [...this.all]
       const others = messages.filter((message) => !workers.some((worker) => worker.deliver(message)))
-      if (others.length > 0) this.wakeAll()
+      // A search is a transfer, after which these messages may be read again. So each of them starts only one.
+      if (others.some(({ n }) => n > read)) this.wakeAll()
       this.lastMessage = Math.max(this.lastMessage, last, messages.at(-1)?.n ?? 0)
     })
   }
