@@ -371,6 +371,75 @@ const lives: Record<string, Life> = {
     orders: 3,
     limit: "rate",
     events: [{ act: "tip", order: 2, step: "S0", on: "written", nth: 2 }]
+  },
+  "a retry does not use the refunded key of a child in memory whose visit an operator has repeated": {
+    steps: [
+      {
+        id: "S0",
+        kind: "forEach",
+        child: {
+          steps: [{ id: "S0a", child: { steps: [{ id: "S0aa", undo: true, unfinished: true }], inMemory: true } }],
+          inMemory: true
+        },
+        source: "stream",
+        name: true
+      }
+    ],
+    extra: "changing",
+    events: [{ act: "cutOff", step: "S0aa" }],
+    acts: [{ act: "retryVisit" }, { act: "retry" }]
+  },
+  "a retry does not use the refunded key of a child in memory whose visit an operator has left": {
+    steps: [
+      { id: "S0" },
+      {
+        id: "S1",
+        kind: "forEach",
+        child: {
+          steps: [{ id: "S1a", child: { steps: [{ id: "S1aa", undo: true, unfinished: true }], inMemory: true } }],
+          inMemory: true
+        },
+        source: "stream",
+        name: true
+      }
+    ],
+    extra: "changing",
+    events: [
+      { act: "cutOff", step: "S1aa" },
+      { act: "cancel", step: "S0", nth: 2 }
+    ],
+    acts: [{ act: "retryVisit" }, { act: "retry" }]
+  },
+  "a retry keeps the key that a task has got by `visit`": {
+    steps: [{ id: "S0", undo: true }, { id: "S1", retry: "long" }, { id: "S2" }],
+    faults: [{ step: "S1" }, { step: "S2" }],
+    events: [{ act: "retryVisit", step: "S1", after: 2000 }],
+    acts: [{ act: "retry" }]
+  },
+  "a retry keeps the keys that a durable child has got by `visit`": {
+    steps: [
+      { id: "S0" },
+      {
+        id: "S1",
+        child: {
+          steps: [
+            { id: "S1a", undo: true },
+            { id: "S1b", retry: "long" }
+          ]
+        }
+      },
+      { id: "S2" }
+    ],
+    faults: [{ step: "S1b" }, { step: "S2" }],
+    events: [{ act: "retryVisit", step: "S1b", after: 2000 }],
+    acts: [{ act: "retry" }]
+  },
+  "a retry keeps the key that a branch has got by `from`": {
+    steps: [{ id: "S0", undo: true }, { id: "S1", kind: "split", each: "long" }, { id: "S2" }],
+    faults: [{ step: "S1", part: 1, times: 4 }, { step: "S2" }],
+    rollback: "unlessTyped",
+    events: [{ act: "cancel", step: "S2" }],
+    acts: [{ act: "retryFrom", stillDown: true }, { act: "retry" }]
   }
 }
 

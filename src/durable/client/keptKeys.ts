@@ -2,6 +2,7 @@
 import { Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
+import { isEndedFact } from "../../core/engine/keys/CalleeKeys.ts"
 import { cancellationOf, withoutCancelled } from "../../core/engine/keys/CancelledCalls.ts"
 import { Generations } from "../../core/engine/keys/idempotencyKeys.ts"
 import { pieceOf, usesIn } from "../../core/engine/keys/keyUses.ts"
@@ -15,6 +16,7 @@ import {
   repeatingFirst,
   writeEarlier
 } from "../encoding/earlierVisits.ts"
+import { readLeft } from "../encoding/leftVisit.ts"
 import { type Entries, metadataIn } from "../encoding/metadata.ts"
 import { joinRecords, recordOf } from "../encoding/onceRecords.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
@@ -104,8 +106,11 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
     )
     const earlier = readEarlier(run, { metadata: new Map(Object.entries(metadataIn(run.cells))) })
     const last = overs.get(present.seq)
-    const visits: Array<EarlierVisit> = []
-    const doubted: Array<EarlierVisit> = []
+    // The visit of a rollback notes what it undoes in children in memory, also in those of a visit that an operator has left.
+    const ended = usesIn(Object.entries(metadataIn(run.cells)), present.seq).filter(([use]) => isEndedFact(use))
+    const lastVisits = new Map(all.map((visit) => [placeOf(client, visit), visit.seq]))
+    const visits = new Map<number, EarlierVisit>()
+    const doubted = new Set<EarlierVisit>()
     const handlerOf = (state: string): GraphWork | undefined => JSON.parse(handlers.get(state) ?? "null") ?? undefined
     const isLost = deletedStates(client, all).some((state) => mayRepeatWork(handlerOf(state)))
     let doubt = isLost ? "some of its visits were deleted" : undefined
@@ -130,6 +135,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
       const cells =
         seq < present.seq ? yield* journal.cellsAt(key, seq + 1) : { ...run.cells, ...liftedCancellations(client, run) }
       const metadata = metadataIn(cells)
+      const left = readLeft(key, seq, cells)
       const once = recordOf(run, seq, cells, metadata)
       const presumed = waits ? signalOf(run, seq, metadata, last) : undefined
       const signal = presumed === "taken" && handler === undefined && seq < present.seq ? "unknown" : presumed
@@ -140,7 +146,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
         undone,
         signal,
         once,
-        uses: usesOf(seq, metadata),
+        uses: usesOf(seq, metadata, left.how === "moved" && undone ? ended : []),
         before: earlier?.workOf(seq)
       }
       const own = {
@@ -149,15 +155,26 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
         version,
         work: shortened({ ...work, ...(lives && { lives, compensated }) }, handler)
       }
-      if (doubtedVisit(seq) in metadata) doubted.push({ ...own, isOther: true })
-      else visits.push(own)
+      visits.set(seq, own)
+      if (doubtedVisit(seq) in metadata) doubted.add(own)
+      if (left.to === undefined) continue
+      // An operator has gone back, and the run has entered these states again. The keys of the later visits count.
+      for (const [at, one] of visits) if (at >= left.to && lastVisits.get(placeOf(client, one))! > seq) doubted.add(one)
     }
-    return { visits: [...visits, ...(earlier?.rest ?? []), ...doubted], doubt }
+    const others = [...doubted].map((visit): EarlierVisit => ({ ...visit, isOther: true }))
+    return {
+      visits: [...[...visits.values()].filter((visit) => !doubted.has(visit)), ...(earlier?.rest ?? []), ...others],
+      doubt
+    }
   })
 
-/** Returns the uses of the keys of a visit, from the metadata of the run at its end. */
-const usesOf = (seq: number, metadata: Readonly<Record<string, number>>): EarlierWork["uses"] => {
-  const uses = usesIn(Object.entries(metadata), seq)
+/** Returns the uses of the keys of a visit, from the metadata of the run at its end, and `later` ones. */
+const usesOf = (
+  seq: number,
+  metadata: Readonly<Record<string, number>>,
+  later: ReadonlyArray<[string, number]>
+): EarlierWork["uses"] => {
+  const uses = [...usesIn(Object.entries(metadata), seq), ...later]
   return uses.length === 0 ? undefined : Object.fromEntries(uses)
 }
 

@@ -186,7 +186,8 @@ const goBack = (
       action === "retry" ? yield* valuesOfSignals(client.journal, run, Object.keys(client.graph.cells), to) : {}
     const visits = action === "retry" ? yield* visitsOfRetry(client, run, to) : undefined
     const same = forSameRun(cells, run, to, visits, isMoved)
-    const moved = isMoved ? metadataFor(client, { ...run, cells: same }, visit, "migration") : {}
+    const isReplaced = isMoved || (visits !== undefined && visits[0]?.work.seq !== to)
+    const moved = isReplaced ? metadataFor(client, { ...run, cells: same }, visit, "migration") : {}
     yield* revise(client, run.id, action, needs, from, (_, at) => ({
       next: { ...visit, at },
       to,
@@ -338,13 +339,20 @@ const going = (now: number, rest: Partial<StatusRecord> = {}): StatusRecord => (
   ...rest
 })
 
-/** Returns the entry for the signals that a run goes behind: to a visit, or to its last one in a state. */
-const signalsBehind = ({ graph, journal }: Client, run: LoadedRun, action: OperatorActionName, to: number | string) => {
-  const finals = graph.places.flatMap(({ final, name }) => (final ? [name] : []))
-  return typeof to === "number"
-    ? behindEntry(journal, run, { to, by: action === "rewind" ? "visit" : "retry", finals })
-    : Effect.flatMap(lastVisitTo(journal, run, to), (to) => behindEntry(journal, run, { to, by: "from", finals }))
-}
+/** Returns the entries for the visits and the signals that a run goes behind: to a visit, or to its last one in a state. */
+const entriesBehind = (
+  { graph, journal }: Client,
+  run: LoadedRun,
+  action: OperatorActionName,
+  target: number | string
+) =>
+  Effect.gen(function* () {
+    const finals = graph.places.flatMap(({ final, name }) => (final ? [name] : []))
+    const to = typeof target === "number" ? target : yield* lastVisitTo(journal, run, target)
+    const by = typeof target === "string" ? "from" : action === "rewind" ? "visit" : "retry"
+    const left = writeLeft(run.key, run.visit.seq, "moved", by === "retry" ? undefined : to)
+    return { ...left, ...(yield* behindEntry(journal, run, { to, by, finals })) }
+  })
 
 /**
  * Changes a run without an owner, if its status is one of `from` and `changeOf` returns a change. `to` is the visit that the change goes back
@@ -369,9 +377,8 @@ const revise = (
     const longer = deadline !== undefined && deadline <= now ? { deadline: now + deadline - startedAt } : {}
     const isReady = from.includes(run.status)
     const changed = isReady ? changeOf(run, now) : undefined
-    const left = changed?.next && writeLeft(run.key, run.visit.seq, "moved")
-    const behind = changed?.next && (yield* signalsBehind(client, run, action, changed.to ?? changed.next.place))
-    const cells = { ...changed?.cells, ...left, ...behind, ...cellOf(action, yield* Operator, now) }
+    const behind = changed?.next && (yield* entriesBehind(client, run, action, changed.to ?? changed.next.place))
+    const cells = { ...changed?.cells, ...behind, ...cellOf(action, yield* Operator, now) }
     const change = changed && { ...Struct.omit(changed, ["to"]), ...longer, cells, run: run.key, seq: run.visit.seq }
     if (change !== undefined && (yield* client.journal.revise(change, from))) return client.wake(now)
     const { status, workflow } = yield* client.find(id)

@@ -45,7 +45,10 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
 
 export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version"> {
   readonly work: EarlierWork
-  /** Present if the visit is that of a callee with another input, or was blocked before some of its work. It may be the same work or not. */
+  /**
+   * Present if the visit is that of a callee with another input, was blocked before some of its work, or an operator has ordered
+   * its work again. It may be the same work or not.
+   */
   readonly isOther?: true
 }
 

@@ -5,12 +5,17 @@ import { leftCell } from "../journal/names.ts"
 /** `aside`: a catch has chosen the transition, or a handler with a key of its own. `moved`: an operator or a migration has. */
 export type Left = "aside" | "moved"
 
-export const writeLeft = (run: number, seq: number, how: Left): Readonly<Record<string, string>> => ({
-  [leftCell]: JSON.stringify([run, seq, how])
+/** `to` is the first visit whose work an operator may have ordered again. */
+export const writeLeft = (run: number, seq: number, how: Left, to?: number): Readonly<Record<string, string>> => ({
+  [leftCell]: JSON.stringify([run, seq, how, ...(to === undefined ? [] : [to])])
 })
 
 /** Reads the entry from the store at the start of the next visit. It may be that of an earlier visit, or in a fork of another run. */
-export const readLeft = (run: number, seq: number, cells: LoadedRun["cells"]): Left | undefined => {
-  const [ofRun, ofVisit, how]: readonly [number?, number?, Left?] = JSON.parse(cells[leftCell] ?? "[]")
-  return ofRun === run && ofVisit === seq ? how : undefined
+export const readLeft = (
+  run: number,
+  seq: number,
+  cells: LoadedRun["cells"]
+): { readonly how?: Left | undefined; readonly to?: number | undefined } => {
+  const [ofRun, ofVisit, how, to]: readonly [number?, number?, Left?, number?] = JSON.parse(cells[leftCell] ?? "[]")
+  return ofRun === run && ofVisit === seq ? { how, to } : {}
 }

@@ -86,7 +86,7 @@ export const addedSteps = (
       const target = next && placeOf(migrations, next, "inPlace")
       const own = all.filter((one) => one.state === state && (one.kind !== "target" || one.name === target))
       if (own.length === 0) continue
-      const left = next && readLeft(key, seq, yield* journal.cellsAt(key, next.seq))
+      const left = next && readLeft(key, seq, yield* journal.cellsAt(key, next.seq)).how
       const generations = new Generations(overs.get(seq)?.lives)
       const written = steps[seq] ?? []
       if (next !== undefined && left === undefined && !isRolledBackIn(seq)) completed.add(seq)

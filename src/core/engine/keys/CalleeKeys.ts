@@ -56,6 +56,9 @@ export const asData = ({ branch, call, number, state }: WorkId): WorkId => ({
   branch: branch && { name: branch.name }
 })
 
+/** Whether a use is the fact that a generation has ended. */
+export const isEndedFact = (use: string): boolean => use.startsWith(`${factPrefix}["${factKinds.ended}",`)
+
 /** What the callees in memory of one visit have done, also the callees of these. */
 export class CalledVisits {
   private readonly facts = new Map<string, number>()
