@@ -5,8 +5,8 @@ import type { Order } from "./Order.ts"
 
 /** Returns the time from the first to the last work of each attempt of an order. */
 const periodsOf = ({ diary, world }: Business, order: Order) => {
-  // The children of a run that is not rolled back continue after its end, and the tag limits only that run.
-  const isOwn = (path: string) => (world.life.rollback ? path : orderOf(path)) === order.id
+  // The children of a run that is not rolled back, or not in time, continue after its end. The tag limits only that run.
+  const isOwn = (path: string) => (world.life.rollback || world.life.undoTimeout ? path : orderOf(path)) === order.id
   const times = [...diary.beginnings, ...diary.decisions].flatMap(({ at, path }) => (isOwn(path) ? at : []))
   return order.attempts.flatMap((attempt) => {
     const own = times.filter((at) => order.attemptAt(at) === attempt)
