@@ -112,11 +112,11 @@ export class Money {
     return this.business.world.warnings.some((text) => names.some((name) => text.includes(name)))
   }
 
-  /** Returns the payments of a run that still works, itself or by a child, or that the option `rollback` has kept, if the run has a step to undo for each. */
+  /** Returns the payments of a run that has not ended, or that the option `rollback` has kept, if the run has a step to undo for each. */
   private kept(order: Order, report: Report): ReadonlyArray<Payment> {
     const { status } = report.run
     const isKept = this.business.world.life.rollback !== undefined && status === "failed"
-    if (!isKept && ![report, ...report.children].some(({ run }) => run.status === "running")) return []
+    if (!isKept && endedStatuses.has(status)) return []
     const named = this.named(order, report)
     return named.filter(
       (payment) => this.timesNamed(report, payment) >= named.filter(({ id }) => id === payment.id).length
