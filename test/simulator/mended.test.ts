@@ -440,6 +440,27 @@ const lives: Record<string, Life> = {
     rollback: "unlessTyped",
     events: [{ act: "cancel", step: "S2" }],
     acts: [{ act: "retryFrom", stillDown: true }, { act: "retry" }]
+  },
+  "a retry converts the payload of a visit that an operator has repeated before its run was migrated": {
+    steps: [
+      {
+        id: "S1",
+        kind: "split",
+        child: { steps: [{ id: "S1a", kind: "poll", undo: true }], inMemory: true },
+        concurrency: 1
+      }
+    ],
+    events: [{ act: "deploy", change: "rowField", of: "S1", step: "S1" }],
+    acts: [{ act: "retryVisit" }, { act: "retry" }]
+  },
+  "a retry after a migration converts the payload of a task that an operator has repeated": {
+    steps: [
+      { id: "S0", undo: true },
+      { id: "S1", retry: "long" }
+    ],
+    faults: [{ step: "S1", times: 99 }],
+    events: [{ act: "retryVisit", step: "S1", after: 2000 }],
+    acts: [{ act: "deploy", change: "rowField", of: "S1" }, { act: "retry" }]
   }
 }
 

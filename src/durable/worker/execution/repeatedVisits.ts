@@ -36,10 +36,13 @@ type Texts = Pick<WorkflowCode, "codecs" | "migrations">
  * has chosen repeats one of a run with another input.
  */
 const repeatSame = (code: Texts, earlier: EarlierVisits, seq: number, next: Next, isChosen = false): void => {
-  let identity: string | undefined
+  let present: PresentVisit | undefined
   earlier.repeat(seq, (visit) => {
-    identity ??= identityOfVisit(code, next)
-    return (isChosen || !visit.isOther) && presentVisitOf(code, visit).identity === identity
+    if (visit.isOther && !isChosen) return false
+    // A retry may go back to a visit of an older version, which a client without the migrations cannot read.
+    if (visit.version === next.version && visit.place === next.place && visit.payload === next.payload) return true
+    present ??= presentVisitOf(code, { ...next, work: { seq } })
+    return present.identity !== undefined && presentVisitOf(code, visit).identity === present.identity
   })
 }
 
@@ -60,8 +63,7 @@ export const metadataFor = (code: Texts, run: LoadedRun, next: Next, by: "operat
 /** Whether an operator repeats the very step for which the run is blocked. Any other step is one whose doubts the operator has not seen. */
 const isConfirmed = (code: Texts, run: LoadedRun, next: Next): boolean =>
   undecidedOf(run) !== undefined &&
-  presentVisitOf(code, { ...run.visit, work: { id: run.id, seq: run.visit.seq } }).identity ===
-    identityOfVisit(code, next)
+  presentVisitOf(code, { ...run.visit, work: run.visit }).identity === identityOfVisit(code, next)
 
 /** Removes the uses of earlier visits, which the journal has with those. Those that decide `run.workKey` of a repeated visit stay. */
 const forgetUses = ({ journal, seq }: Run, earlier: EarlierVisits | undefined): void => {
@@ -98,9 +100,11 @@ interface PresentVisit {
   readonly identity?: string
 }
 
-const presentVisits = new WeakMap<EarlierVisit, PresentVisit>()
+type StoredVisit = Pick<EarlierVisit, "place" | "payload" | "version"> & { readonly work: { readonly seq: number } }
 
-export const presentVisitOf = (code: Texts, visit: EarlierVisit): PresentVisit => {
+const presentVisits = new WeakMap<StoredVisit, PresentVisit>()
+
+export const presentVisitOf = (code: Texts, visit: StoredVisit): PresentVisit => {
   const convert = (): PresentVisit => {
     const stored = { ...visit, seq: visit.work.seq, at: 0 }
     const { payload, place } = code.migrations.visit(stored, "inPlace")
