@@ -461,6 +461,23 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S1", times: 99 }],
     events: [{ act: "retryVisit", step: "S1", after: 2000 }],
     acts: [{ act: "deploy", change: "rowField", of: "S1" }, { act: "retry" }]
+  },
+  "a retry repeats the last child of a guard, also if the run was parked after the first one had failed": {
+    steps: [
+      { id: "S0", child: { steps: [{ id: "S0a" }] } },
+      {
+        id: "S1",
+        kind: "forEach",
+        child: { steps: [{ id: "S1a", kind: "split", undo: true, unfinished: true, retry: "short", each: "short" }] },
+        date: true,
+        guard: "hedge"
+      }
+    ],
+    twoWorkers: true,
+    grace: 100,
+    faults: [{ step: "S1", how: "after", times: 99 }],
+    events: [{ act: "deploy", of: "S2", down: 100000, step: "S0a" }],
+    acts: [{ act: "retry" }]
   }
 }
 

@@ -8,19 +8,22 @@ import { ofGuard, ofStart } from "../../../core/engine/storedNames.ts"
 import { depthOf, failedBefore, noting } from "../../../core/engine/waits/failuresBefore.ts"
 import type { Position } from "../../../core/engine/waits/RestNotes.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+
+type Owner = RunJournal & { readonly parts: VisitParts }
 
 /** Time that a guard gets beyond twice its earlier time to interrupt a start again, in milliseconds. After that, the start does its work. */
 const grace = 1000
 
 export class EndedStarts implements GuardStarts {
-  private readonly journal: RunJournal
+  private readonly journal: Owner
   private readonly visit: Visit
   readonly state: number | undefined
   readonly hasChosen: boolean
   private count = 0
   private readonly ended = new Map<string, readonly [cause: Cause.Cause<unknown>, times: Position]>()
 
-  constructor(journal: RunJournal, visit: Visit, state: number | undefined) {
+  constructor(journal: Owner, visit: Visit, state: number | undefined) {
     this.journal = journal
     this.visit = visit
     this.state = state
@@ -60,6 +63,8 @@ export class EndedStarts implements GuardStarts {
   undoing(undo: Effect.Effect<void>): Effect.Effect<void> {
     return Effect.suspend(() => {
       for (const name of this.ended.keys()) this.note(name)
+      // A restart takes these failures from the notes, and not from the callees. So it would not end their generations again.
+      this.journal.parts.undoProgress.retried(this.visit.named)
       return this.journal.waits.waitSet.pinned(undo)
     })
   }
