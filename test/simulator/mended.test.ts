@@ -478,6 +478,21 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S1", how: "after", times: 99 }],
     events: [{ act: "deploy", of: "S2", down: 100000, step: "S0a" }],
     acts: [{ act: "retry" }]
+  },
+  "a migration ends no run in silence whose `once` has committed": {
+    steps: [{ id: "S0" }, { id: "S1", kind: "once", undo: true }],
+    events: [{ act: "deploy", change: "remove", of: "S1", hard: true, step: "S1", on: "pay" }]
+  },
+  "a migration to a wait loses no step that `once` has committed": {
+    steps: [{ id: "S0" }, { id: "S1", kind: "once", undo: true }, { id: "S2", kind: "wait" }],
+    events: [{ act: "deploy", change: "remove", of: "S1", hard: true, step: "S1", on: "pay" }]
+  },
+  "a migration ends no run whose child still works": {
+    steps: [{ id: "S0" }, { id: "S1", child: { steps: [{ id: "S1a", kind: "poll" }] } }],
+    twoWorkers: true,
+    orders: 2,
+    limit: 1,
+    events: [{ act: "deploy", change: "remove", of: "S1", step: "S0" }]
   }
 }
 

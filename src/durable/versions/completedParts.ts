@@ -160,6 +160,16 @@ export class Parts {
     if (hasValue(part)) this.valueOf(part)
   }
 
+  /** Whether the state of a step, or a migration, has a compensation for it. That of a state to which its run moves does not count. */
+  hasOwnUndo(stored: Step, visit: Visit): boolean {
+    const has = () => {
+      const part = this.migrations.part(stored, { ...visit, version: versionOf(stored) ?? visit.version }, "inPlace")
+      return "produced" in part || this.findUndoOf(part) !== undefined
+    }
+    // The undo of a step that cannot be read fails, and so shows the step.
+    return Result.getOrElse(Result.try(has), Function.constTrue)
+  }
+
   /** Reads a step in the present version: its compensation, and what it produced. */
   private readMigrated(stored: Step, visit: Visit | undefined, run: Run): Pick<CompletedStep, "undo" | "produced"> {
     const { kind } = stored

@@ -1,16 +1,19 @@
 /** Intake of one worker: it brings new and due runs into the process, and gives back those that may not execute. */
 
-import { Effect, Result } from "effect"
+import { Effect, Option, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { isEnded } from "../../core/base/status.ts"
 import { cellOfMessage } from "../encoding/actions.ts"
 import type { Migrated } from "../encoding/migratedRun.ts"
 import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
 import { writeLeft } from "../encoding/leftVisit.ts"
-import type { Change, Created, LoadedRun, NewRun, StatusRecord } from "../journal/Journal.ts"
+import type { Change, Created, LoadedRun, NewRun, StatusRecord, Step } from "../journal/Journal.ts"
 import {
+  awaitingChild,
   awaitingDecision,
   blocked,
   delayed,
+  dueAt,
   isSignal,
   queued,
   unblocked,
@@ -18,9 +21,10 @@ import {
   woken
 } from "../journal/runStatus.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
-import { type Admission, decide } from "./admission.ts"
+import { type Admission, decide, describeWorkingChild } from "./admission.ts"
 import type { Host } from "./Host.ts"
 import { reportLeftOver, warnOfRemoved } from "./leftOver.ts"
+import { committedSteps, isMovedAfterCrash } from "./once/onceMoved.ts"
 import { catchUp, mayBeOvertaken } from "./overtakenRuns.ts"
 import type { PoisonRuns } from "./PoisonRuns.ts"
 import type { Admitted, RunConsumer } from "./Poller.ts"
@@ -125,6 +129,7 @@ export class Intake implements RunConsumer {
       begin: () => {
         for (const run of begin) {
           if (mayBeOvertaken(this.worker.code, run)) this.beginWithNewest(run)
+          else if (isMovedAfterCrash(this.worker.code, run)) this.beginWithCommitted(run)
           else this.begin(run)
         }
       }
@@ -156,7 +161,7 @@ export class Intake implements RunConsumer {
     else if (admission._tag === "Delay") this.delay(loaded, admission.until)
     else if (admission._tag === "Block") this.block(loaded, admission.reason, admission.needsDecision)
     else if (admission._tag === "Move") this.moveToState(loaded, admission.change)
-    else if (admission._tag === "MoveToExit") this.move(admission.read, admission.cells)
+    else if (admission._tag === "MoveToExit") this.moveToExit(loaded, admission)
     else this.beginWhole(loaded)
   }
 
@@ -194,6 +199,19 @@ export class Intake implements RunConsumer {
     this.worker.fork(this.transfer(begun))
   }
 
+  /** Continues a run as soon as the journal has the steps that `Durable.once` has committed before a crash. */
+  private beginWithCommitted(run: LoadedRun): void {
+    const begun = Effect.gen({ self: this }, function* () {
+      const parts = yield* committedSteps(this.worker, run)
+      // The run keeps its recoveries, so that the next process looks again.
+      if (parts === undefined) return yield* this.waitFor(this.worker.journal.putOff([run.key], this.now()))
+      if (parts.length > 0 && (yield* this.worker.commit({ run: run.key, seq: run.visit.seq, parts })) === "Lost")
+        return
+      this.begin({ ...run, parts: [...run.parts, ...parts] })
+    })
+    this.worker.fork(this.transfer(begun))
+  }
+
   /** Continues a run as soon as all its signals are loaded, with those that other code has set aside. */
   private beginWhole(loaded: LoadedRun): void {
     const checking = this.unreadable.areUnchecked(loaded) ? this.unreadable.check(loaded) : Effect.void
@@ -202,16 +220,31 @@ export class Intake implements RunConsumer {
     this.worker.fork(this.transfer(read))
   }
 
-  /** Ends a run whose state a migration has changed into an exit, as soon as the journal has the exit. */
-  private move(read: ReadableRun, cells: Change["cells"]): void {
+  /** Ends a run whose state a migration has changed into an exit, as soon as the journal has the exit. Its children end first. */
+  private moveToExit(loaded: LoadedRun, { calls, cells, read }: Extract<Admission, { _tag: "MoveToExit" }>): void {
     const { input, key, visit } = read.run
     const next = { ...visit, at: this.now() }
     const change = { run: key, seq: visit.seq, next, input, cells: { ...cells, ...writeLeft(key, visit.seq, "moved") } }
-    const moved = Effect.map(this.worker.commit(change), (committed) => {
-      if (committed === "Lost") return
+    const isWorking = ({ name, value }: Step) =>
+      Effect.map(
+        this.worker.journal.find(JSON.parse(value), name),
+        (child) => child !== undefined && !isEnded(child.status)
+      )
+    const moved = Effect.gen({ self: this }, function* () {
+      const working = yield* Effect.findFirst(calls, (call) => this.waitFor(isWorking(call)))
+      if (Option.isSome(working)) return this.waitForChild(loaded, working.value, visit.place)
+      if ((yield* this.worker.commit(change)) === "Lost") return
       this.execute({ ...read, run: { ...read.run, visit: { ...next, seq: visit.seq + 1 }, parts: [] } })
     })
     this.worker.fork(this.transfer(moved))
+  }
+
+  /** Lets a run wait for a child on its way to an exit. No handler is left for a timeout, a request or a pause, so these block the run. */
+  private waitForChild(run: LoadedRun, call: Step, exit: string): void {
+    const now = this.now()
+    const standing = awaitingChild(run, call.name, now)
+    if ((dueAt(standing, run.inbox) ?? Number.POSITIVE_INFINITY) > now) this.leave(run, standing)
+    else this.block(run, describeWorkingChild(call, exit), true)
   }
 
   /** Begins the visit to the state to which a migration has moved a run. The run drops the signals that the migration removes. */

@@ -2,8 +2,9 @@
 import { Result } from "effect"
 import { identityOf } from "../../core/base/sameValue.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
+import { calledRunOf, isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { type Migrated, migratedCells } from "../encoding/migratedRun.ts"
-import type { Change, LoadedRun, Message } from "../journal/Journal.ts"
+import type { Change, LoadedRun, Message, Part, Step } from "../journal/Journal.ts"
 import { hasToQueue, mayHaveWorked, plannedStart, woken } from "../journal/runStatus.ts"
 import { undoingParts } from "../encoding/overPart.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
@@ -22,8 +23,13 @@ export type Admission =
   | { readonly _tag: "LoadSignals" }
   /** A migration has moved the run to another state while none of its work was in progress. `change` begins the visit to that state. */
   | { readonly _tag: "Move"; readonly change: Omit<Change, "run" | "seq"> }
-  /** A migration has changed the state of the run into an exit. */
-  | { readonly _tag: "MoveToExit"; readonly read: ReadableRun; readonly cells: Change["cells"] }
+  /** A migration has changed the state of the run into an exit. The runs of `calls` must have ended: nothing else would end them. */
+  | {
+      readonly _tag: "MoveToExit"
+      readonly read: ReadableRun
+      readonly cells: Change["cells"]
+      readonly calls: ReadonlyArray<Step>
+    }
   | { readonly _tag: "Execute"; readonly read: ReadableRun; readonly migrated?: Migrated }
 
 /** `given` is the data of a run that this process has just started. `isWhole` says whether the run was loaded with all its signals. */
@@ -49,10 +55,12 @@ export const decide = (
   if (run.version === loaded.version) return { _tag: "Execute", read }
   const cells = migratedCells(loaded.cells, run.cells, code.graph)
   const { edges, rollsBack } = code.machine.nodes.get(run.visit.place)!
-  if (edges === undefined)
-    return rollsBack || status === "undoing" || inbox.some(endsRun) || !hasWorkToUndo(loaded)
-      ? { _tag: "MoveToExit", read, cells }
-      : { _tag: "Block", reason: describeOwed(loaded, run.visit.place), needsDecision: true }
+  if (edges === undefined) {
+    if (rollsBack || status === "undoing" || inbox.some(endsRun)) return { _tag: "MoveToExit", read, cells, calls: [] }
+    return hasWorkToUndo(loaded)
+      ? { _tag: "Block", reason: describeOwed(loaded, run.visit.place), needsDecision: true }
+      : { _tag: "MoveToExit", read, cells, calls: callsOf(loaded) }
+  }
   if (hasMoreSignals && !isWhole) return { _tag: "LoadSignals" }
   const left = new Set(run.inbox.map(({ n }) => n))
   // The migration has dropped these signals, so no later version may take them.
@@ -86,8 +94,20 @@ const isSameJson = (one: string, other: string): boolean =>
 const endsRun = ({ kind }: Message): boolean => kind === "cancel" || kind === "terminate"
 
 /** Whether the present visit has work that is undone unless the visit continues it. */
-const hasWorkToUndo = (run: LoadedRun): boolean =>
-  run.parts.some(({ kind }) => kind === "unfinished") || undoingParts(run).length > 0
+const hasWorkToUndo = (run: LoadedRun): boolean => run.parts.some(isOpen) || undoingParts(run).length > 0
+
+/** Whether a part is unfinished work, also of a child in memory, or a step whose transition was not written. */
+const isOpen = (part: Part): boolean =>
+  part.kind === "run"
+    ? !isCalledRun(part) && readCalleeStep(part).kind === "unfinished"
+    : part.kind === "unfinished" || (part.kind === "target" && part.undo)
+
+/** Returns the calls of durable runs in the present visit. */
+const callsOf = ({ parts }: LoadedRun): ReadonlyArray<Step> =>
+  parts.flatMap((part) => (part.kind === "run" ? calledRunOf({ ...part, kind: part.kind }) : []))
+
+export const describeWorkingChild = ({ name, state }: Step, exit: string): string =>
+  `A migration would end the run at '${exit}', but the child workflow '${name}' of state '${state}' has not ended. Retry the run when that has ended, or cancel the run, which undoes all its steps`
 
 const describeOwed = ({ visit }: LoadedRun, exit: string): string =>
   `A migration would end the run at '${exit}', but state '${visit.place}' has work that is unfinished or not undone yet. Cancel the run, which undoes all its steps, or migrate it to a state, and retry it`

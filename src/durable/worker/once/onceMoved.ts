@@ -1,0 +1,93 @@
+/**
+ * Steps that `Durable.once` has committed in a process that died before their transition, in a state out of which a migration moves the run.
+ * That state does not restart, so only its row shows that there is something to undo.
+ */
+import { Array, Effect, Option, Result } from "effect"
+import { SqlClient } from "effect/sql"
+import { Generations, isSameGeneration, keyOf, type WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { callOfSignal } from "../../../core/engine/storedNames.ts"
+import { readNotes } from "../../../core/engine/waits/notes.ts"
+import { metadataIn } from "../../encoding/metadata.ts"
+import { overOf } from "../../encoding/overPart.ts"
+import type { LoadedRun, Step } from "../../journal/Journal.ts"
+import { usedParts } from "../../journal/names.ts"
+import { backoff } from "../../journal/whenAvailable.ts"
+import { readGeneration, writeGeneration } from "../../versions/completedParts.ts"
+import type { Host } from "../Host.ts"
+import type { WorkflowCode } from "../WorkflowCode.ts"
+import { type Row, readRows, rowNameOf, slotOf, slotsOf } from "./onceRows.ts"
+
+/** Whether a process has died in the present visit of a run, and a migration takes the run elsewhere. */
+export const isMovedAfterCrash = ({ machine, migrations }: WorkflowCode, run: LoadedRun): boolean => {
+  if (run.recoveries === 0 || run.status === "undoing" || run.version === machine.graph.version) return false
+  const isMoved = () =>
+    migrations.moves(run.visit) || machine.nodes.get(migrations.visit(run.visit).place)?.edges === undefined
+  return Result.getOrElse(Result.try(isMoved), () => false)
+}
+
+/** Returns the parts to write for such steps, if they have a compensation; `undefined` if the process ends before its database answers. */
+export const committedSteps = (host: Host, run: LoadedRun): Effect.Effect<ReadonlyArray<Step> | undefined> =>
+  Effect.gen(function* () {
+    const sql = Option.getOrUndefined(yield* Effect.serviceOption(SqlClient.SqlClient))
+    if (sql === undefined) return []
+    const { id, origin = id, parts, version, visit } = run
+    const { place: state, seq } = visit
+    const namesOf = (slots: ReadonlyArray<string>) => Effect.forEach(slots, (slot) => rowNameOf(sql, slot))
+    const rows = yield* readIfPresent(host, run, sql, yield* namesOf(slotsOf({ origin, seq })))
+    if (rows === undefined) return undefined
+    // A visit that repeats an earlier one has the key of that visit, and rows of its own.
+    const repeating = yield* namesOf([false, true].map((isBeside) => slotOf({ origin, seq }, isBeside, true)))
+    const metadata = metadataIn(run.cells)
+    const generations = new Generations(overOf(run)?.lives)
+    const ofWork = generations.now(undefined, undefined)
+    const ofSignals = run.inbox.map(({ n }): WorkId => {
+      const call = callOfSignal(n)
+      return { state: 1, call, number: Math.max(generations.numberOfCall(call), metadata[call] ?? 1) }
+    })
+    const stored = parts.filter(({ kind }) => kind === "target" || kind === "unfinished").map(readGeneration)
+    const count = Math.max(readNotes(run.notes).parts, metadata[usedParts(seq)] ?? 0, ...parts.map(({ n }) => n + 1))
+    const chosen = rows.flatMap((row) => {
+      const own = [ofWork, ...ofSignals].find((one) => row.visit === keyOf(origin, seq, one))
+      const generation = own ?? (repeating.includes(row.run) ? ofWork : undefined)
+      return generation === undefined || row.target === "" ? [] : { generation, row }
+    })
+    // A result may have a copy in another slot.
+    const distinct = Array.dedupeWith(chosen, (one, other) => one.generation === other.generation)
+    return distinct.flatMap(({ generation, row }, index): Step | [] => {
+      if (stored.some((one) => isSameGeneration(one, generation))) return []
+      const life = writeGeneration(generation, version)
+      const step: Step = {
+        seq,
+        n: count + index,
+        state,
+        kind: "target",
+        name: row.target,
+        value: row.payload,
+        life,
+        undo: true
+      }
+      return host.code.parts.hasOwnUndo(step, visit) ? step : []
+    })
+  })
+
+/** Reads rows without creating their table: the program may not use `once`. If the database answers other queries, the table is missing. */
+const readIfPresent = (
+  host: Host,
+  { id, visit, workflow }: LoadedRun,
+  sql: SqlClient.SqlClient,
+  names: ReadonlyArray<string>
+): Effect.Effect<ReadonlyArray<Row> | undefined> => {
+  const isAvailable = sql`select 1`
+  const again = Effect.catch(readRows(sql, names), () => Effect.as(isAvailable, []))
+  const reading = Effect.catch(readRows(sql, names), () => Effect.andThen(isAvailable, again))
+  const warning = `Run '${id}' of workflow '${workflow}' waits for its database, which shows whether \`Durable.once\` has committed in state '${visit.place}'`
+  return reading.pipe(
+    Effect.catch((error) =>
+      Effect.andThen(
+        Effect.logWarning(warning, error),
+        Effect.retry(reading, { schedule: backoff, while: () => !host.isStopping })
+      )
+    ),
+    Effect.orElseSucceed(() => undefined)
+  )
+}
