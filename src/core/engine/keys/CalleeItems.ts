@@ -3,9 +3,9 @@
  * cannot continue an item that has left the list, so it only stops a new item that may be the same.
  */
 import { Effect } from "effect"
-import type { ItemList, ItemLog, NamedItem } from "../model.ts"
+import type { ItemList, ItemLog } from "../model.ts"
 import type { CalledVisits } from "./CalleeKeys.ts"
-import { fingerprintOfItem, namingOf } from "./itemNames.ts"
+import { fingerprintOfItem, namingOf, type NamedItem } from "./itemNames.ts"
 import { describeMissing, MissingItems } from "./MissingItems.ts"
 
 export class CalleeItems implements ItemLog {

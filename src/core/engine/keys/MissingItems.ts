@@ -1,6 +1,5 @@
 /** Earlier items of a forEach that its present list has not had so far. A new item may be one of them, with other content or another name. */
-import type { NamedItem } from "../model.ts"
-import { fingerprintOfItem, type Naming, namingOf, noFingerprint } from "./itemNames.ts"
+import { fingerprintOfItem, type NamedItem, type Naming, namingOf, noFingerprint } from "./itemNames.ts"
 
 /** An earlier item whose work may have taken effect. Parts of earlier releases do not always show its naming and its content. */
 export interface EarlierItem {

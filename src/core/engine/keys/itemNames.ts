@@ -14,6 +14,12 @@ interface Item {
   readonly name?: string
 }
 
+/** Item of a forEach, with the name that is in its keys. */
+export interface NamedItem {
+  readonly named: Named
+  readonly label: Item
+}
+
 /** An item of the present visit that an earlier process has stored. Releases up to e4a4cf55 have stored no `identity`. */
 export interface StoredItem extends Named {
   readonly index: number

@@ -14,11 +14,12 @@ import {
   type Naming,
   namingOf,
   namingOfStored,
-  type StoredItem
+  type StoredItem,
+  type NamedItem
 } from "../../../core/engine/keys/itemNames.ts"
 import { itemUse, readItemUse, usesIn } from "../../../core/engine/keys/keyUses.ts"
 import { describeMissing, type EarlierItem, MissingItems } from "../../../core/engine/keys/MissingItems.ts"
-import type { ItemList, ItemLog, Label, NamedItem } from "../../../core/engine/model.ts"
+import type { ItemList, ItemLog, Label } from "../../../core/engine/model.ts"
 import { useEntry } from "../../../core/engine/storedNames.ts"
 import { hasItem, type KeptItem, nameOfBranch, readItem, storedItems } from "../../encoding/keptItems.ts"
 import { readData } from "../../encoding/withoutSchema.ts"

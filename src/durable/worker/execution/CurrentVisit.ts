@@ -1,4 +1,5 @@
-import type { NamedItem, Node, StoredVisit, VisitPast } from "../../../core/engine/model.ts"
+import type { NamedItem } from "../../../core/engine/keys/itemNames.ts"
+import type { Node, StoredVisit, VisitPast } from "../../../core/engine/model.ts"
 import { afterPause, callingNotes, type NotesData, noNotes, readNotes } from "../../../core/engine/waits/notes.ts"
 import type { Migrated } from "../../encoding/migratedRun.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"

@@ -10,20 +10,20 @@ import type { Position } from "../../../core/engine/waits/RestNotes.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
 
-type Owner = RunJournal & { readonly parts: VisitParts }
+type JournalWithParts = RunJournal & { readonly parts: VisitParts }
 
 /** Time that a guard gets beyond twice its earlier time to interrupt a start again, in milliseconds. After that, the start does its work. */
 const grace = 1000
 
 export class EndedStarts implements GuardStarts {
-  private readonly journal: Owner
+  private readonly journal: JournalWithParts
   private readonly visit: Visit
   readonly state: number | undefined
   readonly hasChosen: boolean
   private count = 0
   private readonly ended = new Map<string, readonly [cause: Cause.Cause<unknown>, times: Position]>()
 
-  constructor(journal: Owner, visit: Visit, state: number | undefined) {
+  constructor(journal: JournalWithParts, visit: Visit, state: number | undefined) {
     this.journal = journal
     this.visit = visit
     this.state = state

@@ -3,8 +3,8 @@
  * fields otherwise is another one, whatever has become of the item. The sample is a use of its visit, with the index of the item as value.
  */
 import { Predicate, Result } from "effect"
-import { isNamed } from "../../../core/engine/keys/itemNames.ts"
-import type { ItemList, NamedItem } from "../../../core/engine/model.ts"
+import { isNamed, type NamedItem } from "../../../core/engine/keys/itemNames.ts"
+import type { ItemList } from "../../../core/engine/model.ts"
 import { samplePrefix } from "../../../core/engine/storedNames.ts"
 import { smallItem } from "../../encoding/keptItems.ts"
 import { NotStored, readData, type StoredData, writeData } from "../../encoding/withoutSchema.ts"
