@@ -1,10 +1,11 @@
 import { Effect } from "effect"
 import type { Unchecked } from "../core/types/Problem.ts"
+import { type LoggerOption, loggingTo } from "./logger.ts"
 import { type AnyLayers, inOrder, type Providing } from "./provide.ts"
 import { settle } from "./settle.ts"
 
 /** Options of `toPromise`. */
-export interface PromiseOptions<L> {
+export interface PromiseOptions<L> extends LoggerOption {
   /** Signal that interrupts the Effect. The Promise is rejected with its reason, after the rollback of a run in memory. */
   readonly signal?: AbortSignal | undefined
   /** Layers for this call, such as called workflows and observers. Each has the services of those before it. */
@@ -38,11 +39,11 @@ export const toPromise: <A, E, R, const L extends AnyLayers = Unchecked>(
     : [options: PromiseOptions<L> & Providing<R, L>]
 ) => Promise<A> = async <A, E, R>(
   effect: Effect.Effect<A, E, R>,
-  { provide, signal }: PromiseOptions<AnyLayers> = {}
+  { logger, provide, signal }: PromiseOptions<AnyLayers> = {}
 ): Promise<A> => {
   if (!Effect.isEffect(effect))
     throw new TypeError("`toPromise` takes an Effect, such as `order.run(input)`: pass the call without `await`")
   // `Providing` has checked that the Layers have all services.
   const provided = (provide === undefined ? effect : Effect.provide(effect, inOrder(provide))) as Effect.Effect<A, E>
-  return settle(() => Effect.runFork(provided), signal)
+  return settle(() => Effect.runForkWith(loggingTo("toPromise", logger))(provided), signal)
 }

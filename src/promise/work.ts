@@ -6,6 +6,7 @@ import type { AnyDefinition } from "../core/types/Table.ts"
 import * as Durable from "../durable/index.ts"
 import type { AnyMigration } from "../durable/versions/Migration.ts"
 import type { ServicesOfMigrations } from "../durable/worker/DurableOptions.ts"
+import { loggingTo } from "./logger.ts"
 import { type AnyOptions, type Checked, checkJournal, journals, type LayerOptions } from "./open.ts"
 import { type AnyLayers, inOrder } from "./provide.ts"
 import { settle } from "./settle.ts"
@@ -48,12 +49,13 @@ export const work: <
 ) => Promise<Date | undefined> = (async (workflow: Partial<AnyWorkflow>, options: AnyOptions & Timeout) => {
   if (workflow[PartsKey] === undefined) throw new TypeError("`work` takes a workflow, which `implement` returns")
   checkJournal("work", options)
+  const fork = Effect.runForkWith(loggingTo("work", options.logger))
   const { alongside = [], journal, provide = [], timeout } = options
   // The signature has checked the workflow and its options.
   const layer = inOrder([...provide, Durable.layer(workflow as never, options as never), ...alongside])
   // The journal is built within the call, so that it counts for `timeout`.
   const shared = Layer.fromBuild((_, scope) => Layer.buildWithMemoMap(journal, journals, scope))
-  const next = await settle(() => Effect.runFork(Durable.work(Layer.provide(layer, shared), { timeout })), undefined)
+  const next = await settle(() => fork(Durable.work(Layer.provide(layer, shared), { timeout })), undefined)
   return next && new Date(next.epochMilliseconds)
   // The signature has the types of the definition, which the code does not use.
 }) as never

@@ -1,0 +1,79 @@
+import { Effect, Layer } from "effect"
+import * as MemoryJournal from "sluice/durable/memory"
+import { open, toPromise, work } from "sluice/promise"
+import { afterEach, beforeEach, expect, it, vi } from "vitest"
+import { Declined, makeOrder, Order } from "./shop.ts"
+
+const order = makeOrder()
+const journal = MemoryJournal.layer
+const makeLogger = () => ({ info: vi.fn(), warn: vi.fn(), error: vi.fn() })
+const failure = [
+  expect.stringContaining("'o-1'"),
+  expect.objectContaining({ "workflow.run.id": "o-1", cause: expect.stringContaining("Declined") })
+]
+
+beforeEach(() => void vi.spyOn(console, "log"))
+afterEach(() => {
+  const printed = vi.mocked(console.log).mock.calls
+  vi.restoreAllMocks()
+  expect(printed).toEqual([])
+})
+
+it("`open` logs a failed run with its id and its cause", async () => {
+  const logger = makeLogger()
+  const orders = await open(order, { journal, logger })
+  await expect(orders.wait(await orders.start("gold", { id: "o-1" }))).rejects.toBeInstanceOf(Declined)
+  await orders.close()
+  expect(logger.error.mock.calls).toEqual([failure])
+})
+
+it("so does `work`", async () => {
+  const logger = makeLogger()
+  await using orders = await open.client(Order, { journal })
+  await orders.start("gold", { id: "o-1" })
+  await work(order, { journal, logger })
+  expect(logger.error.mock.calls).toEqual([failure])
+})
+
+it("the journal, other Layers and the fetch handler log there, also while they close", async () => {
+  const logger = makeLogger()
+  const talking = (name: string) =>
+    Layer.effectDiscard(Effect.acquireRelease(Effect.log(`+${name}`), () => Effect.log(`-${name}`)))
+  const orders = await open.client(Order, {
+    journal: Layer.merge(journal, talking("journal")),
+    provide: [talking("provide")],
+    alongside: [talking("alongside")],
+    logger
+  })
+  await orders.handler({ api: "/orders" })(new Request("http://localhost/orders/openapi.json"))
+  await orders.close()
+  expect(logger.info.mock.calls.map(([message]) => message).join(" ")).toBe(
+    "+journal +provide +alongside -alongside -provide -journal"
+  )
+  expect(logger.warn).toHaveBeenCalledWith(expect.stringContaining("`endpoints`"), expect.anything())
+})
+
+it("a logger with `child` gets the fields there", async () => {
+  const inner = makeLogger()
+  const child = vi.fn(() => inner)
+  await toPromise(Effect.annotateLogs(Effect.logFatal("late by", { days: 2 }), "id", 7), { logger: { child } })
+  expect([child.mock.calls, inner.error.mock.calls]).toEqual([[[{ id: 7 }]], [['late by {"days":2}']]])
+})
+
+it("`false` logs nothing", () => toPromise(Effect.logError("unseen"), { logger: false }))
+
+it("a logger that throws or rejects breaks nothing, and its lines go to the standard error", async () => {
+  const printed = vi.spyOn(console, "error").mockImplementation(() => {})
+  const logger = { ...makeLogger(), info: () => JSON.parse(""), warn: () => Promise.reject(new Error("full")) }
+  await toPromise(Effect.all([Effect.log("one"), Effect.logWarning("two")]), { logger })
+  await new Promise(setImmediate)
+  expect(printed.mock.calls.map(([line]) => line)).toEqual([
+    "`logger` has failed to write: one",
+    "`logger` has failed to write: two"
+  ])
+})
+
+it("anything else is refused", async () => {
+  // @ts-expect-error A function is not a logger.
+  await expect(open(order, { journal, logger: console.log })).rejects.toThrow("`logger` must have the methods")
+})
