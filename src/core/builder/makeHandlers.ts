@@ -40,7 +40,7 @@ import type { OwnWork } from "../types/Own.ts"
 import type { Inferred } from "../types/Places.ts"
 import type { AnyKey, Unchecked } from "../types/Problem.ts"
 import type { AnyFunction, CheckedPoll, CheckedResult, Refused, Result } from "../types/Result.ts"
-import type { AnyDefinition, StateName } from "../types/Table.ts"
+import type { AnyDefinition, Failure, StateName } from "../types/Table.ts"
 import type { CheckedItems, CheckedValue, Source } from "../types/Value.ts"
 import { toBranchWork, toStateWork } from "./call.ts"
 import {
@@ -151,8 +151,8 @@ export interface HandlerConstructors {
    *
    * When the join rule has decided, or the state is interrupted, the source is closed. No more items are read.
    *
-   * If a Stream fails, the state fails with its error, whatever the join rule is. It is a defect if a generator throws, or an
-   * `AsyncIterable` rejects.
+   * If a Stream fails, the state fails with its error, whatever the join rule is. If an `AsyncIterable` rejects, it fails with
+   * `Rejected`. It is a defect if a generator throws.
    */
   forEach<
     D extends AnyDefinition,
@@ -174,7 +174,7 @@ export interface HandlerConstructors {
     Result<Out>["value"],
     Result<Out>["error"],
     Result<Out>["services"] | Source<Items>["services"],
-    Source<Items>["error"]
+    Source<Items, Failure<D>>["error"]
   >
 
   /**

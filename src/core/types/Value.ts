@@ -6,6 +6,7 @@
  * check therefore asks for `[Fine<...>] extends [never]`, which is not true for a type that is not known yet.
  */
 import type { Exit, Scope, Stream } from "effect"
+import type { Rejected } from "../base/Errors.ts"
 import type { IsUnchecked, Problem, Unchecked } from "./Problem.ts"
 import type { AnyEffect, AnyFunction, Result } from "./Result.ts"
 
@@ -64,8 +65,11 @@ export type CheckedItems<N extends string, Items> = [Fine<ItemsMistake<Items>>] 
   ? `the items of state '${N}' ${ItemsMistake<Items>}`
   : Items & (Iterable<unknown> | AsyncIterable<unknown> | Stream.Stream<unknown, unknown, unknown>)
 
-/** Type of an item of a forEach, and the errors and services of its source. It is an interface for the same reason as `Result`. */
-export interface Source<Items> {
+/**
+ * Type of an item of a forEach, and the errors and services of its source. It is an interface for the same reason as `Result`. An
+ * `AsyncIterable` has `Rejected` if that is among the `Declared` failures.
+ */
+export interface Source<Items, Declared = never> {
   readonly item: IsUnchecked<Items> extends true
     ? Unchecked
     : Items extends Iterable<infer Item> | AsyncIterable<infer Item> | Stream.Stream<infer Item, unknown, unknown>
@@ -75,7 +79,9 @@ export interface Source<Items> {
     ? never
     : Items extends Stream.Stream<unknown, infer E, unknown>
       ? E
-      : never
+      : Items extends AsyncIterable<unknown>
+        ? Extract<Declared, Rejected>
+        : never
   readonly services: IsUnchecked<Items> extends true
     ? never
     : Items extends Stream.Stream<unknown, unknown, infer R>

@@ -322,18 +322,14 @@ describe("items that fail to come", () => {
     })
   )
 
-  it.effect.each(everyStrategy)("are a defect where they are thrown or rejected: $name", ({ strategy }) =>
+  it.effect.each(everyStrategy)("are a defect where they are thrown: $name", ({ strategy }) =>
     Effect.gen(function* () {
       const time = new Timeline()
       function* thrown() {
         yield 1
         throw boom
       }
-      async function* rejected() {
-        yield 1
-        throw boom
-      }
-      for (const items of [thrown, rejected, () => Stream.concat(Stream.make(1), Stream.die(boom))]) {
+      for (const items of [thrown, () => Stream.concat(Stream.make(1), Stream.die(boom))]) {
         const workflow = implement(
           Fan.forEach(
             "Work",
@@ -345,7 +341,21 @@ describe("items that fail to come", () => {
         const exit = yield* Fiber.await(fiber)
         expect(defectsOf(exit)).toEqual([boom])
       }
-      expect(time.entries.filter((entry) => entry.endsWith("interrupted"))).toHaveLength(3)
+      expect(time.entries.filter((entry) => entry.endsWith("interrupted"))).toHaveLength(2)
+    })
+  )
+
+  it.effect.each(everyStrategy)("are a failure where they are rejected: $name", ({ strategy }) =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      async function* rejected() {
+        yield 1
+        throw boom
+      }
+      const work = Fan.forEach("Work", rejected, () => time.track("item", Effect.never))
+      const exit = yield* Effect.exit(implement(work.join(strategy, ({ to }) => to.Done("joined"))).run())
+      expect(errorOf(exit)).toMatchObject({ _tag: "Rejected", cause: boom })
+      expect(time.entries).toEqual(["0 item starts", "0 item interrupted"])
     })
   )
 

@@ -5,6 +5,7 @@ import { Effect, Iterable, Option, Predicate, Stream } from "effect"
 import { identityOf } from "../../base/sameValue.ts"
 import type { AnyEffect, ForEachWork } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
+import { failureOf } from "../call/Awaiting.ts"
 import { giving } from "../contexts.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
 import { ItemNames } from "../keys/itemNames.ts"
@@ -186,7 +187,7 @@ export const itemsFrom = ({ node, runtime: run }: Visit, given: unknown, branchO
       return new Listed(items.length, (index) => branchOf(items[index], index))
     }
     if (isAsyncIterable(given)) {
-      return new Streamed(Stream.orDie(Stream.fromAsyncIterable(given, (error) => error)), branchOf)
+      return new Streamed(Stream.catch(Stream.fromAsyncIterable(given, failureOf), Stream.fromEffect), branchOf)
     }
     if (Predicate.isIterable(given)) return new Iterated(given, branchOf)
   }
