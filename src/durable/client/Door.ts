@@ -1,5 +1,6 @@
 /** Encodes the values of a start or a signal. A rule refuses them only if the journal does not have that start or signal already. */
 import { Effect } from "effect"
+import { InvalidOptions } from "../../core/base/Errors.ts"
 import type { AcceptedValues } from "../encoding/AcceptedValues.ts"
 import type { Write } from "../encoding/codecs.ts"
 
@@ -20,6 +21,15 @@ export class Door {
       this.refusal ??= { error }
       return codec.rewrite(value)
     }
+  }
+
+  /** Throws if no journal can store an id. The refusal of an id that no URL can have waits for `pass`. */
+  checkId(id: string): void {
+    const invalid = (problem: string): InvalidOptions => new InvalidOptions({ of: "a run", problems: [problem] })
+    // No database stores such a text unchanged, so two runs could get the same id.
+    if (/\p{Surrogate}/u.test(id)) throw invalid("`id` has half of an emoji: cut texts between characters")
+    if (id === "" || id === "." || id === "..")
+      this.refusal ??= { error: invalid(`\`id\` is "${id}", which cannot be part of a URL: give it a prefix`) }
   }
 
   /** Continues with `next`, or dies with the first refusal. */

@@ -22,6 +22,7 @@ import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
 import { metadataFor } from "../worker/execution/repeatedVisits.ts"
 import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
+import { Door } from "./Door.ts"
 import { forAnotherRun, forSameRun, valuesOfSignals } from "./earlierStore.ts"
 import { liftedCancellations, visitsOfRetry } from "./keptKeys.ts"
 import {
@@ -310,7 +311,12 @@ export const fork = (
     const copied = { workflow, version, input, compensationTimeout, tags, queue, priority, place, payload, cells: all }
     const origin = originOf(newId)
     const own = { id: newId, origin, startedAt: now, deadline: undefined, caller: undefined, trace: undefined }
-    const { isNew } = yield* client.create({ ...copied, ...own }, now)
+    const door = new Door()
+    door.checkId(newId)
+    const { isNew } = yield* door.pass(
+      () => Effect.succeed(false),
+      () => client.create({ ...copied, ...own }, now)
+    )
     if (!isNew) yield* new RunIdInUse({ workflow, runId: newId })
     if (run.status === "failed" && (yield* isOwing(client, run)))
       yield* Effect.logWarning(

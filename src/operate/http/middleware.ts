@@ -77,17 +77,32 @@ const explained = <E, R>(app: Effect.Effect<HttpServerResponse.HttpServerRespons
     onFailure: (cause) =>
       Effect.flatMap(HttpServerError.causeResponse(cause), ([response]) =>
         // Only the last response among the reasons is sent. The other reasons are reported.
-        Effect.failCause(Cause.fromReasons([...cause.reasons, Cause.makeDieReason(withBody(response))]))
+        Effect.failCause(
+          Cause.fromReasons([...cause.reasons, Cause.makeDieReason(withBody(response, whyNoRoute(cause)))])
+        )
       )
   })
 
-const withBody = (response: HttpServerResponse.HttpServerResponse): HttpServerResponse.HttpServerResponse => {
+/** The router describes a missing route only if an id is longer than it allows. */
+const whyNoRoute = (cause: Cause.Cause<unknown>): string | undefined => {
+  const error = Cause.squash(cause)
+  return HttpServerError.isHttpServerError(error) &&
+    error.reason._tag === "RouteNotFound" &&
+    error.reason.description !== undefined
+    ? "The id is too long for the router of this server: raise `maxParamLength` in its `routerConfig`"
+    : undefined
+}
+
+const withBody = (
+  response: HttpServerResponse.HttpServerResponse,
+  why?: string
+): HttpServerResponse.HttpServerResponse => {
   const { body, headers, status } = response
   const known = errors[status]
   const isExplained = body._tag !== "Empty" && headers["content-type"]?.startsWith("text/plain") !== true
   if (known === undefined || isExplained) return response
   const [title, detail] = known
-  const problem = { type: ProblemDetails.blankType, status, title, detail }
+  const problem = { type: ProblemDetails.blankType, status, title, detail: why ?? detail }
   return HttpServerResponse.setBody(response, ProblemDetails.toResponse(problem).body)
 }
 

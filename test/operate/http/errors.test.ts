@@ -83,6 +83,13 @@ describe("a request that cannot be met", () => {
     )
   })
 
+  it.live("has a longer id than the router allows", () =>
+    Effect.gen(function* () {
+      const { body } = yield* send("GET", `/orders/${"x".repeat(101)}`)
+      assert.include(JSON.stringify(body), "raise `maxParamLength` in its `routerConfig`")
+    }).pipe(Effect.provide(served(routes)))
+  )
+
   it.live("is no JSON", () =>
     Effect.gen(function* () {
       for (const [type, status] of [
