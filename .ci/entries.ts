@@ -41,6 +41,7 @@ export const closed = [
   "sluice/types/AnyKey",
   "sluice/types/Event",
   "sluice/types/PublishedValue",
+  "sluice/types/ReadonlyValue",
   "sluice/types/Snapshot",
   "sluice/types/Standard"
 ]

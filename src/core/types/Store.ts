@@ -7,6 +7,7 @@
 import type { Effect, Option, Schema } from "effect"
 import type { StoreKeyMissing } from "../base/Errors.ts"
 import type { InMemory } from "./Place.ts"
+import type { ReadonlyValue } from "./ReadonlyValue.ts"
 
 /** Store key with an initial value, so that reading it cannot fail. */
 export interface Cell<out S extends CellSchema> {
@@ -76,7 +77,10 @@ export interface Awaitable<out A, out E = never> extends Effect.Effect<A, E>, Pr
 export interface AwaitableStore<Cells> extends Store<Cells> {
   readonly get: <K extends keyof Cells & string>(key: K) => Awaitable<ValueIn<Cells, K>, Missing<Cells, K>>
   readonly getOption: <K extends keyof Cells & string>(key: K) => Awaitable<Option.Option<ValueIn<Cells, K>>>
-  readonly set: <K extends keyof Cells & string>(key: K, value: ValueIn<Cells, K>) => Awaitable<void>
+  readonly set: <K extends keyof Cells & string>(
+    key: K,
+    value: ValueIn<Cells, K> | ReadonlyValue<Cells[K] extends Cell<infer S> ? S : Cells[K]>
+  ) => Awaitable<void>
   readonly update: <K extends keyof Cells & string>(
     key: K,
     f: (value: ValueIn<Cells, K>) => ValueIn<Cells, K>

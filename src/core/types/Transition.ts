@@ -1,8 +1,9 @@
 import type { DateTime, Duration } from "effect"
 import type { IsAny, IsEqual } from "type-fest"
 import type { AnyPlaceKey } from "./AnyKey.ts"
+import type { ReadonlyValue } from "./ReadonlyValue.ts"
 import type { ShortDuration } from "./ShortDuration.ts"
-import type { AnyDefinition, DefinitionTypes, Payload, TargetName, WorkflowName } from "./Table.ts"
+import type { AnyDefinition, DefinitionTypes, Payload, PayloadSchemaOf, TargetName, WorkflowName } from "./Table.ts"
 
 /**
  * Transition to `Target`, with its payload.
@@ -24,7 +25,10 @@ export type Transitions<D extends AnyDefinition, N extends string> = {
 }[TargetName<D, N>]
 
 /** Function that makes the transition to `Target` from its payload, or without arguments for `Schema.Void`. */
-export type To<D extends AnyDefinition, Target extends string> = Make<Payload<D, Target>, Transition<D, Target>>
+export type To<D extends AnyDefinition, Target extends string> = Make<
+  Payload<D, Target> | ReadonlyValue<PayloadSchemaOf<D, Target>>,
+  Transition<D, Target>
+>
 
 // `any` and `never` would count as `void` in a plain `extends [void]`. They are therefore checked first.
 type Make<P, Made> =
@@ -67,7 +71,10 @@ export type SignalTargets<D extends AnyDefinition, Names extends string, Reply> 
 
 /** As `Targets`, for a signal with a reply. */
 export type AnsweringTargets<D extends AnyDefinition, Names extends AnyPlaceKey<D>, Reply> = {
-  readonly [Target in Names]: Make<Payload<D, Target & string>, Unanswered<D, Target & string, Reply>>
+  readonly [Target in Names]: Make<
+    Payload<D, Target & string> | ReadonlyValue<PayloadSchemaOf<D, Target & string>>,
+    Unanswered<D, Target & string, Reply>
+  >
 }
 
 /** Transition to `Target` that still needs the reply to its signal. */

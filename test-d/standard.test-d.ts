@@ -1,0 +1,53 @@
+/** Programs with Zod and async functions need no copies and no filler. */
+import { Join, Rejected, Workflow } from "sluice"
+import type { Runs } from "sluice/promise"
+import { expectError, expectType } from "tsd"
+import { z } from "zod"
+
+const Prices = z.array(z.int())
+const Report = z.object({ at: z.date(), paid: z.array(z.object({ index: z.int(), value: z.int() })).optional() })
+
+class Batch extends Workflow.define("Batch")
+  .signal("Stop")
+  .signal("Note", z.string())
+  .event("Priced", Prices)
+  .store({ prices: Prices, last: Prices }, { prices: [] })
+  .state("Price", z.json(), ["Priced", "Reported", "Price"])
+  .exit("Priced", Prices)
+  .exit("Reported", Report)
+  .failure(Rejected)
+  .start("Price") {}
+
+declare const rows: () => AsyncIterable<string>
+const each = Batch.forEach("Price", rows, ({ item }) => item.length)
+
+// The results of a join are readonly, and fit the arrays of Zod.
+each.join(Join.all, async ({ emit, results, store, to }) => {
+  await store.set("prices", results)
+  await store.set("last", results)
+  emit.Priced(results)
+  to.Price({ results })
+  to.Priced.after("1 day", results)
+  expectType<Array<number>>(await store.get("prices"))
+  expectError(to.Priced(results.map(String)))
+  expectError(store.set("prices", results.map(String)))
+  return to.Priced(results)
+})
+const settled = each.join(Join.allSettled, ({ results, to }) => {
+  expectError(to.Reported({ at: new Date(), paid: results.interrupted }))
+  expectError(to.Reported({ at: "", paid: results.successes }))
+  return to.Reported({ at: new Date(), paid: results.successes })
+})
+
+// The rejection of the source is a failure.
+settled.catchTag("Rejected", ({ error, to }) => {
+  expectType<Rejected>(error)
+  return to.Priced([])
+})
+
+// A signal has a payload only if it declares one.
+declare const batches: Runs<typeof Batch>
+expectType<Promise<void>>(batches.signal("b-1", { signal: "Stop" }))
+batches.signal("b-1", { signal: "Stop", payload: undefined, id: "once" })
+expectError(batches.signal("b-1", { signal: "Stop", payload: "now" }))
+expectError(batches.signal("b-1", { signal: "Note" }))

@@ -1,0 +1,60 @@
+import effect from "effect/package.json" with { type: "json" }
+import { Workflow } from "sluice"
+import * as MemoryJournal from "sluice/durable/memory"
+import { open } from "sluice/promise"
+import { describe, expect, it } from "vitest"
+import { z } from "zod"
+
+class Ticket extends Workflow.define("Ticket")
+  .signal("Close")
+  .state("Open", z.string(), ["Closed"])
+  .exit("Closed")
+  .start("Open") {}
+
+const ticket = Ticket.implement({ Open: Ticket.wait("Open", { Close: ({ to }) => to.Closed() }) })
+const journal = MemoryJournal.layer
+
+describe("an id", () => {
+  const ids = [
+    "x".repeat(2000),
+    "ü".repeat(150),
+    "https://a.example//b/?c=d#e",
+    "a;b",
+    "100%",
+    "%2F",
+    "%25",
+    " a ",
+    "...",
+    "/",
+    "../a",
+    // The router of Effect 4.1 cannot be kept from misreading "İ".
+    effect.version.startsWith("4.1.") ? "😀" : "İ😀",
+    "a\nb",
+    "a\\b",
+    "a+b@c"
+  ]
+
+  it("that `start` accepts is reached by the endpoints and the dashboard", async () => {
+    await using tickets = await open(ticket, { journal })
+    const handler = tickets.handler({ api: "/api", page: "/ops", endpoints: ["get", "signalClose"] })
+    const ask = (path: string, method = "GET") => handler(new Request(`http://localhost${path}`, { method }))
+    for (const id of ids) {
+      await tickets.start("help", { id })
+      const part = encodeURIComponent(id)
+      expect(await (await ask(`/api/${part}`)).json()).toMatchObject({ id })
+      expect((await ask(`/ops/Ticket/${part}`)).status, id).toBe(200)
+      expect((await ask(`/api/${part}/signals/Close`, "POST")).status, id).toBe(202)
+      expect(await tickets.wait(id)).toMatchObject({ _tag: "Closed" })
+    }
+  })
+
+  it.each(["", ".", ".."])("that no URL can have is refused: '%s'", async (id) => {
+    await using tickets = await open(ticket, { journal })
+    await expect(tickets.start("help", { id })).rejects.toThrow("cannot be part of a URL")
+    const other = await tickets.start("help")
+    await tickets.signal(other, { signal: "Close" })
+    await tickets.wait(other)
+    await expect(tickets.fork(other, { from: 0, id })).rejects.toThrow("cannot be part of a URL")
+    expect(await tickets.list()).toHaveLength(1)
+  })
+})
