@@ -2,6 +2,9 @@
 import { Cause, type Context, Effect, Exit, Fiber, Pull, Scope, Stream } from "effect"
 import { settle } from "./settle.ts"
 
+/** Reason for the end of an iteration that the program has left. */
+const returned = /* @__PURE__ */ Symbol()
+
 export class Calls {
   private readonly workflow: string
   private readonly scope: Scope.Closeable
@@ -49,18 +52,50 @@ export class Calls {
     }
   }
 
-  async *iterate<A, E>(
+  /** Iterates over a stream. `return` and `throw` end it at once: those of a generator would wait for the pending `next`. */
+  iterate<A, E>(
     stream: Stream.Stream<A, E>,
     context: Context.Context<never>,
     signal: AbortSignal | undefined
   ): AsyncIterable<A> {
+    const ending = new AbortController()
+    const items = this.items(stream, context, signal, ending)
+    const atOnce =
+      <Given, Out>(end: (given: Given) => Out) =>
+      (given: Given): Out => {
+        ending.abort(returned)
+        return end.call(items, given)
+      }
+    return Object.assign(items, { return: atOnce(items.return), throw: atOnce(items.throw) })
+  }
+
+  private async *items<A, E>(
+    stream: Stream.Stream<A, E>,
+    context: Context.Context<never>,
+    signal: AbortSignal | undefined,
+    ending: AbortController
+  ): AsyncGenerator<A, void> {
+    signal?.throwIfAborted()
     const scope = Scope.forkUnsafe(this.scope)
+    const run = <B>(effect: Effect.Effect<B, unknown>): Promise<B> => this.run(effect, context, ending.signal)
+    // The program may never ask for another item.
+    const abort = (): void => {
+      ending.abort(signal?.reason)
+      Effect.runFork(Scope.close(scope, Exit.void))
+    }
+    signal?.addEventListener("abort", abort)
     try {
-      const pull = await this.run(Scope.provide(Stream.toPull(stream), scope), context, signal)
+      const pull = await run(Scope.provide(Stream.toPull(stream), scope))
       const next = Pull.catchDone(pull, () => Effect.undefined)
-      for (let items = await this.run(next, context, signal); items; items = await this.run(next, context, signal))
-        yield* items
+      for (let items = await run(next); items; items = await run(next))
+        for (const item of items) {
+          ending.signal.throwIfAborted()
+          yield item
+        }
+    } catch (error) {
+      if (error !== returned) throw error
     } finally {
+      signal?.removeEventListener("abort", abort)
       await Effect.runPromise(Scope.close(scope, Exit.void))
     }
   }
