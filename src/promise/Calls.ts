@@ -61,8 +61,8 @@ export class Calls {
     const ending = new AbortController()
     const items = this.items(stream, context, signal, ending)
     const atOnce =
-      <Given, Out>(end: (given: Given) => Out) =>
-      (given: Given): Out => {
+      <In, Out>(end: (given: In) => Out) =>
+      (given: In): Out => {
         ending.abort(returned)
         return end.call(items, given)
       }

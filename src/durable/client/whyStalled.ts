@@ -1,10 +1,12 @@
 /**
  * Reasons why runs do not continue, as far as their journal shows them. Stalled runs are due, but no process continues them. Runs in a
- * deadlock are stalled, too. Queued runs wait because of the limits of their queue.
+ * deadlock are stalled, too, and so are those that wait for an overdue function.
+ * Queued runs wait because of the limits of their queue.
  */
 import { Array, Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
+import { readOverdue } from "../encoding/overdueWait.ts"
 import { deadlocked, describeDeadlock } from "../journal/deadlocks.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
@@ -37,6 +39,7 @@ export const whyStill = (
       if (inDeadlock.has(run.key)) return describeDeadlock
       if (!isInNeed(run)) return undefined
       if (!hasWorkers) return "no running process executes runs"
+      if (isWorkedOn(run)) return readOverdue(run)
       const { version, wakeAt = now, workflow } = run
       return now - wakeAt < patience
         ? undefined

@@ -45,6 +45,9 @@ export const behindCell = "signals behind"
 /** Hash of the request that has started the run, if its schema has added defaults to it. */
 export const requestCell = "start request"
 
+/** Entry with the key of a run, the number of a visit, and the interrupted function for which that visit waits. */
+export const overdueCell = "overdue function"
+
 /** Entry with the last payload of a kept event. */
 export const eventCell = (name: string): string => `event ${name}`
 
@@ -66,6 +69,7 @@ export const isReservedCell = (name: string): boolean =>
     setAsideCell,
     movingCell,
     behindCell,
+    overdueCell,
     requestCell
   ].includes(name) ||
   name.startsWith(finalCallCell("")) ||
@@ -181,6 +185,9 @@ export const lastAsideName = "last signals set aside"
 
 /** Name of the note with the runs whose old visits a later call of `work` deletes. */
 export const oldVisitsName = (workflow: string): string => `old visits of ${workflow}`
+
+/** Name of the note with the last visits that were taken from living processes. */
+export const lostName = (workflow: string): string => `lost visits of ${workflow}`
 
 /** Name of the note with the state of a scheduler's job. */
 export const jobName = (scheduler: string, id: string): string => `entry ${id} of scheduler ${scheduler}`

@@ -26,6 +26,8 @@ import type { Host } from "./Host.ts"
 import { reportLeftOver, warnOfRemoved } from "./leftOver.ts"
 import { committedSteps, isMovedAfterCrash } from "./once/onceMoved.ts"
 import { catchUp, mayBeOvertaken } from "./overtakenRuns.ts"
+import { describeLost } from "./LostRuns.ts"
+import { describePoison } from "./PoisonRuns.ts"
 import type { PoisonRuns } from "./PoisonRuns.ts"
 import type { Admitted, RunConsumer } from "./Poller.ts"
 import { terminateCallees } from "./undo/stepsToUndo.ts"
@@ -159,6 +161,7 @@ export class Intake implements RunConsumer {
     if (admission._tag === "Execute") this.execute(admission.read, admission.migrated)
     else if (admission._tag === "Queue") this.queue(loaded)
     else if (admission._tag === "Delay") this.delay(loaded, admission.until)
+    else if (admission._tag === "Poison") this.blockPoison(loaded)
     else if (admission._tag === "Block") this.block(loaded, admission.reason, admission.needsDecision)
     else if (admission._tag === "Move") this.moveToState(loaded, admission.change)
     else if (admission._tag === "MoveToExit") this.moveToExit(loaded, admission)
@@ -254,6 +257,12 @@ export class Intake implements RunConsumer {
       return committed !== "Lost" && change.taken?.length ? warnOfRemoved(run, change.taken.length) : Effect.void
     })
     this.worker.fork(this.transfer(moved))
+  }
+
+  /** Blocks a run that has lost its process too often. */
+  private blockPoison(run: LoadedRun): void {
+    const reading = this.waitFor(describeLost(this.worker.journal, run))
+    this.worker.fork(this.transfer(Effect.map(reading, (lost) => this.block(run, lost ?? describePoison(run)))))
   }
 
   /** Blocks a run that the present code cannot continue. A terminated run ends instead: nothing is undone, so it needs no code. */

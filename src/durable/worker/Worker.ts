@@ -20,7 +20,7 @@ import { writeNote } from "../journal/writeNote.ts"
 import type { EndingOf } from "../versions/completedParts.ts"
 import type { ReadableRun } from "../versions/Reader.ts"
 import { ActiveRuns } from "./ActiveRuns.ts"
-import { presentContext } from "./asyncContext.ts"
+import { contextOfRuns } from "./asyncContext.ts"
 import { EventWriter } from "./EventWriter.ts"
 import { Execution } from "./execution/Execution.ts"
 import { forOneCall } from "./forOneCall.ts"
@@ -33,6 +33,8 @@ import type { WorkerOptions } from "./options.ts"
 import type { Poller } from "./Poller.ts"
 import { lastEnd, Invocation, WithinRun } from "./Invocation.ts"
 import { LeftFunctions } from "./LeftFunctions.ts"
+import { LostRuns } from "./LostRuns.ts"
+import { awaitStragglers } from "./stragglers.ts"
 import { Transfers } from "./Transfers.ts"
 import { WorkerGroup } from "./WorkerGroup.ts"
 import { compileCode, type WorkflowCode } from "./WorkflowCode.ts"
@@ -59,6 +61,7 @@ export class Worker implements Host {
   readonly active: ActiveRuns = new ActiveRuns()
   readonly eventWriter: EventWriter = new EventWriter()
   readonly leftFunctions: LeftFunctions | undefined
+  private readonly lost: LostRuns = new LostRuns(this)
   readonly oldVisits: OldVisits | undefined
   /** Observers of single runs, by run id. They receive the events of a run from the next time that this process takes it. */
   readonly observers = new Listeners<string, Observe>()
@@ -200,7 +203,7 @@ export class Worker implements Host {
       const invocation = Context.get(context, Invocation)
       this.invocation = invocation
       const fork = Effect.runForkWith(Context.add(Context.omit(Invocation)(context), WithinRun, graph.name))
-      const inContext = presentContext(graph.name)
+      const inContext = contextOfRuns(graph.name, invocation === undefined ? "present" : "empty")
       this.fork = (effect) => inContext(() => fork(effect))
       const { workers } = this
       workers.all.add(this)
@@ -321,6 +324,7 @@ export class Worker implements Host {
         if (this.active.all.get(key) === owned) this.active.all.delete(key)
         this.active.changed()
         this.clear(key)
+        if (owned.stop.reason === "lost" && !this.isClosed) this.lost.add(key, owned.seq, owned.run)
         if (owned.outcome !== undefined) {
           for (const waiter of this.waiters.of(id) ?? []) waiter(owned.outcome, owned.finality.hasFinalSteps)
           // The caller may be due, in any worker.
@@ -347,12 +351,12 @@ export class Worker implements Host {
       yield* beforeInterrupting
       const { size } = this.active.all
       this.active.interruptAll("suspended")
+      yield* awaitStragglers(active, quiet, invocation)
       const { name } = this.code.graph
       if (size > 0)
         yield* Effect.logInfo(
           `Workflow '${name}' stopped with ${count(size, "run")} in progress. The next process restarts the current step of each`
         )
-      yield* quiet
     })
     return Effect.ensuring(
       stopping,

@@ -10,7 +10,6 @@ import { undoingParts } from "../encoding/overPart.ts"
 import type { DecodedRun, ReadableRun } from "../versions/Reader.ts"
 import { metadataFor } from "./execution/repeatedVisits.ts"
 import type { Host } from "./Host.ts"
-import { describePoison } from "./PoisonRuns.ts"
 
 export type Admission =
   /** The run waits for other runs of its queue. */
@@ -30,6 +29,8 @@ export type Admission =
       readonly cells: Change["cells"]
       readonly calls: ReadonlyArray<Step>
     }
+  /** The run has had more than `maxRecoveries` recoveries. */
+  | { readonly _tag: "Poison" }
   | { readonly _tag: "Execute"; readonly read: ReadableRun; readonly migrated?: Migrated }
 
 /** `given` is the data of a run that this process has just started. `isWhole` says whether the run was loaded with all its signals. */
@@ -47,7 +48,7 @@ export const decide = (
   }
   // A run that was cancelled or terminated does not restart its visit.
   const isToEnd = status === "blocked" && inbox.some(endsRun)
-  if (recoveries > options.maxRecoveries && !isToEnd) return { _tag: "Block", reason: describePoison(loaded) }
+  if (recoveries > options.maxRecoveries && !isToEnd) return { _tag: "Poison" }
   const result = code.reader.read(loaded, given)
   if (Result.isFailure(result)) return { _tag: "Block", reason: result.failure }
   const read = result.success

@@ -2,7 +2,7 @@
  * The async context of durable runs. It has nothing of a request: a run would have its tenant or transaction, but only until a restart. It
  * marks the async functions of a run, which have no fiber that could.
  */
-import type { Fiber } from "effect"
+import { type Fiber, Result } from "effect"
 
 /** Forks a fiber within an async context. */
 type InContext = <F extends Fiber.Fiber<unknown, unknown>>(fork: () => F) => F
@@ -17,8 +17,12 @@ interface Marks {
   getStore(): Mark | undefined
 }
 
+interface Resource {
+  runInAsyncScope<A>(f: () => A): A
+}
+
 interface AsyncHooks {
-  readonly AsyncResource: new (type: string) => { runInAsyncScope<A>(f: () => A): A }
+  readonly AsyncResource: new (type: string) => Resource
   readonly AsyncLocalStorage: new () => Marks
 }
 
@@ -29,19 +33,40 @@ interface Process {
 
 let marks: Marks | undefined
 
-/** Captures the present async context, for the runs of a workflow. A runtime without `node:async_hooks` has none. */
-export const presentContext = (workflow: string): InContext => {
-  // The types of the library know no runtime, and each property is checked.
-  const { process } = globalThis as { readonly process?: Process }
-  const hooks = process?.getBuiltinModule?.("node:async_hooks") as AsyncHooks | undefined
+// The types of the library know no runtime, and each property is checked.
+const processOf = (): Process | undefined => (globalThis as { readonly process?: Process }).process
+const hooksOf = (): AsyncHooks | undefined =>
+  processOf()?.getBuiltinModule?.("node:async_hooks") as AsyncHooks | undefined
+
+/**
+ * No runtime has a function that leaves every `AsyncLocalStorage`. So this is the context in which the module is loaded. A framework may
+ * load it within a request. Node then has the stores of that request under symbols of the resource, where they are removed.
+ */
+const empty: Resource | undefined = /* @__PURE__ */ (() => {
+  const AsyncResource = hooksOf()?.AsyncResource
+  if (AsyncResource === undefined) return undefined
+  const resource = new AsyncResource("sluice/Work")
+  for (const key of Object.getOwnPropertySymbols(resource))
+    if (key.description === "context_frame" || key.description === "kResourceStore")
+      Reflect.set(resource, key, undefined)
+  return resource
+})()
+
+/** workerd refuses to enter a context that another request has captured. */
+const emptyIfUsable = (): Resource | undefined =>
+  Result.getOrUndefined(Result.try(() => empty?.runInAsyncScope(() => empty)))
+
+/** Returns the async context for the runs of a workflow. A runtime without `node:async_hooks` has none. */
+export const contextOfRuns = (workflow: string, from: "present" | "empty"): InContext => {
+  const hooks = hooksOf()
   if (hooks?.AsyncResource === undefined) return (fork) => fork()
   const { AsyncLocalStorage, AsyncResource } = hooks
-  const present = new AsyncResource("sluice/Worker")
+  const base = (from === "empty" ? emptyIfUsable() : undefined) ?? new AsyncResource("sluice/Worker")
   // Before Node 24, `enterWith` changes the resource. With one for each call, a run cannot change the context of later runs.
   const inContext: InContext = (fork) =>
-    present.runInAsyncScope(() => new AsyncResource("sluice/Run").runInAsyncScope(fork))
+    base.runInAsyncScope(() => new AsyncResource("sluice/Run").runInAsyncScope(fork))
   // Before Node 24, an `AsyncLocalStorage` makes each `await` of the process three times as slow.
-  if (Number.parseInt(process?.versions?.node ?? "0", 10) < 24) return inContext
+  if (Number.parseInt(processOf()?.versions?.node ?? "0", 10) < 24) return inContext
   marks ??= new AsyncLocalStorage()
   const storage = marks
   return (fork) => {

@@ -2,7 +2,7 @@
 import { Cause, Effect, Exit, Option } from "effect"
 import { RunCancelled } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
-import { covered, isAwaited, type Late, withinUnfinished } from "../call/Awaiting.ts"
+import { covered, isAwaited, type Late, toItsEnd, withinUnfinished } from "../call/Awaiting.ts"
 import { isExit } from "../effectInternals.ts"
 import type { StepKey, Visit } from "../model.ts"
 import { isUsable, tapEffect, toEffect } from "../result.ts"
@@ -118,9 +118,7 @@ export class BranchWork {
     const { calls, isStored, undo } = branch.kind
     const { runtime: run } = visit
     run.journal?.parts.beginGeneration(run.keys.generationOf(branch.named, visit.frame))
-    if (undo?.compensation.uninterruptible) {
-      return Effect.uninterruptible(Effect.suspend(() => this.beginRemembering(branch, visit)))
-    }
+    if (undo?.compensation.uninterruptible) return toItsEnd(visit, () => this.beginRemembering(branch, visit))
     try {
       const isRemembered = undo !== undefined || calls || (isStored && run.journal !== undefined)
       return isRemembered

@@ -5,7 +5,7 @@
 import { Cause, Effect, Exit, Function } from "effect"
 import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, Spec, Work } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
-import { covered, isAwaited } from "../call/Awaiting.ts"
+import { covered, isAwaited, toItsEnd } from "../call/Awaiting.ts"
 import { performing } from "../call/performing.ts"
 import { isExit } from "../effectInternals.ts"
 import { generationOfCallee } from "../keys/idempotencyKeys.ts"
@@ -142,7 +142,7 @@ const isUninterruptible = (undos: Undos | undefined): boolean =>
 export const finishing =
   (perform: Perform): Perform =>
   (visit) =>
-    Effect.uninterruptible(Effect.suspend(() => toEffect(perform(visit))))
+    toItsEnd(visit, () => toEffect(perform(visit)))
 
 /** Makes functions that choose a target uninterruptible, if the compensation of one target asks for it. */
 export const finisherOf = (undos: Undos | undefined): ((perform: Perform) => Perform) =>

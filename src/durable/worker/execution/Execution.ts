@@ -5,6 +5,7 @@
 import { Cause, Duration, Effect, Exit, Function } from "effect"
 import { isEnded, type RunStatus } from "../../../core/base/status.ts"
 import { OnLeftBehind } from "../../../core/engine/call/Awaiting.ts"
+import { PromiseWatch } from "../../../core/engine/call/overdue.ts"
 import type { Named, WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { CompletedStep, Node, RunJournal, Transition } from "../../../core/engine/model.ts"
 import { Run } from "../../../core/engine/run/Run.ts"
@@ -33,6 +34,7 @@ import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
 import { rollbackOf } from "../undo/terminated.ts"
 import { VisitParts } from "../undo/VisitParts.ts"
 import { VisitUndoLog } from "../undo/VisitUndoLog.ts"
+import { AwaitedPromises } from "./AwaitedPromises.ts"
 import { CurrentVisit } from "./CurrentVisit.ts"
 import { Doubts } from "./Doubts.ts"
 import { DurableKeys } from "./DurableKeys.ts"
@@ -74,6 +76,9 @@ export class Execution implements RunJournal {
   readonly events: KeptEvents
   readonly finality: Finality
   readonly stop: Stop = new Stop()
+  readonly promises: AwaitedPromises
+  /** Reports the end of the execution to the worker; `undefined` once it has. */
+  private over: (() => void) | undefined
   private storeWrites: StoreWrites | undefined
   private status: RunStatus
   /** Reason for the rollback, as it is stored. */
@@ -123,6 +128,7 @@ export class Execution implements RunJournal {
     )
     this.encoder = new RunEncoder(this.run, codecs, host.options.payloadLimit, this.accepted)
     this.waits = new Parking(host, this)
+    this.promises = new AwaitedPromises(host, this)
     this.events = new KeptEvents(host, this)
     this.finality = new Finality(host, this, loaded)
     this.finality.recover(loaded)
@@ -145,8 +151,12 @@ export class Execution implements RunJournal {
    * two.
    */
   work(over: () => void): Effect.Effect<void> {
+    this.over = over
+    const clearing = this.promises.forgetEarlier()
+    if (clearing !== undefined) this.host.fork(clearing)
+    const beginning = Effect.suspend(() => this.begin())
     // The context of the Layer has the services that handlers need.
-    const begun = Effect.suspend(() => this.begin()) as Effect.Effect<unknown, unknown>
+    const begun = Effect.provideService(beginning, PromiseWatch, this.promises) as Effect.Effect<unknown, unknown>
     const { trace } = this.loaded
     const { leftFunctions } = this.host
     const watched =
@@ -164,11 +174,29 @@ export class Execution implements RunJournal {
           // Another process may own the run by then.
           Effect.map(Effect.exit(Effect.flatMap(this.endWithCallees(exit), () => this.reportEnd())), () => {
             if (this.isOver) this.outcome ??= exit
-            over()
+            this.leaveWorker()
           })
         )
       )
     })
+  }
+
+  /** Leaves the run to the next process, although its fiber has not ended. That fiber can write nothing afterwards. */
+  abandon(): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      if (this.over === undefined) return Effect.void
+      this.stop.leave("suspended")
+      return Effect.map(Effect.exit(Effect.suspend(() => this.end(Exit.interrupt()))), () => {
+        this.leaveWorker()
+        this.stop.leave("lost")
+      })
+    })
+  }
+
+  private leaveWorker(): void {
+    const { over } = this
+    this.over = undefined
+    over?.()
   }
 
   private begin(): Effect.Effect<unknown, unknown, unknown> {

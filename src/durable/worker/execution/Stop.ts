@@ -54,8 +54,13 @@ export class Stop {
       return Effect.fail(new Error(undoEnded))
     })
     if (this.reason === "terminated") return ended
-    this.ending ??= Latch.makeUnsafe()
-    return Effect.raceFirst(undo(), Effect.andThen(this.ending.await, ended))
+    const terminated = this.whenTerminated
+    return Effect.raceFirst(undo(), Effect.andThen(terminated, ended))
+  }
+
+  get whenTerminated(): Effect.Effect<void> {
+    this.ending ??= Latch.makeUnsafe(this.reason === "terminated")
+    return this.ending.await
   }
 
   /**

@@ -1,0 +1,217 @@
+/** A Promise that never settles is reported, and keeps no process from stopping. */
+import { setImmediate } from "node:timers/promises"
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Exit, Fiber, Layer, Logger, Schema, Scope } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+
+const kinds = ["Task", "Firm", "Branch", "FirmBranch", "Items", "Handler", "Child"] as const
+const all = [...kinds, "Limited", "Undo", "ChildUndo", "Finalizer"] as const
+type Kind = (typeof all)[number]
+
+class Payment extends Workflow.define("Payment")
+  .state("Pay", Schema.Boolean, ["Paid", "Undone"])
+  .exit("Paid", Schema.Void, { final: true })
+  .exit("Undone", Schema.Void, { rollback: true })
+  .failure(Rejected)
+  .failure(CompensationFailed)
+  .start("Pay") {}
+
+class Order extends Workflow.define("Order")
+  .signal("Card", Schema.Void)
+  .state("Choose", Schema.Literals(all), all)
+  .state("Task", Schema.Void, ["Done"])
+  .state("Firm", Schema.Void, ["Done"])
+  .state("Branch", Schema.Void, ["Done"])
+  .state("FirmBranch", Schema.Void, ["Done"])
+  .state("Items", Schema.Void, ["Done"])
+  .state("Handler", Schema.Void, ["Done"])
+  .state("Child", Schema.Void, ["Done"])
+  .state("Limited", Schema.Void, ["Done"])
+  .state("Undo", Schema.Void, ["Undone"])
+  .state("ChildUndo", Schema.Void, ["Done"])
+  .state("Finalizer", Schema.Void, ["Done"])
+  .exit("Done")
+  .exit("Undone", Schema.Void, { rollback: true })
+  .failure(Rejected)
+  .failure(CompensationFailed)
+  .start("Choose") {}
+
+/** Lets time pass, and Promises settle. */
+const pass = Effect.fnUntraced(function* (seconds: number) {
+  for (let n = 0; n < 4 * seconds; n++) {
+    yield* Effect.promise(() => setImmediate())
+    yield* TestClock.adjust(250)
+  }
+})
+
+/** A program whose requests hang until `answer` is called. */
+const program = () => {
+  const seen = { keys: [] as Array<string>, warnings: [] as Array<string>, refunds: 0 }
+  let answer = () => {}
+  const answered = new Promise<void>((resolve) => (answer = resolve))
+  const ask = ({ run }: { readonly run: { readonly idempotencyKey: string } }) => {
+    seen.keys.push(run.idempotencyKey)
+    return answered
+  }
+  const refund = async () => void seen.refunds++
+  const firm = { uninterruptible: true } as const
+  const payment = Payment.implement({
+    Pay: Payment.task("Pay", async (_) => (_.payload ? _.to.Undone() : ask(_).then(() => _.to.Paid()))).compensate({
+      Paid: refund,
+      Undone: ask
+    })
+  })
+  const order = Order.implement({
+    Choose: ({ payload, to }) => to[payload](),
+    Task: Order.task("Task", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }),
+    Firm: Order.task("Firm", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }, firm),
+    Branch: Order.split("Branch", { card: ask })
+      .journal({ card: Schema.Void })
+      .compensate({ card: refund })
+      .join(Join.all, ({ to }) => to.Done()),
+    FirmBranch: Order.split("FirmBranch", { card: ask })
+      .journal({ card: Schema.Void })
+      .compensate({ card: refund }, firm)
+      .join(Join.all, ({ to }) => to.Done()),
+    Items: Order.forEach("Items", () => ["a", "b"], ask, { concurrency: 2 })
+      .journal(Schema.Void)
+      .compensate(refund)
+      .join(Join.all, ({ to }) => to.Done()),
+    Handler: Order.wait("Handler", { Card: (_) => ask(_).then(() => _.to.Done()) }).compensate({ Done: refund }),
+    Child: Order.call("Child", Payment, () => false, { Paid: ({ to }) => to.Done(), Undone: ({ to }) => to.Done() }),
+    ChildUndo: Order.call("ChildUndo", Payment, () => true, {
+      Paid: ({ to }) => to.Done(),
+      Undone: ({ to }) => to.Done()
+    }),
+    Limited: Order.task("Limited", (_) => ask(_).then(() => _.to.Done()))
+      .timeout("1 second")
+      .compensate({ Done: refund })
+      .catch(({ to }) => to.Done()),
+    Undo: Order.task("Undo", ({ to }) => to.Undone()).compensate({ Undone: ask }),
+    Finalizer: ({ to }) => Effect.as(Effect.ensuring(Effect.never, Effect.sleep("6 seconds")), to.Done())
+  })
+  const logger = Logger.layer([
+    Logger.make(
+      ({ logLevel, message }) =>
+        logLevel === "Warn" && !String(message).includes("lives in memory") && seen.warnings.push(String(message))
+    )
+  ])
+  return { answer, order, seen, services: Layer.provideMerge(Workflow.layer(payment), logger) }
+}
+
+const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second") {
+  const { answer, order, seen, services } = program()
+  const journal = make(new Memory())
+  // Another workflow keeps the process an owner, so no run is freed by the end of its turn.
+  yield* journal.own(() => {})
+  const below = Layer.merge(Layer.succeed(Durable.Journal, journal), services)
+  const layer = Layer.provide(Durable.layer(order, { shutdownTimeout: "1 second", maxRecoveries: 0 }), below)
+  const asClient = Effect.provide(yield* Layer.build(Layer.provide(Durable.client(Order), below)))
+  yield* asClient(Durable.start(Order, kind, { id: "o-1", timeout }))
+  if (kind === "Handler") yield* asClient(Durable.signal(Order, "o-1", { signal: "Card", payload: undefined }))
+  const boot = Effect.gen(function* () {
+    const scope = yield* Scope.make()
+    const context = yield* Layer.buildWithScope(Layer.fresh(layer), scope)
+    yield* pass(1)
+    return {
+      cancel: (compensate: boolean) => Effect.provide(Durable.cancel(Order, "o-1", { compensate }), context),
+      close: Effect.forkDetach(Effect.provide(Scope.close(scope, Exit.void), services))
+    }
+  })
+  const work = Effect.forkDetach(Effect.provide(Durable.work(layer, { timeout: "2 seconds" }), services))
+  return { answer, boot, seen, work, get: asClient(Durable.get(Order, "o-1")) }
+})
+
+const waits = expect.stringContaining("waits for the Promise of")
+
+describe.each(kinds)("a hung %s", (kind) => {
+  it.effect.each(["cancelled", "failed"] as const)(
+    "is shown until it settles, and is undone in a run that ends as %s",
+    (status) =>
+      Effect.gen(function* () {
+        const { answer, boot, get, seen } = yield* started(kind, status === "failed" ? "1 second" : undefined)
+        const { cancel } = yield* boot
+        if (status === "cancelled") yield* cancel(true)
+        yield* pass(2)
+        expect([(yield* get).stalled, seen.warnings]).toEqual([undefined, []])
+        yield* pass(2)
+        expect((yield* get).stalled).toContain(`state '${kind === "Child" ? "Pay" : kind}'`)
+        expect(seen).toMatchObject({ refunds: 0, warnings: [waits] })
+        answer()
+        yield* pass(2)
+        expect(yield* get).toMatchObject({ status, stalled: undefined })
+        expect(seen.refunds).toBe(seen.keys.length)
+      })
+  )
+
+  it.effect("is given up by a cancellation without compensations", () =>
+    Effect.gen(function* () {
+      const { boot, get, seen } = yield* started(kind)
+      yield* (yield* boot).cancel(false)
+      yield* pass(4)
+      expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", 0])
+    })
+  )
+})
+
+describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
+  "the next process repeats a hung %s with its key",
+  (kind) => {
+    it.effect.each(["close", "work"] as const)("after %s has returned in time", (how) =>
+      Effect.gen(function* () {
+        const { answer, boot, get, seen, work } = yield* started(kind)
+        const ending = how === "work" ? yield* work : yield* (yield* boot).close
+        yield* pass(2)
+        expect(ending.pollUnsafe()?._tag).toBe("Success")
+        if (kind !== "Undo")
+          expect(seen.warnings).toContainEqual(expect.stringMatching(/^Run 'o-1' .* is left to the next/))
+        const first = seen.keys.splice(0)
+        answer()
+        yield* pass(1)
+        expect((yield* get).status).toBe(kind === "Undo" ? "undoing" : "running")
+        yield* Effect.andThen(boot, pass(1))
+        expect((yield* get).status).toBe(kind === "Undo" ? "undone" : "done")
+        expect([seen.keys[0], seen.refunds]).toEqual([first[0], 0])
+      })
+    )
+  }
+)
+
+it.effect("the next process does not show what the last one has waited for", () =>
+  Effect.gen(function* () {
+    const { boot, get } = yield* started("Limited")
+    const { close } = yield* boot
+    yield* pass(4)
+    expect((yield* get).stalled).toEqual(waits)
+    yield* Effect.all([close, pass(2), boot])
+    expect(yield* get).toMatchObject({ status: "running", stalled: undefined })
+  })
+)
+
+it.effect("a process that waits for a finalizer says so", () =>
+  Effect.gen(function* () {
+    const { boot, seen } = yield* started("Finalizer")
+    const closing = yield* (yield* boot).close
+    yield* pass(6)
+    expect([closing.pollUnsafe(), seen.warnings]).toEqual([
+      undefined,
+      [expect.stringContaining("cannot stop yet: run 'o-1'")]
+    ])
+    yield* pass(2)
+    expect(closing.pollUnsafe()).toEqual(Exit.void)
+  })
+)
+
+it.effect("a run in memory warns, and undoes the late success", () =>
+  Effect.gen(function* () {
+    const { answer, order, seen, services } = program()
+    const running = yield* Effect.forkChild(Effect.provide(order.run("Limited"), services))
+    yield* pass(5)
+    answer()
+    yield* Fiber.join(running)
+    expect(seen).toMatchObject({ refunds: 1, warnings: [waits] })
+  })
+)
