@@ -1,9 +1,11 @@
 /** `PostgresJournal.layer` needs a client unless its options have a `url`, also in generic code and as a callback. */
 import type { PgClient } from "@effect/sql-pg/PgClient"
-import type { Layer } from "effect"
+import { type Layer, Schema } from "effect"
+import { Workflow } from "sluice"
 import { layer } from "sluice/durable/postgres"
+import { open, work } from "sluice/promise"
 import type { PostgresOptions } from "sluice/types"
-import { expectType } from "tsd"
+import { expectError, expectType } from "tsd"
 
 declare const needsOf: <R>(layer: Layer.Layer<never, unknown, R>) => ReadonlyArray<R>
 declare const mayHaveUrl: { readonly schema: string; readonly url?: string }
@@ -17,3 +19,19 @@ expectType<ReadonlyArray<PgClient>>(needsOf(withOptions({ schema: "shop" })))
 expectType<ReadonlyArray<PgClient>>(needsOf([{ schema: "shop" }].map(layer)[0]!))
 expectType<ReadonlyArray<never>>(needsOf(layer({ url: "postgres://db.example.com/shop" })))
 expectType<ReadonlyArray<never>>(needsOf(withUrl({ url: "postgres://db.example.com/shop" })))
+
+// Each option has a plain value for `open` and `work`.
+class Job extends Workflow.define("Job").state("Do", Schema.String, ["Done"]).exit("Done").start("Do") {}
+const job = Job.implement({ Do: ({ to }) => to.Done() })
+declare const url: string | undefined
+declare const pem: string | undefined
+const codec = { encode: (text: string) => text, decode: (text: string) => text }
+
+await open(job, { journal: layer({ url, schema: "shop", lease: "30 seconds", sessions: false, codec }) })
+await work(job, { journal: layer({ url, schema: "shop", lease: 30_000, sessions: true, codec: [codec, codec] }) })
+await open(job, { journal: layer({ url, ssl: { ca: pem, cert: pem, key: pem }, maxConnections: 2 }) })
+await work(job, { journal: layer({ url, ssl: { rejectUnauthorized: false }, maxConnections: 2 }) })
+await open.client(Job, { journal: layer({ url, ssl: true, maxConnections: undefined }) })
+expectError(layer({ url, ssl: "require" }))
+expectError(layer({ url, maxConnections: "2" }))
+expectError(layer({ maxConnections: 2 }))

@@ -5,6 +5,7 @@
 import { statSync } from "node:fs"
 import { Array, Config, Context, Effect, Layer, Option, type Scope } from "effect"
 import { CliError, Flag } from "effect/cli"
+import { parseUrl } from "../../durable/backends/postgres/url.ts"
 import { newest, statementsFrom } from "../../durable/backends/sqlite/rules/formats.ts"
 import * as SqliteJournal from "../../durable/backends/sqlite/SqliteJournal.ts"
 import { formatIn, upgradeFile } from "../../durable/backends/sqlite/tables.ts"
@@ -62,7 +63,7 @@ const file = (name: string): Place => {
 
 /** Reads the URL of a server, and the schema from the parameter at its end. */
 export const readUrl = (text: string): { readonly url: URL; readonly schema: string } => {
-  const url = new URL(text)
+  const url = parseUrl(text) ?? new URL(text)
   const schema = url.searchParams.get("schema") ?? "sluice"
   // The server does not know this parameter.
   url.searchParams.delete("schema")

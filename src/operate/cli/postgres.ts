@@ -3,16 +3,22 @@
  * client.
  */
 import { PgClient } from "@effect/sql-pg"
-import { Context, Effect, Layer, Redacted } from "effect"
+import { Context, Effect, Layer } from "effect"
 import { failure } from "../../durable/backends/postgres/connection.ts"
 import * as PostgresJournal from "../../durable/backends/postgres/PostgresJournal.ts"
 import { formatOf, newest, prepare, statementsFrom } from "../../durable/backends/postgres/tables.ts"
+import { connectBy } from "../../durable/backends/postgres/url.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
 import { refusal } from "./userErrors.ts"
 
 /** Connects without prepared statements, which would stay in the sessions of a pooler. */
-const connect = (url: string) =>
-  Effect.catch(Layer.build(PgClient.layer({ url: Redacted.make(url), prepare: false })), failure)
+export const connect = (url: string) =>
+  connectBy(url, undefined, (config) =>
+    Layer.build(PgClient.layer({ ...config, prepare: false })).pipe(
+      Effect.tap((server) => Effect.scoped(Context.get(server, PgClient.PgClient).reserve)),
+      Effect.catch(failure)
+    )
+  )
 
 /** Upgrades the tables of a schema to the format of this release. A dry run only returns the statements. */
 export const upgrade = (url: string, schema: string, isDry: boolean) =>

@@ -4,7 +4,7 @@
  */
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite"
 import { PgClient } from "@effect/sql-pg"
-import { Context, Effect, Layer, Option, Redacted } from "effect"
+import { Context, Effect, Layer, Option } from "effect"
 import { CliError } from "effect/cli"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { failure } from "../../durable/backends/postgres/connection.ts"
@@ -16,6 +16,7 @@ import { OwnerFile } from "../../durable/backends/sqlite/OwnerFile.ts"
 import * as SqliteJournal from "../../durable/backends/sqlite/SqliteJournal.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
 import { onceTable, rowNameOf } from "../../durable/worker/once/onceRows.ts"
+import { connect as connectToServer } from "./postgres.ts"
 import { refusal, type UserError } from "./userErrors.ts"
 
 type Row = Readonly<Record<string, SQLOutputValue>>
@@ -75,10 +76,7 @@ export const moveRuns = (
     )
     if (Option.isNone(turn)) return yield* refusal.stillWorkedOn(filename)
     const db = yield* connect(filename)
-    const server = yield* Effect.catch(
-      Layer.build(PgClient.layer({ url: Redacted.make(url), prepare: false })),
-      failure
-    )
+    const server = yield* connectToServer(url)
     const sql = Context.get(server, PgClient.PgClient)
     yield* prepare(sql, schema, true)
     const hasOnce = db.prepare("select 1 from sqlite_schema where name = 'sluice_once'").get() !== undefined

@@ -1,4 +1,4 @@
-/** Starts, signals and cancellations within transactions of node-postgres, Drizzle and Prisma. The last one and the pooler are slow. */
+/** Starts, signals and cancellations within transactions of other drivers. Those that need an install, and the pooler, are slow. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
@@ -58,8 +58,8 @@ interface Driver {
   readonly end: () => Promise<unknown>
 }
 
-const nodePostgres = (connectionString: string): Driver => {
-  const pool = new pg.Pool({ connectionString })
+const nodePostgres = (connectionString: string, config: pg.PoolConfig = {}): Driver => {
+  const pool = new pg.Pool({ connectionString, ...config })
   const transact = async (work: Work) => {
     const client = await pool.connect()
     try {
@@ -76,8 +76,11 @@ const nodePostgres = (connectionString: string): Driver => {
   return { pool, transact, end: () => pool.end() }
 }
 
-const withDrizzle = (url: string): Driver => {
-  const db = drizzle(url)
+const withParser = (parse: (text: string) => unknown) => (url: string) =>
+  nodePostgres(url, { types: { getTypeParser: () => parse } })
+
+const withDrizzle = (url: string, connect: typeof drizzle = drizzle): Driver => {
+  const db = connect(url)
   return {
     pool: db,
     transact: (work) => db.transaction((tx) => work(tx, (text) => tx.execute(text))),
@@ -119,8 +122,69 @@ const withPrisma = async (connectionString: string): Promise<Driver> => {
   }
 }
 
+let driversFolder: string | undefined
+afterAll(() => driversFolder && rmSync(driversFolder, { recursive: true }))
+
+const installDrivers = async (): Promise<string> => {
+  const cwd = mkdtempSync(join(tmpdir(), "sluice-drivers-"))
+  writeFileSync(join(cwd, "package.json"), "{}")
+  const packages =
+    "drizzle-orm@1.0.0-rc.6 drizzle-0@npm:drizzle-orm@0.45 pg@8 postgres@4 postgres-3@npm:postgres@3 kysely@0.29"
+  const flags = ["--no-audit", "--no-fund", "--ignore-scripts", "--legacy-peer-deps"]
+  await execute("npm", ["install", ...flags, ...packages.split(" ")], { cwd })
+  return cwd
+}
+
+const installed = async (name: string) => {
+  driversFolder ??= await installDrivers()
+  const loaded = createRequire(join(driversFolder, "package.json"))(name)
+  return loaded.default ?? loaded
+}
+
+const drizzleOf = (name: string) => async (url: string) => withDrizzle(url, (await installed(name)).drizzle)
+
+const postgresJs =
+  (name: string) =>
+  async (url: string): Promise<Driver> => {
+    const postgres = await installed(name)
+    const sql = postgres(url, { transform: postgres.pascal, fetch_types: false, prepare: false })
+    type Tx = { unsafe(text: string): Promise<unknown> }
+    return {
+      pool: sql,
+      transact: (work) => sql.begin((tx: Tx) => work(tx, (text) => tx.unsafe(text))),
+      end: () => sql.end()
+    }
+  }
+
+const withKysely = async (connectionString: string): Promise<Driver> => {
+  const { CamelCasePlugin, CompiledQuery, Kysely, ParseJSONResultsPlugin, PostgresDialect } = await installed("kysely")
+  const dialect = new PostgresDialect({ pool: new pg.Pool({ connectionString }) })
+  const db = new Kysely({ dialect, plugins: [new CamelCasePlugin(), new ParseJSONResultsPlugin()] })
+  const adapt = (trx: typeof db) => ({
+    query: (text: string, values: Array<unknown> = []) => trx.executeQuery(CompiledQuery.raw(text, values))
+  })
+  return {
+    pool: adapt(db),
+    transact: (work) => db.transaction().execute((trx: typeof db) => work(adapt(trx), adapt(trx).query)),
+    end: () => db.destroy()
+  }
+}
+
 const server = serverOfTests()
-const drivers = { "node-postgres": nodePostgres, Drizzle: withDrizzle, ...(isLong && { Prisma: withPrisma }) }
+const drivers = {
+  "node-postgres": nodePostgres,
+  "node-postgres with own parsers": withParser((text) => text.toUpperCase()),
+  Drizzle: withDrizzle,
+  ...(isLong && {
+    Prisma: withPrisma,
+    "Drizzle on postgres.js": drizzleOf("drizzle-0/postgres-js"),
+    "Drizzle 1": drizzleOf("drizzle-orm/node-postgres"),
+    "Drizzle 1 on postgres.js": drizzleOf("drizzle-orm/postgres-js"),
+    "postgres.js 3 with transforms": postgresJs("postgres-3"),
+    "postgres.js 4 with transforms": postgresJs("postgres"),
+    "Kysely with plugins": withKysely
+  })
+}
 const setups = Object.entries(drivers).flatMap(([name, connect]) =>
   (isLong ? ["directly", "behind a pooler"] : ["directly"]).map((way) => ({ name, connect, way }))
 )
@@ -142,7 +206,8 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
     const { url } = pooler ?? server()
     driver = await connect(url)
     runs = await open(sale, { journal: PostgresJournal.layer({ url, schema, codec }) })
-    front = await open.client(Sale, { journal: PostgresJournal.layer({ url, schema, codec }) })
+    // With its own codec, this is another journal, as in another process.
+    front = await open.client(Sale, { journal: PostgresJournal.layer({ url, schema, codec: { ...codec } }) })
     begun.length = 0
   })
   afterAll(async () => {
@@ -314,6 +379,17 @@ describe("a transaction", () => {
     await expect(start()).rejects.toThrow("is in another database than the journal")
     expect(await there.list()).toEqual([])
     await other.end()
+  })
+
+  it("is refused if its parsers destroy texts", async () => {
+    const cutting = withParser((text) => text.slice(0, 9))(server().url)
+    await cutting.transact((transaction) =>
+      expect(runs.with({ transaction }).start("lamp", { id: "cut" })).rejects.toThrow(
+        "changes the values of the type `text`"
+      )
+    )
+    await cutting.end()
+    await expect(runs.get("cut")).rejects.toMatchObject({ _tag: "RunNotFound" })
   })
 
   it("is refused by another journal, or if it belongs to no driver", async () => {

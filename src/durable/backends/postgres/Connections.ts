@@ -1,10 +1,10 @@
 /** Connections of a journal to one server. If the address leads to another server, all of them are given up at once. */
 import type { PgClient } from "@effect/sql-pg/PgClient"
 import type { PgConnection } from "@effect/sql-pg/PgConnection"
-import * as PgPool from "@effect/sql-pg/PgPool"
-import { Effect, Exit, Fiber, Scope } from "effect"
+import { type Context, Effect, Exit, Fiber, Function, Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import { connectionLost } from "./connection.ts"
+import type { Pools } from "./Pools.ts"
 
 /** A reserved connection. */
 export interface Link {
@@ -22,29 +22,31 @@ export interface Greeting {
   greet(connection: PgConnection): Effect.Effect<void, SqlError>
 }
 
-/** Largest number of connections in the pool of a journal. */
-const mostConnections = 4
-
 export class Connections {
   readonly reserve: Effect.Effect<Link, SqlError, Scope.Scope>
+  /** Keeps later callers of `own` from getting the same pool. */
+  readonly retire: () => void
   private readonly scope: Scope.Closeable
   /** Functions that end the waits for answers. */
   private readonly waiting = new Set<() => void>()
   isGivenUp = false
+  private isClosed = false
 
-  private constructor(reserve: Connections["reserve"], scope: Scope.Closeable) {
+  private constructor(
+    reserve: Connections["reserve"],
+    scope: Scope.Closeable,
+    retire: () => void = Function.constVoid
+  ) {
+    this.retire = retire
     this.reserve = reserve
     this.scope = scope
   }
 
-  /** Makes a pool for the journal alone. All connections of the program may belong to transactions that wait for the journal. */
-  static own({ config }: PgClient, greeting: Greeting): Effect.Effect<Connections, SqlError> {
+  /** Uses a pool that only journals use. */
+  static own(pools: Pools, greeting: Greeting): Effect.Effect<Connections, SqlError> {
     return Effect.gen(function* () {
       const scope = Scope.makeUnsafe()
-      const pool = yield* Scope.provide(
-        PgPool.make({ ...config, minConnections: 0, maxConnections: mostConnections }),
-        scope
-      )
+      const { pool, retire } = yield* Scope.provide(pools.present, scope)
       const greeted = new WeakSet<PgConnection>()
       const reserve = Effect.gen(function* () {
         const connection = yield* pool.get
@@ -57,8 +59,8 @@ export class Connections {
           Effect.map(pinned.query(sql, parameters.map(ofOneType), greeting.hasSessions), ({ rows }) => rows)
         return { isNew, query, discard }
       })
-      return new Connections(reserve, scope)
-    })
+      return new Connections(reserve, scope, retire)
+    }).pipe(Effect.uninterruptible)
   }
 
   /** Uses the connections of the program, and leaves nothing in their sessions. */
@@ -75,9 +77,9 @@ export class Connections {
   }
 
   /** Fails as soon as the connections are given up. It does not wait for the end of `effect` then, as the old server may never answer. */
-  whileUsed<A>(effect: Effect.Effect<A, SqlError>): Effect.Effect<A, SqlError> {
-    return Effect.withFiber(({ context }) =>
-      Effect.callback((resume) => {
+  whileUsed<A, R>(effect: Effect.Effect<A, SqlError, R>): Effect.Effect<A, SqlError, R> {
+    return Effect.contextWith((context: Context.Context<R>) =>
+      Effect.callback<A, SqlError>((resume) => {
         const fail = () => resume(Effect.fail(connectionLost("The address leads to another server now")))
         if (this.isGivenUp) return fail()
         const fiber = Effect.runForkWith(context)(effect)
@@ -88,7 +90,9 @@ export class Connections {
         this.waiting.add(giveUp)
         fiber.addObserver((exit) => {
           this.waiting.delete(giveUp)
-          resume(exit)
+          // A pool or a connection that closes interrupts its users. The caller would end in silence, although its journal is open.
+          const isCut = Exit.hasInterrupts(exit) && !this.isClosed
+          resume(isCut ? Effect.fail(connectionLost("The connection was closed")) : exit)
         })
         return Fiber.interrupt(fiber)
       })
@@ -96,7 +100,10 @@ export class Connections {
   }
 
   get close(): Effect.Effect<void> {
-    return Scope.close(this.scope, Exit.void)
+    return Effect.suspend(() => {
+      this.isClosed = true
+      return Scope.close(this.scope, Exit.void)
+    })
   }
 
   get giveUp(): Effect.Effect<void> {

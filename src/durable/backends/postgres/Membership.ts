@@ -10,7 +10,7 @@ import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.t
 import { count } from "../../../core/base/words.ts"
 import type { Served } from "../../journal/Journal.ts"
 import { ask, longestAnswer, wentBack } from "./connection.ts"
-import type { Server } from "./Server.ts"
+import { describeChange, type Server } from "./Server.ts"
 import { beats, type Statements } from "./statements.ts"
 
 /** One membership. */
@@ -76,9 +76,6 @@ export interface Setting {
   readonly lease: number
   readonly listener: Listener
 }
-
-/** Line for a server that was restarted or replaced, if this process knows of no loss. */
-export const replaced = "The PostgreSQL server was restarted or replaced"
 
 export abstract class Membership {
   protected readonly server: Server
@@ -161,9 +158,10 @@ export abstract class Membership {
     if (this.stay !== stay) return
     const { identity = stay.server } = this.server
     const isReplaced = stay.server !== identity
+    const change = describeChange(stay.server, identity)
     stay.server = identity
     if (found === "all") {
-      if (isReplaced) this.listener.log(Effect.logInfo(`${replaced}. It has all writes of this process`))
+      if (isReplaced) this.listener.log(Effect.logInfo(`${change}. It has all writes of this process`))
       return
     }
     if (found === "behind" || isReplaced)

@@ -23,6 +23,7 @@ import {
   readOnly
 } from "./connection.ts"
 import { constant } from "./names.ts"
+import type { Pools } from "./Pools.ts"
 import { areUnfit, setAll } from "./settings.ts"
 
 /** Returns the text that changes when the server restarts or is replaced, or its tables are restored. It is null without the tables. */
@@ -31,6 +32,12 @@ export const identityOf = (schema: string): string => `(
     from pg_class join pg_namespace as home on home.oid = relnamespace, pg_database as base
     where relname = 'sluice_run' and nspname = ${schema} and datname = current_database()
   )`
+
+/** Returns the line for the log about a changed identity. Only its last part belongs to the tables. */
+export const describeChange = (before: string | null, after: string | null): string =>
+  before?.replace(/\d+$/, "") === after?.replace(/\d+$/, "")
+    ? "The PostgreSQL server has rewritten the tables of the journal, as for `vacuum full` or a restore"
+    : "The PostgreSQL server was restarted or replaced"
 
 /** What a connection leads to. */
 interface Found {
@@ -66,6 +73,7 @@ const inMachineTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValu
 export class Server implements Executor, Greeting, Pool {
   /** Client of the program, for statements within its transactions. */
   readonly program: PgClient
+  private readonly pools: Pools
   readonly options: ServerOptions
   private readonly scope: Scope.Scope
   connections: Connections
@@ -81,27 +89,28 @@ export class Server implements Executor, Greeting, Pool {
   /** Whether the identity has changed since the journal was opened. */
   wasReplaced = false
   private lookedAt = performance.now()
-  /** Executed when the identity has changed. */
-  whenReplaced: Effect.Effect<void> = Effect.void
+  /** Called with a line for the log when the identity has changed. */
+  whenReplaced: (line: string) => void = Function.constVoid
 
-  private constructor(program: PgClient, options: ServerOptions, scope: Scope.Scope) {
-    this.program = program
+  private constructor(pools: Pools, options: ServerOptions, scope: Scope.Scope) {
+    this.pools = pools
+    this.program = pools.program
     this.options = options
     this.scope = scope
     this.sessions = options.sessions
-    this.connections = Connections.shared(program)
+    this.connections = Connections.shared(pools.program)
   }
 
   /** Connects until the scope closes. If the server accepts no further connections, the journal uses those of the program. */
-  static open(program: PgClient, options: ServerOptions): Effect.Effect<Server, JournalUnavailable, Scope.Scope> {
+  static open(pools: Pools, options: ServerOptions): Effect.Effect<Server, JournalUnavailable, Scope.Scope> {
     return Effect.gen(function* () {
-      const server = new Server(program, options, yield* Effect.scope)
+      const server = new Server(pools, options, yield* Effect.scope)
       yield* Effect.addFinalizer(() => server.connections.close)
-      server.connections = yield* Connections.own(program, server)
+      server.connections = yield* Connections.own(pools, server)
       yield* Effect.catch(Effect.scoped(server.connections.reserve), ({ message }) =>
         Effect.gen(function* () {
           yield* server.connections.close
-          server.connections = Connections.shared(program)
+          server.connections = Connections.shared(pools.program)
           server.isOwn = false
           yield* server.identify
           yield* Effect.logWarning(noOwnPool(message))
@@ -121,7 +130,9 @@ export class Server implements Executor, Greeting, Pool {
   }
 
   get reserve(): Pool["reserve"] {
-    return Effect.suspend(() => Effect.map(this.connections.reserve, ({ query }) => ({ execute: query })))
+    return Effect.suspend(() =>
+      Effect.map(this.connections.whileUsed(this.connections.reserve), ({ query }) => ({ execute: query }))
+    )
   }
 
   /** Checks where a new connection leads, and makes the settings of its session. */
@@ -161,11 +172,12 @@ export class Server implements Executor, Greeting, Pool {
       this.identity = identity ?? before
       if (before === undefined || this.identity === before) return
       this.wasReplaced = true
-      const next = this.isOwn ? yield* Connections.own(this.program, this) : Connections.shared(this.program)
+      this.connections.retire()
+      const next = this.isOwn ? yield* Connections.own(this.pools, this) : Connections.shared(this.program)
       const old = this.connections
       this.connections = next
       yield* old.giveUp
-      yield* this.whenReplaced
+      this.whenReplaced(describeChange(before, identity))
     }).pipe(inMachineTime, Effect.uninterruptible)
   }
 

@@ -1,9 +1,10 @@
-/** Executes statements by the driver of the program: node-postgres, Drizzle or Prisma. */
+/** Executes statements by the driver of the program: node-postgres, postgres.js, Drizzle or Prisma. */
 import { Effect, Predicate } from "effect"
 import { SqlError, UnknownError } from "effect/sql/SqlError"
 import type { DriverTransaction } from "../../journal/DriverTransaction.ts"
 import { unfitTransaction } from "../../journal/transaction.ts"
 import type { Executor } from "./connection.ts"
+import { fromOpaque, toOpaque } from "./opaqueRows.ts"
 
 /** Error code for a statement in a transaction in which another one has failed. */
 const aborted = "25P02"
@@ -13,11 +14,11 @@ export const executorOf = (transaction: DriverTransaction): Executor => {
   const query = queryOf(transaction)
   if (query === undefined)
     throw unfitTransaction(
-      "is not a client of node-postgres, the `tx` of Drizzle or Prisma, or `{ query(text, values) }`"
+      "is not a client of node-postgres, the `tx` of postgres.js, Drizzle or Prisma, or `{ query(text, values) }`"
     )
   return {
     execute: (sql, parameters) =>
-      Effect.tryPromise({ try: async () => query(sql, [...parameters]), catch: errorOfServer }).pipe(
+      Effect.tryPromise({ try: async () => query(...toOpaque(sql, parameters)), catch: errorOfServer }).pipe(
         Effect.catch((cause) =>
           at(cause, "code") === aborted
             ? Effect.die(unfitTransaction("is aborted, because an earlier statement has failed: roll it back"))
@@ -33,9 +34,11 @@ type Query = (sql: string, params: Array<unknown>) => PromiseLike<unknown>
 const queryOf = (transaction: DriverTransaction): Query | undefined => {
   if (has(transaction, "$queryRawUnsafe")) return (sql, params) => transaction.$queryRawUnsafe(sql, ...params)
   if (has(transaction, "query")) return (sql, params) => transaction.query(sql, params)
-  // The `execute` of Drizzle takes parameters only from its own `sql`, which Sluice would have to import.
-  return Predicate.isFunction(at(transaction, "_", "session", "prepareQuery"))
-    ? (sql, params) => transaction._.session.prepareQuery({ sql, params }, undefined, undefined, false).execute()
+  if (has(transaction, "unsafe")) return (sql, params) => transaction.unsafe(sql, params)
+  const execute = at(transaction, "execute")
+  // Drizzle takes parameters only from its own `sql`, which Sluice would have to import. It needs only these methods of it.
+  return Predicate.isFunction(execute) && at(transaction, "_", "session") !== undefined
+    ? (sql, params) => execute.call(transaction, { getSQL: () => ({ toQuery: () => ({ sql, params }) }) })
     : undefined
 }
 
@@ -46,7 +49,7 @@ const has = <K extends string>(
 
 const rowsOf = (result: unknown): ReadonlyArray<object> => {
   const rows = at(result, "rows") ?? result
-  if (Array.isArray(rows)) return rows
+  if (Array.isArray(rows)) return Array.from(rows, fromOpaque)
   throw unfitTransaction("has a `query` that returns no rows: return a Promise of `{ rows }`")
 }
 

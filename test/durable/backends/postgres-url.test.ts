@@ -1,0 +1,225 @@
+/** Journals that connect by a URL: TLS with real certificates, and the connections that they share. */
+import { chmodSync, chownSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { inspect } from "node:util"
+import { afterAll, beforeAll, describe, expect, it } from "@effect/vitest"
+import { Context, Effect, Layer, Logger, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as PostgresJournal from "sluice/durable/postgres"
+import { open, work } from "sluice/promise"
+import { Connections } from "../../../src/durable/backends/postgres/Connections.ts"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { upgrade } from "../../../src/operate/cli/postgres.ts"
+import { execute } from "../../support/children.ts"
+import { connect, newSchema, serverOfTests, until } from "../postgres.ts"
+import { findUser, type Server, startServer } from "../server.ts"
+
+const jobOf = (name: string) =>
+  Workflow.define(name)
+    .state("Do", Schema.String, ["Done"])
+    .exit("Done", Schema.String)
+    .start("Do")
+    .implement({ Do: ({ payload, to }) => to.Done(payload) })
+
+const job = jobOf("Job")
+
+/** Returns "works", or the error with all that a logger would print. */
+const outcome = async (journal: Layer.Layer<Journal, unknown>): Promise<string> => {
+  try {
+    await using runs = await open(job, { journal })
+    return (await runs.wait(await runs.start("works"))).payload
+  } catch (error) {
+    return inspect(error, { depth: 8 })
+  }
+}
+
+const rowsOf = (url: string, sql: string) =>
+  Effect.runPromise(
+    Effect.scoped(Effect.flatMap(connect(url), (client) => client.unsafe<Record<string, unknown>>(sql)))
+  )
+
+const plain = serverOfTests()
+
+describe("a server that wants TLS, and has its own authority", () => {
+  let cwd: string
+  let server: Server
+  const urlOf = (rest: string) =>
+    `postgresql://postgres:secret4711@${rest.replace("/", `:${new URL(server.url).port}/`).replaceAll("~", cwd)}`
+
+  beforeAll(async () => {
+    cwd = mkdtempSync(join(tmpdir(), "sluice-tls-"))
+    const openssl = (line: string) => execute("openssl", line.split(" "), { cwd })
+    const request = (name: string) =>
+      `req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=${name} -keyout ${name}.key`
+    for (const name of ["ca", "other"]) await openssl(`${request(name)} -x509 -out ${name}.crt`)
+    writeFileSync(join(cwd, "names"), "subjectAltName=DNS:localhost")
+    for (const name of ["localhost", "postgres"]) {
+      await openssl(`${request(name)} -out request`)
+      await openssl(`x509 -req -in request -CA ca.crt -CAkey ca.key -CAcreateserial -extfile names -out ${name}.crt`)
+    }
+    await openssl("pkey -in postgres.key -aes256 -passout pass:secret4711 -out locked.key")
+    writeFileSync(join(cwd, "hba"), "hostssl template1 all all cert\nhostssl postgres all all trust\n")
+    chmodSync(join(cwd, "localhost.key"), 0o600)
+    const user = findUser()
+    if (user) for (const name of [".", ...readdirSync(cwd)]) chownSync(join(cwd, name), user.uid, user.gid)
+    const files = { hba: "hba", ssl_ca: "ca.crt", ssl_cert: "localhost.crt", ssl_key: "localhost.key" }
+    const settings = Object.entries(files).map(([what, name]) => `${what}_file=${join(cwd, name)}`)
+    server = await startServer({ settings: ["ssl=on", ...settings] })
+  })
+  afterAll(async () => {
+    await server.end()
+    rmSync(cwd, { recursive: true })
+  })
+
+  const works = /^works$/
+  const unknown = /certificate authority by `sslrootcert`/
+  const client = "localhost/template1?sslrootcert=~/ca.crt&sslcert=~/postgres.crt"
+  it.each([
+    ["localhost/postgres", works],
+    ["localhost/postgres?sslmode=disable", /no pg_hba.conf entry/],
+    ["localhost/postgres?sslmode=allow", works],
+    ["localhost/postgres?sslmode=prefer&keepalives_idle=5", works],
+    ["localhost/postgres?sslmode=prefer&sslrootcert=~/other.crt", unknown],
+    ["localhost/postgres?sslmode=no-verify", works],
+    ["localhost/postgres?sslmode=require", unknown],
+    ["localhost/postgres?ssl=true", unknown],
+    ["localhost/postgres?sslmode=require&uselibpqcompat=true", works],
+    ["localhost/postgres?sslmode=require&sslrootcert=~/ca.crt&channel_binding=require", works],
+    ["localhost/postgres?sslmode=verify-full&sslrootcert=~/ca.crt", works],
+    ["localhost/postgres?sslmode=verify-full&sslrootcert=system", unknown],
+    ["127.0.0.1/postgres?sslmode=verify-full&sslrootcert=~/ca.crt", /Use the host that the certificate names/],
+    ["127.0.0.1/postgres?sslmode=verify-ca&sslrootcert=~/ca.crt", works],
+    ["127.0.0.1/postgres?sslmode=verify-ca&sslrootcert=~/other.crt", unknown],
+    ["localhost/postgres?sslrootcert=~/missing", /`sslrootcert` of the URL cannot be read \(ENOENT\)/],
+    ["localhost/postgres?sslmode=required", /'required': write one of disable/],
+    ["localhost:1,localhost/postgres", /It takes one host/],
+    [client, /`sslcert` and `sslkey`/],
+    [`${client}&sslkey=~/postgres.key`, works],
+    [`${client}&sslkey=~/locked.key&sslpassword=secret4711`, works],
+    [`${client}&sslkey=~/other.key`, /key or option for TLS is not valid/]
+  ])("%s: %s", async (rest, expected) => {
+    const found = await outcome(PostgresJournal.layer({ url: urlOf(rest) }))
+    expect(found).toMatch(expected)
+    expect(found).not.toContain("secret4711")
+  })
+
+  it("is reached with `ssl`, and no journal gets the connections of one with other certificates", async () => {
+    const [ca, cert, key, other] = ["ca.crt", "postgres.crt", "postgres.key", "other.crt"].map((name) =>
+      readFileSync(join(cwd, name))
+    )
+    const url = urlOf("localhost/template1")
+    await using runs = await open(job, { journal: PostgresJournal.layer({ url, ssl: { ca, cert, key } }) })
+    expect((await runs.wait(await runs.start("a"))).payload).toBe("a")
+    for (const ssl of [true, { ca: other, cert, key }])
+      expect(await outcome(PostgresJournal.layer({ url, ssl }))).toMatch(unknown)
+    expect(await outcome(PostgresJournal.layer({ url, ssl: { cert, key, rejectUnauthorized: false } }))).toBe("works")
+  })
+
+  it.each(["", "?sslmode=verify-full&sslrootcert=~/ca.crt"])("is reached by the CLI with '%s'", async (query) => {
+    const { from } = await Effect.runPromise(upgrade(urlOf(`localhost/postgres${query}`), newSchema(), true))
+    expect(from).toBe(0)
+  })
+})
+
+it("a server without TLS is used only if the URL and `ssl` allow that", async () => {
+  const by = (mode: string, ssl?: boolean) =>
+    outcome(PostgresJournal.layer({ url: `${plain().url}?sslmode=${mode}`, ssl }))
+  expect([await by("prefer"), await by("require", false)]).toEqual(["works", "works"])
+  for (const found of [await by("require"), await by("no-verify"), await by("prefer", true)])
+    expect(found).toContain("does not support TLS")
+})
+
+it("a URL may name a socket in place of a host", async () => {
+  const [row] = await rowsOf(plain().url, "show unix_socket_directories")
+  const url = `postgres://postgres@/postgres?host=${row!.unix_socket_directories}&port=${new URL(plain().url).port}`
+  expect(await outcome(PostgresJournal.layer({ url }))).toBe("works")
+})
+
+it("`ssl` and `maxConnections` are checked", () => {
+  const { url } = plain()
+  expect(() => PostgresJournal.layer({ url, maxConnections: 1 })).toThrow("`maxConnections` must be a whole number")
+  // @ts-expect-error
+  expect(() => PostgresJournal.layer({ url, ssl: "require" })).toThrow("write a mode as `sslmode`")
+})
+
+describe("journals with one URL", () => {
+  /** Waits until the server has at most a number of connections of an application. Idle ones would stay for a minute. */
+  const hasAtMost = (most: number, name: string) =>
+    expect
+      .poll(
+        async () =>
+          (await rowsOf(plain().url, `select 1 from pg_stat_activity where application_name = '${name}'`)).length,
+        { timeout: 30_000 }
+      )
+      .toBeLessThanOrEqual(most)
+
+  it("share their connections, also with `work`, until the last one closes", async () => {
+    const url = `${plain().url}?application_name=many`
+    const journal = () => PostgresJournal.layer({ url, maxConnections: 2 })
+    const all = await Promise.all(Array.from({ length: 20 }, (_, i) => open(jobOf(`Job${i}`), { journal: journal() })))
+    await Promise.all(all.map(async (runs) => runs.wait(await runs.start("a"))))
+    // The server has 100 connections.
+    await Promise.all(
+      Array.from({ length: 50 }, (_, i) => work(jobOf(`Call${i}`), { journal: journal(), timeout: "5 minutes" }))
+    )
+    await hasAtMost(5, "many")
+    const last = all.pop()!
+    await Promise.all(all.map((runs) => runs.close()))
+    expect((await last.wait(await last.start("b"))).payload).toBe("b")
+    await last.close()
+    await hasAtMost(0, "many")
+    expect(await outcome(journal())).toBe("works")
+  })
+
+  it("have one pool for all schemas, also after a restart", async () => {
+    const url = `${plain().url}?application_name=schemas&pgbouncer=true`
+    const all = await Promise.all(
+      [1, 2, 3].map(() =>
+        open(job, { journal: PostgresJournal.layer({ url, schema: newSchema(), maxConnections: 2 }) })
+      )
+    )
+    const runAll = (id: string) =>
+      Promise.all(all.map(async (runs, i) => (await runs.wait(await runs.start(`${i}`, { id }))).payload))
+    expect(await runAll("before")).toEqual(["0", "1", "2"])
+    await plain().stop()
+    await plain().start()
+    await expect.poll(() => runAll("after"), { timeout: 60_000 }).toEqual(["0", "1", "2"])
+    await hasAtMost(2, "schemas")
+    await Promise.all(all.map((runs) => runs.close()))
+    await hasAtMost(0, "schemas")
+  })
+
+  it("keep their own codecs", async () => {
+    const marking = (mark: string) =>
+      PostgresJournal.layer({
+        url: plain().url,
+        codec: { encode: (text) => mark + text, decode: (text) => text.slice(1) }
+      })
+    await using one = await open(jobOf("One"), { journal: marking("1") })
+    await using two = await open(jobOf("Two"), { journal: marking("2") })
+    for (const runs of [one, two]) await runs.start("a", { id: "marked" })
+    const rows = await rowsOf(plain().url, "select input from sluice.sluice_run where id = 'marked' order by n")
+    expect(rows.map(({ input }) => String(input).slice(-4))).toEqual(['1"a"', '2"a"'])
+  })
+})
+
+it.live("`vacuum full` is not logged as a restart", () =>
+  Effect.gen(function* () {
+    const lines: Array<string> = []
+    const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+    const services = yield* Layer.build(Layer.provide(PostgresJournal.layer({ url: plain().url, lease: 1000 }), logger))
+    yield* Context.get(services, Journal).own(() => {})
+    yield* Effect.promise(() => rowsOf(plain().url, "vacuum full sluice.sluice_run"))
+    yield* until(Effect.succeed(lines), ({ length }) => length > 0)
+    expect(lines).toEqual([expect.stringContaining("has rewritten the tables")])
+  })
+)
+
+it.live("a pool that has closed fails a statement, and does not interrupt its caller", () =>
+  Effect.gen(function* () {
+    const connections = Connections.shared(yield* Effect.scoped(connect(plain().url)))
+    const error = yield* Effect.flip(connections.whileUsed(connections.reserve))
+    expect(error.message).toContain("The connection was closed")
+  })
+)
