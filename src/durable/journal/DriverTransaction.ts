@@ -8,7 +8,7 @@
 export type DriverTransaction =
   | { query(text: string, values: Array<unknown>): PromiseLike<{ readonly rows: ReadonlyArray<unknown> }> }
   | { $queryRawUnsafe(text: string, ...values: Array<unknown>): PromiseLike<unknown> }
-  | { unsafe(text: string, values: Array<unknown>): PromiseLike<unknown> }
+  | { unsafe(text: string, values: Array<never>): PromiseLike<unknown> }
   | { readonly _: { readonly session: DrizzleSession } }
 
 /** The parameters differ between the releases of Drizzle. */

@@ -15,7 +15,7 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import { open, type Runs } from "sluice/promise"
 import type { DriverTransaction } from "sluice/types"
 import { execute } from "../../support/children.ts"
-import { isLong } from "../../support/long.ts"
+import { isLong, long } from "../../support/long.ts"
 import { startPooler } from "../pooler.ts"
 import { newSchema, serverOfTests } from "../postgres.ts"
 import { program, query } from "./shop.ts"
@@ -416,6 +416,28 @@ describe("a transaction", () => {
       expect(error._tag).toBe("RunIdInUse")
     })
   )
+})
+
+long.it("the transactions of postgres.js, Drizzle 1 and Kysely compile", async () => {
+  driversFolder ??= await installDrivers()
+  const root = join(import.meta.dirname, "../../..")
+  const code = `import { drizzle as onPg } from "drizzle-orm/node-postgres"
+    import { drizzle as onPostgres } from "drizzle-orm/postgres-js"
+    import { CompiledQuery, type Transaction } from "kysely"
+    import postgres from "postgres"
+    import postgres3 from "postgres-3"
+    import type { DriverTransaction } from ${JSON.stringify(join(root, "src/durable/journal/DriverTransaction.ts"))}
+    declare const use: (transaction: DriverTransaction) => Promise<void>
+    declare const trx: Transaction<{}>
+    postgres("").begin(use)
+    postgres3("").begin(use)
+    onPg("").transaction(use)
+    onPostgres("").transaction(use)
+    use({ query: (text, values) => trx.executeQuery(CompiledQuery.raw(text, values)) })`
+  const file = join(driversFolder, "use.mts")
+  writeFileSync(file, code)
+  const flags = "--ignoreConfig --noEmit --strict --skipLibCheck --module nodenext --types node".split(" ")
+  expect(await execute(process.execPath, ["node_modules/typescript/bin/tsc", ...flags, file], { cwd: root })).toBe("")
 })
 
 it("the `url` of a journal is checked, and a server that refuses it is reported", async () => {

@@ -34,7 +34,8 @@ type Query = (sql: string, params: Array<unknown>) => PromiseLike<unknown>
 const queryOf = (transaction: DriverTransaction): Query | undefined => {
   if (has(transaction, "$queryRawUnsafe")) return (sql, params) => transaction.$queryRawUnsafe(sql, ...params)
   if (has(transaction, "query")) return (sql, params) => transaction.query(sql, params)
-  if (has(transaction, "unsafe")) return (sql, params) => transaction.unsafe(sql, params)
+  // postgres.js has its own type for parameters, which includes those of the journal: texts, numbers, booleans and null.
+  if (has(transaction, "unsafe")) return (sql, params) => transaction.unsafe(sql, params as Array<never>)
   const execute = at(transaction, "execute")
   // Drizzle takes parameters only from its own `sql`, which Sluice would have to import. It needs only these methods of it.
   return Predicate.isFunction(execute) && at(transaction, "_", "session") !== undefined
