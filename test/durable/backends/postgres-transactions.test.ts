@@ -128,6 +128,7 @@ afterAll(() => driversFolder && rmSync(driversFolder, { recursive: true }))
 const installDrivers = async (): Promise<string> => {
   const cwd = mkdtempSync(join(tmpdir(), "sluice-drivers-"))
   writeFileSync(join(cwd, "package.json"), "{}")
+  writeFileSync(join(cwd, "import.cjs"), "module.exports = (name) => import(name)")
   const packages =
     "drizzle-orm@1.0.0-rc.6 drizzle-0@npm:drizzle-orm@0.45 pg@8 postgres@4 postgres-3@npm:postgres@3 kysely@0.29"
   const flags = ["--no-audit", "--no-fund", "--ignore-scripts", "--legacy-peer-deps"]
@@ -137,7 +138,7 @@ const installDrivers = async (): Promise<string> => {
 
 const installed = async (name: string) => {
   driversFolder ??= await installDrivers()
-  const loaded = createRequire(join(driversFolder, "package.json"))(name)
+  const loaded = await createRequire(import.meta.url)(join(driversFolder, "import.cjs"))(name)
   return loaded.default ?? loaded
 }
 
