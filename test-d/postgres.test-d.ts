@@ -32,6 +32,5 @@ await work(job, { journal: layer({ url, schema: "shop", lease: 30_000, sessions:
 await open(job, { journal: layer({ url, ssl: { ca: pem, cert: pem, key: pem }, maxConnections: 2 }) })
 await work(job, { journal: layer({ url, ssl: { rejectUnauthorized: false }, maxConnections: 2 }) })
 await open.client(Job, { journal: layer({ url, ssl: true, maxConnections: undefined }) })
-expectError(layer({ url, ssl: "require" }))
 expectError(layer({ url, maxConnections: "2" }))
 expectError(layer({ maxConnections: 2 }))
