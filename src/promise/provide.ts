@@ -1,20 +1,9 @@
 /** Lists of Layers, which a program without Effect writes in place of `Layer.provide`. */
 import { Layer } from "effect"
+import type { AnyLayers, NeededBy, ProvidedBy } from "../core/builder/LayerList.ts"
 import type { IsUnchecked, Problem } from "../core/types/Problem.ts"
 
-/** With `Layer<never, unknown, unknown>`, the compiler would infer that an observer needs `unknown`. */
-export type AnyLayers = ReadonlyArray<Layer.Any>
-
-/** Services that a list of Layers provides. */
-export type ProvidedBy<L extends AnyLayers> = IsUnchecked<L> extends true ? never : Layer.Success<L[number]>
-
-/** Services that the Layers of a list need, and that no earlier Layer of the list provides. */
-export type NeededBy<L extends AnyLayers> =
-  IsUnchecked<L> extends true
-    ? never
-    : L extends readonly [infer First extends AnyLayers[number], ...infer Rest extends AnyLayers]
-      ? Layer.Services<First> | Exclude<NeededBy<Rest>, Layer.Success<First>>
-      : Exclude<Layer.Services<L[number]>, ProvidedBy<L>>
+export type { AnyLayers, NeededBy, ProvidedBy }
 
 /**
  * `unknown` if the Layers provide all that is `Needed`, and each has its own services from `Given` or an earlier Layer. The compiler first

@@ -1,7 +1,8 @@
 import { Effect } from "effect"
 import type { Unchecked } from "../core/types/Problem.ts"
-import { type LoggerOption, loggingTo } from "./logger.ts"
+import type { LoggerOption } from "./logger.ts"
 import { type AnyLayers, inOrder, type Providing } from "./provide.ts"
+import { rootServices } from "./rootServices.ts"
 import { settle } from "./settle.ts"
 
 /** Options of `toPromise`. */
@@ -45,5 +46,5 @@ export const toPromise: <A, E, R, const L extends AnyLayers = Unchecked>(
     throw new TypeError("`toPromise` takes an Effect, such as `order.run(input)`: pass the call without `await`")
   // `Providing` has checked that the Layers have all services.
   const provided = (provide === undefined ? effect : Effect.provide(effect, inOrder(provide))) as Effect.Effect<A, E>
-  return settle(() => Effect.runForkWith(loggingTo("toPromise", logger))(provided), signal)
+  return settle(() => Effect.runForkWith(rootServices("toPromise", logger))(provided), signal)
 }

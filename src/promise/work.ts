@@ -6,9 +6,9 @@ import type { AnyDefinition } from "../core/types/Table.ts"
 import * as Durable from "../durable/index.ts"
 import type { AnyMigration } from "../durable/versions/Migration.ts"
 import type { ServicesOfMigrations } from "../durable/worker/DurableOptions.ts"
-import { loggingTo } from "./logger.ts"
 import { type AnyOptions, type Checked, checkJournal, journals, type LayerOptions } from "./open.ts"
 import { type AnyLayers, inOrder } from "./provide.ts"
+import { rootServices } from "./rootServices.ts"
 import { settle } from "./settle.ts"
 
 type Timeout = NonNullable<Parameters<typeof Durable.work>[1]>
@@ -49,7 +49,7 @@ export const work: <
 ) => Promise<Date | undefined> = (async (workflow: Partial<AnyWorkflow>, options: AnyOptions & Timeout) => {
   if (workflow[PartsKey] === undefined) throw new TypeError("`work` takes a workflow, which `implement` returns")
   checkJournal("work", options)
-  const fork = Effect.runForkWith(loggingTo("work", options.logger))
+  const fork = Effect.runForkWith(rootServices("work", options.logger))
   const { alongside = [], journal, provide = [], timeout } = options
   // The signature has checked the workflow and its options.
   const layer = inOrder([...provide, Durable.layer(workflow as never, options as never), ...alongside])

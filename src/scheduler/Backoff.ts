@@ -1,9 +1,24 @@
 /** Delays of a job after failures: one step of a schedule for each failure in a row. */
-import { Cause, Duration, Effect, Exit, Schedule } from "effect"
+import { Cause, Duration, Effect, Exit, Predicate, Schedule } from "effect"
+import { delayProblems, doubling } from "../core/graph/delays.ts"
+
+/** Delays that need no `Schedule`. */
+export type Delays = {
+  /** Delay after the first failure, zero or more. Each further delay is twice as long. */
+  readonly delay: Duration.Input
+  /** Longest delay, at least `delay`. Default: no limit. */
+  readonly maxDelay?: Duration.Input | undefined
+}
 
 type Failures = Schedule.Schedule<unknown, Cause.Cause<unknown>>
 
 type ScheduleStep = Effect.Success<ReturnType<typeof Schedule.toStep<unknown, Cause.Cause<unknown>, never, never>>>
+
+export const backoffProblems = (backoff: Failures | Delays | undefined): ReadonlyArray<string> => {
+  if (backoff === undefined || Schedule.isSchedule(backoff)) return []
+  if (!Predicate.isObject(backoff)) return ["`backoff` is not a Schedule: use `Schedule.exponential(...)`, say"]
+  return backoff.delay === undefined ? ["`backoff` has no `delay`: add it"] : delayProblems("`backoff`", backoff)
+}
 
 export class Backoff {
   private readonly schedule: Failures | undefined
@@ -13,8 +28,9 @@ export class Backoff {
   private steps = 0
   private delay = 0
 
-  constructor(schedule: Failures | undefined, now: () => number) {
-    this.schedule = schedule
+  constructor(backoff: Failures | Delays | undefined, now: () => number) {
+    this.schedule =
+      backoff === undefined || Schedule.isSchedule(backoff) ? backoff : doubling(backoff.delay, backoff.maxDelay)
     this.now = now
   }
 

@@ -1,5 +1,5 @@
 /** Job of a scheduler: its workflow, the times and input of its runs, and its guards. */
-import { type Cause, type DateTime, type Duration, Predicate, Result, Schedule, Struct } from "effect"
+import { type Cause, type DateTime, type Duration, Predicate, Result, type Schedule, Struct } from "effect"
 import type { IsEqual } from "type-fest"
 import type { RunTimeout } from "../core/base/Errors.ts"
 import { countProblems, durationProblems } from "../core/base/numbersAndTimes.ts"
@@ -8,6 +8,7 @@ import type { AtLeastOne } from "../core/types/Literal.ts"
 import type { RunOptions } from "../core/types/RunOptions.ts"
 import type { AnyDefinition, Failure, Input } from "../core/types/Table.ts"
 import type { CheckedInput, InputValue } from "../core/types/Value.ts"
+import { backoffProblems, type Delays } from "./Backoff.ts"
 import type { CronOptions } from "./cron.ts"
 import { type Trigger, timetable } from "./Trigger.ts"
 
@@ -57,10 +58,10 @@ export interface JobOptions<D extends AnyDefinition, Trip extends number, Queue 
    */
   readonly missed?: "last" | "all" | "none" | undefined
   /**
-   * Time from a failure to the next run: one step of the schedule for each failure in a row. After a success, the schedule starts again
-   * from its beginning. After the end of the schedule, its last delay stays.
+   * Time from a failure to the next run: `{ delay, maxDelay }` as in a retry, or a `Schedule` with one step for each failure in a row. After
+   * a success, it starts again from its beginning. After the end of a schedule, its last delay stays.
    */
-  readonly backoff?: Schedule.Schedule<unknown, Cause.Cause<Failure<D> | RunTimeout>> | undefined
+  readonly backoff?: Schedule.Schedule<unknown, Cause.Cause<Failure<D> | RunTimeout>> | Delays | undefined
   /** Number of failures in a row after which the job stops until it is reset, at least 1. Default: no limit. */
   readonly trip?: AtLeastOne<"trip", Trip> | undefined
 }
@@ -97,7 +98,7 @@ export type JobRecord = Readonly<Record<string, Job<AnyDefinition>>>
 /** The options of a job, as far as they are known at run time. */
 export interface Guards extends Omit<JobOptions<AnyDefinition, number, number>, "backoff"> {
   readonly input?: unknown
-  readonly backoff?: Schedule.Schedule<unknown, Cause.Cause<unknown>> | undefined
+  readonly backoff?: Schedule.Schedule<unknown, Cause.Cause<unknown>> | Delays | undefined
 }
 
 /** A job with its options, which its type does not show. */
@@ -113,7 +114,7 @@ const defaultQueue = 16
  * The job runs the workflow through its Layer.
  *
  * ```ts
- * import { DateTime, Schedule, Schema } from "effect"
+ * import { DateTime, Schema } from "effect"
  * import { Workflow } from "sluice"
  * import * as Scheduler from "sluice/scheduler"
  *
@@ -126,7 +127,7 @@ const defaultQueue = 16
  *   cron: "0 2 * * *",
  *   zone: "Europe/Berlin",
  *   input: ({ time }) => ({ day: DateTime.formatIsoDate(time) }),
- *   backoff: Schedule.exponential("1 minute"),
+ *   backoff: { delay: "1 minute", maxDelay: "1 hour" },
  *   trip: 5
  * })
  * ```
@@ -179,9 +180,7 @@ export const jobProblems = (id: string, job: JobValue): ReadonlyArray<string> =>
     ...(["last", "all", "none"].includes(missed)
       ? []
       : [`\`missed\` must be 'last', 'all' or 'none', not ${String(missed)}`]),
-    ...(backoff === undefined || Schedule.isSchedule(backoff)
-      ? []
-      : ["`backoff` is not a Schedule: use `Schedule.exponential(...)`, say"]),
+    ...backoffProblems(backoff),
     ...(trip === undefined ? [] : countProblems("trip", trip, 1)),
     ...(timeout === undefined ? [] : durationProblems("timeout", timeout)),
     ...(compensationTimeout === undefined ? [] : durationProblems("compensationTimeout", compensationTimeout))

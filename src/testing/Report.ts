@@ -14,6 +14,8 @@ export interface Report<D extends AnyDefinition, out E> {
   readonly exit: Exit.Exit<Outcome<D>, E> | undefined
   /** The transition to the exit, if one was reached. */
   readonly outcome: Outcome<D> | undefined
+  /** Failure or defect of the run, as `toPromise` would throw it; absent if it has none. */
+  readonly error?: unknown
   /** Position of a run that has not ended, and the reason why it did not continue. It is `undefined` for an ended run. */
   readonly stuck: Stuck<StateName<D>> | undefined
   /** Duration of the run, in virtual time. */

@@ -1,5 +1,5 @@
 /** One run under test: its start, the passing of time until its end, and its report. */
-import { Clock, DateTime, Duration, Effect, Exit, type Fiber, Struct } from "effect"
+import { Cause, Clock, DateTime, Duration, Effect, Exit, type Fiber, Struct } from "effect"
 import { TestClock } from "effect/testing"
 import { WorkflowDefinitionError } from "../core/base/Errors.ts"
 import { durationProblems } from "../core/base/numbersAndTimes.ts"
@@ -13,6 +13,7 @@ import { OpenPromises, watchingPromises } from "./OpenPromises.ts"
 import { Recording } from "./Recording.ts"
 import { compensationsOf, pathOf, type Report, type Stuck } from "./Report.ts"
 import { type Stubbed, withStubs } from "./stubs.ts"
+import { underTestClock } from "./underTestClock.ts"
 import { type Reached, VirtualTime } from "./VirtualTime.ts"
 import { describeWhereabouts, waitsForStubs, whereaboutsOf } from "./whyStuck.ts"
 
@@ -46,7 +47,7 @@ export const reportOf = (workflow: object, input: unknown, options: object | und
   TestClock.testClockWith((clock) =>
     // The types of `Testing.run` accept only a workflow and options that match it.
     new TestRun(workflow as AnyWorkflow, { ...(options as Settings) }, clock).report(input)
-  ).pipe(watchingPromises, Effect.provide(TestClock.layer({ warningDelay: "1 hour" })))
+  ).pipe(watchingPromises, underTestClock)
 
 class TestRun {
   private readonly settings: Settings
@@ -169,6 +170,9 @@ class TestRun {
       path: pathOf(events),
       exit,
       outcome: exit !== undefined && Exit.isSuccess(exit) ? exit.value : undefined,
+      ...(exit !== undefined &&
+        Exit.isFailure(exit) &&
+        !Cause.hasInterruptsOnly(exit.cause) && { error: Cause.squash(exit.cause) }),
       stuck,
       duration: Duration.millis(time.now() - this.begin),
       events: events as AnyReport["events"],

@@ -3,6 +3,7 @@
 import { Effect, type Exit, type Layer } from "effect"
 import { isEnded } from "../core/base/status.ts"
 import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
+import type { AnyLayers, NeededBy, ProvidedBy } from "../core/builder/LayerList.ts"
 import type { Storable } from "../core/types/Storable.ts"
 import type { StubServices, Stubs } from "../core/types/Stubs.ts"
 import type {
@@ -24,14 +25,22 @@ import type { RecordedStep } from "./recordSteps.ts"
 import type { TestRunOptions } from "./run.ts"
 
 /** Options of a crash test: the events of the run, and its services. */
-export interface CrashOptions<D extends AnyDefinition, E, S, World, Process, Effects>
+export interface CrashOptions<D extends AnyDefinition, E, S, World, Process, Effects, List extends AnyLayers = never>
   extends Omit<TestRunOptions<D, E, S, undefined>, "from" | "interruptAt" | "patience"> {
   /** Services that outlive the processes, such as a bank or a database. Each run of the scenario creates new ones. */
   readonly world?: Layer.Layer<World> | undefined
-  /** Further services of each process, over the same journal, such as the durable workflows that this one calls. */
-  readonly process?: Layer.Layer<Process, never, Journal | NoInfer<World>> | undefined
-  /** Effects of the run on the world. They must be equal for every moment at which the process crashes. */
-  readonly effects?: Effect.Effect<Effects, never, NoInfer<World>> | undefined
+  /**
+   * Further services of each process, over the same journal, such as the durable workflows that this one calls. In a list, each Layer has
+   * the services of those before it.
+   */
+  readonly process?: Layer.Layer<Process, never, Journal | NoInfer<World>> | List | undefined
+  /**
+   * Effects of the run on the world, such as the ledger of a fake bank: a plain or async function, or an Effect. They are read after each
+   * run, and must be equal for every moment at which the process crashes.
+   */
+  readonly effects?: Effect.Effect<Effects, never, NoInfer<World>> | (() => Effects | PromiseLike<Effects>) | undefined
+  /** Plain or async function that empties the ledger before each run. A ledger in `world` needs none. */
+  readonly reset?: (() => unknown) | undefined
 }
 
 /**
@@ -82,7 +91,7 @@ const mostMoments = 200
  * The report says for each crash whether the run ended as it does without one, and which steps were repeated.
  *
  * A step whose process crashes starts again. So its effects on other systems must be idempotent, by `run.idempotencyKey` or by their
- * nature. The option `effects` reads the `world` at the end, so that the test can check this. `crashes` itself never fails;
+ * nature. The option `effects` reads a ledger at the end, so that the test can check this. `crashes` itself never fails;
  * `assertSurvives` throws.
  *
  * ```ts
@@ -127,12 +136,18 @@ export const crashes = <
   S extends Stubs<D>,
   World = never,
   Process = never,
-  Effects = undefined
+  Effects = undefined,
+  const List extends AnyLayers = readonly []
 >(
   workflow: Workflow<D, E, R> & Storable<D, E>,
   input: Input<D>,
-  options?: CrashOptions<D, E, S, World, Process, Effects>
-): Effect.Effect<CrashReport<D, Effects>, never, Exclude<R | StubServices<S>, World | Process | ServiceOf<D>>> => {
+  options?: CrashOptions<D, E, S, World, Process, Effects, List>
+): Effect.Effect<
+  CrashReport<D, Effects>,
+  never,
+  | Exclude<R | StubServices<S>, World | Process | ProvidedBy<List> | ServiceOf<D>>
+  | Exclude<NeededBy<List>, Journal | World>
+> => {
   // Only the types of a workflow contain its errors and services, so the options lose theirs here.
   const settings = { ...options } as unknown as Settings
   const playAgain = (moment?: Moment) => play(workflow as unknown as AnyWorkflow, input, settings, moment)
@@ -164,7 +179,10 @@ export const crashes = <
  * and how the run ended. It also throws if the run does not end without a crash, because its later steps were not tested.
  *
  * ```ts
- * const survives = Effect.map(Testing.crashes(purchase, 1200, { world: bank }), Testing.assertSurvives)
+ * const survives = Effect.map(
+ *   Testing.crashes(purchase, 1200, { world: bank, effects: Bank.use((_) => _.charged) }),
+ *   Testing.assertSurvives
+ * )
  * ```
  */
 export const assertSurvives = <D extends AnyDefinition, Effects>(report: CrashReport<D, Effects>): void => {
@@ -184,6 +202,9 @@ export const assertSurvives = <D extends AnyDefinition, Effects>(report: CrashRe
     `${wrong.length} of ${crashes.length} crashes changed the result of the run:`,
     ...new Set(wrong.map(describeCrash)),
     `  Without a crash: ${describeEnd(report)}`,
+    ...(wrong.length === crashes.length && report.effects !== undefined
+      ? ["  Every run differs from the first. Does `reset` empty the ledger, and is it free of random ids and times?"]
+      : []),
     ...(wrong.some(({ run }) => run.status === "running")
       ? ["  A repeated step takes its time again, so `limit` may be too short"]
       : [])

@@ -27,16 +27,19 @@ import type { Journal, LoadedRun } from "../durable/journal/Journal.ts"
 import type { Boundary } from "./MortalProcess.ts"
 import { OpenPromises, watchingPromises } from "./OpenPromises.ts"
 import { keepUp } from "./processes.ts"
+import { calling, readEffects } from "./readEffects.ts"
 import { type RecordedStep, recordingSteps, Steps } from "./recordSteps.ts"
 import { withStubs } from "./stubs.ts"
 import { defaultLimit, type TestSettings } from "./TestRun.ts"
+import { underTestClock } from "./underTestClock.ts"
 import { VirtualTime } from "./VirtualTime.ts"
 
 /** Options of a crash test. The types of its workflow have checked them. */
 export interface Settings extends TestSettings {
   readonly world?: Layer.Layer<never>
-  readonly process?: Layer.Layer<never, never, Journal>
-  readonly effects?: Effect.Effect<unknown>
+  readonly process?: Layer.Layer<never, never, Journal> | ReadonlyArray<Layer.Layer<never, never, Journal>>
+  readonly effects?: Effect.Effect<unknown> | (() => unknown)
+  readonly reset?: () => unknown
 }
 
 /** Moment at which a process dies: before an operation of a step, or at a boundary of its journal. */
@@ -88,7 +91,7 @@ export const play = (
     const time = new VirtualTime(clock)
     const { parts } = withStubs(workflow[PartsKey], settings.stubs ?? {})
     return Effect.provideService(new Play(parts, settings, moment).run(input, time), Clock.Clock, time.clock)
-  }).pipe(Effect.scoped, watchingPromises, Effect.provide(TestClock.layer({ warningDelay: "1 hour" })))
+  }).pipe(Effect.scoped, watchingPromises, underTestClock)
 
 class Play {
   private readonly parts: WorkflowParts
@@ -115,10 +118,11 @@ class Play {
   run(input: unknown, time: VirtualTime): Effect.Effect<Played, never, Scope.Scope> {
     const { client, id, parts, settings } = this
     const { compensationTimeout, limit = defaultLimit, signals = [], startTime = 0, timeout } = settings
-    const { effects = Effect.undefined, world = Layer.empty } = settings
+    const { effects = Effect.undefined, reset, world = Layer.empty } = settings
     const begin = DateTime.toEpochMillis(DateTime.makeUnsafe(startTime))
     const { start } = parts.definition
     return Effect.gen({ self: this }, function* () {
+      if (reset !== undefined) yield* calling(reset)
       const outside = yield* Layer.build(world)
       yield* time.set(begin - 1)
       const promises = new Set<object>()
@@ -158,7 +162,7 @@ class Play {
       return {
         run,
         visited,
-        effects: yield* Effect.provide(effects, outside),
+        effects: yield* Effect.provide(readEffects(effects), outside),
         replies,
         steps: steps.done,
         moments,
@@ -181,7 +185,7 @@ class Play {
     const live = Layer.provide(Durable.layer<AnyDefinition, never, never>(workflow, options), quiet)
     return keepUp({
       memory,
-      layer: Layer.provideMerge(live, settings.process ?? Layer.empty),
+      layer: [settings.process ?? [], live].flat().reduce((earlier, layer) => Layer.provideMerge(layer, earlier)),
       diesAt: ({ call, isWritten }) => {
         if (!crashPoints.includes(call)) return false
         if (isWritten && isEnded(Effect.runSync(this.kept).status)) Deferred.doneUnsafe(this.ended, Exit.void)

@@ -169,23 +169,25 @@ interface InputCase<Old extends AnyDefinition, New extends AnyDefinition> {
 
 interface UndoCases<Old extends AnyDefinition, New extends AnyDefinition> {
   readonly undo?: Misnamed<StateName<Old>> & {
-    readonly [N in StateName<Old>]?: (context: UndoContext<Old, New, N>) => Effect.Effect<unknown, unknown, unknown>
+    readonly [N in StateName<Old>]?: (context: UndoContext<Old, New, N>) => Undoing
   }
   readonly undoBranches?: Misnamed<StateName<Old>> & {
-    readonly [N in StateName<Old>]?: (
-      context: BranchUndoContext<Old, New, N>
-    ) => Effect.Effect<unknown, unknown, unknown>
+    readonly [N in StateName<Old>]?: (context: BranchUndoContext<Old, New, N>) => Undoing
   }
 }
+
+type Undoing = Effect.Effect<unknown, unknown, unknown> | PromiseLike<unknown>
 
 /** The services that the functions of a migration need. */
 export type MigrationServices<Given> = {
   [Kind in keyof Given & ("undo" | "undoBranches")]: Given[Kind][keyof Given[Kind]] extends (
     context: never
-  ) => Effect.Effect<unknown, unknown, infer R>
-    ? unknown extends R
-      ? never
-      : R
+  ) => infer Result
+    ? Result extends Effect.Effect<unknown, unknown, infer R>
+      ? unknown extends R
+        ? never
+        : R
+      : never
     : never
 }[keyof Given & ("undo" | "undoBranches")]
 

@@ -1,5 +1,6 @@
 /** Environment of a process in which nothing happens by itself. Each answer, write and timer waits until the search chooses it. */
 import { type Clock, Duration, Effect, References, type Scheduler } from "effect"
+import { realTimers } from "../../core/base/realTimers.ts"
 import { attribute } from "../../core/engine/watch/attributeNames.ts"
 
 /** Event that can happen next. */
@@ -118,13 +119,14 @@ export class Stage {
 
   /** Waits in real time until something from outside continues a fiber, such as a Promise. Returns whether that has happened. */
   stirs(millis: number): Promise<boolean> {
+    const { clearTimeout, setTimeout } = realTimers()
     return new Promise((resolve) => {
       const end = (isStirred: boolean) => {
         clearTimeout(timer)
         this.whenStirred = undefined
         resolve(isStirred)
       }
-      const timer = setTimeout(end, millis, false)
+      const timer = setTimeout(() => end(false), millis)
       this.whenStirred = () => end(true)
     })
   }

@@ -1,0 +1,52 @@
+import { afterEach, beforeEach, expect, it, vi } from "@effect/vitest"
+import { Effect } from "effect"
+import * as MemoryJournal from "sluice/durable/memory"
+import { open, toPromise, work } from "sluice/promise"
+import * as Testing from "sluice/testing"
+import { makePayout, Payout } from "./bank.ts"
+
+const payout = makePayout()
+const journal = MemoryJournal.layer
+const hour = 3_600_000
+
+beforeEach(() => void vi.useFakeTimers())
+afterEach(() => void vi.useRealTimers())
+
+it("`Testing.run` has its own time, and leaves no timer", async () => {
+  const now = Date.now()
+  Testing.assertReport(await toPromise(Testing.run(payout, hour)), { outcome: "Paid", duration: "1 hour" })
+  expect([Date.now(), vi.getTimerCount()]).toEqual([now, 0])
+})
+
+it.effect("also under a TestClock", () =>
+  Effect.map(Testing.run(payout, hour), (report) => Testing.assertReport(report, { outcome: "Paid" }))
+)
+
+it("a handler that waits for a fake timer is stuck", async () => {
+  const sleeping = makePayout(() => new Promise((resolve) => setTimeout(resolve, 1)))
+  const { stuck } = await Effect.runPromise(Testing.run(sleeping, 0, { patience: 5 }))
+  expect(stuck).toMatchObject({ state: "Pay", reason: "hangs" })
+})
+
+it("`Testing.crashes` finds a double payment", async () => {
+  const ledger: Array<string> = []
+  const careless = makePayout((key) => ledger.push(key))
+  const report = await Effect.runPromise(Testing.crashes(careless, hour, { effects: () => ledger.splice(0) }))
+  expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
+})
+
+it("open runs end without the timers, and their waits follow the timers", async () => {
+  await using runs = await open(payout, { journal })
+  const late = await runs.start(hour)
+  expect((await runs.wait(await runs.start(0)))._tag).toBe("Paid")
+  expect((await runs.get(late)).status).not.toBe("done")
+  await vi.advanceTimersByTimeAsync(2 * hour)
+  expect((await runs.wait(late))._tag).toBe("Paid")
+})
+
+it("`work` does what is due", async () => {
+  await using runs = await open.client(Payout, { journal })
+  const id = await runs.start(0)
+  await work(payout, { journal })
+  expect((await runs.get(id)).status).toBe("done")
+})

@@ -1,0 +1,72 @@
+import { Rejected, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { toPromise } from "sluice/promise"
+import * as Testing from "sluice/testing"
+import { describe, expect, it } from "vitest"
+import { z } from "zod"
+import { makePayout, Payout } from "./bank.ts"
+
+describe("a crash test with functions", () => {
+  const ledger: Array<number> = []
+  const careless = makePayout((_, cents) => ledger.push(cents))
+  const reset = async () => void ledger.splice(0)
+  const bank = { accounts: new Map([["Ada", new Set([ledger])]]), self: {}, reset }
+  bank.self = bank
+
+  it.each<[string, () => unknown]>([
+    ["a number", async () => ledger.length],
+    ["the ledger itself", () => ledger],
+    ["the whole bank", () => bank]
+  ])("sees a double payment in %s", async (_, effects) => {
+    const report = await toPromise(Testing.crashes(careless, 5, { effects, reset }))
+    expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
+    expect(report.crashes.some(({ isSame }) => isSame)).toBe(true)
+  })
+
+  it("names `reset` if every run differs", async () => {
+    const report = await toPromise(Testing.crashes(careless, 5, { effects: () => ledger }))
+    expect(() => Testing.assertSurvives(report)).toThrow("Does `reset` empty the ledger")
+  })
+
+  it.each(["effects", "reset"])("is rejected with the error of `%s`", async (option) => {
+    const error = new Error("no database")
+    await expect(toPromise(Testing.crashes(careless, 5, { [option]: () => Promise.reject(error) }))).rejects.toBe(error)
+  })
+
+  it("passes with a key, and takes a list of child workflows", async () => {
+    class Wage extends Workflow.define("Wage")
+      .state("Call", z.int(), ["Done"])
+      .exit("Done")
+      .failure(Rejected)
+      .start("Call") {}
+    class Month extends Workflow.define("Month")
+      .state("Call", z.int(), ["Done"])
+      .exit("Done")
+      .failure(Rejected)
+      .start("Call") {}
+    const wage = Wage.implement({
+      Call: Wage.call("Call", Payout, ({ payload }) => payload, { Paid: ({ to }) => to.Done() })
+    })
+    const month = Month.implement({
+      Call: Month.call("Call", Wage, ({ payload }) => payload, { Done: ({ to }) => to.Done() })
+    })
+    const paid = new Map<string, number>()
+    const payout = makePayout((key, cents) => paid.set(key, cents))
+    const report = await toPromise(
+      Testing.crashes(month, 5, {
+        process: [Durable.layer(payout), Durable.layer(wage)],
+        reset: () => paid.clear(),
+        effects: () => paid
+      })
+    )
+    Testing.assertSurvives(report)
+    expect([...report.effects.values()]).toEqual([5])
+  })
+})
+
+it("a report has the error of a failed run, and of no other", async () => {
+  const failing = makePayout(() => Promise.reject(new Error("503")))
+  expect((await toPromise(Testing.run(failing, 5))).error).toBeInstanceOf(Rejected)
+  expect(await toPromise(Testing.run(makePayout(), 5))).not.toHaveProperty("error")
+  expect(await toPromise(Testing.run(makePayout(), 5, { interruptAt: 1 }))).not.toHaveProperty("error")
+})
