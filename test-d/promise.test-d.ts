@@ -107,3 +107,16 @@ expectError(open(order3, { journal, migrations: [fromV1] }))
 expectError(work(order3, { journal, migrations: [fromV1] }))
 expectError(open(order2, { journal, tags, migrations: [refunding] }))
 expectError(work(order2, { journal, tags, migrations: [refunding] }))
+
+// An async `undo` does not hide the services of the others.
+class Long extends Workflow.define("Order", { version: 2 })
+  .state("Hold", Schema.Int, ["Pay"])
+  .state("Pay", Schema.Int, ["Paid"])
+  .exit("Paid")
+  .start("Hold") {}
+const mixed = Durable.migrate(Long, Order3, {
+  states: { Hold: ({ payload, to }) => to.Pay(payload) },
+  undo: { Hold: async () => {}, Pay: () => Effect.asVoid(Bank) }
+})
+expectType<Runs<typeof Order3>>(await open(order3, { journal, migrations: [mixed], provide: [url, bank] }))
+expectError(open(order3, { journal, migrations: [mixed] }))

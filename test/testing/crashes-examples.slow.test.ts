@@ -17,10 +17,16 @@ const think = ({ length }: ReadonlyArray<string>): Thought => {
     : { _tag: "Answer", words: Stream.make("It", "is", "yours") }
 }
 
+/** The bank books each id of a payment once. */
+const ledger = new Map<string, number>()
+
 const tools = Layer.mergeAll(
   Layer.succeed(Model)({ think: (talk) => Effect.sync(() => think(talk)) }),
   Layer.succeed(Search)({ find: (tool) => Effect.succeed(`a lamp, says the ${tool}`) }),
-  Layer.succeed(Bank)({ pay: () => Effect.void, takeBack: () => Effect.void })
+  Layer.succeed(Bank)({
+    pay: ({ cents, id }) => Effect.sync(() => void ledger.set(id, cents)),
+    takeBack: ({ id }) => Effect.sync(() => void ledger.delete(id))
+  })
 )
 
 const request = Schema.decodeUnknownSync(BidRequest)({
@@ -51,9 +57,12 @@ describe("whenever its process dies, the same becomes of", () => {
     Effect.gen(function* () {
       const report = yield* Testing.crashes(agent, "Find me a lamp", {
         world: tools,
+        reset: () => ledger.clear(),
+        effects: () => [...ledger.values()],
         signals: [{ at: "1 hour", signal: "Decision", payload: { payment: "test/3", isApproved: true } }]
       })
       expect(report.run).toMatchObject({ state: "Answered", payload: "It is yours" })
+      expect(report.effects).toEqual([100])
       Testing.assertSurvives(report)
     })
   )

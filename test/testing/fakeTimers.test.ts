@@ -1,8 +1,10 @@
 import { afterEach, beforeEach, expect, it, vi } from "@effect/vitest"
 import { Effect } from "effect"
 import * as MemoryJournal from "sluice/durable/memory"
+import * as SqliteJournal from "sluice/durable/sqlite"
 import { open, toPromise, work } from "sluice/promise"
 import * as Testing from "sluice/testing"
+import { newFolder } from "../durable/files.ts"
 import { makePayout, Payout } from "./bank.ts"
 
 const payout = makePayout()
@@ -44,9 +46,24 @@ it("open runs end without the timers, and their waits follow the timers", async 
   expect((await runs.wait(late))._tag).toBe("Paid")
 })
 
+it.live("so do runs in a file", () =>
+  Effect.flatMap(newFolder, (folder) =>
+    Effect.promise(async () => {
+      await using runs = await open(payout, { journal: SqliteJournal.layer({ filename: `${folder}/runs.db` }) })
+      expect((await runs.wait(await runs.start(0)))._tag).toBe("Paid")
+    })
+  )
+)
+
 it("`work` does what is due", async () => {
   await using runs = await open.client(Payout, { journal })
   const id = await runs.start(0)
   await work(payout, { journal })
   expect((await runs.get(id)).status).toBe("done")
+})
+
+it("the test kit says so if they were on before its import", async () => {
+  const file = new URL("../../src/core/base/realTimers.ts?late", import.meta.url).href
+  const { realTimers } = await import(file)
+  expect(realTimers).toThrow("Fake timers were on before Sluice was imported")
 })

@@ -39,6 +39,8 @@ const findReal = (): Timers | undefined => atLoad ?? copyIfReal(host.process?.ge
 
 export const hasFakeTimers = (): boolean => areFake(host)
 
+const canBypass = (): boolean => hasFakeTimers() && findReal() !== undefined
+
 /** Returns real timers. Throws if none are left. */
 export const realTimers = (): Timers => {
   const timers = findReal() ?? copyIfReal(host)
@@ -66,6 +68,7 @@ const inNextTurn = (task: () => void): (() => void) => {
 
 /** Returns the services with which fibers continue under fake timers. Their sleeps still follow those timers. */
 export const despiteFakeTimers = (): Context.Context<never> =>
-  hasFakeTimers() && findReal() !== undefined
-    ? Context.make(Scheduler.Scheduler, new Scheduler.MixedScheduler("async", inNextTurn))
-    : Context.empty()
+  canBypass() ? Context.make(Scheduler.Scheduler, new Scheduler.MixedScheduler("async", inNextTurn)) : Context.empty()
+
+/** `setImmediate` that fake timers do not hold back. */
+export const soon = (task: () => void): void => void (canBypass() ? inNextTurn(task) : host.setImmediate!(task))

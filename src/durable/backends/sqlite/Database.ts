@@ -9,6 +9,7 @@ import { statSync } from "node:fs"
 import type { DatabaseSync } from "node:sqlite"
 import { Effect, type Scope } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { soon } from "../../../core/base/realTimers.ts"
 import { measureCommit } from "../../journal/journalMetrics.ts"
 import { connect, failure, isLocked, patience, unavailable } from "./connection.ts"
 import { create } from "./tables.ts"
@@ -61,7 +62,7 @@ export class Database {
     return Effect.callback((resume) => {
       // A job is resumed with the result of its own `write`, or with a failure.
       const job: Job = { write, resume: resume as Job["resume"] }
-      if (this.queue.push(job) === 1) setImmediate(this.flush)
+      if (this.queue.push(job) === 1) soon(this.flush)
     })
   }
 
@@ -100,7 +101,7 @@ export class Database {
     }
     this.lockedSince = undefined
     const batch = this.queue.splice(0, largestBatch)
-    if (this.queue.length > 0) setImmediate(this.flush)
+    if (this.queue.length > 0) soon(this.flush)
     this.transact(batch)
   }
 
@@ -132,7 +133,7 @@ export class Database {
     // A job that throws is a mistake of its caller. The other jobs are executed without it.
     const isTheirs = at < batch.length && unavailable(this.filename, error) === undefined
     const failed = isTheirs ? batch.splice(at, 1) : batch.splice(0)
-    if (this.queue.length === 0) setImmediate(this.flush)
+    if (this.queue.length === 0) soon(this.flush)
     this.queue.unshift(...batch)
     for (const { resume } of failed) resume(failure(this.filename, error))
   }

@@ -1,0 +1,138 @@
+/** Each option that a service needs has a form without an import of Effect, in `open` and in `work`. */
+import { CompensationFailed, Rejected, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import * as Guard from "sluice/guard"
+import * as Metrics from "sluice/metrics"
+import * as Observer from "sluice/observer"
+import { open, type Runs, toPromise, work } from "sluice/promise"
+import * as Scheduler from "sluice/scheduler"
+import * as Testing from "sluice/testing"
+import { expectError, expectType } from "tsd"
+import { z } from "zod"
+
+/** Options that this file lacks, so that a new option needs a case here. */
+declare const untested: <Options>() => <Given>(given: Given) => Exclude<keyof NonNullable<Options>, keyof Given>
+
+class V1 extends Workflow.define("Order")
+  .store({ total: z.string() }, { total: "" })
+  .signal("Approval", z.string())
+  .state("Charge", z.string(), ["Paid"])
+  .exit("Paid")
+  .start("Charge") {}
+
+class Order extends Workflow.define("Order", { version: 2 })
+  .store({ total: z.int() }, { total: 0 })
+  .tag("customer", z.string())
+  .signal("Approval", z.int())
+  .state("Pay", z.int(), ["Paid"])
+  .exit("Paid")
+  .failure(Rejected)
+  .failure(CompensationFailed)
+  .start("Pay") {}
+
+const order = Order.implement({ Pay: async ({ to }) => to.Paid() })
+
+// Migrations.
+const fromV1 = Durable.migrate(V1, Order, {
+  states: { Charge: ({ payload, to }) => to.Pay(payload.length) },
+  input: ({ input }) => input.length,
+  cells: { total: ({ value }) => value.length },
+  signals: { Approval: ({ payload }) => payload.length },
+  undo: { Charge: async ({ target }) => expectType<"Paid">(target) },
+  undoBranches: { Charge: async ({ payload }) => expectType<string>(payload) }
+})
+
+// The Layer.
+const layer = {
+  migrations: [fromV1],
+  tags: () => ({ customer: "Ada" }),
+  keep: { done: "7 days", failed: Number.POSITIVE_INFINITY, undone: 0, cancelled: "1 hour", visits: 100 },
+  concurrency: 10,
+  shutdownTimeout: "5 seconds",
+  maxRecoveries: 3,
+  payloadLimit: 1000
+} as const
+expectType<"stopWithin" | "readBack">(
+  untested<Parameters<typeof Durable.layer<typeof Order, never, never>>[1]>()(layer)
+)
+
+// Journals.
+const codec = { encode: (text: string) => text, decode: (text: string) => text }
+const file = { filename: "orders.db", lease: "5 seconds", codec: [{ key: "new", ...codec }, codec] } as const
+expectType<never>(untested<Parameters<typeof SqliteJournal.layer>[0]>()(file))
+declare const storage: MemoryJournal.TextStorage
+const journals = [SqliteJournal.layer(file), MemoryJournal.layer, MemoryJournal.inStorage(storage, "orders")]
+
+// The scheduler.
+class Jobs extends Scheduler.define("Jobs", {
+  often: Scheduler.job(Order, { every: "1 minute", input: 1, backoff: { delay: 500 } }),
+  nightly: Scheduler.job(Order, {
+    cron: "0 2 * * *",
+    zone: "Europe/Berlin",
+    onDstOverlap: "both",
+    input: ({ time }) => time.epochMilliseconds,
+    overlap: { queue: 2 },
+    missed: "all",
+    backoff: { delay: "1 minute", maxDelay: "1 hour" },
+    trip: 5,
+    timeout: "1 hour",
+    compensationTimeout: "1 minute"
+  })
+}) {}
+expectError(Scheduler.job(Order, { input: 1, backoff: { maxDelay: "1 hour" } }))
+
+const provide = [Metrics.layer, Guard.layer(), Observer.layer(async () => {})] as const
+const alongside = [Jobs.layer({ history: 10, shutdownTimeout: "5 seconds" }), Durable.metrics(Order)] as const
+
+for (const journal of journals) {
+  const orders = await open(order, { ...layer, journal, provide, alongside, logger: console })
+  expectType<Runs<typeof Order, Jobs>>(orders)
+  expectType<Date | undefined>(
+    await work(order, { ...layer, journal, provide, alongside, logger: false, timeout: 5000 })
+  )
+  expectError(open(order, { ...layer, journal, logger: { info: () => {} } }))
+
+  await orders.start(1, { id: "o-1", at: new Date(), timeout: "1 day", compensationTimeout: "1 hour" })
+  const { next } = await toPromise(Jobs.status("nightly"), { provide: [orders.layer], logger: console })
+  if (next._tag === "Some") expectType<number>(next.value.epochMilliseconds)
+}
+
+// The test kit.
+const scenario = {
+  id: "o-1",
+  signals: [{ at: "1 hour", signal: "Approval", payload: 1 }],
+  startTime: new Date(),
+  limit: "1 day",
+  timeout: "1 day",
+  compensationTimeout: "1 hour"
+} as const
+await toPromise(
+  Testing.run(order, 1, {
+    ...scenario,
+    stubs: { Pay: async ({ to }) => to.Paid() },
+    from: { Pay: 2 },
+    interruptAt: 5,
+    patience: 5
+  }),
+  { provide: [Testing.coverage(order).layer] }
+)
+expectType<number>((await toPromise(Testing.crashes(order, 1, { ...scenario, effects: () => 1 + 1 }))).effects)
+expectType<Array<number>>(
+  (await toPromise(Testing.crashes(order, 1, { effects: async () => [1], reset: async () => {} }))).effects
+)
+
+class Batch extends Workflow.define("Batch")
+  .state("Call", z.int(), ["Done"])
+  .exit("Done")
+  .failure(Rejected)
+  .failure(CompensationFailed)
+  .start("Call") {}
+const batch = Batch.implement({ Call: Workflow.call(Order, ({ payload }) => payload, { Paid: ({ to }) => to.Done() }) })
+const child = Durable.layer(order, layer)
+await toPromise(Testing.run(batch, 1), { provide: [Testing.layer(Order, async ({ to }) => to.Paid())] })
+await toPromise(Testing.crashes(batch, 1, { process: child }))
+await toPromise(Testing.crashes(batch, 1, { process: [Guard.layer(), child] }))
+expectError(toPromise(Testing.crashes(batch, 1, { process: [Guard.layer()] })))
+expectError(toPromise(Testing.crashes(batch, 1, { process: [Durable.metrics(Order), child] })))

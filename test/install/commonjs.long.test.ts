@@ -1,0 +1,85 @@
+/** The packed package in a CommonJS project: under Jest with fake timers, and in NestJS with real loggers. */
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, beforeAll, expect, inject, it } from "vitest"
+import { execute } from "../support/children.ts"
+
+const payout = `
+const { Rejected, Workflow } = require("sluice")
+const { layer: journal } = require("sluice/durable/memory")
+const { open, toPromise } = require("sluice/promise")
+const { z } = require("zod")
+class Payout extends Workflow.define("Payout").state("Pay", z.int(), ["Paid"]).exit("Paid").failure(Rejected).start("Pay") {}
+`
+
+const test = `${payout}
+const Testing = require("sluice/testing")
+const ledger = new Map()
+const payout = Payout.implement({
+  Pay: async ({ payload, to }) => (ledger.set(ledger.size, payload), payload ? to.Paid.after(payload) : to.Paid())
+})
+it.each([{}, { legacyFakeTimers: true }])("%o", async (timers) => {
+  jest.useFakeTimers(timers)
+  Testing.assertReport(await toPromise(Testing.run(payout, 3600000)), { outcome: "Paid", duration: "1 hour" })
+  const crashes = Testing.crashes(payout, 0, { reset: () => ledger.clear(), effects: () => ledger })
+  await expect(toPromise(crashes, { logger: false }).then(Testing.assertSurvives)).rejects.toThrow("ran twice")
+  const runs = await open(payout, { journal })
+  await runs.wait(await runs.start(0))
+  await runs.close()
+})`
+
+const main = `${payout}
+const { Module } = require("@nestjs/common")
+const { NestFactory } = require("@nestjs/core")
+const winston = require("winston")
+const payout = Payout.implement({ Pay: () => Promise.reject(new Error("503")) })
+const serve = async (logger) => {
+  class App {
+    onApplicationShutdown() { return runs.close() }
+  }
+  Module({ providers: [{ provide: "payouts", useFactory: () => open(payout, { journal, logger }) }] })(App)
+  const app = await NestFactory.createApplicationContext(App, { logger: false })
+  const runs = app.get("payouts")
+  await runs.wait(await runs.start(1, { id: "p-1" })).catch(() => {})
+  await app.close()
+}
+serve(process.argv[2] === "pino" ? require("pino")() : winston.createLogger({ transports: new winston.transports.Console() }))`
+
+let cwd: string
+beforeAll(async () => {
+  cwd = realpathSync(mkdtempSync(join(tmpdir(), "sluice-commonjs-")))
+  for (const [name, text] of Object.entries({ "package.json": "{}", "payout.test.js": test, "main.js": main }))
+    writeFileSync(join(cwd, name), text)
+  const packages = "effect zod jest @swc/core @swc/jest @nestjs/common @nestjs/core pino winston"
+  await execute("npm", ["install", "--no-audit", "--no-fund", inject("packed"), ...packages.split(" ")], { cwd })
+})
+afterAll(() => rmSync(cwd, { recursive: true }))
+
+const transformed = {
+  transform: { "\\.[jt]s$": "@swc/jest" },
+  transformIgnorePatterns: ["/node_modules/(?!sluice/|effect/|@effect/)"]
+}
+
+it.each([
+  ["as ES modules", ["--experimental-vm-modules"], {}],
+  ["transformed", [], transformed]
+])("Jest loads it %s, under fake timers", async (_, flags, loading) => {
+  const config = JSON.stringify({ ...loading, fakeTimers: { enableGlobally: true }, testTimeout: 120_000 })
+  const args = [...flags, "node_modules/jest/bin/jest.js", "--json", "--no-cache", "--config", config]
+  expect(await execute(process.execPath, args, { cwd })).toContain('"numPassedTests":2')
+})
+
+it.each([
+  ["pino", "msg", 50],
+  ["winston", "message", "error"]
+])("NestJS opens runs that log to %s", async (logger, text, level) => {
+  const lines = (await execute(process.execPath, ["main.js", logger], { cwd })).trim().split("\n")
+  const failure = {
+    level,
+    [text]: expect.stringContaining("'p-1'"),
+    "workflow.run.id": "p-1",
+    cause: expect.stringContaining("503")
+  }
+  expect(lines.map((line) => JSON.parse(line))).toContainEqual(expect.objectContaining(failure))
+})
