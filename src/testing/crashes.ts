@@ -1,6 +1,6 @@
 /** Test of a durable run whose process dies, once at each possible moment. */
 
-import { Effect, type Exit, type Layer } from "effect"
+import { type Duration, Effect, type Exit, type Layer } from "effect"
 import { isEnded } from "../core/base/status.ts"
 import { type AnyWorkflow, PartsKey, type Workflow } from "../core/builder/Implementation.ts"
 import type { AnyLayers, NeededBy, ProvidedBy } from "../core/builder/LayerList.ts"
@@ -26,7 +26,7 @@ import type { TestRunOptions } from "./run.ts"
 
 /** Options of a crash test: the events of the run, and its services. */
 export interface CrashOptions<D extends AnyDefinition, E, S, World, Process, Effects, List extends AnyLayers = never>
-  extends Omit<TestRunOptions<D, E, S, undefined>, "from" | "interruptAt" | "patience"> {
+  extends Omit<TestRunOptions<D, E, S, Duration.Input | undefined>, "from" | "interruptAt" | "patience"> {
   /** Services that outlive the processes, such as a bank or a database. Each run of the scenario creates new ones. */
   readonly world?: Layer.Layer<World> | undefined
   /**

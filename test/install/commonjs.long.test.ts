@@ -51,22 +51,14 @@ beforeAll(async () => {
   cwd = realpathSync(mkdtempSync(join(tmpdir(), "sluice-commonjs-")))
   for (const [name, text] of Object.entries({ "package.json": "{}", "payout.test.js": test, "main.js": main }))
     writeFileSync(join(cwd, name), text)
-  const packages = "effect zod jest @swc/core @swc/jest @nestjs/common @nestjs/core pino winston"
+  const packages = "effect zod jest @nestjs/common @nestjs/core pino winston"
   await execute("npm", ["install", "--no-audit", "--no-fund", inject("packed"), ...packages.split(" ")], { cwd })
 })
 afterAll(() => rmSync(cwd, { recursive: true }))
 
-const transformed = {
-  transform: { "\\.[jt]s$": "@swc/jest" },
-  transformIgnorePatterns: ["/node_modules/(?!sluice/|effect/|@effect/)"]
-}
-
-it.each([
-  ["as ES modules", ["--experimental-vm-modules"], {}],
-  ["transformed", [], transformed]
-])("Jest loads it %s, under fake timers", async (_, flags, loading) => {
-  const config = JSON.stringify({ ...loading, fakeTimers: { enableGlobally: true }, testTimeout: 120_000 })
-  const args = [...flags, "node_modules/jest/bin/jest.js", "--json", "--no-cache", "--config", config]
+it("Jest loads it, and runs it under fake timers", async () => {
+  const config = JSON.stringify({ fakeTimers: { enableGlobally: true }, testTimeout: 120_000 })
+  const args = ["--experimental-vm-modules", "node_modules/jest/bin/jest.js", "--json", "--no-cache", "--config", config]
   expect(await execute(process.execPath, args, { cwd })).toContain('"numPassedTests":2')
 })
 

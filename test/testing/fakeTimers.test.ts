@@ -62,8 +62,10 @@ it("`work` does what is due", async () => {
   expect((await runs.get(id)).status).toBe("done")
 })
 
-it("the test kit says so if they were on before its import", async () => {
+it("if they were on before the import, the timers are those of Node, or else an error says why", async () => {
   const file = new URL("../../src/core/base/realTimers.ts?late", import.meta.url).href
   const { realTimers } = await import(file)
+  await new Promise((resolve) => realTimers().setTimeout(resolve))
+  using _ = vi.spyOn(process, "getBuiltinModule").mockReturnValue(undefined)
   expect(realTimers).toThrow("Fake timers were on before Sluice was imported")
 })
