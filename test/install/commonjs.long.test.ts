@@ -58,7 +58,14 @@ afterAll(() => rmSync(cwd, { recursive: true }))
 
 it("Jest loads it, and runs it under fake timers", async () => {
   const config = JSON.stringify({ fakeTimers: { enableGlobally: true }, testTimeout: 120_000 })
-  const args = ["--experimental-vm-modules", "node_modules/jest/bin/jest.js", "--json", "--no-cache", "--config", config]
+  const args = [
+    "--experimental-vm-modules",
+    "node_modules/jest/bin/jest.js",
+    "--json",
+    "--no-cache",
+    "--config",
+    config
+  ]
   expect(await execute(process.execPath, args, { cwd })).toContain('"numPassedTests":2')
 })
 
