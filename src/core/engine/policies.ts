@@ -23,7 +23,7 @@ import {
   warningOfUnfinished
 } from "./undo/compensations.ts"
 import { begunAround, type Frame, guardStartOf } from "./undo/frame.ts"
-import { withConditions } from "./waits/withConditions.ts"
+import { withConditions } from "../graph/withConditions.ts"
 import { inTurns, type Start, Started, warnedIfRepeated } from "./work/concurrentStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
 

@@ -38,6 +38,40 @@ it.effect("the delay of a retry doubles, up to maxDelay", () =>
   })
 )
 
+it.effect.each(["in memory", "durable"])("a function chooses the delays of the errors that are retried, %s", (kind) =>
+  Effect.gen(function* () {
+    const errors = [6000, -5, 60_000, 10, "final"]
+    const times = yield* timesOf((note) => {
+      const job = Job.implement({
+        Work: Job.task("Work", ({ attempt, to }) =>
+          Effect.as(Effect.andThen(note, Effect.fail(errors[attempt - 1])), to.Done())
+        )
+          .retry({
+            while: (error) => error !== "final",
+            delay: (error, attempt) => Number(error) * attempt,
+            maxDelay: "7 seconds"
+          })
+          .catch(({ to }) => Effect.as(note, to.Done()))
+      })
+      return kind === "durable"
+        ? Effect.provide(Job.run(), Layer.provide(Durable.layer(job), MemoryJournal.layer))
+        : job.run()
+    })
+    expect(times).toEqual([0, 6000, 6000, 13_000, 13_040, 13_040, 13_040])
+  })
+)
+
+it.effect("a delay that is not a duration is a defect", () =>
+  Effect.gen(function* () {
+    const Work = Job.task("Work", ({ to }) => Effect.as(Effect.fail("down"), to.Done())).retry({
+      delay: () => Number.NaN
+    })
+    const cause = yield* Effect.flip(Effect.sandbox(Job.implement({ Work }).run()))
+    expect(Cause.hasDies(cause)).toBe(true)
+    expect(Cause.pretty(cause)).toContain("the result of `delay`")
+  })
+)
+
 it.effect("the delay of the retry of a branch doubles without a limit", () =>
   Effect.gen(function* () {
     const times = yield* timesOf((note) =>

@@ -25,3 +25,7 @@ const undone = { Review: () => Effect.void }
 const undoing = Charge.catch(({ to }) => to.Cancelled("late"))
 export const misspeltOption = undoing.compensate(undone, { timeout: "1 second", retyr: { times: 1 } }) // expect: "'retyr' is not an option"
 export const misspeltRetry = undoing.compensate(undone, { retry: { tims: 1 } }) // expect: "'tims'"
+
+// A function for the delay receives the errors of the state, and returns a duration.
+export const chosen = again.retry({ delay: ({ _tag }, attempt) => (_tag === "StateTimeout" ? "1 second" : attempt) })
+export const wrongChoice = again.retry({ delay: () => "soon" }) // expect: 'soon'

@@ -22,7 +22,7 @@ import {
   type VisitNotes,
   work
 } from "../../../core/engine/waits/notes.ts"
-import { withConditions } from "../../../core/engine/waits/withConditions.ts"
+import { withConditions } from "../../../core/graph/withConditions.ts"
 import type { AnyEffect, RetryOptions } from "../../../core/graph/Spec.ts"
 import { continued } from "./schedules.ts"
 

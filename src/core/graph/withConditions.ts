@@ -1,6 +1,5 @@
 import { Effect, Schedule } from "effect"
-import type { RetryOptions } from "../../graph/Spec.ts"
-import type { AnySchedule } from "./notes.ts"
+import type { RetryOptions } from "./Spec.ts"
 
 /** Combines the schedule of a retry with its conditions. The result makes a step only if an attempt follows. */
 export const withConditions = ({
@@ -8,7 +7,7 @@ export const withConditions = ({
   times,
   until,
   while: isWanted
-}: RetryOptions): AnySchedule =>
+}: RetryOptions): Schedule.Schedule<unknown, unknown, unknown, unknown> =>
   Schedule.while(schedule, ({ attempt, input }) =>
     Effect.gen(function* () {
       if (times !== undefined && attempt > times) return false
