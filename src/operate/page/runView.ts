@@ -1,7 +1,6 @@
 /** View of one run: its status and possible actions, its path in the diagram, its visits, and its data. */
 import { Clock, DateTime, Effect } from "effect"
 import { isEnded } from "../../core/base/status.ts"
-import { callerIdsOf } from "../../core/engine/keys/idempotencyKeys.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run, Visit } from "../../durable/client/DurableRun.ts"
 import { using } from "../../durable/client/service.ts"
@@ -15,9 +14,10 @@ import { type Content, type Html, html, short, table } from "./html.ts"
 import type { Filled } from "./payloadFields.ts"
 import { eventsOf, type UndoneStep, undoneSteps } from "./pictureEvents.ts"
 import { drawDiagram, drawTimeline } from "./pictures.ts"
+import { type Relatives, relativesOf } from "./relatives.ts"
 import { canContinueHere, drawForms, forkForm } from "./runActions.ts"
 import { placeOf, reasonOf, statusOf, tagsOf, whyOf } from "./runTexts.ts"
-import { type Asking, addressOf, linkToRun, type Shown, type Site, type View, versionOf } from "./Site.ts"
+import { type Asking, addressOf, type Shown, type Site, type View, versionOf } from "./Site.ts"
 import { ago, moment, since } from "./times.ts"
 
 /** Number of visits shown, the last ones. */
@@ -62,7 +62,8 @@ const drawRun = (
     const undone = undoneSteps(workflow, run, visits, toUndo)
     const events = eventsOf(workflow, run, visits, undone)
     const diagram = yield* drawDiagram(workflow.picture, { run: events, now })
-    const failure = yield* using(workflow, (client) => Effect.map(client.find(run.id), failureDetails))
+    const loaded = yield* using(workflow, (client) => client.find(run.id))
+    const relatives = yield* relativesOf(site, loaded, from)
     return html`<nav aria-label="Path"><a href="${site.path}">Runs</a> / <a href="${addressOf(site, [name])}">${name}</a></nav>
 <h1 class="id">${short(run.id)}</h1>
 ${drawStanding(workflow, run, now)}
@@ -73,17 +74,17 @@ ${
 ${drawForms(workflow, run, toUndo, yield* canContinueHere(workflow, run.id), refused)}</section>`
 }
 <div class="main">
-${drawFailure(failure ?? (site.isReadOnly ? reasonOf(run) : undefined))}
+${drawFailure(failureDetails(loaded) ?? (site.isReadOnly ? reasonOf(run) : undefined))}
 <section class="card" aria-labelledby="diagram-title"><h2 id="diagram-title">Where it is</h2>
 <div class="picture" id="diagram" data-live tabindex="0" role="region" aria-label="The way of the run">${diagram}${drawGone(workflow, named)}</div></section>
 <section class="card" aria-labelledby="time-title"><h2 id="time-title">Over time</h2>
 <div class="picture" id="timeline" data-live tabindex="0" role="region" aria-label="The run in time">${drawTimeline(events, actions, now)}</div></section>
 <section class="card" id="visits" data-live aria-labelledby="visits-title"><h2 id="visits-title">Steps</h2>
 ${from > 0 && html`<p class="soft">The last ${mostVisits} of ${run.seq + 1}.</p>`}
-${drawVisits(site, workflow, run, named)}</section>
+${drawVisits(site, workflow, run, named, relatives)}</section>
 </div>
 <section class="card" id="facts" data-live aria-labelledby="facts-title"><h2 id="facts-title">Facts</h2>
-${drawFacts(workflow, run, undone, actions, yield* relativesOf(site, run.id), now)}</section>
+${drawFacts(workflow, run, undone, actions, relatives, now)}</section>
 </div>`
   })
 
@@ -184,36 +185,14 @@ const drawFacts = (
     .map(([name, said]) => html`<dt>${name}</dt><dd>${said.map((one) => html`<p>${one}</p>`)}</dd>`)}</dl>`
 }
 
-/** Links to the runs that a run has called, and to its caller. */
-interface Relatives {
-  readonly callers: ReadonlyArray<Html>
-  readonly callees: ReadonlyArray<Html>
-}
-
-/** Number of callees shown, the last ones of each workflow. */
-const mostCallees = 10
-
-/** Finds the caller and the callees of a run. The id of a called run begins with the id of its caller. */
-const relativesOf = (site: Site, id: string): Asking<Relatives> =>
-  Effect.gen(function* () {
-    const all = [...site.workflows]
-    const possible = callerIdsOf(id).flatMap((caller) => all.map(([name, workflow]) => ({ caller, name, workflow })))
-    const callers = yield* Effect.forEach(possible, ({ caller, name, workflow }) =>
-      Durable.get(workflow, caller).pipe(
-        Effect.map(() => [linkToRun(site, name, caller)]),
-        Effect.catchTag("RunNotFound", () => Effect.succeed([]))
-      )
-    )
-    const callees = yield* Effect.forEach(all, ([name, workflow]) =>
-      Effect.map(Durable.list(workflow, { idPrefix: `${id}/`, limit: mostCallees }), (runs) =>
-        runs.map((run) => html`${linkToRun(site, name, run.id)} ${statusOf(run.status)}`)
-      )
-    )
-    return { callers: callers.flat(), callees: callees.flat() }
-  })
-
 /** Draws the visits, the last one first. */
-const drawVisits = (site: Site, workflow: Shown, run: Run<AnyDefinition>, visits: ReadonlyArray<NamedVisit>): Html => {
+const drawVisits = (
+  site: Site,
+  workflow: Shown,
+  run: Run<AnyDefinition>,
+  visits: ReadonlyArray<NamedVisit>,
+  { ofStep }: Relatives
+): Html => {
   const rows = visits.map(({ now, visit }, index) => {
     const { at, seq, version } = visit
     const renamed = now !== placeOf(visit) && `, now ${now}`
@@ -222,7 +201,7 @@ const drawVisits = (site: Site, workflow: Shown, run: Run<AnyDefinition>, visits
     const took = end === undefined ? undefined : DateTime.toEpochMillis(end) - DateTime.toEpochMillis(at)
     return [
       seq,
-      html`<b>${placeOf(visit)}</b>${other}${drawPayload(site, workflow, run, visit)}`,
+      html`<b>${placeOf(visit)}</b>${other}${drawPayload(site, workflow, run, visit)}${ofStep(seq)}`,
       took !== undefined && formatMillis(took),
       moment(at),
       ...(site.canFork ? [forkForm(seq)] : [])
