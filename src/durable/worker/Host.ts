@@ -1,6 +1,6 @@
 /** The parts of a worker that the execution of one run needs. */
 
-import type { Effect } from "effect"
+import type { Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Hooks } from "../../core/engine/model.ts"
 import type { Watch } from "../../core/engine/watch/Observation.ts"
@@ -13,6 +13,7 @@ import type { UnreadableSignals } from "./UnreadableSignals.ts"
 import type { WorkflowCode } from "./WorkflowCode.ts"
 
 export interface Host {
+  readonly clock: Clock.Clock
   readonly journal: Journal
   readonly code: WorkflowCode
   readonly options: WorkerOptions

@@ -53,7 +53,7 @@ export class Worker implements Host {
   readonly code: WorkflowCode
   readonly options: WorkerOptions
   private readonly watch: Watch | undefined
-  private readonly clock: Clock.Clock
+  readonly clock: Clock.Clock
   private readonly workers: WorkerGroup<Worker>
   readonly due: Poller
   readonly intake: Intake

@@ -115,6 +115,7 @@ export class Execution implements RunJournal {
       compensationTimeout,
       journal: this,
       stored: this.values,
+      clock: host.clock,
       timing: new DurableTiming(this),
       undoLog: new VisitUndoLog(this),
       keysOf: () => this.keys
