@@ -3,6 +3,7 @@
  * and no caller gets a result. Its writes stay in the journal, and another process can continue from there.
  */
 import { Clock, Context, Deferred, Effect, Exit, Fiber, Scheduler, Scope } from "effect"
+import { passingOn } from "../durable/journal/features.ts"
 import type { Journal } from "../durable/journal/Journal.ts"
 
 /** Methods of the journal that change its data. */
@@ -61,7 +62,7 @@ export class MortalProcess {
     })
     const own: Journal["own"] = (...args) =>
       Effect.suspend(() => (this.isDead ? Effect.never : Scope.provide(journal.own(...args), this.turn)))
-    this.journal = { ...journal, ...Object.fromEntries(writes), own }
+    this.journal = passingOn(journal, { ...journal, ...Object.fromEntries(writes), own })
   }
 
   /** Runs an Effect in the process. Returns its exit, or `undefined` if the process has died. */

@@ -11,6 +11,7 @@ import { Clock, Context, Duration, Effect, Exit, type Fiber, Layer, Logger, Sche
 import { isEnded } from "../../core/base/status.ts"
 import { count } from "../../core/base/words.ts"
 import { Memory, make } from "../../durable/backends/memory/MemoryJournal.ts"
+import { passingOn } from "../../durable/journal/features.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
 import { OpenPromises, watchingPromises } from "../OpenPromises.ts"
 import { copyOf, type EndedRun, endedRun, keyOf, type Situation, storyOf } from "./Situation.ts"
@@ -300,10 +301,10 @@ class Search<W> {
     const run = <A, E>(effect: Effect.Effect<A, E>) => Effect.runForkWith(outside)(effect)
     const quiet = Logger.layer([])
     const journal = make(memory)
-    const writing: Journal = {
+    const writing = passingOn(journal, {
       ...journal,
       commit: (change) => stage.ask("write", [{ name: "", give: () => journal.commit(change) }])
-    }
+    })
     explored.enter(stage, world)
     const layer = explored.releases[from.release]!
     const building = Layer.buildWithScope(

@@ -46,11 +46,12 @@ export class Network {
     const wrap = (member: unknown, name: string): unknown => {
       if (Effect.isEffect(member)) return this.read(process, member as Effect.Effect<unknown>)
       if (typeof member !== "function") return Record.map(member as Record<string, unknown>, wrap)
-      return (...args: ReadonlyArray<unknown>) => {
+      const wrapped = (...args: ReadonlyArray<unknown>) => {
         // The members of a journal are Effects without services, functions that return one, or records of these.
         const call = (member as Method)(...args)
         return writes.has(name) ? this.write(process, name, args[0], call) : this.read(process, call)
       }
+      return Object.assign(wrapped, member)
     }
     return Layer.succeed(Durable.Journal, {
       // Each member has the arguments and the result of the real one.

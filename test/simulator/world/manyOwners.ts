@@ -43,9 +43,9 @@ export const manyOwners = (real: Journal): (() => Journal) => {
           if (created.isHeld) holders.set(created.key, process)
           return Effect.succeed(created)
         }),
-      take: (served, now, limit) =>
+      take: (served, now, limit, known) =>
         Effect.gen(function* () {
-          const runs = owners.has(process) ? yield* real.take(served, now, limit) : []
+          const runs = owners.has(process) ? yield* real.take(served, now, limit, known) : []
           for (const { key } of runs) holders.set(key, process)
           return runs.map((run) => ({ ...run, recoveries: run.recoveries + (recoveries.get(run.key) ?? 0) }))
         }),
@@ -72,6 +72,7 @@ export const manyOwners = (real: Journal): (() => Journal) => {
         }),
       messagesSince: (n) => Effect.map(real.messagesSince(n), (messages) => messages.filter(({ run }) => holds(run)))
     }
+    Object.assign(process.commit, real.commit)
     return process
   }
 }

@@ -1,6 +1,6 @@
 /** Says which runs are due, and passes them to their owner. */
 import { isEnded, type Priority, priorities, type RunStatus } from "../../../../core/base/status.ts"
-import type { LoadedRun, Message, Served, Waiting } from "../../../journal/Journal.ts"
+import type { KnownLists, LoadedRun, Message, Served, Waiting } from "../../../journal/Journal.ts"
 import { moveOf, waitsForSlot } from "../../../journal/tagLimits.ts"
 import { upgrade } from "./formats.ts"
 import type { Queues } from "./Queues.ts"
@@ -38,10 +38,13 @@ export class Ownership {
   }
 
   /** Makes this process the owner of due runs, and returns them. */
-  take(served: Served, now: number, limit: number): ReadonlyArray<LoadedRun> {
+  take(served: Served, now: number, limit: number, known?: KnownLists): ReadonlyArray<LoadedRun> {
     return this.due(served, now, limit).map(({ n }) => {
       this.tables.sql.take.run(now, n)
-      const run = { ...this.reader.load(this.tables.row(n)!), inbox: all<Message>(this.tables.sql.firstMessages, n) }
+      const run = {
+        ...this.reader.load(this.tables.row(n)!, false, known),
+        inbox: all<Message>(this.tables.sql.firstMessages, n)
+      }
       const move = waitsForSlot(run) && moveOf(this.queues.limitsOf(run.workflow), run)
       if (!move) return run
       this.queues.requeue([move])

@@ -1,0 +1,163 @@
+/** Contract of the journals that store appends, batches and starts. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, type Scope } from "effect"
+import { stores } from "../../../src/durable/journal/features.ts"
+import type { Batch, Change } from "../../../src/durable/journal/Journal.ts"
+import type { Open } from "../kinds.ts"
+import { newRun, standing, to } from "./journal.ts"
+
+const served = { Order: [1] }
+
+const adding = (n: number): Partial<Change> => ({ appended: { lines: { n, items: `[${n}]`, stamp: `s${n}` } } })
+
+const batch = (n: number, next: number, seq: number): Batch => ({ n, next, seq, open: `[${n}]`, entries: `["é${n}"]` })
+
+export const testConversations = (kind: string, make: Effect.Effect<Open, never, Scope.Scope>): void => {
+  /** The run 'o' with a list, and its owner. */
+  const begun = Effect.gen(function* () {
+    const journal = yield* yield* make
+    yield* journal.own(() => {})
+    const { key } = yield* journal.create(newRun("o", { cells: { lines: "[]", other: "0" } }))
+    const write = (seq: number, change: Partial<Change>) => journal.commit({ run: key, seq, ...change })
+    const step = (seq: number, change: Partial<Change> = {}) => write(seq, { next: to("Next"), ...change })
+    const linesAt = (...seqs: ReadonlyArray<number>) =>
+      Effect.forEach(seqs, (seq) => Effect.map(journal.cellsAt(key, seq), ({ lines }) => lines))
+    const numbers = (first: number, from: number, limit = 10) =>
+      Effect.map(journal.batches!(key, first, from, limit), ({ batches }) => batches.map(({ n }) => n))
+    const retake = (seq: number, stamp: string) =>
+      Effect.gen(function* () {
+        yield* write(seq, { standing: standing("waiting", { wakeAt: 2000 }) })
+        return (yield* journal.take(served, 2000, 1, (run) => (run === key ? { lines: stamp } : undefined)))[0]!
+      })
+    return { journal, key, write, step, linesAt, numbers, retake }
+  })
+
+  describe(`${kind}: lists`, () => {
+    it.effect("are not given as appends to a wrapper that may drop them", () =>
+      Effect.gen(function* () {
+        const { journal } = yield* begun
+        const commit = (change: Change) => journal.commit(change)
+        expect([stores(journal, "appends"), stores({ ...journal }, "batches")]).toEqual([true, true])
+        expect(stores({ ...journal, commit }, "appends")).toBe(false)
+        expect(stores({ ...journal, commit: Object.assign(commit, journal.commit) }, "appends")).toBe(true)
+      })
+    )
+
+    it.effect("are read whole at each visit, and a repeated append adds nothing", () =>
+      Effect.gen(function* () {
+        const { journal, linesAt, step, write } = yield* begun
+        yield* write(0, adding(1))
+        yield* write(0, adding(1))
+        yield* step(0, adding(2))
+        yield* step(1, adding(3))
+        expect(yield* write(1, adding(4))).toBe("Lost")
+        expect(yield* linesAt(0, 1, 2)).toEqual(["[]", "[1,2]", "[1,2,3]"])
+        for (const isBare of [false, true]) {
+          const cells = isBare ? { other: "0" } : { lines: "[1,2,3]", other: "0" }
+          expect((yield* journal.find("Order", "o", isBare))?.cells).toEqual(cells)
+          expect((yield* journal.list({}, undefined, 1, isBare))[0]?.cells).toEqual(cells)
+        }
+      })
+    )
+
+    it.effect("lose their appends to a whole value, also within one visit", () =>
+      Effect.gen(function* () {
+        const { linesAt, step, write } = yield* begun
+        yield* step(0, adding(1))
+        yield* write(1, adding(2))
+        yield* write(1, { cells: { lines: "[7]" }, ...adding(3) })
+        yield* step(1, { cells: { lines: "[8]" }, ...adding(2) })
+        yield* write(2, adding(4))
+        yield* step(2, { cells: { lines: null } })
+        expect(yield* linesAt(1, 2, 3)).toEqual(["[1]", "[8,2]", undefined])
+      })
+    )
+
+    it.effect("are taken from the stamp on that the process knows", () =>
+      Effect.gen(function* () {
+        const { retake, step, write } = yield* begun
+        const taken = (seq: number, stamp: string) =>
+          Effect.map(retake(seq, stamp), ({ cells, lists }) => [cells.lines, lists?.lines, cells.other])
+        yield* write(0, adding(1))
+        yield* step(0, adding(2))
+        yield* step(1, adding(3))
+        expect(yield* taken(2, "s3")).toEqual([undefined, { stamp: "s3", added: "[]" }, "0"])
+        expect(yield* taken(2, "s1")).toEqual([undefined, { stamp: "s3", added: "[2,3]" }, "0"])
+        expect(yield* taken(2, "lost")).toEqual(["[1,2,3]", { stamp: "s3" }, "0"])
+        yield* step(2, { cells: { lines: "[9]" } })
+        expect(yield* taken(3, "s3")).toEqual(["[9]", undefined, "0"])
+        yield* step(3, adding(4))
+        expect(yield* taken(4, "s3")).toEqual(["[9,4]", { stamp: "s4" }, "0"])
+      })
+    )
+
+    it.effect("stay whole for the visits that `trim` leaves", () =>
+      Effect.gen(function* () {
+        const { journal, key, linesAt, step } = yield* begun
+        const part = { seq: 1, n: 0, state: "Next", kind: "target", name: "Next", value: "0", undo: true } as const
+        yield* step(0, adding(1))
+        yield* step(1, { ...adding(2), parts: [part] })
+        yield* step(2, { cells: { lines: "[7]" } })
+        yield* step(3, adding(3))
+        yield* step(4, { cells: { lines: "[8]" } })
+        yield* step(5, adding(4))
+        expect(yield* journal.trim(key, 6, 10)).toBe(5)
+        expect(yield* linesAt(1, 6)).toEqual(["[1]", "[8,4]"])
+        // The appends of a deleted value are deleted with it.
+        expect(yield* linesAt(4)).toEqual(["[1,2]"])
+      })
+    )
+
+    it.effect("may be longer than a row of a Durable Object, as may batches", () =>
+      Effect.gen(function* () {
+        const { journal, key, linesAt, step } = yield* begun
+        const item = `"x${"😀".repeat(600_000)}"`
+        const long = `[${item}]`
+        yield* step(0, { cells: { lines: long }, batch: { ...batch(0, 1, 0), entries: long } })
+        yield* step(1, { appended: { lines: { n: 0, items: long, stamp: "s" } } })
+        const [whole, grown] = yield* linesAt(1, 2)
+        const { batches } = yield* journal.batches!(key, 0, 0, 1)
+        expect([whole === long, grown === `[${item},${item}]`, batches[0]?.entries === long]).toEqual([
+          true,
+          true,
+          true
+        ])
+      })
+    )
+  })
+
+  describe(`${kind}: streams`, () => {
+    it.effect("are read from an entry and from a visit on, and their end goes to the next owner", () =>
+      Effect.gen(function* () {
+        const { journal, key, numbers, retake, step, write } = yield* begun
+        expect((yield* retake(0, "")).stream).toBe(undefined)
+        yield* write(0, { batch: batch(0, 2, 0) })
+        yield* write(0, { batch: batch(0, 2, 0) })
+        yield* step(0, { batch: batch(2, 5, 0) })
+        yield* write(1, { batch: { ...batch(5, 5, 1), entries: "[]" } })
+        const before = yield* journal.stamps?.([key]) ?? Effect.void
+        yield* write(1, { batch: batch(5, 6, 1) })
+        if (before) expect((yield* journal.stamps!([key])).get(key) === before.get(key)).toBe(false)
+        expect(yield* write(0, { batch: batch(6, 7, 0) })).toBe("Lost")
+        const pages = [numbers(0, 0), numbers(0, 0, 2), numbers(4, 0), numbers(0, 1), numbers(6, 0), numbers(0, 2)]
+        expect(yield* Effect.all(pages)).toEqual([[0, 2, 5], [0, 2], [2, 5], [5], [], []])
+        expect(yield* journal.batches!(key, 5, 0, 10)).toEqual({ batches: [batch(5, 6, 1)], status: "running" })
+        expect((yield* retake(1, "")).stream).toEqual({ next: 6, seq: 1, open: "[5]" })
+      })
+    )
+
+    it.effect("go with their visits, except for the last batch, and with their run", () =>
+      Effect.gen(function* () {
+        const { journal, key, numbers, step } = yield* begun
+        for (const seq of [0, 1, 2]) yield* step(seq, { batch: batch(seq, seq + 1, seq) })
+        yield* journal.trim(key, 1, 10)
+        expect(yield* numbers(0, 0)).toEqual([1, 2])
+        yield* journal.trim(key, 3, 10)
+        expect(yield* numbers(0, 0)).toEqual([2])
+        yield* step(3, { standing: standing("done") })
+        yield* journal.purge("Order", "done", 3000, 10)
+        expect(yield* journal.batches!(key, 0, 0, 10)).toEqual({ batches: [], status: undefined })
+      })
+    )
+  })
+}
