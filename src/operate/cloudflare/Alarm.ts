@@ -8,19 +8,28 @@ const longestAlarm = 5000
 /** Time until an object tries again whose Layer has failed, in milliseconds. */
 const afterFailure = 60_000
 
+/** Longest time until an alarm, in milliseconds. The platform refuses one that is centuries ahead. */
+const longestSleep = 10 * 365 * 86_400_000
+
 export class Alarm {
   private readonly storage: ObjectStorage
   private readonly work: Effect.Effect<DateTime.Utc | undefined, unknown>
+  private readonly isDeleted: () => boolean
   /** Whether a caller has written something that no work has begun after. The alarm is then set, or the work goes on. */
   private hasNews = false
   /** Whether an alarm is set only in case that the object dies. */
   private isWatched = false
   private working: Promise<void> | undefined
 
-  /** `work` does what is due, and returns when something is due again. */
-  constructor(storage: ObjectStorage, work: Effect.Effect<DateTime.Utc | undefined, unknown>) {
+  /** `work` does what is due, and returns when something is due again. A deleted tenant sets no alarm, which would bring it back. */
+  constructor(
+    storage: ObjectStorage,
+    work: Effect.Effect<DateTime.Utc | undefined, unknown>,
+    isDeleted: () => boolean
+  ) {
     this.storage = storage
     this.work = work
+    this.isDeleted = isDeleted
   }
 
   /** Records that something may be due. The alarm is set only once, as each later time would put it off. */
@@ -34,6 +43,7 @@ export class Alarm {
    * put all runs of its object to sleep. So each repetition sets a new alarm first. A first alarm does not, as that row is billed.
    */
   async ring(isRetry: boolean): Promise<void> {
+    if (this.isDeleted()) return
     this.isWatched = false
     if (isRetry) await this.watch(longestAlarm)
     this.working ??= this.workUntilIdle()
@@ -44,7 +54,7 @@ export class Alarm {
         longestAlarm
       )
     )
-    if (this.working !== undefined) await this.watch(0)
+    if (this.working !== undefined && !this.isDeleted()) await this.watch(0)
   }
 
   private watch(after: number): Promise<void> {
@@ -56,18 +66,21 @@ export class Alarm {
     const once = Effect.matchCauseEffect(this.work, {
       onSuccess: (next) => Effect.succeed(next && DateTime.toEpochMillis(next)),
       onFailure: (cause) =>
-        Effect.as(
-          Effect.logError("The Durable Object cannot execute its runs, and tries again in a minute", cause),
-          Date.now() + afterFailure
-        )
+        this.isDeleted()
+          ? Effect.undefined
+          : Effect.as(
+              Effect.logError("The Durable Object cannot execute its runs, and tries again in a minute", cause),
+              Date.now() + afterFailure
+            )
     })
     let next: number | undefined
     do {
       this.hasNews = false
       next = await Effect.runPromise(once)
+      if (this.isDeleted()) return
     } while (this.hasNews)
     this.working = undefined
-    if (next !== undefined) await this.storage.setAlarm(Math.max(next, Date.now()))
+    if (next !== undefined) await this.storage.setAlarm(Math.min(Math.max(next, Date.now()), Date.now() + longestSleep))
     else if (this.isWatched) await this.storage.deleteAlarm()
   }
 }

@@ -7,26 +7,19 @@
 // biome-ignore lint/suspicious/noTsIgnore: there is no error where the types of Cloudflare are installed.
 // @ts-ignore Only workerd has this module, and only a program for it has its types.
 import { DurableObject } from "cloudflare:workers"
-import { Effect, Layer } from "effect"
+import { Layer } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
 import type { Problem } from "../../core/types/Problem.ts"
-import { answer } from "../../durable/backends/cloudflare/answer.ts"
 import type { ObjectAnswer, ObjectCall } from "../../durable/backends/cloudflare/protocol.ts"
 import { remoteJournal, type Stub } from "../../durable/backends/cloudflare/remoteJournal.ts"
-import { type ObjectStorage, type OpenStorage, openStorage } from "../../durable/backends/cloudflare/storage.ts"
-import { type Codecs, codecProblems } from "../../durable/journal/encodedJournal.ts"
+import type { ObjectStorage } from "../../durable/backends/cloudflare/storage.ts"
+import type { Codecs } from "../../durable/journal/encodedJournal.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
-import { work } from "../../durable/worker/work.ts"
-import { type AnyLayers, inOrder, type NeededBy } from "../../promise/provide.ts"
-import { Alarm } from "./Alarm.ts"
+import type { AnyLayers, NeededBy } from "../../promise/provide.ts"
+import type { JournalObject, ObjectState } from "./JournalObject.ts"
+import { Tenant, type TenantOptions } from "./Tenant.ts"
 
-/** Durable Object with a journal. Its methods are for the platform and for `layer`. A user's declaration file can spell out this alias. */
-type JournalObject = {
-  /** The types of Cloudflare know the classes of objects by this. */
-  readonly __DURABLE_OBJECT_BRAND: never
-  journal(call: never): Promise<unknown>
-  alarm(info?: { readonly isRetry: boolean }): Promise<void>
-}
+export type { JournalObject }
 
 /** `unknown` if the Layers need only the journal and the Layers before them. */
 type Complete<L, Missing = Exclude<NeededBy<L extends AnyLayers ? L : readonly [Extract<L, Layer.Any>]>, Journal>> = [
@@ -39,7 +32,8 @@ type Complete<L, Missing = Exclude<NeededBy<L extends AnyLayers ? L : readonly [
  * Makes a class of Durable Objects. `workflows` returns a Layer of durable workflows, or a list of Layers in which each has the services of
  * those before it. The object builds them whenever something is due, and closes them before it sleeps.
  *
- * `codec` returns the codec for the stored data. Workers need none.
+ * `codec` returns the codec for the stored data. Workers need none. Both functions get the `env` and the `ctx` of the object, whose name is
+ * `ctx.id.name`.
  *
  * ```ts
  * import { Schema } from "effect"
@@ -58,73 +52,45 @@ type Complete<L, Missing = Exclude<NeededBy<L extends AnyLayers ? L : readonly [
  * ```
  */
 export const make = <Env, const L extends Layer.Any | AnyLayers>(
-  workflows: ((env: Env) => L) & NoInfer<Complete<L>>,
-  { codec }: { readonly codec?: ((env: Env) => Codecs | undefined) | undefined } = {}
+  workflows: ((env: Env, ctx: ObjectState) => L) & NoInfer<Complete<L>>,
+  { codec }: { readonly codec?: ((env: Env, ctx: ObjectState) => Codecs | undefined) | undefined } = {}
 ): (new (
   ctx: { readonly storage: unknown },
   env: Env
-) => JournalObject) =>
-  // The constructor of the platform takes what the platform has given.
-  class extends (DurableObject as new (ctx: unknown, env: Env) => object) {
-    declare readonly __DURABLE_OBJECT_BRAND: never
-    readonly #storage: ObjectStorage
-    readonly #env: Env
-    readonly #alarm: Alarm
-    #opened: OpenStorage | undefined
+) => JournalObject<Env>) =>
+  // The class of the platform sets `ctx` and `env`, and this one adds the methods.
+  class extends (DurableObject as unknown as new (ctx: unknown, env: Env) => JournalObject<Env>) {
+    readonly #options: TenantOptions
+    #tenant: Tenant
 
     constructor(ctx: { readonly storage: unknown }, env: Env) {
       super(ctx, env)
-      // `storageProblems` checks it before its first use.
-      this.#storage = ctx.storage as ObjectStorage
-      this.#env = env
-      const working = Effect.suspend(() => {
-        const layers = inOrder([workflows(env)].flat())
-        return Effect.provideService(work(layers), Journal, this.#open().journal)
-      })
-      this.#alarm = new Alarm(this.#storage, working)
+      this.#options = {
+        // The tenant checks it before its first use.
+        storage: ctx.storage as ObjectStorage,
+        layers: () => [workflows(env, this.ctx)].flat(),
+        codecs: () => codec?.(env, this.ctx)
+      }
+      this.#tenant = new Tenant(this.#options)
     }
 
-    journal(call: ObjectCall): Promise<ObjectAnswer> {
-      return answer(
-        this.#storage,
-        () => this.#open(),
-        () => this.#alarm.wake(),
-        call
-      )
+    override journal(call: ObjectCall): Promise<ObjectAnswer> {
+      if (this.#tenant.isDeleted()) this.#tenant = new Tenant(this.#options)
+      return this.#tenant.answer(call)
     }
 
-    alarm(info?: { readonly isRetry: boolean }): Promise<void> {
+    override alarm(info?: { readonly isRetry: boolean }): Promise<void> {
       // A subclass may not have passed the argument on.
-      return this.#alarm.ring(info?.isRetry ?? true)
-    }
-
-    /** The constructor does not open the storage, as callers would take its errors for those of the platform. */
-    #open(): OpenStorage {
-      if (this.#opened !== undefined) return this.#opened
-      const codecs = codec?.(this.#env)
-      const problems = [...codecProblems(codecs), ...storageProblems(this.#storage)]
-      if (problems.length > 0) throw new InvalidOptions({ of: "ObjectJournal.make", problems })
-      this.#opened = openStorage(this.#storage, codecs)
-      // The jobs of a scheduler begin with the first work.
-      if (this.#opened.isNew) this.#alarm.wake()
-      return this.#opened
+      return this.#tenant.alarm.ring(info?.isRetry ?? true)
     }
   }
-
-const storageProblems = (storage: ObjectStorage): ReadonlyArray<string> => {
-  try {
-    storage.sql.exec("select 1")
-    return []
-  } catch (error) {
-    return [`the class has no SQLite: name it in \`new_sqlite_classes\` of its migration (${String(error)})`]
-  }
-}
 
 /**
  * Journal of the object with a name, for `Durable.client` or `open.client` in a Worker or in another object. `objects` is the binding of a
  * class from `make`.
  *
  * A call that the platform breaks is repeated for about six seconds, and takes effect once. After that, it fails with `JournalUnavailable`.
+ * A call that can never succeed dies at once.
  */
 export const layer = (objects: { getByName(name: string): unknown }, name: string): Layer.Layer<Journal> => {
   const problems = [

@@ -1,5 +1,5 @@
 /** Content of the page, and its addresses. */
-import { type Effect, Hash } from "effect"
+import type { Effect } from "effect"
 import type { RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
@@ -34,10 +34,6 @@ export interface View {
   /** Content of the view. It is made only for a page, because a version costs less. */
   readonly content: Asking<Html>
 }
-
-/** Returns the version of a view that shows some facts. It also changes each minute, because a view may show ages. */
-export const versionOf = (now: number, ...facts: ReadonlyArray<unknown>): string =>
-  String(Hash.string(JSON.stringify([Math.floor(now / 60_000), facts])))
 
 /** Returns the address of the list, a workflow, a run or a visit. */
 export const addressOf = (

@@ -12,8 +12,9 @@ import { filterOf, findRuns, reasonIn, workflowsOf } from "./filter.ts"
 import { type Content, type Html, html, short, table, typed } from "./html.ts"
 import { drawActions, isFiltered } from "./listActions.ts"
 import { countOf, placeOf, statusOf, tagsOf, whyOf } from "./runTexts.ts"
-import { type Asking, addressOf, linkToRun, type Site, type View, versionOf } from "./Site.ts"
+import { type Asking, addressOf, linkToRun, type Site, type View } from "./Site.ts"
 import { ago } from "./times.ts"
+import { revisionOf, versionOf } from "./versions.ts"
 
 const pageSize = 50
 
@@ -41,6 +42,7 @@ interface OfWorkflow {
 
 export const listView = (site: Site, query: URLSearchParams): Asking<View> =>
   Effect.gen(function* () {
+    const revision = yield* revisionOf(site)
     const workflows = workflowsOf(site, query)
     const lists = yield* Effect.forEach(workflows, (workflow) => runsOf(workflow, query))
     const found = newest(lists)
@@ -53,7 +55,7 @@ export const listView = (site: Site, query: URLSearchParams): Asking<View> =>
     const stands = runs.map(({ run }) => [run.id, run.status, run.seq, DateTime.toEpochMillis(run.since)])
     return {
       title: "Runs",
-      version: versionOf(now, stands, counts),
+      version: revision === undefined ? versionOf(now, stands, counts) : versionOf(now, revision),
       content: Effect.succeed(
         html`<h1>Runs</h1>
 ${drawCounts(site, query, counts)}

@@ -1,5 +1,5 @@
 /** Handles the requests of the page. It returns views, reports their changes to open pages, and executes forms. */
-import { Effect, Option, Result, Schedule, Stream } from "effect"
+import { Effect, Option, Result, Stream } from "effect"
 import { type HttpServerRequest, HttpServerResponse } from "effect/http"
 import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
 import * as Durable from "../../durable/index.ts"
@@ -14,6 +14,7 @@ import { listView } from "./listView.ts"
 import { act } from "./runActions.ts"
 import { runView } from "./runView.ts"
 import { type Asking, addressOf, type Shown, type Site, type View } from "./Site.ts"
+import { type VersionAt, versionOf, versionsOf } from "./versions.ts"
 import { workflowView } from "./workflowView.ts"
 
 type Response = HttpServerResponse.HttpServerResponse
@@ -101,22 +102,25 @@ const show = (
   if (names.length === 0) {
     const asked = confirmation(site, query)
     return asked === undefined
-      ? look(site, listView(site, query), request)
+      ? look(site, listView(site, query), request, versionOf)
       : Effect.map(asked, (content) => pageOf(site, { title: "Runs", content }))
   }
   const workflow = site.workflows.get(name)
   if (workflow === undefined || names.length > 3) return nothing(site)
-  if (id === undefined) return look(site, workflowView(site, workflow), request)
+  if (id === undefined) return look(site, workflowView(site, workflow), request, (_, revision) => revision)
   return seq === undefined ? look(site, runView(site, workflow, id), request) : payloadOf(workflow, id, Number(seq))
 }
 
 /** Returns a view as a page, or streams its version to a page that already shows it. */
-const look = (site: Site, view: Asking<View>, { headers }: HttpServerRequest.HttpServerRequest): Asking<Response> =>
+const look = (
+  site: Site,
+  view: Asking<View>,
+  { headers }: HttpServerRequest.HttpServerRequest,
+  versionAt?: VersionAt
+): Asking<Response> =>
   headers.accept === "text/event-stream"
     ? Effect.map(Effect.context<Runs>(), (runs) => {
-        // A browser reconnects when the stream has ended. Streams are short, because a server waits for them before it stops.
-        const versions = Stream.take(Stream.fromEffectSchedule(view, Schedule.spaced("500 millis")), 10)
-        const texts = Stream.map(versions, ({ version }) => `retry: 500\ndata: ${version}\n\n`)
+        const texts = Stream.map(versionsOf(site, view, versionAt), (version) => `retry: 500\ndata: ${version}\n\n`)
         const events = Stream.provideContext(
           Stream.catchCause(texts, () => Stream.empty),
           runs

@@ -17,8 +17,9 @@ import { drawDiagram, drawTimeline } from "./pictures.ts"
 import { type Relatives, relativesOf } from "./relatives.ts"
 import { canContinueHere, drawForms, forkForm } from "./runActions.ts"
 import { placeOf, reasonOf, statusOf, tagsOf, whyOf } from "./runTexts.ts"
-import { type Asking, addressOf, type Shown, type Site, type View, versionOf } from "./Site.ts"
+import { type Asking, addressOf, type Shown, type Site, type View } from "./Site.ts"
 import { ago, moment, since } from "./times.ts"
+import { versionOf } from "./versions.ts"
 
 /** Number of visits shown, the last ones. */
 const mostVisits = 100

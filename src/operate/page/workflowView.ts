@@ -11,16 +11,18 @@ import { formatMillis } from "../../observe/history/pictureTexts.ts"
 import { type Html, html, short, table } from "./html.ts"
 import { drawDiagram } from "./pictures.ts"
 import { countOf } from "./runTexts.ts"
-import { type Asking, addressOf, type Shown, type Site, type View, versionOf } from "./Site.ts"
+import { type Asking, addressOf, type Shown, type Site, type View } from "./Site.ts"
+import { revisionOf, versionOf } from "./versions.ts"
 
 /** Largest number of runs that are counted for each state or exit and status. */
 const mostCounted = 1000
 
 export const workflowView = (site: Site, workflow: Shown): Asking<View> =>
   Effect.gen(function* () {
-    const counts = yield* Durable.counts(workflow, { limit: mostCounted })
-    const now = yield* Clock.currentTimeMillis
-    return { title: workflow.graph.name, version: versionOf(now, counts), content: drawWorkflow(site, workflow) }
+    const version =
+      (yield* revisionOf(site)) ??
+      versionOf(yield* Clock.currentTimeMillis, yield* Durable.counts(workflow, { limit: mostCounted }))
+    return { title: workflow.graph.name, version, content: drawWorkflow(site, workflow) }
   })
 
 const drawWorkflow = (site: Site, workflow: Shown): Asking<Html> =>

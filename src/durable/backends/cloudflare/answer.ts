@@ -1,6 +1,7 @@
 /** The object's side of the protocol. */
 import { Effect, Option, Predicate } from "effect"
 import type { Journal, NewMessage, NewRun } from "../../journal/Journal.ts"
+import { firstPage, hasPages } from "./pages.ts"
 import { type Method, methods, type ObjectAnswer, type ObjectCall, protocol, type Remote } from "./protocol.ts"
 import { onlyOnce } from "./receipts.ts"
 import type { ObjectStorage, OpenStorage } from "./storage.ts"
@@ -20,11 +21,13 @@ export const answer = async (
       unavailable: `The object has an older release of Sluice than its caller (protocol ${protocol}, and '${call.method}' of ${call.protocol}): deploy the class of the object first`
     }
   try {
-    const { journal, notify } = open()
+    const { journal, notify, revision } = open()
     // The check above has found the method.
     const method = call.method as Method
+    if (method === "revision") return { value: revision() }
     // The caller is `remoteJournal`, whose arguments have the types of the journal.
     const execute = servedBy(journal)[method] as (...given: ReadonlyArray<unknown>) => Effect.Effect<unknown, unknown>
+    if (call.takesPages && hasPages(method)) return Effect.runSync(firstPage(method, call.given, execute))
     if (methods[method] === "reads") return { value: await Effect.runPromise(execute(...call.given)) }
     const write = () => Effect.runSync(execute(...call.given))
     const value = call.ticket === undefined ? write() : onlyOnce(storage, call.ticket, write)

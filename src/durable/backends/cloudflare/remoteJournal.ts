@@ -2,7 +2,9 @@
 import { Clock, Effect, Predicate, Record, Schedule } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Journal } from "../../journal/Journal.ts"
+import { remoteObjects } from "../../journal/remoteObjects.ts"
 import { backoff } from "../../journal/whenAvailable.ts"
+import { restOf } from "./pages.ts"
 import { type Method, methods, type ObjectAnswer, type ObjectCall, protocol, type Remote } from "./protocol.ts"
 
 export interface Stub {
@@ -14,7 +16,11 @@ const repetitions = Schedule.max([backoff, Schedule.recurs(12)])
 
 /** A stub that has thrown stays broken, so `stub` makes a new one for each call. */
 export const remoteJournal = (stub: () => Stub): Journal => {
-  const call = (method: Method, given: ReadonlyArray<unknown>, needsTicket = methods[method] !== "reads") => {
+  const call = (
+    method: Method,
+    given: ReadonlyArray<unknown>,
+    needsTicket = methods[method] !== "reads"
+  ): Effect.Effect<unknown, JournalUnavailable> => {
     /** Stays until an answer has come, also if the caller executes this Effect again after a failure. */
     let ticket: ObjectCall["ticket"]
     const unanswered = (error: unknown) =>
@@ -22,19 +28,29 @@ export const remoteJournal = (stub: () => Stub): Journal => {
     return Effect.tryPromise({
       try: async () => {
         if (needsTicket) ticket ??= { at: Date.now(), id: crypto.randomUUID() }
-        return stub().journal({ protocol, method, given, ticket })
+        return stub().journal({ protocol, method, given, ticket, takesPages: true })
       },
       catch: (error) => error
     }).pipe(
-      Effect.retry({ schedule: repetitions, while: (error) => !isOverloaded(error) }),
+      Effect.retry({ schedule: repetitions, while: (error) => !isOverloaded(error) && adviceFor(error) === undefined }),
       Effect.provideService(Clock.Clock, Clock.Clock.defaultValue()),
-      Effect.mapError(unanswered),
+      Effect.catch((error) => {
+        const advice = adviceFor(error)
+        return advice === undefined
+          ? Effect.fail(unanswered(error))
+          : Effect.die(
+              new Error(`The Durable Object cannot answer '${method}': ${advice} (${error})`, { cause: error })
+            )
+      }),
       Effect.flatMap((answer) => {
         if ("defect" in answer) return Effect.die(new Error(answer.defect))
         // An earlier call may have lost its answer.
         if ("unavailable" in answer) return Effect.fail(unanswered(answer.unavailable))
         ticket = undefined
-        return Effect.succeed(answer.value)
+        if (!answer.hasMore) return Effect.succeed(answer.value)
+        // Only a list has more.
+        const items = answer.value as ReadonlyArray<unknown>
+        return Effect.map(call(method, restOf(method, given, items)), (rest) => items.concat(rest))
       })
     )
   }
@@ -48,7 +64,7 @@ export const remoteJournal = (stub: () => Stub): Journal => {
   const create = ((run) => call("create", [run], run.latest === true)) as Journal["create"]
   // The answer is the result of `send`.
   const send = ((run, message) => call("send", [run, message], message.id === undefined)) as Journal["send"]
-  return {
+  const journal: Journal = {
     ...remote,
     ...ofOwners,
     create,
@@ -58,11 +74,30 @@ export const remoteJournal = (stub: () => Stub): Journal => {
       Effect.asVoid(Effect.repeat(call("hasEnded", [run]), { until: (hasEnded) => hasEnded === true })),
     hasWorkers: Effect.succeed(true)
   }
+  remoteObjects.set(journal, { revision: Effect.map(call("revision", []), String) })
+  return journal
 }
 
-/** The platform asks callers not to repeat such a call. */
+/** The platform asks callers not to repeat such a call. A request that has used up its calls gets no more. */
 const isOverloaded = (error: unknown): boolean =>
-  Predicate.hasProperty(error, "overloaded") && error.overloaded === true
+  (Predicate.hasProperty(error, "overloaded") && error.overloaded === true) ||
+  /Too many (subrequests|API requests)/.test(String(error))
+
+/** Errors of the platform that no repetition mends, each with what to do. The platform has no codes for them. */
+const lasting: ReadonlyArray<readonly [RegExp, string]> = [
+  [/Serialized RPC .* limited/, "one run has more data than a call can pass, so store large values elsewhere"],
+  [
+    /does not (implement the method|support RPC)|journal is not a function/,
+    "bind a class that extends `ObjectJournal.make(...)`"
+  ],
+  [/on behalf of a different/, "give `ObjectJournal.layer` the binding itself, and keep no stub"],
+  [/^(Type|Reference|Range|Syntax|DataClone)Error\b/, "mend the code of its class, or the arguments of the call"]
+]
+
+const adviceFor = (error: unknown): string | undefined =>
+  Predicate.hasProperty(error, "retryable") && error.retryable === true
+    ? undefined
+    : lasting.find(([pattern]) => pattern.test(String(error)))?.[1]
 
 const refuse = (): Effect.Effect<never> =>
   Effect.suspend(() =>

@@ -1,10 +1,10 @@
 /** Journal in the SQLite of a Durable Object. The platform lets one instance of an object live, so there are no locks and no leases. */
-import { Effect } from "effect"
+import { Effect, Latch } from "effect"
 import { isError } from "../../../core/base/errorLine.ts"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { type Codecs, encoded } from "../../journal/encodedJournal.ts"
-import type { Journal } from "../../journal/Journal.ts"
+import type { Counts, Journal } from "../../journal/Journal.ts"
 import { checkFormat, formatOf, newest, upgrade } from "../sqlite/rules/formats.ts"
 import { makeRules } from "../sqlite/rules/index.ts"
 import { methodsOf, type SqliteHost } from "../sqlite/rules/methods.ts"
@@ -16,6 +16,7 @@ export interface ObjectStorage {
     exec(text: string, ...values: Array<string | number | null>): { toArray(): Array<Record<string, unknown>> }
   }
   transactionSync<A>(transaction: () => A): A
+  sync(): Promise<void>
   setAlarm(at: number): Promise<void>
   deleteAlarm(): Promise<void>
 }
@@ -26,6 +27,12 @@ export interface OpenStorage {
   readonly isNew: boolean
   /** Tells the workers and the waiters of the object that a caller from outside has written something. */
   notify(): void
+  /** Returns a text that changes with each write. It reads no row. */
+  revision(): string
+  /** Looks whether `deleteAll()` has removed the tables. This journal then stays closed, as new tables give its keys to other runs. */
+  isDeleted(): boolean
+  /** Waits until a use of the journal, or `isDeleted`, has noticed that. */
+  readonly whenDeleted: Effect.Effect<void>
 }
 
 export const openStorage = (storage: ObjectStorage, codec?: Codecs): OpenStorage => {
@@ -35,13 +42,32 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs): OpenStorage
   if (format < newest) storage.transactionSync(() => upgrade(db))
   const rules = makeRules(db, () => {})
   const { ownership, reader, tables } = rules
-  const database = databaseOf(storage)
   const ends = new EndWaiters()
-  const owners = new Set<{ readonly changed: () => void }>()
+  const owners = new Set<{ readonly changed: () => void; readonly lost: (() => void) | undefined }>()
   const turns: { held: Set<number> | undefined } = { held: undefined }
+  const deleted = Latch.makeUnsafe()
+  const isDeleted = (): boolean => {
+    if (!deleted.isOpen() && !hasTables(storage)) {
+      deleted.openUnsafe()
+      for (const { lost } of owners) lost?.()
+      for (const run of ends.runs) ends.notify(run)
+    }
+    return deleted.isOpen()
+  }
+  const database = databaseOf(storage, (use) =>
+    Effect.suspend(() =>
+      deleted.isOpen()
+        ? Effect.interrupt
+        : Effect.catchDefect(attempt(use), (defect) => (isDeleted() ? Effect.interrupt : Effect.die(defect)))
+    )
+  )
+  const opening = crypto.randomUUID()
+  const revision = (): string => `${opening}/${db.prepare("select total_changes() as n").get()!.n}`
+  const methods = methodsOf({ database, ends, join: (_, otherwise) => otherwise, rules, turns })
 
   const journal: Journal = {
-    ...methodsOf({ database, ends, join: (_, otherwise) => otherwise, rules, turns }),
+    ...methods,
+    counts: remembered(methods.counts, revision),
     // Whatever makes a run due also sets the alarm.
     hasWorkers: Effect.succeed(true),
     awaitEnd: (run) =>
@@ -49,8 +75,8 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs): OpenStorage
         run,
         database.read(() => reader.ended([run]).length > 0)
       ),
-    own: (changed) => {
-      const owner = { changed }
+    own: (changed, lost) => {
+      const owner = { changed, lost }
       const begin = database.write(() => {
         // A new epoch writes rows, which are billed. It is only needed after a death.
         if (turns.held === undefined && db.prepare("select 1 from sluice_run where held = 1 limit 1").get())
@@ -70,11 +96,38 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs): OpenStorage
   return {
     journal: codec === undefined ? journal : encoded(journal, codec),
     isNew: format === 0,
+    revision,
+    isDeleted,
+    whenDeleted: deleted.await,
     notify: () => {
       for (const { changed } of owners) changed()
       if (ends.runs.length > 0) for (const run of reader.ended(ends.runs)) ends.notify(run)
     }
   }
+}
+
+const hasTables = ({ sql }: ObjectStorage): boolean => {
+  try {
+    sql.exec("select 1 from sluice_journal limit 0").toArray()
+    return true
+  } catch (error) {
+    return !String(error).includes("no such table")
+  }
+}
+
+/** Keeps counts until the next write, as each counted run is a billed row. */
+const remembered = (counts: Journal["counts"], revision: () => string): Journal["counts"] => {
+  let last = { revision: "", known: new Map<string, Counts>() }
+  return (...given) =>
+    Effect.suspend(() => {
+      if (last.revision !== revision()) last = { revision: revision(), known: new Map() }
+      const { known } = last
+      const key = JSON.stringify(given)
+      const found = known.get(key)
+      return found === undefined
+        ? Effect.tap(counts(...given), (counted) => Effect.sync(() => known.set(key, { ...counted })))
+        : Effect.succeed({ ...found })
+    })
 }
 
 /** The platform caches prepared statements. Its `rowsWritten` includes indexes, so `changes` needs a query, which few callers cause. */
@@ -102,12 +155,12 @@ const sqlOf = ({ sql }: ObjectStorage): Sql => {
 }
 
 /** No write waits for the disk here. The platform holds back all that the object sends until the writes before it are safe. */
-const databaseOf = (storage: ObjectStorage): SqliteHost["database"] => {
+const databaseOf = (storage: ObjectStorage, read: SqliteHost["database"]["read"]): SqliteHost["database"] => {
   let followUps: Array<() => void> = []
   return {
-    read: attempt,
+    read,
     write: (write) =>
-      attempt(() => {
+      read(() => {
         followUps = []
         const result = storage.transactionSync(write)
         for (const followUp of followUps.splice(0)) followUp()

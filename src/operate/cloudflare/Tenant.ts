@@ -1,0 +1,70 @@
+/** The journal of an object and the work on it, until `deleteAll()`. */
+import { Effect } from "effect"
+import { InvalidOptions } from "../../core/base/Errors.ts"
+import { answer } from "../../durable/backends/cloudflare/answer.ts"
+import { givingWay } from "../../durable/backends/cloudflare/givingWay.ts"
+import type { ObjectAnswer, ObjectCall } from "../../durable/backends/cloudflare/protocol.ts"
+import { type ObjectStorage, type OpenStorage, openStorage } from "../../durable/backends/cloudflare/storage.ts"
+import { type Codecs, codecProblems } from "../../durable/journal/encodedJournal.ts"
+import { Journal } from "../../durable/journal/Journal.ts"
+import { work } from "../../durable/worker/work.ts"
+import { type AnyLayers, inOrder } from "../../promise/provide.ts"
+import { Alarm } from "./Alarm.ts"
+
+export interface TenantOptions {
+  readonly storage: ObjectStorage
+  readonly layers: () => AnyLayers
+  readonly codecs: () => Codecs | undefined
+}
+
+export class Tenant {
+  readonly alarm: Alarm
+  private readonly options: TenantOptions
+  private opened: OpenStorage | undefined
+
+  constructor(options: TenantOptions) {
+    this.options = options
+    const { layers, storage } = options
+    const working = Effect.suspend(() => {
+      const { journal, whenDeleted } = this.open()
+      const due = Effect.provideService(work(inOrder(layers())), Journal, givingWay(journal, storage))
+      return Effect.raceFirst(due, Effect.as(whenDeleted, undefined))
+    })
+    this.alarm = new Alarm(storage, working, () => this.isDeleted())
+  }
+
+  isDeleted(): boolean {
+    return this.opened?.isDeleted() ?? false
+  }
+
+  answer(call: ObjectCall): Promise<ObjectAnswer> {
+    return answer(
+      this.options.storage,
+      () => this.open(),
+      () => this.alarm.wake(),
+      call
+    )
+  }
+
+  /** The constructor does not open the storage, as callers would take its errors for those of the platform. */
+  private open(): OpenStorage {
+    if (this.opened !== undefined) return this.opened
+    const { storage } = this.options
+    const codecs = this.options.codecs()
+    const problems = [...codecProblems(codecs), ...storageProblems(storage)]
+    if (problems.length > 0) throw new InvalidOptions({ of: "ObjectJournal.make", problems })
+    this.opened = openStorage(storage, codecs)
+    // The jobs of a scheduler begin with the first work.
+    if (this.opened.isNew) this.alarm.wake()
+    return this.opened
+  }
+}
+
+const storageProblems = (storage: ObjectStorage): ReadonlyArray<string> => {
+  try {
+    storage.sql.exec("select 1")
+    return []
+  } catch (error) {
+    return [`the class has no SQLite: name it in \`new_sqlite_classes\` of its migration (${String(error)})`]
+  }
+}
