@@ -1,9 +1,8 @@
-/** What one order costs in a Durable Object, and the size of a Worker with one. Counts do not depend on the machine. */
+/** What an order, an open dashboard and a step cost in a Durable Object. Counts do not depend on the machine. */
 import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
-import { gzipSync } from "node:zlib"
 import { startShop } from "../test/durable/backends/cloudflare/withShop.ts"
-import { bundleWorker } from "../test/support/workerd.ts"
+import { startWorkerd } from "../test/support/workerd.ts"
 
 await using shop = await startShop()
 const { call } = shop
@@ -31,12 +30,35 @@ console.log(
   `One order: ${used("rows") + used("alarmsSet")} rows written (${used("alarmsSet")} for alarms), ${used("calls")} calls, ${used("alarms")} alarms`
 )
 
-// A Worker cannot load Graphviz, so any small module takes its place.
-const replace = { "@hpcc-js/wasm-graphviz": join(import.meta.dirname, "../src/core/base/errorLine.ts") }
-for (const [name, path] of [
-  ["The entry, with what it uses of Effect", "src/operate/cloudflare/ObjectJournal.ts"],
-  ["A Worker with four workflows, HTTP, the page and a scheduler", "test/durable/backends/cloudflare/shop.ts"]
+await using tenants = await startShop({
+  entry: join(import.meta.dirname, "../test/durable/backends/cloudflare/tenants.ts"),
+  objects: { TENANTS: "Tenants" }
+})
+for (let n = 0; n < 20; n++) await Promise.all(Array.from({ length: 100 }, () => tenants.call("acme/start", "hold")))
+while ((await tenants.call("acme/counts")).waiting !== 2000) await setTimeout(500)
+await setTimeout(1500)
+for (const [what, accept] of [
+  ["first load", "text/html"],
+  ["next load", "text/html"],
+  ["five seconds open", "text/event-stream"]
 ] as const) {
-  const code = await bundleWorker(join(import.meta.dirname, "..", path), { minify: true, replace })
-  console.log(`${name}: ${Math.round(gzipSync(code).length / 1000)} KB gzipped`)
+  const first = await tenants.call("used")
+  await (await tenants.workerd.fetch("/acme/runs", { headers: { accept } })).text()
+  const { calls, rows } = await tenants.call("used")
+  console.log(`The list of 2,000 runs, ${what}: ${rows - first.rows} rows read, ${calls - first.calls} calls`)
 }
+
+await using steps = await startWorkerd({
+  entry: join(import.meta.dirname, "objectSteps.ts"),
+  objects: { STEPS: "Steps" }
+})
+for (const runs of [1, 50])
+  for (const query of ["", "?hasty"]) {
+    const times: Array<number> = []
+    for (let round = 0; round < 5; round++) {
+      const began = performance.now()
+      if (!(await steps.fetch(`/${runs}/${1000 / runs}${query}`)).ok) throw new Error(steps.logs())
+      times.push((performance.now() - began) / 1000)
+    }
+    console.log(`A step, ${runs} at once${query && ", without giving way"}: ${Math.min(...times).toFixed(2)} ms`)
+  }

@@ -52,6 +52,21 @@ class Callers extends ObjectJournal.make((env: Env) =>
   Layer.provide(Durable.client(Order), ObjectJournal.layer(env.ORDERS, "acme"))
 ) {}
 
+// The Layers, the codec and a subclass know their object, also without the types of the platform.
+class Tenants extends ObjectJournal.make(
+  (_: Env, ctx) => {
+    expectType<string | undefined>(ctx.id.name)
+    return plain
+  },
+  { codec: (_, ctx) => void expectType<string | undefined>(ctx.id.name) }
+) {
+  erase() {
+    expectType<Env>(this.env)
+    return this.ctx.storage.deleteAll()
+  }
+}
+expectType<Promise<void>>(({} as Tenants).erase())
+
 // A binding gives a journal.
 declare const env: Env
 expectAssignable<Layer.Layer<Durable.Journal>>(ObjectJournal.layer(env.CALLERS, "acme"))

@@ -1,19 +1,16 @@
 /** Executes the runs of an object under its alarm. Between two alarms, no timer is left, so the object may hibernate. */
-import { DateTime, Effect } from "effect"
+import { Effect } from "effect"
 import type { ObjectStorage } from "../../durable/backends/cloudflare/storage.ts"
 
 /** Longest time of one alarm, in milliseconds. The limits of the platform are for one alarm, so longer work goes on from one to the next. */
 const longestAlarm = 5000
-
-/** Time until an object tries again whose Layer has failed, in milliseconds. */
-const afterFailure = 60_000
 
 /** Longest time until an alarm, in milliseconds. The platform refuses one that is centuries ahead. */
 const longestSleep = 10 * 365 * 86_400_000
 
 export class Alarm {
   private readonly storage: ObjectStorage
-  private readonly work: Effect.Effect<DateTime.Utc | undefined, unknown>
+  private readonly work: Effect.Effect<number | undefined>
   private readonly isDeleted: () => boolean
   /** Whether a caller has written something that no work has begun after. The alarm is then set, or the work goes on. */
   private hasNews = false
@@ -22,11 +19,7 @@ export class Alarm {
   private working: Promise<void> | undefined
 
   /** `work` does what is due, and returns when something is due again. A deleted tenant sets no alarm, which would bring it back. */
-  constructor(
-    storage: ObjectStorage,
-    work: Effect.Effect<DateTime.Utc | undefined, unknown>,
-    isDeleted: () => boolean
-  ) {
+  constructor(storage: ObjectStorage, work: Effect.Effect<number | undefined>, isDeleted: () => boolean) {
     this.storage = storage
     this.work = work
     this.isDeleted = isDeleted
@@ -63,20 +56,10 @@ export class Alarm {
   }
 
   private async workUntilIdle(): Promise<void> {
-    const once = Effect.matchCauseEffect(this.work, {
-      onSuccess: (next) => Effect.succeed(next && DateTime.toEpochMillis(next)),
-      onFailure: (cause) =>
-        this.isDeleted()
-          ? Effect.undefined
-          : Effect.as(
-              Effect.logError("The Durable Object cannot execute its runs, and tries again in a minute", cause),
-              Date.now() + afterFailure
-            )
-    })
     let next: number | undefined
     do {
       this.hasNews = false
-      next = await Effect.runPromise(once)
+      next = await Effect.runPromise(this.work)
       if (this.isDeleted()) return
     } while (this.hasNews)
     this.working = undefined

@@ -19,14 +19,16 @@ export type ObjectState = IfKnown<
   }
 >
 
+/** Only a class can declare protected members. */
+declare class WithContext<Env> {
+  protected ctx: ObjectState
+  protected env: unknown extends Env ? IfKnown<PlatformEnv, unknown> : Env
+}
+
 /** Durable Object with a journal. Its methods are for the platform and for `layer`. A subclass has `this.ctx` and `this.env`. */
-export declare class JournalObject<Env> {
+export interface JournalObject<Env> extends WithContext<Env> {
   /** The types of Cloudflare know the classes of objects by this. */
   readonly __DURABLE_OBJECT_BRAND: never
-  /** Id and storage of the object. */
-  protected ctx: ObjectState
-  /** Bindings of the Worker. */
-  protected env: unknown extends Env ? IfKnown<PlatformEnv, unknown> : Env
   /** Answers a call of `layer`. */
   journal(call: never): Promise<unknown>
   /** Executes what is due. */

@@ -7,7 +7,7 @@
 // biome-ignore lint/suspicious/noTsIgnore: there is no error where the types of Cloudflare are installed.
 // @ts-ignore Only workerd has this module, and only a program for it has its types.
 import { DurableObject } from "cloudflare:workers"
-import { Layer } from "effect"
+import { Context, Layer, References } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
 import type { Problem } from "../../core/types/Problem.ts"
 import type { ObjectAnswer, ObjectCall } from "../../durable/backends/cloudflare/protocol.ts"
@@ -15,6 +15,7 @@ import { remoteJournal, type Stub } from "../../durable/backends/cloudflare/remo
 import type { ObjectStorage } from "../../durable/backends/cloudflare/storage.ts"
 import type { Codecs } from "../../durable/journal/encodedJournal.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
+import { type LoggerOption, loggingTo } from "../../promise/logger.ts"
 import type { AnyLayers, NeededBy } from "../../promise/provide.ts"
 import type { JournalObject, ObjectState } from "./JournalObject.ts"
 import { Tenant, type TenantOptions } from "./Tenant.ts"
@@ -33,7 +34,7 @@ type Complete<L, Missing = Exclude<NeededBy<L extends AnyLayers ? L : readonly [
  * those before it. The object builds them whenever something is due, and closes them before it sleeps.
  *
  * `codec` returns the codec for the stored data. Workers need none. Both functions get the `env` and the `ctx` of the object, whose name is
- * `ctx.id.name`.
+ * `ctx.id.name`. `logger` is the same option as that of `open`. Each log has the name in its field `object`.
  *
  * ```ts
  * import { Schema } from "effect"
@@ -53,13 +54,17 @@ type Complete<L, Missing = Exclude<NeededBy<L extends AnyLayers ? L : readonly [
  */
 export const make = <Env, const L extends Layer.Any | AnyLayers>(
   workflows: ((env: Env, ctx: ObjectState) => L) & NoInfer<Complete<L>>,
-  { codec }: { readonly codec?: ((env: Env, ctx: ObjectState) => Codecs | undefined) | undefined } = {}
+  {
+    codec,
+    logger
+  }: LoggerOption & { readonly codec?: ((env: Env, ctx: ObjectState) => Codecs | undefined) | undefined } = {}
 ): (new (
   ctx: { readonly storage: unknown },
   env: Env
-) => JournalObject<Env>) =>
+) => JournalObject<Env>) => {
+  const logging = loggingTo("ObjectJournal.make", logger)
   // The class of the platform sets `ctx` and `env`, and this one adds the methods.
-  class extends (DurableObject as unknown as new (ctx: unknown, env: Env) => JournalObject<Env>) {
+  return class extends (DurableObject as unknown as new (ctx: unknown, env: Env) => JournalObject<Env>) {
     readonly #options: TenantOptions
     #tenant: Tenant
 
@@ -68,6 +73,9 @@ export const make = <Env, const L extends Layer.Any | AnyLayers>(
       this.#options = {
         // The tenant checks it before its first use.
         storage: ctx.storage as ObjectStorage,
+        logging: Context.add(logging, References.CurrentLogAnnotations, {
+          object: this.ctx.id.name ?? String(this.ctx.id)
+        }),
         layers: () => [workflows(env, this.ctx)].flat(),
         codecs: () => codec?.(env, this.ctx)
       }
@@ -84,6 +92,7 @@ export const make = <Env, const L extends Layer.Any | AnyLayers>(
       return this.#tenant.alarm.ring(info?.isRetry ?? true)
     }
   }
+}
 
 /**
  * Journal of the object with a name, for `Durable.client` or `open.client` in a Worker or in another object. `objects` is the binding of a

@@ -1,5 +1,5 @@
 /** The journal of an object and the work on it, until `deleteAll()`. */
-import { Effect } from "effect"
+import { type Context, Effect } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
 import { answer } from "../../durable/backends/cloudflare/answer.ts"
 import { givingWay } from "../../durable/backends/cloudflare/givingWay.ts"
@@ -11,8 +11,12 @@ import { work } from "../../durable/worker/work.ts"
 import { type AnyLayers, inOrder } from "../../promise/provide.ts"
 import { Alarm } from "./Alarm.ts"
 
+/** Time until an object tries again whose Layer has failed, in milliseconds. */
+const afterFailure = 60_000
+
 export interface TenantOptions {
   readonly storage: ObjectStorage
+  readonly logging: Context.Context<never>
   readonly layers: () => AnyLayers
   readonly codecs: () => Codecs | undefined
 }
@@ -24,13 +28,23 @@ export class Tenant {
 
   constructor(options: TenantOptions) {
     this.options = options
-    const { layers, storage } = options
+    const { layers, logging, storage } = options
     const working = Effect.suspend(() => {
       const { journal, whenDeleted } = this.open()
       const due = Effect.provideService(work(inOrder(layers())), Journal, givingWay(journal, storage))
       return Effect.raceFirst(due, Effect.as(whenDeleted, undefined))
     })
-    this.alarm = new Alarm(storage, working, () => this.isDeleted())
+    const next = Effect.matchCauseEffect(working, {
+      onSuccess: (next) => Effect.succeed(next?.epochMilliseconds),
+      onFailure: (cause) =>
+        this.isDeleted()
+          ? Effect.undefined
+          : Effect.as(
+              Effect.logError("The Durable Object cannot execute its runs, and tries again in a minute", cause),
+              Date.now() + afterFailure
+            )
+    })
+    this.alarm = new Alarm(storage, Effect.provideContext(next, logging), () => this.isDeleted())
   }
 
   isDeleted(): boolean {

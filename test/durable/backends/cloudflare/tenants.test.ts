@@ -37,6 +37,9 @@ it("serves requests that wait on one client, sleeps towards 9999, and starts ane
   expect(await call("acme/counts")).toEqual({ done: 1 })
 
   await expect(call("other/list")).rejects.toThrow("bind a class that extends `ObjectJournal.make(...)`")
+
+  await call("broken/list")
+  await expect.poll(workerd.logs, eventually).toContain("ERROR of broken: The Durable Object cannot execute its runs")
 })
 
 if (isLong)
@@ -55,6 +58,7 @@ if (isLong)
         }
         await expect.poll(() => call("acme/get", "poison"), eventually).toMatchObject({ status: "blocked" })
         expect(await call("acme/wait", await call("acme/start", "harmless"))).toMatchObject(done)
+        expect(workerd.logs()).toMatch(/of acme: .*Poison run/)
         expect(times("counted 19.")).toBe(id === "count" ? 1 : 0)
       }
     )

@@ -44,12 +44,13 @@ const taskOf = (tenant: string) =>
     },
     Count: ({ payload, to }) => {
       console.log(`counted ${payload}.`)
-      return payload === 20 ? endless() : to.Count(payload + 1)
+      if (payload === 20) endless()
+      return payload > 20 ? to.Done() : to.Count(payload + 1)
     },
     Spin: async ({ payload, to }) => {
       let sum = payload
       for (let n = 0; n < 3_000_000; n++) sum = (sum * 31 + n) % 1_000_003
-      return to.Spin(sum)
+      return sum < 0 ? to.Done() : to.Spin(sum)
     },
     Grow: ({ payload, to }) => (payload.length < large + 39 ? to.Grow(`${payload}.`) : to.Hold("")),
     Hold: Task.wait("Hold", { Go: ({ to }) => to.Tell("go") }),
@@ -63,13 +64,22 @@ type Binding = { getByName(name: string): Record<string, () => Promise<unknown>>
 type Env = { readonly TENANTS: Binding; readonly OTHERS: Binding }
 type Storage = ObjectStorage & { getAlarm(): Promise<number | null> }
 
+const log = (level: string) => (text: string, fields: Record<string, unknown>) =>
+  console.log(`${level} of ${fields.object}: ${text}`)
+
 const used = { rows: 0, calls: 0, alarms: 0 }
 
-export class Tenants extends ObjectJournal.make((_: Env, { id }) => {
-  const tasks = Durable.layer(taskOf(String(id.name)), { maxRecoveries: 1 })
-  const jobs = Scheduler.define("Jobs", { tick: Scheduler.job(Task, { every: "1 second", input: `tick-${id.name}` }) })
-  return id.name === "ticking" ? [tasks, jobs.layer()] : [tasks]
-}) {
+export class Tenants extends ObjectJournal.make(
+  (_: Env, { id }) => {
+    if (id.name === "broken") throw new Error("no Layers")
+    const tasks = Durable.layer(taskOf(String(id.name)), { maxRecoveries: 1 })
+    const jobs = Scheduler.define("Jobs", {
+      tick: Scheduler.job(Task, { every: "1 second", input: `tick-${id.name}` })
+    })
+    return id.name === "ticking" ? [tasks, jobs.layer()] : [tasks]
+  },
+  { logger: { info: log("INFO"), warn: log("WARN"), error: log("ERROR") } }
+) {
   readonly #storage: Storage
 
   constructor(ctx: { readonly storage: Storage }, env: Env) {
