@@ -12,7 +12,8 @@ import { offline, wrangler } from "../support/wrangler.ts"
 
 const root = join(import.meta.dirname, "../..")
 const read = (path: string) => readFileSync(join(root, path), "utf8")
-const blocks = blocksOf("page", read("docs/production/serverless.md")).map(({ code }) => code.join("\n"))
+const pages = read("docs/production/serverless.md") + read("docs/reference/platforms.md")
+const blocks = blocksOf("page", pages).map(({ code }) => code.join("\n"))
 const blockWith = (text: string) => blocks.find((code) => code.includes(text))!
 const eventually = { timeout: 240_000, interval: 200 }
 

@@ -10,14 +10,14 @@ type PlatformEnv = Cloudflare.Env
 /** A name that the compiler does not find has all keys. */
 type IfKnown<Platform, Otherwise> = symbol extends keyof Platform ? Otherwise : Platform
 
+/** Part of `ctx`, for a program without the types of Cloudflare. */
+type State = {
+  readonly id: { readonly name?: string; toString(): string }
+  readonly storage: { deleteAll(): Promise<void>; deleteAlarm(): Promise<void> }
+}
+
 /** The `ctx` of an object. */
-export type ObjectState = IfKnown<
-  PlatformState,
-  {
-    readonly id: { readonly name?: string; toString(): string }
-    readonly storage: { deleteAll(): Promise<void>; deleteAlarm(): Promise<void> }
-  }
->
+export type ObjectState = IfKnown<PlatformState, State>
 
 /** Only a class can declare protected members. */
 declare class WithContext<Env> {

@@ -2,7 +2,7 @@
 import { Effect, Predicate } from "effect"
 import type { LoadedRun, Step, Visit } from "../../journal/Journal.ts"
 
-type Given = ReadonlyArray<unknown>
+type Arguments = ReadonlyArray<unknown>
 
 /** Position after an item, by method. Each of these methods takes a position as its second argument, and a limit as its third. */
 const positions: Readonly<Record<string, (last: never) => unknown>> = {
@@ -14,7 +14,7 @@ const positions: Readonly<Record<string, (last: never) => unknown>> = {
 export const hasPages = (method: string): boolean => Object.hasOwn(positions, method)
 
 /** Returns the arguments that ask for the rest of a list after its first items. */
-export const restOf = (method: string, given: Given, items: ReadonlyArray<unknown>): Given =>
+export const restOf = (method: string, given: Arguments, items: ReadonlyArray<unknown>): Arguments =>
   // The items are results of this method.
   items.length === 0
     ? given
@@ -29,8 +29,8 @@ const readAtOnce = 16
 /** Reads as much of a list as fits a page, and at least one item. */
 export const firstPage = Effect.fnUntraced(function* (
   method: string,
-  given: Given,
-  execute: (...given: Given) => Effect.Effect<unknown, unknown>
+  given: Arguments,
+  execute: (...given: Arguments) => Effect.Effect<unknown, unknown>
 ): Effect.fn.Return<{ readonly value: unknown; readonly hasMore?: true }, unknown> {
   const value: Array<unknown> = []
   for (let size = 0; ; ) {

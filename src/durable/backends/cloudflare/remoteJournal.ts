@@ -84,7 +84,7 @@ const isOverloaded = (error: unknown): boolean =>
   /Too many (subrequests|API requests)/.test(String(error))
 
 /** Errors of the platform that no repetition mends, each with what to do. The platform has no codes for them. */
-const lasting: ReadonlyArray<readonly [RegExp, string]> = [
+const permanentErrors: ReadonlyArray<readonly [RegExp, string]> = [
   [/Serialized RPC .* limited/, "one run has more data than a call can pass, so store large values elsewhere"],
   [
     /does not (implement the method|support RPC)|journal is not a function/,
@@ -97,7 +97,7 @@ const lasting: ReadonlyArray<readonly [RegExp, string]> = [
 const adviceFor = (error: unknown): string | undefined =>
   Predicate.hasProperty(error, "retryable") && error.retryable === true
     ? undefined
-    : lasting.find(([pattern]) => pattern.test(String(error)))?.[1]
+    : permanentErrors.find(([pattern]) => pattern.test(String(error)))?.[1]
 
 const refuse = (): Effect.Effect<never> =>
   Effect.suspend(() =>
