@@ -17,6 +17,7 @@ import { behindEntry, lastVisitTo } from "../encoding/signalsBehind.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
 import type { Change, LoadedRun, Message, Part, StatusRecord, Step } from "../journal/Journal.ts"
 import { plannedStart, unblocked, undecidedOf } from "../journal/runStatus.ts"
+import { hasGivenUpId } from "../journal/starts.ts"
 import { readGeneration } from "../versions/completedParts.ts"
 import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
 import { metadataFor } from "../worker/execution/repeatedVisits.ts"
@@ -383,6 +384,10 @@ const revise = (
     const longer = deadline !== undefined && deadline <= now ? { deadline: now + deadline - startedAt } : {}
     const isReady = from.includes(run.status)
     const changed = isReady ? changeOf(run, now) : undefined
+    if (changed?.standing.status === "running" && hasGivenUpId(run)) {
+      const needs = "a signal has started another run with its id. Use `fork` to continue from one of its steps"
+      return yield* new RunNotReady({ workflow: run.workflow, runId: id, status: run.status, needs })
+    }
     const behind = changed?.next && (yield* entriesBehind(client, run, action, changed.to ?? changed.next.place))
     const cells = { ...changed?.cells, ...behind, ...cellOf(action, yield* Operator, now) }
     const change = changed && { ...Struct.omit(changed, ["to"]), ...longer, cells, run: run.key, seq: run.visit.seq }

@@ -15,11 +15,12 @@ import type { Client } from "./Client.ts"
 export const findReached = (
   client: Client,
   id: string,
-  state: string
+  state: string,
+  find = client.sameRun(id, true)
 ): Effect.Effect<Visit | undefined, JournalUnavailable | RunNotFound> =>
   Effect.gen(function* () {
     const { journal, migrations } = client
-    const { key } = yield* client.find(id)
+    const { key } = yield* find
     const places = migrations.placesBefore(state)
     for (let from = 0; ; ) {
       const found = yield* journal.firstVisit(key, places, from)
@@ -35,15 +36,16 @@ export const findReached = (
  */
 export const waitUntil = (client: Client, id: string, state: string): Effect.Effect<unknown, unknown> => {
   const { codecs, graph, journal, migrations } = client
+  const find = client.sameRun(id, true)
   const waiting = Effect.gen(function* () {
-    const { visit: present } = yield* client.find(id)
-    const known = yield* findReached(client, id, state)
+    const { visit: present } = yield* find
+    const known = yield* findReached(client, id, state, find)
     // `findReached` has searched the earlier visits.
-    const next = Stream.map(client.follow(id, present.seq + 1), (visit) => migrations.visit(visit))
+    const next = Stream.map(client.follow(id, present.seq + 1, find), (visit) => migrations.visit(visit))
     const visit =
       known ?? Option.getOrUndefined(yield* Stream.runHead(Stream.filter(next, ({ place }) => place === state)))
     return visit === undefined
-      ? yield* client.wait(id)
+      ? yield* client.wait((yield* find).id)
       : { _tag: state, payload: codecs.payload(state).decode(visit.payload) }
   })
   // If this process executes runs, they wait for an unavailable journal. Their waiters do the same.

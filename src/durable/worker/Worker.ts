@@ -26,14 +26,14 @@ import { Execution } from "./execution/Execution.ts"
 import { forOneCall } from "./forOneCall.ts"
 import type { Host } from "./Host.ts"
 import { Intake } from "./Intake.ts"
+import { Invocation, lastEnd, WithinRun } from "./Invocation.ts"
+import { LeftFunctions } from "./LeftFunctions.ts"
+import { LostRuns } from "./LostRuns.ts"
 import { maintain, prepare } from "./maintenance/index.ts"
 import { publishLimits } from "./maintenance/limits.ts"
 import { OldVisits } from "./maintenance/retention.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { Poller } from "./Poller.ts"
-import { lastEnd, Invocation, WithinRun } from "./Invocation.ts"
-import { LeftFunctions } from "./LeftFunctions.ts"
-import { LostRuns } from "./LostRuns.ts"
 import { awaitStragglers } from "./stragglers.ts"
 import { Transfers } from "./Transfers.ts"
 import { WorkerGroup } from "./WorkerGroup.ts"
@@ -66,7 +66,10 @@ export class Worker implements Host {
   /** Observers of single runs, by run id. They receive the events of a run from the next time that this process takes it. */
   readonly observers = new Listeners<string, Observe>()
   /** Functions that receive the results of runs that end in this process, by run id. */
-  readonly waiters = new Listeners<string, (exit: Exit.Exit<unknown, unknown>, hasFinalSteps: boolean) => void>()
+  readonly waiters = new Listeners<
+    string,
+    (exit: Exit.Exit<unknown, unknown>, hasFinalSteps: boolean, key: number) => void
+  >()
   /** Functions that are called when this process has written a change of a run, by run key. */
   readonly followers = new Listeners<number, () => void>()
   invocation: Invocation | undefined
@@ -326,7 +329,7 @@ export class Worker implements Host {
         this.clear(key)
         if (owned.stop.reason === "lost" && !this.isClosed) this.lost.add(key, owned.seq, owned.run)
         if (owned.outcome !== undefined) {
-          for (const waiter of this.waiters.of(id) ?? []) waiter(owned.outcome, owned.finality.hasFinalSteps)
+          for (const waiter of this.waiters.of(id) ?? []) waiter(owned.outcome, owned.finality.hasFinalSteps, key)
           // The caller may be due, in any worker.
           if (caller !== undefined) this.workers.wakeAll()
         }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, type Scope } from "effect"
 import { stores } from "../../../src/durable/journal/features.ts"
-import type { Batch, Change } from "../../../src/durable/journal/Journal.ts"
+import type { Batch, Change, NewMessage } from "../../../src/durable/journal/Journal.ts"
 import type { Open } from "../kinds.ts"
 import { newRun, standing, to } from "./journal.ts"
 
@@ -122,6 +122,86 @@ export const testConversations = (kind: string, make: Effect.Effect<Open, never,
           true,
           true
         ])
+      })
+    )
+  })
+
+  describe(`${kind}: a signal with a start`, () => {
+    const sending = Effect.map(begun, ({ journal, ...rest }) => ({
+      ...rest,
+      journal,
+      send: (n: number, id = "o", more: Partial<NewMessage> = {}) => {
+        const start = newRun(id, { input: `${n}`, wakeAt: 1000, tags: { n: `${n}` }, cells: { lines: "[]" } })
+        const message = { kind: "signal", name: "Say", payload: `${n}`, at: 1000, id: `m${n}`, start, ...more } as const
+        return Effect.map(journal.send({ workflow: "Order", id }, message), ({ _tag }) => _tag)
+      },
+      /** The input of a run, and its signals. */
+      seen: (id = "o") =>
+        Effect.gen(function* () {
+          const { input, key } = (yield* journal.find("Order", id))!
+          const inbox = yield* journal.inbox([key])
+          return `${input}: ${inbox.flatMap(({ kind, payload }) => (kind === "signal" ? payload : []))}`
+        }),
+      endNext: Effect.flatMap(journal.take(served, 5000, 1), ([run]) =>
+        journal.commit({ run: run!.key, seq: 0, standing: standing("done") })
+      )
+    }))
+
+    it.effect("creates one run for many senders", () =>
+      Effect.gen(function* () {
+        const { journal, send } = yield* sending
+        expect(stores(journal, "starts")).toBe(true)
+        const sent = yield* Effect.forEach([1, 2, 3, 1], (n) => send(n, "new"), { concurrency: "unbounded" })
+        expect(sent.sort()).toEqual(["Known", "Sent", "Sent", "Sent"])
+        const taken = yield* journal.take(served, 5000, 10)
+        expect(taken.map(({ cells, id, inbox }) => [id, cells, inbox.length])).toEqual([["new", { lines: "[]" }, 3]])
+      })
+    )
+
+    it.effect("takes the id of an ended run, and continues its stream", () =>
+      Effect.gen(function* () {
+        const { journal, key, seen, send, write } = yield* sending
+        yield* journal.create(newRun(`o~${key}`))
+        yield* write(0, { standing: standing("cancelled"), batch: batch(0, 4, 0) })
+        expect([yield* send(1), yield* seen()]).toEqual(["Sent", "1: 1"])
+        expect((yield* journal.find("Order", `o~${key}~${key}`))?.key).toBe(key)
+        expect((yield* journal.take(served, 5000, 1))[0]?.stream).toEqual({ next: 4, seq: 0, open: "[]" })
+        expect(yield* journal.revise({ run: key, seq: 0, standing: standing("running") }, ["cancelled"])).toBe(false)
+      })
+    )
+
+    it.effect("is passed on at the end, starts at most one run, and stays known", () =>
+      Effect.gen(function* () {
+        const { endNext, journal, key, seen, send, write } = yield* sending
+        yield* Effect.all([send(1), send(2, "o", { by: '"ops"' }), send(3, "o", { start: undefined }), send(4)])
+        const [first] = yield* journal.inbox([key])
+        expect(yield* write(0, { standing: standing("done"), taken: [first!.n] })).toBe("Due")
+        expect([yield* seen(`o~${key}`), yield* seen()]).toEqual(['"input": 3', "2: 2,4"])
+        const [next] = yield* journal.list({ workflow: "Order", tags: { n: "2" } }, undefined, 1)
+        expect([next?.startedAt, (yield* journal.namedSignals(next!.key)).length]).toEqual([2000, 1])
+        expect([yield* endNext, yield* seen(), yield* endNext]).toEqual(["Due", "4: 4", "Written"])
+        expect(yield* Effect.all([send(1), send(2), send(4)])).toEqual(["Known", "Known", "Known"])
+      })
+    )
+
+    it.effect("outlasts a cancellation only if it was sent after it", () =>
+      Effect.gen(function* () {
+        const { key, seen, send, write } = yield* sending
+        yield* Effect.all([send(1), send(2, "o", { kind: "cancel", name: "", start: undefined }), send(3)])
+        yield* write(0, { standing: standing("cancelled") })
+        expect([yield* seen(`o~${key}`), yield* seen()]).toEqual(['"input": 1', "3: 3"])
+      })
+    )
+
+    it.effect("leaves a failed run and a callee their ids", () =>
+      Effect.gen(function* () {
+        const { journal, key, seen, send, write } = yield* sending
+        const callee = yield* journal.create(newRun("callee", { caller: key }))
+        yield* send(1)
+        yield* write(0, { standing: standing("failed") })
+        yield* journal.commit({ run: callee.key, seq: 0, standing: standing("done") })
+        expect([yield* send(2), yield* send(3, "callee"), yield* seen()]).toEqual(["Ended", "Ended", '"input": 1'])
+        expect(yield* journal.remove([key])).toBe(1)
       })
     )
   })

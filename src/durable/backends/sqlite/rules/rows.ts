@@ -76,6 +76,14 @@ export const toRun = (row: RunRow, visit: Visit): Omit<LoadedRun, "cells" | "par
   }
 }
 
+export const toIdentity = (row: RunRow): Pick<LoadedRun, "key" | "id" | "origin" | "caller" | "status"> => ({
+  key: row.n,
+  id: row.id,
+  origin: row.origin ?? undefined,
+  caller: row.caller ?? undefined,
+  status: row.status
+})
+
 export const toStanding = (row: RunRow): StatusRecord => ({
   status: row.status,
   since: row.since,

@@ -1,0 +1,28 @@
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, Effect, Layer } from "effect"
+import * as Durable from "sluice/durable"
+import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { memoryJournal, sqliteJournal } from "../kinds.ts"
+import { say, Talk, testStarts } from "./talk.ts"
+
+describe("`start` of a signal in memory", () => testStarts(memoryJournal))
+describe("`start` of a signal in SQLite", () => testStarts(sqliteJournal))
+
+it.effect("refuses a `start` that could not take effect, and stores nothing", () =>
+  Effect.gen(function* () {
+    const journal = make()
+    const refusal = (sending: ReturnType<typeof say>, given = journal) =>
+      Effect.map(Effect.flip(Effect.sandbox(sending)), Cause.pretty).pipe(
+        Effect.provide(Layer.provide(Durable.client(Talk), Layer.succeed(Durable.Journal, given)))
+      )
+    const send = (signal: "Say" | "Knock", input: string) =>
+      Durable.signal(Talk, "t", { signal, payload: 1, start: { input } })
+    expect(yield* refusal(send("Knock", ""))).toContain("a new run would drop this signal")
+    expect(yield* refusal(send("Say", "x".repeat(2 ** 21)))).toContain("PayloadTooLarge")
+    expect(yield* refusal(say(1, ".."))).toContain("cannot be part of a URL")
+    expect(yield* refusal(say(1), { ...journal, send: (...given) => journal.send(...given) })).toContain(
+      "does not store `start`"
+    )
+    expect(yield* journal.list({}, undefined, 1)).toEqual([])
+  })
+)

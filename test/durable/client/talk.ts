@@ -1,0 +1,98 @@
+/** A workflow whose runs are started by signals, and the tests of `start` for a kind of journal. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Schema, type Scope, Stream } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { Open } from "../kinds.ts"
+
+export class Talk extends Workflow.define("Talk")
+  .signal("Say", Schema.Number)
+  .signal("Knock", Schema.Number, { early: "drop" })
+  .state("Listen", Schema.String, ["Heard"])
+  .exit("Heard", Schema.Number)
+  .start("Listen") {}
+
+/** Each run takes one signal. */
+export const talk = Talk.implement({
+  Listen: Talk.wait("Listen", {
+    Say: ({ signal, to }) => to.Heard(signal),
+    Knock: ({ signal, to }) => to.Heard(signal)
+  })
+})
+
+export const say = (n: number, id = "t") =>
+  Durable.signal(Talk, id, { signal: "Say", payload: n, id: `m${n}`, start: { input: `for ${n}` } })
+
+/** Waits until no run is open, and returns what the runs have heard, the oldest first. */
+export const heard = Effect.gen(function* () {
+  while (true) {
+    const runs = yield* Durable.list(Talk)
+    const outcomes = runs.flatMap((run) => (run.state === "Heard" ? [run.payload] : []))
+    if (outcomes.length === runs.length && runs[0]?.id === "t") return outcomes.reverse()
+    yield* Durable.wait(Talk, "t")
+  }
+})
+
+export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void => {
+  const processes = Effect.map(make, (open) => {
+    const journal = Layer.effect(Durable.Journal, open)
+    return { worker: Layer.provide(Durable.layer(talk), journal), client: Layer.provide(Durable.client(Talk), journal) }
+  })
+
+  it.live("has each signal taken once, while the run ends again and again", () =>
+    Effect.gen(function* () {
+      const { client, worker } = yield* processes
+      const senders = [yield* Layer.build(worker), yield* Layer.build(client)]
+      const all = Array.from({ length: 30 }, (_, n) => n)
+      const sending = senders.map((sender) =>
+        Effect.provide(
+          Effect.forEach(all, (n) => say(n), { concurrency: 3 }),
+          sender
+        )
+      )
+      yield* Effect.all(sending, { concurrency: 2 })
+      expect((yield* Effect.provide(heard, senders[0]!)).sort((a, b) => a - b)).toEqual(all)
+    })
+  )
+
+  it.live("lets `wait` and `follow` stay with their run, and one call of `work` execute all runs", () =>
+    Effect.gen(function* () {
+      const open = yield* make
+      const journal = yield* open
+      let reads = 0
+      const find: typeof journal.find = (...given) =>
+        Effect.tap(journal.find(...given), () => Effect.sync(() => reads++))
+      const begun = <A, E, R>(reading: Effect.Effect<A, E, R>) =>
+        Effect.gen(function* () {
+          const before = reads
+          const fiber = yield* Effect.forkScoped(reading)
+          while (reads === before) yield* Effect.sleep(1)
+          return fiber
+        })
+      yield* Effect.gen(function* () {
+        yield* Effect.all([say(1), say(2), say(3)])
+        const waiting = yield* begun(Durable.wait(Talk, "t"))
+        const following = yield* begun(Stream.runCollect(Durable.follow(Talk, "t")))
+        yield* Durable.work(Layer.provide(Durable.layer(talk), Layer.effect(Durable.Journal, open)))
+        expect(yield* Fiber.join(waiting)).toEqual({ _tag: "Heard", payload: 1 })
+        expect(yield* Fiber.join(following)).toMatchObject([{ payload: "for 1" }, { payload: 1 }])
+        expect(yield* heard).toEqual([1, 2, 3])
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Talk), Layer.succeed(Durable.Journal, { ...journal, find }))))
+    })
+  )
+
+  it.live("starts anew right after `cancel`, and refuses to retry the former run", () =>
+    Effect.flatMap(processes, ({ worker }) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Talk, "first", { id: "t" })
+        yield* Durable.cancel(Talk, "t")
+        yield* say(1)
+        yield* Effect.exit(Durable.wait(Talk, "t"))
+        expect(yield* Durable.wait(Talk, "t")).toEqual({ _tag: "Heard", payload: 1 })
+        const [former] = yield* Durable.list(Talk, { status: "cancelled" })
+        expect(former!.id).toMatch(/^t~\d+$/)
+        expect((yield* Effect.flip(Durable.retry(Talk, former!.id))).message).toContain("another run with its id")
+      }).pipe(Effect.provide(worker))
+    )
+  )
+}
