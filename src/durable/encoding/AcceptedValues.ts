@@ -50,7 +50,11 @@ export class AcceptedValues {
 
   /** Encodes a value that takes the place of the last one with this name. */
   replace(name: string, codec: ValueCodec, value: unknown): string {
-    const text = this.encode(codec, value)
+    return this.replaceText(name, codec, this.encode(codec, value))
+  }
+
+  /** Does the same for a value that is encoded already. */
+  replaceText(name: string, codec: ValueCodec, text: string): string {
     if (!codec.hasRules()) return text
     const [last] = this.written.get(name) ?? []
     if (last?.[0] !== codec || last[1] !== text) this.written.set(name, last ? [[codec, text], last] : [[codec, text]])

@@ -18,6 +18,7 @@ import type { CellRecord } from "../../core/types/Store.ts"
 import { metadataCell, separateCell } from "../journal/names.ts"
 import { noteFunction, noteWork } from "./changedBySignals.ts"
 import type { Codecs } from "./codecs.ts"
+import { readValue } from "./lists/ListCache.ts"
 import { Author, DraftBesideWork, UnwrittenKey } from "./unwrittenChanges.ts"
 
 /** Values of some store `keys` as texts, with their version and the number of their visit. A key without a value was removed. */
@@ -81,7 +82,7 @@ export class StoreBuffer extends Map<string, unknown> {
     super()
     const initial = Record.filter(codecs.initialTexts ?? {}, (_, name) => !Object.hasOwn(kept, name))
     for (const [name, cell] of Object.entries(declared)) {
-      if (Object.hasOwn(kept, name)) super.set(name, codecs.cell(name).decode(kept[name]!))
+      if (Object.hasOwn(kept, name)) super.set(name, readValue(codecs.cell(name), kept, name))
       else if (isCell(cell)) super.set(name, initialOf(cell))
     }
     this.codecs = codecs

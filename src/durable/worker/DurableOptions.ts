@@ -23,7 +23,10 @@ export interface DurableOptions<M = ReadonlyArray<AnyMigration>> {
    * Default: 10.
    */
   readonly maxRecoveries?: number | undefined
-  /** Largest size of an encoded input, payload, signal or store value, in bytes, at least 1. Default: 1 MiB. */
+  /**
+   * Largest size of an encoded input, payload, signal or store value, in bytes, at least 1. A list in the store may grow by this size in one
+   * write, up to 16 times this size. Default: 1 MiB.
+   */
   readonly payloadLimit?: number | undefined
   /**
    * Whether each state receives its payload as the journal stores it. Default: `true`.

@@ -5,6 +5,7 @@
 import { Array, Cause, Effect, Latch, Record, Semaphore } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { sleepTowards } from "../../core/engine/time.ts"
+import { listCacheOf } from "../encoding/lists/ListCache.ts"
 import type { Journal, LoadedRun, Served } from "../journal/Journal.ts"
 
 /** Worker of one workflow, as the search needs it. */
@@ -190,7 +191,7 @@ export class Poller {
     now: number,
     limit: number
   ): Effect.Effect<ReadonlyArray<RunConsumer>, JournalUnavailable> {
-    const taking = Effect.flatMap(this.journal.take(servedBy(consumers), now, limit), (runs) => {
+    const taking = Effect.flatMap(listCacheOf(this.journal).take(servedBy(consumers), now, limit), (runs) => {
       const chosen = runs.map((run) => consumers.find((consumer) => serves(consumer, run))!)
       const admitted = [...new Set(chosen)].map((consumer) =>
         consumer.admit(runs.filter((_, at) => chosen[at] === consumer))

@@ -17,11 +17,14 @@ import type { RunResumed } from "../../../core/types/Event.ts"
 import { AcceptedValues, storedValues } from "../../encoding/AcceptedValues.ts"
 import { type EarlierVisits, readEarlier } from "../../encoding/earlierVisits.ts"
 import { writeLeft } from "../../encoding/leftVisit.ts"
+import { listCacheOf } from "../../encoding/lists/ListCache.ts"
+import { StoredLists } from "../../encoding/lists/StoredLists.ts"
 import { besideOldStore, type Migrated } from "../../encoding/migratedRun.ts"
 import { RunEncoder } from "../../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { withinSpan } from "../../encoding/startSpan.ts"
 import { StepsNotKept } from "../../journal/durableErrors.ts"
+import { stores } from "../../journal/features.ts"
 import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
 import { awaitingDecision, isCallee, isWorkedOn } from "../../journal/runStatus.ts"
 import type { ReadableRun } from "../../versions/Reader.ts"
@@ -65,6 +68,7 @@ export class Execution implements RunJournal {
   private readonly payload: unknown
   visit: CurrentVisit
   readonly cells: StoreBuffer
+  private readonly lists: StoredLists | undefined
   private readonly values: ReadBack
   readonly parts: VisitParts
   readonly earlier: EarlierVisits | undefined
@@ -104,6 +108,9 @@ export class Execution implements RunJournal {
     this.visit = new CurrentVisit(visit.seq, visit.at, node, { run: loaded, isNew, now: host.now(), migrated })
     this.resumed = whyResumed(loaded, this.visit)
     this.cells = cells
+    const mayAppend = machine.hasStore && stores(host.journal, "appends")
+    this.lists = mayAppend ? new StoredLists(graph.cells, codecs, listCacheOf(host.journal)) : undefined
+    this.lists?.load(loaded.cells, cells, migrated !== undefined)
     this.values = new ReadBack(codecs, inputReader(codecs, graph.start, loaded.input), visit)
     this.earlier = readEarlier(loaded, cells, (earlier) => isWait(host.code, earlier))
     this.doubts = new Doubts(host.code, this)
@@ -127,7 +134,7 @@ export class Execution implements RunJournal {
       () => storedValues(host.code.graph, loaded),
       () => this.seq
     )
-    this.encoder = new RunEncoder(this.run, codecs, host.options.payloadLimit, this.accepted)
+    this.encoder = new RunEncoder(this.run, codecs, host.options.payloadLimit, this.accepted, this.lists)
     this.waits = new Parking(host, this)
     this.promises = new AwaitedPromises(host, this)
     this.events = new KeptEvents(host, this)
@@ -333,6 +340,8 @@ export class Execution implements RunJournal {
       isStopping: host.isStopping
     })
     const { text, value } = this.encoder.payload(transition)
+    const warning = host.code.payloads.note(run, place, text, host.options.payloadLimit)
+    if (warning !== undefined) host.fork(Effect.logWarning(warning))
     const next = { place, payload: text, at, version: graph.version }
     // Only a delayed transition has notes. It makes the steps final when it takes effect.
     const forgotten = standing?.notes === undefined ? toForget : undefined
@@ -488,7 +497,8 @@ export class Execution implements RunJournal {
       cells: changed === undefined ? this.besideOldStore(stored) : { ...changed.cells, ...stored }
     }
     const all = this.finality.withCalls(forgotten ? forgetting(written, forgotten) : written)
-    return host.commitThen(all, run.hooks, (committed) => {
+    const appending = this.lists?.prepare(all)
+    return host.commitThen(appending?.change ?? all, run.hooks, (committed) => {
       if (committed === "Lost") {
         stop.reason = "lost"
         return Effect.interrupt
@@ -498,6 +508,7 @@ export class Execution implements RunJournal {
         this.inbox.putBack(calls)
         return Effect.andThen(this.inbox.readInbox, Effect.interrupt)
       }
+      appending?.written()
       if (forgotten !== undefined) this.finality.written(forgotten)
       if (changed?.taken?.length) host.fork(warnOfRemoved(this.loaded, changed.taken.length))
       this.status = standing?.status ?? this.status

@@ -6,6 +6,7 @@ import { Result } from "effect"
 import { copyOf, copyOrElse } from "../../../core/base/copyOf.ts"
 import type { StoredValues } from "../../../core/engine/model.ts"
 import type { Codecs } from "../../encoding/codecs.ts"
+import { readBack } from "../../encoding/lists/itemCodec.ts"
 import type { Visit } from "../../journal/Journal.ts"
 
 type Place = Pick<Visit, "place" | "payload">
@@ -63,9 +64,9 @@ export class ReadBack implements StoredValues {
 
   /** A value that cannot be stored stays as it is, and fails the run when it is written. */
   kept(key: string, value: unknown): unknown {
-    const { decode, rewrite } = this.codecs.cell(key)
+    const codec = this.codecs.cell(key)
     return Result.getOrElse(
-      Result.try(() => decode(rewrite(value))),
+      Result.try(() => readBack(codec, value)),
       () => copyOf(value)
     )
   }
