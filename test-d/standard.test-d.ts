@@ -1,7 +1,8 @@
 /** Programs with Zod and async functions need no copies and no filler. */
 import { Join, Rejected, Workflow } from "sluice"
 import type { Runs } from "sluice/promise"
-import { expectError, expectType } from "tsd"
+import type { AnyDefinition, SentSignal } from "sluice/types"
+import { expectAssignable, expectError, expectType } from "tsd"
 import { z } from "zod"
 
 const Prices = z.array(z.int())
@@ -51,3 +52,11 @@ expectType<Promise<void>>(batches.signal("b-1", { signal: "Stop" }))
 batches.signal("b-1", { signal: "Stop", payload: undefined, id: "once" })
 expectError(batches.signal("b-1", { signal: "Stop", payload: "now" }))
 expectError(batches.signal("b-1", { signal: "Note" }))
+
+// A `SentSignal` always has one, so generic code can copy and store it.
+const withId = <D extends AnyDefinition>(sent: SentSignal<D>): SentSignal<D> => ({ ...sent, id: "once" })
+const forward = <D extends AnyDefinition>(runs: Runs<D>, sent: SentSignal<D>) =>
+  runs.signal("b-1", { ...sent, id: "once" })
+declare const sent: SentSignal<typeof Batch>
+expectAssignable<{ readonly payload: unknown }>(withId<typeof Batch>(sent))
+forward(batches, sent)
