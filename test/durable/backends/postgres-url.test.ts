@@ -93,6 +93,7 @@ describe("a server that wants TLS, and has its own authority", () => {
     ["127.0.0.1/postgres?sslmode=verify-ca&sslrootcert=~/other.crt", unknown],
     ["localhost/postgres?sslrootcert=~/missing", /`sslrootcert` of the URL cannot be read \(ENOENT\)/],
     ["localhost/postgres?sslmode=required", /'required': write one of disable/],
+    ["localhost/postgres?sslmode=", /'': write one of disable/],
     ["localhost:1,localhost/postgres", /It takes one host/],
     [client, /`sslcert` and `sslkey`/],
     [`${client}&sslkey=~/postgres.key`, works],
@@ -115,6 +116,16 @@ describe("a server that wants TLS, and has its own authority", () => {
       expect(await outcome(PostgresJournal.layer({ url, ssl }))).toMatch(unknown)
     expect(await outcome(PostgresJournal.layer({ url, ssl: { cert, key, rejectUnauthorized: false } }))).toBe("works")
   })
+
+  it.each(["disable", "prefer", "no-verify", "require&uselibpqcompat=true"])(
+    "is checked by the `ca` of `ssl`, despite %s",
+    async (mode) => {
+      const ssl = { ca: readFileSync(join(cwd, "other.crt")) }
+      expect(await outcome(PostgresJournal.layer({ url: urlOf(`localhost/postgres?sslmode=${mode}`), ssl }))).toMatch(
+        unknown
+      )
+    }
+  )
 
   it.each(["", "?sslmode=verify-full&sslrootcert=~/ca.crt"])("is reached by the CLI with '%s'", async (query) => {
     const { from } = await Effect.runPromise(upgrade(urlOf(`localhost/postgres${query}`), newSchema(), true))

@@ -51,8 +51,8 @@ const waysOf = Effect.fnUntraced(function* (
   option: PgClientConfig["ssl"]
 ): Effect.fn.Return<readonly [Tls, Tls?], JournalUnavailable> {
   const { ssl, sslcert, sslcrl, sslkey, sslmode, sslpassword, sslrootcert, uselibpqcompat } = parameters
-  const named = sslmode ?? (ssl && (shortModes[ssl] ?? ssl))
-  const mode = named || (sslrootcert || sslkey ? "verify-full" : "allow")
+  const named = sslmode ?? (ssl ? (shortModes[ssl] ?? ssl) : undefined)
+  const mode = named ?? (sslrootcert || sslkey ? "verify-full" : "allow")
   if (!modes.includes(mode))
     return yield* refuse(`The URL has the \`sslmode\` '${mode}': write one of ${modes.join(", ")}`)
   if (option === false || (mode === "disable" && !option)) return [false]
@@ -75,7 +75,7 @@ const waysOf = Effect.fnUntraced(function* (
     })
   const isOptional = !option && (mode === "allow" || mode === "prefer")
   const isAsInPsql = mode === "require" && uselibpqcompat === "true"
-  const trustsAll = mode === "no-verify" || ((isOptional || isAsInPsql) && !given.ca && !sslrootcert)
+  const trustsAll = (mode === "no-verify" && !own.ca) || ((isOptional || isAsInPsql) && !given.ca && !sslrootcert)
   // A public authority gives a certificate to the owner of any name.
   const takesAnyName = (mode === "verify-ca" || isAsInPsql) && Boolean(given.ca)
   const tls: ConnectionOptions = {
