@@ -2,7 +2,7 @@
  * The async context of durable runs. It has nothing of a request: a run would have its tenant or transaction, but only until a restart. It
  * marks the async functions of a run, which have no fiber that could.
  */
-import { type Fiber, Result } from "effect"
+import { type Context, Effect, Fiber, Result } from "effect"
 
 /** Forks a fiber within an async context. */
 type InContext = <F extends Fiber.Fiber<unknown, unknown>>(fork: () => F) => F
@@ -56,15 +56,27 @@ const empty: Resource | undefined = /* @__PURE__ */ (() => {
 const emptyIfUsable = (): Resource | undefined =>
   Result.getOrUndefined(Result.try(() => empty?.runInAsyncScope(() => empty)))
 
-/** Returns the async context for the runs of a workflow. A runtime without `node:async_hooks` has none. */
-export const contextOfRuns = (workflow: string, from: "present" | "empty"): InContext => {
+/** Executes an Effect without the `AsyncLocalStorage` of its caller. The fibers that it starts have none either. */
+export const inEmptyContext = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
+  Effect.contextWith((services: Context.Context<R>) => {
+    const base = emptyIfUsable()
+    if (base === undefined) return effect
+    const fork = () => within(base)(() => Effect.runForkWith(services)(effect))
+    return Effect.acquireUseRelease(Effect.sync(fork), Fiber.join, Fiber.interrupt)
+  })
+
+/** Before Node 24, `enterWith` changes the resource. With one for each fork, a fiber cannot change the context of later ones. */
+const within = (base: Resource): InContext => {
+  const { AsyncResource } = hooksOf()!
+  return (fork) => base.runInAsyncScope(() => new AsyncResource("sluice/Run").runInAsyncScope(fork))
+}
+
+/** Captures the present async context, for the runs of a workflow. A runtime without `node:async_hooks` has none. */
+export const contextOfRuns = (workflow: string): InContext => {
   const hooks = hooksOf()
   if (hooks?.AsyncResource === undefined) return (fork) => fork()
   const { AsyncLocalStorage, AsyncResource } = hooks
-  const base = (from === "empty" ? emptyIfUsable() : undefined) ?? new AsyncResource("sluice/Worker")
-  // Before Node 24, `enterWith` changes the resource. With one for each call, a run cannot change the context of later runs.
-  const inContext: InContext = (fork) =>
-    base.runInAsyncScope(() => new AsyncResource("sluice/Run").runInAsyncScope(fork))
+  const inContext = within(new AsyncResource("sluice/Worker"))
   // Before Node 24, an `AsyncLocalStorage` makes each `await` of the process three times as slow.
   if (Number.parseInt(processOf()?.versions?.node ?? "0", 10) < 24) return inContext
   marks ??= new AsyncLocalStorage()

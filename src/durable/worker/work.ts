@@ -4,7 +4,7 @@ import { InvalidOptions } from "../../core/base/Errors.ts"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../core/base/numbersAndTimes.ts"
 import { lastInstant } from "../../core/engine/time.ts"
-import { presentWorkflow } from "./asyncContext.ts"
+import { inEmptyContext, presentWorkflow } from "./asyncContext.ts"
 import { lastBegin, lastEnd, Invocation, WithinRun } from "./Invocation.ts"
 
 /**
@@ -53,6 +53,14 @@ export const work = <A, E, R>(
       began,
       timeout: Duration.toMillis(timeout ?? Duration.infinity)
     }
+    return yield* inEmptyContext(doDue(layer, invocation))
+  })
+
+const doDue = <A, E, R>(
+  layer: Layer.Layer<A, E, R>,
+  invocation: Invocation
+): Effect.Effect<DateTime.Utc | undefined, E | JournalUnavailable, R> =>
+  Effect.gen(function* () {
     const { jobs, workers } = invocation
     // A Layer that the caller has built already would start no workers.
     yield* Effect.timeoutOrElse(Effect.provideService(Layer.build(Layer.fresh(layer)), Invocation, invocation), {
