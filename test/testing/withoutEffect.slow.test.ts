@@ -16,11 +16,21 @@ describe("a crash test with functions", () => {
   it.each<[string, () => unknown]>([
     ["a number", async () => ledger.length],
     ["the ledger itself", () => ledger],
+    ["an iterator", () => ledger.values()],
     ["the whole bank", () => bank]
   ])("sees a double payment in %s", async (_, effects) => {
     const report = await toPromise(Testing.crashes(careless, 5, { effects, reset }))
     expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
     expect(report.crashes.some(({ isSame }) => isSame)).toBe(true)
+  })
+
+  it.each<[string, () => unknown]>([
+    ["nothing", () => {}],
+    ["a function", () => ledger.values],
+    ["a Promise", () => ({ paid: Promise.resolve(ledger) })],
+    ["a `Bank` without public fields", () => new (class Bank {})()]
+  ])("refuses %s as a ledger", async (what, effects) => {
+    await expect(toPromise(Testing.crashes(careless, 5, { effects, reset }))).rejects.toThrow(`has returned ${what}`)
   })
 
   it("names `reset` if every run differs", async () => {
