@@ -55,13 +55,19 @@ export const whyStill = (
 /** Largest number of blocked runs of a workflow that are searched for callees. */
 const mostBlocked = 1000
 
-/** Says which callee of the present visit of a run is blocked, if any. It takes a read for each called workflow, so lists go without it. */
-export const blockedCallee = (
+/** Largest number of callees of a workflow that are read to find an overdue function. */
+const mostRead = 10
+
+/**
+ * Says which callee of the present visit of a run is blocked, or waits for an overdue function. It takes further reads, so lists go without
+ * it.
+ */
+export const stalledCallee = (
   journal: Journal,
   { parts, status }: LoadedRun
 ): Effect.Effect<string | undefined, JournalUnavailable> =>
   Effect.gen(function* () {
-    if (status !== "running" && status !== "waiting") return undefined
+    if (status !== "running" && status !== "waiting" && status !== "undoing") return undefined
     const calls = parts.flatMap(({ kind, ...part }) =>
       kind === "run" && !isEncoded(part.value) ? calledRunOf({ ...part, kind }) : []
     )
@@ -72,6 +78,11 @@ export const blockedCallee = (
       const callee = blocked.findLast(({ id }) => ids.has(id))
       if (callee !== undefined)
         return `its child workflow '${callee.id}' of '${workflow}' is blocked: retry or cancel that run`
+      for (const id of Array.takeRight(ids, mostRead)) {
+        const run = yield* journal.find(workflow, id)
+        const overdue = run !== undefined && isWorkedOn(run) ? readOverdue(run) : undefined
+        if (overdue !== undefined) return `its child workflow '${id}' of '${workflow}' is stalled: ${overdue}`
+      }
     }
     return undefined
   })

@@ -34,6 +34,7 @@ import { publishLimits } from "./maintenance/limits.ts"
 import { OldVisits } from "./maintenance/retention.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { Poller } from "./Poller.ts"
+import { ShutdownTime } from "./ShutdownTime.ts"
 import { awaitStragglers } from "./stragglers.ts"
 import { Transfers } from "./Transfers.ts"
 import { WorkerGroup } from "./WorkerGroup.ts"
@@ -206,7 +207,7 @@ export class Worker implements Host {
       const invocation = Context.get(context, Invocation)
       this.invocation = invocation
       const fork = Effect.runForkWith(Context.add(Context.omit(Invocation)(context), WithinRun, graph.name))
-      const inContext = contextOfRuns(graph.name, invocation === undefined ? "present" : "empty")
+      const inContext = contextOfRuns(graph.name)
       this.fork = (effect) => inContext(() => fork(effect))
       const { workers } = this
       workers.all.add(this)
@@ -215,7 +216,7 @@ export class Worker implements Host {
       const turn = yield* Effect.acquireRelease(Scope.make(), (scope, exit) => Scope.close(scope, exit))
       yield* Effect.addFinalizer(() =>
         Effect.ensuring(
-          this.stop(this.options.stopWithin),
+          this.stop(this.options.stopWithin ?? Context.get(context, ShutdownTime)()),
           Effect.sync(() => workers.all.delete(this))
         )
       )

@@ -12,8 +12,8 @@ import type { Keep } from "./maintenance/retention.ts"
 export interface WorkerOptions {
   /** Largest number of runs that execute at once. */
   readonly concurrency: number
-  /** Time that runs have to end their present steps when the process stops. */
-  readonly stopWithin: Duration.Duration
+  /** Time that runs have to end their present steps when the process stops. Default: `ShutdownTime`. */
+  readonly stopWithin: Duration.Duration | undefined
   /** Largest number of recoveries of a run in one visit. A run with more is blocked. */
   readonly maxRecoveries: number
   readonly migrations: ReadonlyArray<AnyMigration>
@@ -51,13 +51,13 @@ export const settingsOf = ({
   migrations = [],
   payloadLimit = usualPayloadLimit,
   readBack = true,
-  stopWithin = "30 seconds",
+  stopWithin,
   shutdownTimeout = stopWithin
 }: DurableOptions): WorkerOptions => {
   const { cancelled = "30 days", done = "30 days", failed = Duration.infinity, undone = "30 days" } = keep
   return {
     ...{ concurrency, maxRecoveries, migrations, payloadLimit, readBack, visits: keep.visits },
-    stopWithin: Duration.fromInputUnsafe(shutdownTimeout),
+    stopWithin: shutdownTimeout === undefined ? undefined : Duration.fromInputUnsafe(shutdownTimeout),
     keep: Record.map({ cancelled, done, failed, undone }, (kept) => Duration.fromInputUnsafe(kept))
   }
 }
