@@ -46,6 +46,15 @@ export const work = <A, E, R>(
     const outer = (yield* WithinRun) ?? presentWorkflow()
     if (outer !== undefined)
       refuse(`it is called within a run of workflow '${outer}': call it outside of handlers, where the program begins`)
+    return yield* inEmptyContext(workInContext(layer, timeout))
+  })
+
+/** `work` with the `AsyncLocalStorage` of its caller. That of an alarm belongs to its object, and to no request. */
+export const workInContext = <A, E, R>(
+  layer: Layer.Layer<A, E, R>,
+  timeout?: Duration.Input
+): Effect.Effect<DateTime.Utc | undefined, E | JournalUnavailable, R> =>
+  Effect.gen(function* () {
     const began = yield* Clock.currentTimeMillis
     const invocation: Invocation = {
       workers: [],
@@ -53,14 +62,6 @@ export const work = <A, E, R>(
       began,
       timeout: Duration.toMillis(timeout ?? Duration.infinity)
     }
-    return yield* inEmptyContext(doDue(layer, invocation))
-  })
-
-const doDue = <A, E, R>(
-  layer: Layer.Layer<A, E, R>,
-  invocation: Invocation
-): Effect.Effect<DateTime.Utc | undefined, E | JournalUnavailable, R> =>
-  Effect.gen(function* () {
     const { jobs, workers } = invocation
     // A Layer that the caller has built already would start no workers.
     yield* Effect.timeoutOrElse(Effect.provideService(Layer.build(Layer.fresh(layer)), Invocation, invocation), {

@@ -7,7 +7,7 @@ import type { ObjectAnswer, ObjectCall } from "../../durable/backends/cloudflare
 import { type ObjectStorage, type OpenStorage, openStorage } from "../../durable/backends/cloudflare/storage.ts"
 import { type Codecs, codecProblems } from "../../durable/journal/encodedJournal.ts"
 import { Journal } from "../../durable/journal/Journal.ts"
-import { work } from "../../durable/worker/work.ts"
+import { workInContext } from "../../durable/worker/work.ts"
 import { type AnyLayers, inOrder } from "../../promise/provide.ts"
 import { Alarm } from "./Alarm.ts"
 
@@ -31,7 +31,7 @@ export class Tenant {
     const { layers, logging, storage } = options
     const working = Effect.suspend(() => {
       const { journal, whenDeleted } = this.open()
-      const due = Effect.provideService(work(inOrder(layers())), Journal, givingWay(journal, storage))
+      const due = Effect.provideService(workInContext(inOrder(layers())), Journal, givingWay(journal, storage))
       return Effect.raceFirst(due, Effect.as(whenDeleted, undefined))
     })
     const next = Effect.matchCauseEffect(working, {
