@@ -5,6 +5,7 @@ import { type LimitInput, toLimit } from "../../core/base/numbersAndTimes.ts"
 import { type Answered, StayResult } from "../../core/engine/contexts.ts"
 import type { Targets, Transition } from "../../core/engine/model.ts"
 import { instantOf } from "../../core/engine/time.ts"
+import { onceEvents } from "../journal/names.ts"
 import type { AcceptedValues } from "./AcceptedValues.ts"
 import type { Codecs, ValueCodec, Write } from "./codecs.ts"
 
@@ -51,7 +52,7 @@ export const readResult = (
   answered: string | undefined,
   accepted?: AcceptedValues
 ): { readonly result: OnceResult; readonly changes: Changes } => {
-  const { "": text, ...changes }: Changes = JSON.parse(cells)
+  const { "": text, [onceEvents]: _, ...changes }: Changes = JSON.parse(cells)
   const read = (codec: ValueCodec, text: string): unknown => {
     accepted?.addResult(codec, text)
     return codec.decode(text)

@@ -51,6 +51,9 @@ export const overdueCell = "overdue function"
 /** Entry with the last payload of a kept event. */
 export const eventCell = (name: string): string => `event ${name}`
 
+/** Name under which a result of `Durable.once` has its events for the stream. No event has an empty name. */
+export const onceEvents: string = eventCell("")
+
 /** Entry with the name of the operator of an action. */
 export const actionCell = (at: number, action: string): string => `action ${at} ${action}`
 

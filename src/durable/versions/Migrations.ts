@@ -15,7 +15,7 @@ import type { Changes, StoredResult } from "../encoding/onceResult.ts"
 import type { SeparateStore } from "../encoding/runStore.ts"
 import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
-import { isReservedCell, metadataCell, separateCell } from "../journal/names.ts"
+import { isReservedCell, metadataCell, separateCell, onceEvents } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */
@@ -104,7 +104,7 @@ export class Migrations {
 
   /** Converts a result of `once` in a run of an older version, unless it fits the present one. A row does not contain its version. */
   result(stored: StoredResult, version: number): StoredResult {
-    const { "": reply, ...changes }: Changes = JSON.parse(stored.cells)
+    const { "": reply, [onceEvents]: events, ...changes }: Changes = JSON.parse(stored.cells)
     const values = Record.filter(changes, Predicate.isString)
     const read = Result.try(() => {
       if (stored.target !== "") this.codecs.payload(stored.target).decode(stored.payload)
@@ -116,7 +116,12 @@ export class Migrations {
       const { payload, place } = stored.target === "" ? visit : this.visit(visit)
       const converted = this.from(version).reduce((values, step) => step.cells(values), values)
       const removed = Record.filter(changes, Predicate.isNull)
-      return { ...stored, target: place, payload, cells: JSON.stringify({ ...removed, ...converted, "": reply }) }
+      return {
+        ...stored,
+        target: place,
+        payload,
+        cells: JSON.stringify({ ...removed, ...converted, "": reply, [onceEvents]: events })
+      }
     }
     // No migration converts the payload of an exit.
     return Result.getOrElse(Result.try(convert), () => stored)

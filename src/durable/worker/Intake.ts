@@ -30,6 +30,7 @@ import { describeLost } from "./LostRuns.ts"
 import { describePoison } from "./PoisonRuns.ts"
 import type { PoisonRuns } from "./PoisonRuns.ts"
 import type { Admitted, RunConsumer } from "./Poller.ts"
+import { discardingLeft } from "./stream/leftGroups.ts"
 import { terminateCallees } from "./undo/stepsToUndo.ts"
 import { statusOfUnread } from "./undo/terminated.ts"
 import type { Transfers } from "./Transfers.ts"
@@ -272,8 +273,12 @@ export class Intake implements RunConsumer {
     if (isTerminated) {
       const commands = run.inbox.filter((message) => !isSignal(message))
       const cells = Object.fromEntries(commands.flatMap((message) => Object.entries(cellOfMessage(message))))
-      const ending = Effect.flatMap(statusOfUnread(this.worker, run, since), (standing) =>
-        this.write(run, { standing, taken: commands.map(({ n }) => n), cells })
+      const reading = Effect.zip(
+        statusOfUnread(this.worker, run, since),
+        this.waitFor(discardingLeft(this.worker.journal, run))
+      )
+      const ending = Effect.flatMap(reading, ([standing, batch]) =>
+        this.write(run, { standing, taken: commands.map(({ n }) => n), cells, batch })
       )
       const ended = this.transfer(Effect.andThen(ending, reportLeftOver(this.worker, run)))
       this.worker.fork(Effect.andThen(terminateCallees(this.worker, run.key), ended))

@@ -17,9 +17,11 @@ import type {
   SignalError,
   SignalName,
   SignalPayload,
+  StreamedEvents,
   WorkflowName
 } from "../../core/types/Table.ts"
 import type { AnyVisit, Run, Visit, VisitUnread } from "../../durable/client/DurableRun.ts"
+import type { StreamEntry, StreamOptions } from "../../durable/client/StreamEntry.ts"
 import type { RunNotReady, VisitNotFound } from "../../durable/journal/durableErrors.ts"
 import type { HistoryQuery, HttpEvent, ListedRun, ListedVisit, ListQuery, RunPage, StartRequest } from "./HttpData.ts"
 
@@ -35,11 +37,14 @@ export interface HttpGroup<
   Name extends string = WorkflowName<D>,
   Endpoints extends string = string,
   ShowData extends boolean = true
-> extends HttpApiGroup.HttpApiGroup<Name, Exposed<FixedEndpoint<D, ShowData> | SignalEndpoint<D>, Endpoints>> {}
+> extends HttpApiGroup.HttpApiGroup<
+    Name,
+    Exposed<FixedEndpoint<D, ShowData> | SignalEndpoint<D>, OnRequest | StreamEndpoint<D>, Endpoints>
+  > {}
 
-type Exposed<All, Names extends string> = string extends Names
+type Exposed<All, Others, Names extends string> = string extends Names
   ? All
-  : Extract<All | OnRequest, { readonly identifier: IdentifierOf<Names> }>
+  : Extract<All | Others, { readonly identifier: IdentifierOf<Names> }>
 
 /** The endpoints that a group has only if `endpoints` names them. */
 type OnRequest =
@@ -53,7 +58,7 @@ type IdentifierOf<Name extends string> = Name extends "signals"
     : Name
 
 type FixedEndpoint<D extends AnyDefinition, ShowData extends boolean> = [ShowData] extends [true]
-  ? Answering<D, Run<D>, Visit<D>, ListedVisit<D>, HttpEvent<D>>
+  ? Answering<D, Run<D>, Visit<D>, ListedVisit<D>, HttpEvent<D>> | StreamEndpoint<D>
   : Answering<D, ListedRun<D>, VisitWithoutData<D>, VisitWithoutData<D>, EventWithoutData<D>>
 
 type VisitWithoutData<D extends AnyDefinition> = (AnyVisit & { readonly state: PlaceName<D> }) | VisitUnread
@@ -134,6 +139,21 @@ type EventsEndpoint<Event> = HttpApiEndpoint.HttpApiEndpoint<
   Codec<RunNotFound | JournalUnavailable>,
   HttpApiMiddleware.ProblemDetails
 >
+
+type StreamEndpoint<D extends AnyDefinition> = [keyof StreamedEvents<D>] extends [never]
+  ? never
+  : HttpApiEndpoint.HttpApiEndpoint<
+      "stream",
+      "GET",
+      string,
+      Codec<ById>,
+      Codec<StreamOptions>,
+      never,
+      never,
+      HttpApiSchema.StreamSse<HttpApiSchema.SseEventFromData<Codec<StreamEntry<D>>>, Schema.Never, StreamEntry<D>>,
+      Codec<RunNotFound | JournalUnavailable>,
+      HttpApiMiddleware.ProblemDetails
+    >
 
 // An endpoint has `never` in place of a missing schema.
 type CodecOf<T> = [T] extends [never] ? never : Codec<T>

@@ -1,7 +1,7 @@
 /** Schemas that a definition declares, with names for the OpenAPI document. */
 
 import { Effect, Function, Schema, SchemaAST } from "effect"
-import type { Graph } from "../../core/graph/Graph.ts"
+import type { Graph, GraphEvent } from "../../core/graph/Graph.ts"
 import { withoutRules } from "../../core/graph/rules/rules.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
@@ -49,6 +49,10 @@ const valuesOf = (name: string, schemas: ReadonlyArray<readonly [name: string, s
   )
   return named(name, Schema.Struct(Object.fromEntries(fields))).pipe(Schema.withDecodingDefaultKey(Effect.succeed({})))
 }
+
+/** Returns the payload schema of an event, for display. */
+export const shownEventOf = (graph: Graph, { name, payload }: GraphEvent): Schema.Top =>
+  shownOf(declared(`${graph.name}${name}Event`, payload))
 
 /** Returns the declared payload schema of a state or exit. */
 export const payloadOf = (graph: Graph, place: string): Schema.Top => payloadsOf(graph).get(place)!.given

@@ -3,8 +3,9 @@ import { Function, Record, Schema, SchemaTransformation } from "effect"
 import { runStatuses } from "../../core/base/status.ts"
 import type { Graph, GraphPlace } from "../../core/graph/Graph.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
+import type { AnyEntry } from "../../durable/client/readStream.ts"
 import type { HttpEvent } from "./HttpData.ts"
-import { dataFields, named, shownPayloadOf, tagFields } from "./payloadSchemas.ts"
+import { dataFields, named, shownEventOf, shownPayloadOf, tagFields } from "./payloadSchemas.ts"
 
 const Time = Schema.String.annotate({ format: "date-time" }).pipe(
   Schema.decodeTo(Schema.DateTimeUtc, SchemaTransformation.dateTimeUtcFromString)
@@ -105,6 +106,19 @@ const visits = (graph: Graph, name: string, data: (payload: Schema.Top) => Schem
   })
   return named(`${graph.name}${name}`, Schema.Union([...members, visit({ ...unread, stored })]))
 }
+
+/** Returns the JSON schema of an entry in the stream of a run. An unread event has no payload, as the definition does not say what to hide. */
+export const entryOf = Function.memoize((graph: Graph): Schema.Codec<AnyEntry, unknown> => {
+  const entry = (tag: AnyEntry["_tag"], fields?: Schema.Struct.Fields) =>
+    Schema.Struct({ _tag: Schema.Literal(tag), n: Schema.Int, group: Schema.Int, ...fields })
+  const events = graph.events
+    .filter(({ isStreamed }) => isStreamed)
+    .map((event) => entry("Emitted", { event: Schema.Literal(event.name), payload: shownEventOf(graph, event) }))
+  const unread = entry("Emitted", { event: Schema.Undefined, stored: Schema.Struct({ event: Schema.String }) })
+  const all = named(`${graph.name}StreamEntry`, Schema.Union([...events, unread, entry("Kept"), entry("Discarded")]))
+  // The schemas of stored values need no services.
+  return Schema.toCodecJson(all) as Schema.Top as Schema.Codec<AnyEntry, unknown>
+})
 
 /** Schema of an event, with the types before and after encoding. */
 export interface EventSchema

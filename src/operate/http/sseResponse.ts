@@ -1,6 +1,7 @@
 /** Responses with server-sent events. They reach the client at once, even through a proxy with default settings. */
-import { Stream } from "effect"
+import { Schedule, Stream } from "effect"
 import { HttpServerResponse } from "effect/http"
+import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
 const headers = {
   // A proxy that compresses a response would collect it first.
@@ -13,6 +14,11 @@ const headers = {
 
 /** Comments that clients ignore. They keep the connection open, because proxies close a connection that is silent for a minute. */
 const heartbeats = Stream.map(Stream.tick("15 seconds"), () => ":\n\n")
+
+/** Schedule for a stream that outlasts an outage of its journal. */
+export const whileUnavailable = Schedule.spaced("1 second").pipe(
+  Schedule.while(({ input }: { readonly input: unknown }) => input instanceof JournalUnavailable)
+)
 
 /** Returns a response with server-sent events, given their texts. */
 export const eventStream = <E>(texts: Stream.Stream<string, E>): HttpServerResponse.HttpServerResponse =>

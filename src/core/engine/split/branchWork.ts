@@ -69,6 +69,7 @@ export class BranchWork {
   ended(branch: Branch, exit: Exit.Exit<unknown, unknown>, isLate: boolean): void {
     const begun = this.unfinished.get(branch)
     this.hasLate ||= isLate
+    if (isLate || Exit.isFailure(exit)) this.visit.runtime.stream?.discardBranch(this.visit.frame, branch.named)
     if (begun === undefined) return
     // A cancelled callee has undone its steps, or shows itself what it owes. That is no reason to undo the other branches.
     const isCancelled = Exit.isFailure(exit) && !branch.kind.unfinished && exit.cause.reasons.some(isCancellation)
@@ -192,6 +193,7 @@ export class BranchWork {
     const known = parts.valueOf(run.keys.generationOf(named, visit.frame))
     if (Option.isSome(known)) {
       const { key, value } = known.value
+      run.stream?.reuse(visit.frame, named, key)
       if (kind.calls) parts.completeCall(named, visit.frame)
       return tapEffect(Exit.succeed(value), () => complete(value, key))
     }

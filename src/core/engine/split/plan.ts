@@ -160,5 +160,11 @@ const fanOut = (
       if (all === undefined) return new FanOut(plan, visit, parent, branches).run()
       return Effect.flatMap(all, (all) => new FanOut(plan, visit, parent, all).run())
     })
-  return plan.compensated || plan.listens ? (visit) => allOrNothing(visit, fan) : fan
+  if (plan.compensated || plan.listens) return (visit) => allOrNothing(visit, fan)
+  return (visit) => {
+    const { stream } = visit.runtime
+    return stream === undefined
+      ? fan(visit)
+      : Effect.tapCause(fan(visit), () => Effect.succeed(stream.discard(visit.frame)))
+  }
 }

@@ -85,6 +85,7 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
           draft,
           generation: call.name === undefined ? undefined : keys.generationOf(undefined, frame)
         })
+      run.stream?.stay(frame)
       isFinal = true
       const parks = call.stays(result)
       return journal === undefined || parks ? Effect.succeed(result) : Effect.as(journal.inbox.write, result)

@@ -12,6 +12,7 @@ import { Run } from "../../../core/engine/run/Run.ts"
 import { start, startUnwinding } from "../../../core/engine/run/start.ts"
 import { reportFailed } from "../../../core/engine/run/unhandledFailures.ts"
 import { type NotesData, Parked, readNotes } from "../../../core/engine/waits/notes.ts"
+import { hasStream } from "../../../core/graph/Graph.ts"
 import type { Address } from "../../../core/graph/Spec.ts"
 import type { RunResumed } from "../../../core/types/Event.ts"
 import { AcceptedValues, storedValues } from "../../encoding/AcceptedValues.ts"
@@ -32,6 +33,7 @@ import type { Host } from "../Host.ts"
 import { reportLeftOver, warnOfRemoved } from "../leftOver.ts"
 import { markRecorded } from "../once/OnceResults.ts"
 import { recoverCommitted } from "../once/onceRecovered.ts"
+import { RunStream } from "../stream/RunStream.ts"
 import { Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
 import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
 import { rollbackOf } from "../undo/terminated.ts"
@@ -78,6 +80,7 @@ export class Execution implements RunJournal {
   readonly encoder: RunEncoder
   readonly waits: Parking
   readonly events: KeptEvents
+  readonly stream: RunStream | undefined
   readonly finality: Finality
   readonly stop: Stop = new Stop()
   readonly promises: AwaitedPromises
@@ -116,12 +119,14 @@ export class Execution implements RunJournal {
     this.doubts = new Doubts(host.code, this)
     this.payload = payload
     const timeout = deadline === undefined ? undefined : Duration.millis(deadline - startedAt)
+    this.stream = loaded.stream !== undefined || hasStream(graph) ? new RunStream(host, this) : undefined
     const settings = {
       id,
       timeout,
       compensationTimeout,
       journal: this,
       stored: this.values,
+      stream: this.stream,
       clock: host.clock,
       timing: new DurableTiming(this),
       undoLog: new VisitUndoLog(this),
@@ -162,7 +167,10 @@ export class Execution implements RunJournal {
     this.over = over
     const clearing = this.promises.forgetEarlier()
     if (clearing !== undefined) this.host.fork(clearing)
-    const beginning = Effect.suspend(() => this.begin())
+    const beginning = Effect.suspend(() => {
+      const recovering = this.stream?.recover()
+      return recovering === undefined ? this.begin() : Effect.flatMap(recovering, () => this.begin())
+    })
     // The context of the Layer has the services that handlers need.
     const begun = Effect.provideService(beginning, PromiseWatch, this.promises) as Effect.Effect<unknown, unknown>
     const { trace } = this.loaded
@@ -498,7 +506,7 @@ export class Execution implements RunJournal {
     }
     const all = this.finality.withCalls(forgotten ? forgetting(written, forgotten) : written)
     const appending = this.lists?.prepare(all)
-    return host.commitThen(appending?.change ?? all, run.hooks, (committed) => {
+    return (this.stream ?? host).commitThen(appending?.change ?? all, run.hooks, (committed) => {
       if (committed === "Lost") {
         stop.reason = "lost"
         return Effect.interrupt

@@ -8,7 +8,7 @@ import { copyOf } from "../../../core/base/copyOf.ts"
 import { isPromise } from "../../../core/engine/call/Awaiting.ts"
 import { innerStoreOf } from "../../../core/engine/call/callStore.ts"
 import { StayResult } from "../../../core/engine/contexts.ts"
-import type { RunJournal, Targets } from "../../../core/engine/model.ts"
+import type { Emit, RunJournal, Targets } from "../../../core/engine/model.ts"
 import { ignoreRejection, tagOf, toEffect } from "../../../core/engine/result.ts"
 import { repeaterOf } from "../../../core/engine/run/durableCaller.ts"
 import { type Run, runOf } from "../../../core/engine/run/Run.ts"
@@ -28,6 +28,7 @@ import { withTransaction } from "../../journal/transaction.ts"
 import { backoff, whenAvailable } from "../../journal/whenAvailable.ts"
 import type { Execution } from "../execution/Execution.ts"
 import { noteUse, OnceResults } from "./OnceResults.ts"
+import { OnceEvents } from "./onceEvents.ts"
 import { isCountedTime, mayRepeat, needOf, type Progress, signalOfKey } from "./onceNeeds.ts"
 import { onceFunctions } from "./onceRecovered.ts"
 import { blockForDecision, earlierResult, workWithKey } from "./onceRepeated.ts"
@@ -50,6 +51,8 @@ interface OnceContext {
   readonly run: RunInfo
   readonly store: AnyStore
   readonly to: Targets
+  /** Absent in a compensation. */
+  readonly emit?: Emit
 }
 
 const notInTransaction =
@@ -177,12 +180,15 @@ export const once = <Context extends object, Out = Unchecked>(
   noteUse()
   const inTransaction = (context: Context) => {
     // The types of the task describe what its function returns and needs. The context has these parts in every task.
-    const { run, store, to } = context as unknown as OnceContext
+    const { emit, run, store, to } = context as unknown as OnceContext
     const running = runOf({ store })
     const step = `State '${running.state}' of run '${running.id}' (workflow '${running.workflow}')`
+    // The engine does not know the type of the journal of a run.
+    const journal = running.journal as Execution | undefined
+    const events = journal?.stream && emit && new OnceEvents(running.machine.graph, journal.stream, emit)
     const calling = Effect.suspend(() => {
-      const result =
-        Object.prototype.toString.call(work) === "[object AsyncFunction]" ? Promise.resolve() : work(context)
+      const given = events === undefined ? context : { ...context, emit: events.record() }
+      const result = Object.prototype.toString.call(work) === "[object AsyncFunction]" ? Promise.resolve() : work(given)
       if (!isPromise(result)) return toEffect(result)
       ignoreRejection(result)
       throw new Error(`${step} gives \`Durable.once\` a function that returns a Promise, but ${notInTransaction}`)
@@ -190,8 +196,6 @@ export const once = <Context extends object, Out = Unchecked>(
     if ("workKey" in run) return undoOnce({ run, store }, calling) as never
     const { key } = run
     const { machine, seq } = running
-    // The engine does not know the type of the journal of a run.
-    const journal = running.journal as Execution | undefined
     // The id alone is not unique: another workflow may have a run with it, and a deleted run may have had it.
     const origin = running.keys.workOrigin
     const codecs = codecsOf(machine.graph)
@@ -328,7 +332,7 @@ export const once = <Context extends object, Out = Unchecked>(
       const written = Object.keys(machine.graph.cells).filter((name) => isChanged(codecs, name, before, values))
       const stored = writeResult(
         chosen,
-        textsOf(values, written),
+        { ...textsOf(values, written), ...events?.entry },
         codecs,
         answered,
         yield* Clock.currentTimeMillis,
@@ -380,6 +384,7 @@ export const once = <Context extends object, Out = Unchecked>(
       if (moved !== undefined && repeater === running)
         deleteLater(sql, { ...moved, need: needOf(running, moved.key, isOnlyRecord(moved.key)) })
       keep(chosen)
+      if (events !== undefined) yield* events.emitAll(stored)
       return chosen
     })
     return SqlClient.SqlClient.use((sql) =>

@@ -1,0 +1,31 @@
+/** Reports the end of a function, whatever form its result has. */
+import { Effect, Exit } from "effect"
+import { Awaiting, type Observe } from "../../../core/engine/call/Awaiting.ts"
+import { isExit } from "../../../core/engine/effectInternals.ts"
+import { type EffectGenerator, isEffect, isGenerator } from "../../../core/engine/result.ts"
+import type { AnyEffect } from "../../../core/graph/Spec.ts"
+
+/**
+ * Returns the result for the engine. The interruption of an Effect is not reported: a finalizer around it would let an interruption come
+ * between its transition and the compensation of that. Whatever interrupts a function also discards its frame, or ends its visit.
+ */
+export const observeResult = (result: unknown, observe: Observe): unknown => {
+  if (result instanceof Awaiting) return result.observedBy(observe)
+  if (isGenerator(result)) return observing(result, observe)
+  if (isEffect(result)) return isExit(result) ? observe(result) : observing(only(result), observe)
+  observe(Exit.succeed(result))
+  return result
+}
+
+function* only(effect: AnyEffect): EffectGenerator {
+  return yield effect
+}
+
+function* observing(generator: EffectGenerator, observe: Observe): EffectGenerator {
+  const orReport = Effect.catchCause((cause) => observe(Exit.failCause(cause)))
+  let state = generator.next()
+  // The engine refuses anything but an Effect.
+  while (!state.done) state = generator.next(yield isEffect(state.value) ? orReport(state.value) : state.value)
+  observe(Exit.succeed(state.value))
+  return state.value
+}

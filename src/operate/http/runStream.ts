@@ -1,0 +1,56 @@
+/** The stream of a run, as server-sent events. The id of each event is the number of its entry. */
+import { Effect, Function, Option, Schema, Stream } from "effect"
+import { type Headers, HttpServerResponse } from "effect/http"
+import type { RunNotFound } from "../../core/base/Errors.ts"
+import { isEnded } from "../../core/base/status.ts"
+import type { Graph } from "../../core/graph/Graph.ts"
+import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
+import { type AnyEntry, entriesOf, findStream } from "../../durable/client/readStream.ts"
+import type { StreamOptions } from "../../durable/client/StreamEntry.ts"
+import { using } from "../../durable/client/service.ts"
+import type { LoadedRun } from "../../durable/journal/Journal.ts"
+import { remoteObjects } from "../../durable/journal/remoteObjects.ts"
+import type { Served } from "./readRuns.ts"
+import { entryOf } from "./responseSchemas.ts"
+import { eventStream, whileUnavailable } from "./sseResponse.ts"
+
+/** A browser sends `Last-Event-ID` with the query of its first request, so the header takes precedence. */
+export const streamOf = (
+  definition: Served,
+  id: string,
+  query: StreamOptions,
+  { accept, "last-event-id": last }: Headers.Headers
+): Effect.Effect<HttpServerResponse.HttpServerResponse, RunNotFound, ServiceOf<AnyDefinition>> =>
+  using(definition, (client) =>
+    Effect.gen(function* () {
+      let options = last === undefined ? query : { after: Number.parseInt(last, 10) }
+      let run: LoadedRun | undefined
+      const found = Effect.gen(function* () {
+        run ??= yield* findStream(client, id)
+        return run
+      })
+      const entries = Stream.unwrap(Effect.map(found, (run) => entriesOf(client, run, options)))
+      // The typed client sends neither header, and expects a stream.
+      const reconnects = last !== undefined || accept?.includes("text/event-stream")
+      const hasAll = Effect.flatMap(found, ({ status }) =>
+        isEnded(status) && reconnects ? Effect.map(Stream.runHead(entries), Option.isNone) : Effect.succeed(false)
+      )
+      // A browser reconnects until a response has no content, or is an error. So the stream waits until the journal is available.
+      if (yield* Effect.catchTag(hasAll, "JournalUnavailable", () => Effect.succeed(false)))
+        return HttpServerResponse.empty({ status: 204 })
+      const write = writerOf(definition.graph)
+      const texts = Stream.mapArray(entries, (page) => {
+        options = { after: page.at(-1)!.n }
+        return [page.map((entry) => write(entry)).join("")]
+      })
+      // A Cloudflare Worker may have used up the calls of its request, so the browser has to send a new one.
+      const retried = remoteObjects.has(client.journal) ? texts : Stream.retry(texts, whileUnavailable)
+      return eventStream(Stream.provideContext(retried, yield* Effect.context<never>()))
+    })
+  )
+
+/** The readers of a run share its entries, and so their texts. */
+const writerOf = Function.memoize((graph: Graph) => {
+  const encode = Schema.encodeSync(entryOf(graph))
+  return Function.memoize((entry: AnyEntry): string => `id: ${entry.n}\ndata: ${JSON.stringify(encode(entry))}\n\n`)
+})

@@ -1,0 +1,118 @@
+/** Readers of the stream of a run. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Schema, Stream } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import type { Journal } from "../../../src/durable/journal/Journal.ts"
+import { textsOf } from "../../support/streams.ts"
+
+const base = Workflow.define("Chat")
+  .signal("Say", Schema.String)
+  .state("Think", Schema.String, ["Idle"])
+  .state("Idle", Schema.Void, ["Think", "Done"])
+  .exit("Done", Schema.Void)
+
+class Chat extends base.event("Token", Schema.String, { keep: "all" }).start("Think") {}
+
+const chat = Chat.implement({
+  Think: function* ({ emit, payload, to }) {
+    for (const letter of payload) yield* Effect.andThen(emit.Token(letter), Effect.sleep(100))
+    return to.Idle()
+  },
+  Idle: Chat.wait("Idle", { Say: ({ signal, to }) => (signal === "" ? to.Done() : to.Think(signal)) })
+})
+
+/** Executes a test in another process than that of the worker. It gets the reads of its own journal. */
+const inClient = <E>(test: (reads: Array<string>) => Effect.Effect<void, E, Chat | Durable.Journal>) =>
+  Effect.gen(function* () {
+    const memory = new Memory()
+    yield* Layer.build(
+      Layer.provide(Durable.layer(chat, { shutdownTimeout: 0 }), Layer.succeed(Durable.Journal, make(memory)))
+    )
+    const real = make(memory)
+    const reads: Array<string> = []
+    const counted = <A, F>(name: string, read: Effect.Effect<A, F>) =>
+      Effect.tap(read, () => Effect.succeed(reads.push(name)))
+    const journal: Journal = {
+      ...real,
+      find: (...given) => counted("find", real.find(...given)),
+      batches: (...given) => counted("batches", real.batches(...given))
+    }
+    yield* Effect.provide(
+      test(reads),
+      Layer.provideMerge(Durable.client(Chat), Layer.succeed(Durable.Journal, journal))
+    )
+  })
+
+const say = (text: string) => Effect.andThen(Chat.signal("c", "Say", text), TestClock.adjust("2 seconds"))
+const begin = Effect.andThen(Durable.start(Chat, "ab", { id: "c" }), TestClock.adjust("2 seconds"))
+const read = (options?: Durable.StreamOptions) => Stream.runCollect(Durable.stream(Chat, "c", options))
+
+it.effect("reads from a step, or after an entry", () =>
+  inClient(() =>
+    Effect.gen(function* () {
+      yield* begin
+      const later = yield* Effect.forkChild(read({ from: (yield* Durable.get(Chat, "c")).seq }))
+      yield* Effect.forEach(["cd", ""], say)
+      expect(textsOf(yield* Fiber.join(later))).toEqual(["Kept cd"])
+      expect(yield* read({ after: 3, from: 99 })).toEqual([
+        { _tag: "Emitted", n: 4, group: 3, event: "Token", payload: "d" },
+        { _tag: "Kept", n: 5, group: 3 }
+      ])
+      expect(yield* read({ after: 5 })).toEqual([])
+    })
+  )
+)
+
+it.effect("refuses an unknown run, and a position that is no number", () =>
+  inClient(() =>
+    Effect.gen(function* () {
+      expect((yield* Effect.flip(read()))._tag).toBe("RunNotFound")
+      yield* begin
+      const defect = yield* Effect.catchDefect(read({ after: Number.NaN }), Effect.succeed)
+      expect(String(defect)).toContain("`after` must be a whole number")
+    })
+  )
+)
+
+it.effect("serves 1,000 readers with the queries of one, beside one that has stopped reading", () =>
+  inClient((reads) =>
+    Effect.gen(function* () {
+      yield* begin
+      yield* Effect.forkChild(Stream.runForEach(Durable.stream(Chat, "c"), () => Effect.never))
+      const readers = yield* Effect.forkChild(Effect.replicateEffect(read(), 1000, { concurrency: "unbounded" }))
+      yield* Effect.forEach(["cde", ""], say)
+      const texts = (yield* Fiber.join(readers)).map((entries) => textsOf(entries).join())
+      expect(new Set(texts)).toEqual(new Set(["Kept ab,Kept cde"]))
+      expect(reads.length).toBeLessThan(50)
+    })
+  )
+)
+
+it.effect("has the first event soon after its own process has woken the run", () =>
+  inClient(() =>
+    Effect.gen(function* () {
+      yield* begin
+      const first = yield* Effect.forkChild(Stream.runHead(Durable.stream(Chat, "c", { from: 1 })))
+      yield* TestClock.setTime(20 * 512 + 1)
+      yield* Chat.signal("c", "Say", "c")
+      yield* TestClock.adjust(75)
+      expect(first.pollUnsafe()?._tag).toBe("Success")
+    })
+  )
+)
+
+it.effect("gives an event as it is stored if the present schema refuses it", () =>
+  inClient(() =>
+    Effect.gen(function* () {
+      yield* begin
+      class Later extends base.event("Token", Schema.Int, { keep: "all" }).start("Think") {}
+      const reading = Stream.runCollect(Stream.take(Durable.stream(Later, "c"), 1))
+      expect(yield* Effect.provide(reading, Durable.client(Later))).toEqual([
+        { _tag: "Emitted", n: 0, group: 0, event: undefined, stored: { event: "Token", payload: "a" } }
+      ])
+    })
+  )
+)

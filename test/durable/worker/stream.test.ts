@@ -1,0 +1,363 @@
+/** Which events of a run are kept, and which are discarded. */
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, Effect, Exit, Fiber, Latch, Layer, Schema, Stream } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Rejected, StateTimeout, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passingOn } from "../../../src/durable/journal/features.ts"
+import type { Change, Journal } from "../../../src/durable/journal/Journal.ts"
+import { keepUp } from "../../../src/testing/processes.ts"
+import { keptOf, textsOf } from "../../support/streams.ts"
+import { newFile } from "../files.ts"
+
+class Chat extends Workflow.define("Chat")
+  .event("Token", Schema.NonEmptyString, { keep: "all" })
+  .event("Plain", Schema.String)
+  .signal("Say", Schema.String)
+  .failure(Schema.Literal("down"))
+  .failure(Rejected)
+  .failure(StateTimeout)
+  .state("Think", Schema.Void, ["Done"])
+  .exit("Done", Schema.String)
+  .start("Think") {}
+
+type Context = Workflow.Context<typeof Chat, "Think">
+type Worker = Layer.Layer<Chat, never, Durable.Journal>
+
+const down = Effect.fail("down" as const)
+const over = (journal: Journal) => Layer.succeed(Durable.Journal, journal)
+
+/** Emits each letter, and then waits for a second. */
+const say = ({ emit }: Pick<Context, "emit">, text: string) =>
+  Effect.as(
+    Effect.forEach(text, (letter) => Effect.andThen(emit.Token(letter), Effect.sleep("1 second"))),
+    text
+  )
+
+const start = Durable.start(Chat, undefined, { id: "c" })
+const all = Stream.runCollect(Durable.stream(Chat, "c"))
+
+/** Lets time pass until the run has ended. */
+const ending = Effect.gen(function* () {
+  const waiting = yield* Effect.forkChild(Effect.exit(Durable.wait(Chat, "c")))
+  for (let turn = 0; turn < 200 && waiting.pollUnsafe() === undefined; turn++) yield* TestClock.adjust("1 second")
+  return { exit: yield* Fiber.join(waiting), entries: yield* all }
+})
+
+const play = (
+  worker: Worker,
+  meanwhile: Effect.Effect<unknown, unknown, Chat> = Effect.void,
+  journal: Journal = make(new Memory())
+) => start.pipe(Effect.andThen(meanwhile), Effect.andThen(ending), Effect.provide(Layer.provide(worker, over(journal))))
+
+const texts = (...given: Parameters<typeof play>) => Effect.map(play(...given), ({ entries }) => textsOf(entries))
+
+const later = <A, E, R>(millis: number, effect: Effect.Effect<A, E, R>) =>
+  Effect.andThen(TestClock.adjust(millis), effect)
+
+const watching = (around: (change: Change, commit: ReturnType<Journal["commit"]>) => ReturnType<Journal["commit"]>) => {
+  const real = make(new Memory())
+  return passingOn(real, { ...real, commit: (change) => around(change, real.commit(change)) })
+}
+
+const saying = Chat.task("Think", (context) => Effect.map(say(context, "abc"), context.to.Done))
+
+describe("the events of a function", () => {
+  it.effect("are kept with its transition, and discarded with its failure", () =>
+    Effect.gen(function* () {
+      const Think = Chat.task("Think", async ({ attempt, emit, to }) => {
+        emit.Token("a")
+        emit.Plain("not stored")
+        await emit.Token(`${attempt}`)
+        if (attempt === 1) throw new Error("down")
+        return to.Done("")
+      }).retry({ times: 1 })
+      expect(yield* texts(Durable.layer(Chat.implement({ Think })))).toEqual(["Discarded a1", "Kept a2"])
+    })
+  )
+
+  it.effect("are discarded by a timeout, and its later ones are dropped", () =>
+    Effect.gen(function* () {
+      let late = (): unknown => undefined
+      const Think = Chat.task("Think", async ({ emit, to }) => {
+        emit.Token("a")
+        late = () => emit.Token("late")
+        return to.Done(await new Promise<string>(() => {}))
+      })
+        .timeout("1 second")
+        .catch(function* (context) {
+          late()
+          return context.to.Done(yield* say(context, "c"))
+        })
+      expect(yield* texts(Durable.layer(Chat.implement({ Think })))).toEqual(["Discarded a", "Kept c"])
+    })
+  )
+
+  it.effect("are discarded by a signal that ends the state, unlike those of a handler that has stayed", () =>
+    Effect.gen(function* () {
+      const Think = saying.on({
+        Say: ({ emit, signal, stay, to }) => Effect.as(emit.Token(signal), signal === "stop" ? to.Done("") : stay())
+      })
+      const signals = Effect.forEach(["hi", "stop"], (text) => later(700, Chat.signal("c", "Say", text)))
+      expect(yield* texts(Durable.layer(Chat.implement({ Think })), signals)).toEqual([
+        "Discarded ab",
+        "Kept hi",
+        "Kept stop"
+      ])
+    })
+  )
+
+  it.effect("are discarded by a cancellation", () =>
+    Effect.gen(function* () {
+      const cancel = later(1500, Durable.cancel(Chat, "c"))
+      expect(yield* texts(Durable.layer(Chat.implement({ Think: saying })), cancel)).toEqual(["Discarded ab"])
+    })
+  )
+
+  it.effect("are discarded if it loses a hedge or a race", () =>
+    Effect.gen(function* () {
+      const hedged = saying.guard((work) => Effect.race(work, Effect.delay(work, 1500)))
+      expect(yield* texts(Durable.layer(Chat.implement({ Think: hedged })))).toEqual(["Kept abc", "Discarded ab"])
+      const Think = Chat.split("Think", {
+        slow: (context) => Effect.andThen(say(context, "s"), Effect.never),
+        fast: (context) => say(context, "f")
+      })
+        .join(Join.any, ({ to }) => to.Done(""))
+        .catch(Effect.die)
+      expect(yield* texts(Durable.layer(Chat.implement({ Think })))).toEqual(["Discarded s", "Kept f"])
+    })
+  )
+
+  it.effect("are kept when a poll parks", () =>
+    Effect.gen(function* () {
+      let calls = 0
+      const Think = Chat.poll(
+        "Think",
+        ({ emit, pending, to }) => Effect.as(emit.Token(`${++calls}`), calls < 9 ? pending : to.Done("")),
+        { schedule: "1 minute" }
+      ).catch(Effect.die)
+      const cancel = Effect.gen(function* () {
+        const first = yield* Stream.runCollect(Stream.take(Durable.stream(Chat, "c"), 2))
+        expect(textsOf(first)).toEqual(["Kept 1"])
+        yield* later(90_000, Durable.cancel(Chat, "c"))
+      })
+      expect(yield* texts(Durable.layer(Chat.implement({ Think })), cancel)).toEqual(["Kept 1", "Kept 2"])
+    })
+  )
+
+  it.effect("are plain events in a run without a journal", () =>
+    Effect.gen(function* () {
+      const chat = Chat.implement({ Think: ({ emit, to }) => Effect.as(emit.Token("a"), to.Done("a")) })
+      expect(yield* chat.run()).toEqual({ _tag: "Done", payload: "a" })
+    })
+  )
+})
+
+describe("after a crash before or after any write, the kept events are those of the result", () => {
+  /** The outcome of the workflow has the text of each call that counts. */
+  const atEachWrite = (worker: Worker) =>
+    Effect.gen(function* () {
+      let [moment, hasDied] = [0, true]
+      for (; hasDied; moment++) {
+        let left = moment
+        hasDied = false
+        const memory = new Memory()
+        const died = () => {
+          hasDied = true
+        }
+        const processes = keepUp({
+          memory,
+          layer: worker,
+          died,
+          diesAt: ({ call }) => call === "commit" && left-- === 0
+        })
+        const { entries, exit } = yield* Effect.scoped(
+          Effect.andThen(processes, play(Durable.client(Chat), Effect.void, make(memory)))
+        )
+        const counted = (yield* exit).payload.split(" ").map((text) => `Kept ${text}`)
+        expect(keptOf(entries).toSorted(), `at ${moment}`).toEqual(counted.toSorted())
+      }
+      expect(moment).toBeGreaterThan(2)
+    })
+  let calls = 0
+  const unique = ({ emit }: Pick<Context, "emit">) =>
+    Effect.gen(function* () {
+      const call = `${++calls}`
+      yield* emit.Token(call)
+      return call + (yield* say({ emit }, "a"))
+    })
+
+  it.effect("of a task", () =>
+    atEachWrite(Durable.layer(Chat.implement({ Think: (context) => Effect.map(unique(context), context.to.Done) })))
+  )
+
+  it.effect("of stored and other branches within a retry", () => {
+    const Think = Chat.split("Think", {
+      stored: unique,
+      other: unique,
+      // It fails first, also after a crash, unless the branch `stored` has begun again.
+      failing: ({ attempt }) =>
+        Effect.delay(
+          Effect.suspend(() => (attempt === 1 && calls % 2 === 0 ? down : Effect.void)),
+          "2 seconds"
+        )
+    })
+      .journal({ stored: Schema.String })
+      .join(Join.all, ({ results, to }) => {
+        calls = 0
+        return to.Done(`${results.stored} ${results.other}`)
+      })
+      .retry({ times: 1 })
+    calls = 0
+    return atEachWrite(Durable.layer(Chat.implement({ Think })))
+  })
+
+  it.effect("of stored items", () => {
+    const Think = Chat.forEach("Think", () => [1, 2, 3, 4], unique, { concurrency: 3 })
+      .journal(Schema.String)
+      .join(Join.all, ({ results, to }) => to.Done(results.join(" ")))
+    return atEachWrite(Durable.layer(Chat.implement({ Think })))
+  })
+
+  it.effect("of `once`", () =>
+    Effect.gen(function* () {
+      const sql = yield* Layer.build(SqliteJournal.sqlClient({ filename: yield* newFile }))
+      const keys: Array<string> = []
+      const Think = Chat.task(
+        "Think",
+        Durable.once(function* ({ emit, run, to }) {
+          keys.push(run.idempotencyKey)
+          yield* emit.Token(`${keys.length}`)
+          return to.Done(`${keys.length}`)
+        })
+      ).catchTag("SqlError", Effect.die)
+      yield* atEachWrite(Layer.provide(Durable.layer(Chat.implement({ Think })), Layer.succeedContext(sql)))
+      expect(new Set(keys).size).toBe(keys.length)
+    })
+  )
+})
+
+it.effect("a run that is terminated without being executed discards what a crash has left", () =>
+  Effect.gen(function* () {
+    const memory = new Memory()
+    const layer = Durable.layer(Chat.implement({ Think: saying }), { maxRecoveries: 0 })
+    const kill = yield* keepUp({ memory, layer, died: () => {}, diesAt: () => false })
+    const meanwhile = Effect.gen(function* () {
+      yield* later(1500, Effect.sync(kill))
+      expect((yield* later(5000, Durable.get(Chat, "c"))).status).toBe("blocked")
+      yield* Durable.cancel(Chat, "c", { compensate: false })
+    })
+    expect(yield* texts(Durable.client(Chat), meanwhile, make(memory))).toEqual(["Discarded ab"])
+  })
+)
+
+describe("a function dies, and no retry repeats it,", () => {
+  const defectOf = (emitting: (emit: Context["emit"]) => unknown, journal?: Journal) =>
+    Effect.gen(function* () {
+      let calls = 0
+      const Think = Chat.task("Think", async ({ emit, to }) => {
+        calls++
+        await emitting(emit)
+        return to.Done("")
+      }).retry({ times: 1 })
+      const { entries, exit } = yield* play(
+        Durable.layer(Chat.implement({ Think }), { payloadLimit: 1000 }),
+        Effect.void,
+        journal
+      )
+      expect([calls, Exit.hasDies(exit), keptOf(entries)]).toEqual([1, true, []])
+      return Exit.isFailure(exit) ? Cause.pretty(exit.cause) : ""
+    })
+
+  it.effect("of an event against its schema, even if it does not await it", () =>
+    Effect.gen(function* () {
+      expect(yield* defectOf(async (emit) => void emit.Token(""))).toContain("event 'Token' does not match its schema")
+    })
+  )
+
+  it.effect("of an event over `payloadLimit`", () =>
+    Effect.gen(function* () {
+      expect(yield* defectOf((emit) => emit.Token("a".repeat(1000)))).toContain(
+        "'Token', given by state 'Think', has 1002 bytes"
+      )
+    })
+  )
+
+  it.effect("if too many events wait for the journal", () =>
+    Effect.gen(function* () {
+      const back = Latch.makeUnsafe()
+      let count = 0
+      const flood = async (emit: Context["emit"]) => {
+        for (; count < 1000; count++) await emit.Token("a".repeat(990))
+      }
+      const journal = watching((_, commit) => Effect.andThen(back.await, commit))
+      const defect = yield* defectOf((emit) => flood(emit).finally(() => back.openUnsafe()), journal)
+      expect(defect).toContain("more than 16 times `payloadLimit` of events wait for the journal")
+      expect(count).toBe(17)
+    })
+  )
+
+  it.effect("if its journal might drop the events", () =>
+    Effect.gen(function* () {
+      const real = make(new Memory())
+      expect(
+        yield* defectOf((emit) => emit.Token("a"), { ...real, commit: (change) => real.commit(change) })
+      ).toContain("its journal has no streams")
+    })
+  )
+})
+
+describe("batches", () => {
+  const recorded = (worker: Worker) =>
+    Effect.gen(function* () {
+      const batches: Array<NonNullable<Change["batch"]>> = []
+      const journal = watching(({ batch }, commit) =>
+        Effect.tap(commit, () => Effect.succeed(batch && batches.push(batch)))
+      )
+      return { batches, ...(yield* play(worker, Effect.void, journal)) }
+    })
+
+  it.effect("have the first event at once, and later ones each 50 ms", () =>
+    Effect.gen(function* () {
+      const Think = Chat.task("Think", function* ({ emit, to }) {
+        for (let count = 0; count < 12; count++) yield* Effect.andThen(emit.Token("a"), Effect.sleep(11))
+        return to.Done("")
+      })
+      const { batches } = yield* recorded(Durable.layer(Chat.implement({ Think })))
+      expect(batches.map(({ n, next }) => next - n)).toEqual([1, 4, 5, 3])
+    })
+  )
+
+  it.effect("stay small after a burst", () =>
+    Effect.gen(function* () {
+      const tokens = Array.from({ length: 300 }, (_, index) => `${index}`.padEnd(10_000))
+      const chat = Chat.implement({
+        Think: ({ emit, to }) => Effect.as(Effect.forEach(tokens, emit.Token), to.Done(""))
+      })
+      const { batches, entries } = yield* recorded(Durable.layer(chat))
+      expect(textsOf(entries)).toEqual([`Kept ${tokens.join("")}`])
+      expect(Math.max(...batches.map(({ entries }) => entries.length))).toBeLessThan(80_000)
+    })
+  )
+
+  it.effect.each([1, "unbounded"] as const)(
+    "grow with the number of emitting items, at concurrency %s",
+    (concurrency) =>
+      Effect.gen(function* () {
+        const items = Array.from({ length: 1000 }, (_, index) => `${index}`)
+        const Think = Chat.forEach(
+          "Think",
+          () => items,
+          ({ emit, item }) => emit.Token(item),
+          { concurrency }
+        )
+          .journal(Schema.Void)
+          .join(Join.all, ({ to }) => to.Done(""))
+        const { batches, entries } = yield* recorded(Durable.layer(Chat.implement({ Think })))
+        expect(textsOf(entries)).toEqual(items.map((item) => `Kept ${item}`))
+        expect(JSON.stringify(batches).length).toBeLessThan(150 * items.length)
+      })
+  )
+})

@@ -1,0 +1,105 @@
+/** The stream of a run over HTTP, and as an `AsyncIterable`. */
+import { Effect, Redacted, Schema, Stream } from "effect"
+import { FetchHttpClient } from "effect/http"
+import { HttpApi, HttpApiClient } from "effect/http-api"
+import { Rejected, Workflow } from "sluice"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Http from "sluice/http"
+import { open } from "sluice/promise"
+import { afterAll, expect, it } from "vitest"
+import { z } from "zod"
+
+class Chat extends Workflow.define("Chat")
+  .event("Token", z.string(), { keep: "all" })
+  .event("Login", Schema.Struct({ at: Schema.Date, key: Schema.RedactedFromValue(Schema.String) }), { keep: "all" })
+  .signal("Bye")
+  .failure(Rejected)
+  .state("Think", z.string(), ["Idle"])
+  .state("Idle", Schema.Void, ["Done"])
+  .exit("Done", Schema.Void)
+  .start("Think") {}
+
+const chat = Chat.implement({
+  Think: async ({ emit, payload, to }) => {
+    emit.Token(payload)
+    emit.Login({ at: new Date(0), key: Redacted.make("hunter2") })
+    return to.Idle()
+  },
+  Idle: Chat.wait("Idle", { Bye: ({ emit, to }) => Effect.as(emit.Token("bye"), to.Done()) })
+})
+
+const chats = await open(chat, { journal: MemoryJournal.layer })
+afterAll(() => chats.close())
+const handler = chats.handler({ api: "/chats", endpoints: ["stream"], page: "/ops" })
+const get = (path: string, headers: Record<string, string> = {}, serve = handler) =>
+  serve(new Request(`http://localhost${path}`, { headers }))
+const linesOf = async (response: Response) => (await response.text()).split("\n").filter((line) => /^\w/.test(line))
+const bye = (id: string) => chats.signal(id, { signal: "Bye", payload: undefined })
+
+await bye(await chats.start("<a>\n", { id: "ended" }))
+await chats.wait("ended")
+
+it("sends the entries until the run has ended, without their secrets", async () => {
+  await chats.start("a\nb", { id: "live" })
+  const response = await get("/chats/live/stream")
+  expect(response.headers.get("content-type")).toBe("text/event-stream")
+  await bye("live")
+  expect(await linesOf(response)).toEqual(
+    [
+      { _tag: "Emitted", n: 0, group: 0, event: "Token", payload: "a\nb" },
+      { _tag: "Emitted", n: 1, group: 0, event: "Login", payload: { at: new Date(0), key: "<redacted>" } },
+      { _tag: "Kept", n: 2, group: 0 },
+      { _tag: "Emitted", n: 3, group: 3, event: "Token", payload: "bye" },
+      { _tag: "Kept", n: 4, group: 3 }
+    ].flatMap((entry) => [`id: ${entry.n}`, `data: ${JSON.stringify(entry)}`])
+  )
+})
+
+it.each([
+  ["?from=1", {}, "id: 3"],
+  ["?after=1", {}, "id: 2"],
+  ["?from=1&after=0", { "last-event-id": "3" }, "id: 4"]
+])("begins where %s and %o say", async (query, headers, first) => {
+  expect((await linesOf(await get(`/chats/ended/stream${query}`, headers)))[0]).toBe(first)
+})
+
+it.each([
+  ["ended/stream", { "last-event-id": "4" }, 204],
+  ["ended/stream?from=2", { accept: "text/event-stream" }, 204],
+  ["ended/stream", { "last-event-id": "x" }, 400],
+  ["ended/stream?from=-1", {}, 400],
+  ["unknown/stream", {}, 404]
+])("answers %s with %o by %i", async (path, headers, status) => {
+  expect((await get(`/chats/${path}`, headers)).status).toBe(status)
+})
+
+it("is not served without `showData`, unless `endpoints` names it", () => {
+  expect(Object.keys(Http.group(Chat, { path: "/chats" }).endpoints)).toContain("stream")
+  expect(Object.keys(Http.group(Chat, { path: "/chats", showData: false }).endpoints)).not.toContain("stream")
+  expect(Object.keys(Http.group(Chat, { path: "/chats", showData: false, endpoints: ["stream"] }).endpoints)).toEqual([
+    "stream"
+  ])
+})
+
+it("gives the typed client decoded entries, and is in the OpenAPI document", async () => {
+  const api = HttpApi.make("Api").add(Http.group(Chat, { path: "/chats", endpoints: ["stream"] }))
+  const read = (after: number) =>
+    HttpApiClient.make(api, { baseUrl: "http://localhost" }).pipe(
+      Effect.flatMap((client) => client.Chat.stream({ params: { id: "ended" }, query: { after } })),
+      Effect.flatMap(Stream.runCollect),
+      Effect.provide(FetchHttpClient.layer),
+      Effect.provideService(FetchHttpClient.Fetch, (url, init) => handler(new Request(url, init))),
+      Effect.runPromise
+    )
+  const [first] = await read(0)
+  expect(first?._tag === "Emitted" && first.event === "Login" && first.payload.at).toEqual(new Date(0))
+  expect(await read(4)).toEqual([])
+  expect(await (await get("/chats/openapi.json")).text()).toContain("Discarded")
+})
+
+it("gives the program the secrets", async () => {
+  const keys: Array<string> = []
+  for await (const entry of chats.stream("ended"))
+    if (entry._tag === "Emitted" && entry.event === "Login") keys.push(Redacted.value(entry.payload.key))
+  expect(keys).toEqual(["hunter2"])
+})
