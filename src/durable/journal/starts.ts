@@ -28,6 +28,10 @@ export const hasGivenUpId = ({ id, key, origin }: Identity): boolean =>
 export const revives = (run: Identity, { standing }: Change): boolean =>
   standing?.status === "running" && hasGivenUpId(run)
 
+/** Returns the id of a signal among all runs that have had one id. */
+export const addressOf = ({ id, workflow }: NewRun, signal: string, messageId: string): string =>
+  JSON.stringify([workflow, id, signal, messageId])
+
 /** Returns the run that a signal starts when it is passed on. */
 export const startingAt = (run: NewRun, ended: number): NewRun => {
   const at = Math.max(run.startedAt, ended)

@@ -1,6 +1,7 @@
 /** Quotes names and texts for SQL statements, whatever characters they contain. */
 import { Effect } from "effect"
 import { InvalidOptions } from "../../../core/base/Errors.ts"
+import type { NewRun } from "../../journal/Journal.ts"
 import { isTooLong } from "./connection.ts"
 
 /** Returns a name as an identifier: `My "runs"` is `"My ""runs"""`. */
@@ -15,6 +16,11 @@ export const canBeKept = (text: string): boolean => !text.includes("\0")
 /** Texts that the server indexes, each with its name for messages. */
 type Texts = ReadonlyArray<readonly [name: string, text: string]>
 
+export const textsOf = ({ id, tags }: NewRun): Texts => [
+  ["id", id],
+  ...Object.entries(tags).map(([name, text]) => [`tag '${name}'`, text] as const)
+]
+
 /** Throws if the server cannot store some texts, before anything is sent. The error has the name of each text. */
 export const checkTexts = (of: string, texts: Texts): void => {
   const refused = texts.filter(([, text]) => !canBeKept(text))
@@ -27,23 +33,28 @@ const encoder = new TextEncoder()
 /** Size of a text that fits into an index beside the other columns, in bytes. An entry has at most 2,704 bytes after compression. */
 const longestText = 2500
 
+/** Returns the problems of texts that may be too long for an index. `queue` has the limited tags of a run. */
+export const lengthProblems = (texts: Texts, queue = ""): ReadonlyArray<string> => {
+  const problemsOf = (some: Texts): ReadonlyArray<string> =>
+    some.flatMap(([name, text]) => {
+      const { length } = encoder.encode(text)
+      return length > longestText
+        ? `${name} has ${length} bytes, and the limit in PostgreSQL is ${longestText}: shorten it, or use its hash`
+        : []
+    })
+  const single = problemsOf(texts)
+  return single.length > 0 ? single : problemsOf([["the list of the limited tags", queue]])
+}
+
 /**
  * Turns the defect of a text that is too long for an index into `InvalidOptions`. Only the server knows which texts are, as it compresses
- * them. `queue` has the limited tags of a run.
+ * them.
  */
 export const explainLong =
   (of: string, texts: Texts, queue = "") =>
   <A, E>(writing: Effect.Effect<A, E>): Effect.Effect<A, E> =>
     Effect.catchDefect(writing, (defect) => {
-      const problemsOf = (some: Texts): ReadonlyArray<string> =>
-        some.flatMap(([name, text]) => {
-          const { length } = encoder.encode(text)
-          return length > longestText
-            ? `${name} has ${length} bytes, and the limit in PostgreSQL is ${longestText}: shorten it, or use its hash`
-            : []
-        })
-      const single = problemsOf(texts)
-      const problems = single.length > 0 ? single : problemsOf([["the list of the limited tags", queue]])
+      const problems = lengthProblems(texts, queue)
       return Effect.die(isTooLong(defect) && problems.length > 0 ? new InvalidOptions({ of, problems }) : defect)
     })
 

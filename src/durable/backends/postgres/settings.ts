@@ -38,3 +38,11 @@ export const areUnfit = `exists (select ${differing(meanings)})`
 export const onDisk = `case current_setting('synchronous_commit')
         when 'off' then set_config('synchronous_commit', 'on', true) = 'on' else true
       end`
+
+/**
+ * Settings of the server functions. Planning a statement takes longer than executing it, so each session keeps one plan. The plan has
+ * to use indexes from each run to the next, as the session may have made it when the tables were empty. With a million runs, the server
+ * expects many results, and would compile the plan each time.
+ */
+export const functionSettings = `set search_path from current set plan_cache_mode to force_generic_plan set jit to off
+    set enable_seqscan to off set enable_hashjoin to off set enable_mergejoin to off`

@@ -104,7 +104,7 @@ const executorFor = (server: Server, connection: Connection): Executor => ({
 export const askWithin = <Row>(
   server: Server,
   sql: Statements,
-  name: "create" | "send" | "sendNamed" | "freeId" | "revise",
+  name: "create" | "send" | "sendNamed" | "sendStarting" | "freeId" | "revise",
   ...parameters: ReadonlyArray<unknown>
 ): Effect.Effect<ReadonlyArray<Row> | undefined, JournalUnavailable> =>
   Effect.gen(function* () {

@@ -1,0 +1,97 @@
+/** Lists, streams and signals with a `start` in PostgreSQL, also beside open transactions. */
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, Effect, Fiber, Latch } from "effect"
+import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
+import { long } from "../../support/long.ts"
+import { testStarts } from "../client/talk.ts"
+import { testConversations } from "../journal/conversations.ts"
+import { newRun, standing } from "../journal/journal.ts"
+import { connect, newSchema, openWith, postgresJournal, serverOfTests, until } from "../postgres.ts"
+
+const server = serverOfTests()
+const inServer = postgresJournal(() => server().url)
+
+testConversations("PostgresJournal", inServer)
+describe("`start` of a signal", () => testStarts(inServer))
+
+long.describe("with a codec", () => {
+  const codec = { encode: (text: string) => `<${text}>`, decode: (text: string) => text.slice(1, -1) }
+  testConversations(
+    "PostgresJournal",
+    Effect.map(
+      inServer,
+      Effect.map((journal) => encoded(journal, codec))
+    )
+  )
+})
+
+describe("a signal with a `start` in an open transaction", () => {
+  const begun = Effect.gen(function* () {
+    const sql = yield* connect(server().url)
+    const journal = yield* openWith(sql, { schema: newSchema() })
+    yield* journal.own(() => {})
+    const { key } = yield* journal.create(newRun("o"))
+    const send = (n: number, id = "o") => {
+      const start = newRun(id, { input: `${n}`, wakeAt: 1000 })
+      return journal.send({ workflow: "Order", id }, { kind: "signal", name: "Say", payload: `${n}`, at: 1000, start })
+    }
+    const leaveOpen = Effect.fnUntraced(function* (n: number, id?: string) {
+      const [called, ended] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      const fiber = yield* Effect.forkScoped(sql.withTransaction(Effect.all([send(n, id), called.open, ended.await])))
+      yield* Effect.raceFirst(called.await, Fiber.join(fiber))
+      return { commit: Effect.andThen(ended.open, Fiber.join(fiber)), rollback: Fiber.interrupt(fiber) }
+    })
+    const end = journal.commit({ run: key, seq: 0, standing: standing("done"), hasWaited: true })
+    const next = Effect.map(
+      until(journal.take({ Order: [1] }, 5000, 10), ({ length }) => length > 0),
+      (runs) => runs.map(({ inbox, input }) => `${input}: ${inbox.map(({ payload }) => payload)}`)
+    )
+    const someoneWaits = until(sql`select from pg_locks where not granted`, ({ length }) => length > 0)
+    return { journal, key, send, leaveOpen, end, next, someoneWaits }
+  })
+
+  it.live.each([
+    ["commit", "1: 1,2"],
+    ["rollback", "2: 2"]
+  ] as const)("lets the run end, which passes its signals on after the %s", ([outcome, expected]) =>
+    Effect.gen(function* () {
+      const { end, journal, key, leaveOpen, next, send } = yield* begun
+      const open = yield* leaveOpen(1)
+      yield* send(2)
+      expect(yield* end).toBe("Written")
+      yield* open[outcome]
+      yield* journal.remove([key])
+      expect(yield* next).toEqual([expected])
+    })
+  )
+
+  it.live.each([
+    ["o", "commit", "1: 1,2"],
+    ["o", "rollback", "2: 2"],
+    ["new", "commit", "1: 1,2"],
+    ["new", "rollback", "2: 2"]
+  ] as const)("starts '%s', and only another such signal waits for the %s", ([id, outcome, expected]) =>
+    Effect.gen(function* () {
+      const { end, journal, leaveOpen, next, send, someoneWaits } = yield* begun
+      yield* end
+      const open = yield* leaveOpen(1, id)
+      const other = yield* Effect.forkScoped(send(2, id))
+      yield* someoneWaits
+      const cancelled = yield* journal.send(
+        { workflow: "Order", id },
+        { kind: "cancel", name: "", payload: "null", at: 0 }
+      )
+      expect(cancelled._tag).toBe(id === "o" ? "Ended" : "NotFound")
+      yield* open[outcome]
+      yield* Fiber.join(other)
+      expect(yield* next).toEqual([expected])
+    })
+  )
+
+  it.live("is refused at once if the server might refuse its run later", () =>
+    Effect.gen(function* () {
+      const { send } = yield* begun
+      expect(Cause.pretty(yield* Effect.flip(Effect.sandbox(send(1, "x".repeat(2501)))))).toContain("id has 2501 bytes")
+    })
+  )
+})
