@@ -174,50 +174,82 @@ describe("a subscription", () => {
 
 describe("a webhook", () => {
   const heading = "A webhook with the provider's id"
-  const webhook = { event: "e-1", payment: "p-1", paid: true }
-  const createPayment = () => Effect.as(Effect.sleep("5 seconds"), "p-1")
+  const createPayment = (cents: number) => Effect.as(Effect.sleep("5 seconds"), `p-${cents}`)
 
   test("that comes twice before the order knows its id is delivered once, by the next process", function* () {
-    const { Delivery, live, Order, receive } = yield* recipe(heading, { createPayment })
+    const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
     yield* inProcess(live, function* () {
-      expect(yield* receive(webhook)).toBe(yield* receive(webhook))
+      yield* receive("p-1", true)
+      yield* receive("p-1", true)
       yield* pass(10, "1 second")
-      expect(yield* durable.list(Delivery)).toMatchObject([{ status: "waiting" }])
     })
     yield* inProcess(live, function* () {
-      const id = yield* durable.start(Order, 100)
+      const id = yield* durable.start(Order, 1)
       yield* pass(30, "1 second")
       expect((yield* durable.get(Order, id)).state).toBe("Paid")
-      expect(yield* durable.list(Delivery)).toMatchObject([{ status: "done" }])
+      yield* receive("p-1", true)
+      expect(yield* durable.list(Payment)).toMatchObject([{ state: "Delivered" }])
     })
   })
 
-  test("is delivered when its step is repeated, and is kept as a failed run if it is unknown or late", function* () {
-    const { Delivery, live, Order, receive } = yield* recipe(heading, {
-      createPayment: (cents: number) => Effect.succeed(`p-${cents}`)
-    })
+  test("reaches an order that waits, and ends as unclaimed if it is unknown or late", function* () {
+    const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
     yield* inProcess(live, function* () {
       const [paid, unpaid] = [yield* durable.start(Order, 1), yield* durable.start(Order, 2)]
+      yield* pass(10, "1 second")
+      yield* receive("p-1", true)
       yield* pass(2, "1 second")
-      const first = yield* receive(webhook)
-      expect((yield* durable.wait(Order, paid))._tag).toBe("Paid")
-      yield* durable.wait(Delivery, first)
-      const repeated = yield* durable.fork(Delivery, first, { from: 0 })
-      const unknown = yield* receive({ ...webhook, event: "e-2", payment: "p-9" })
-      yield* pass(25, "1 day")
-      const late = yield* receive({ ...webhook, event: "e-3", payment: "p-2" })
-      yield* pass(30, "1 second")
+      yield* receive("p-9", true)
+      yield* pass(4, "1 day")
+      yield* receive("p-2", true)
+      yield* pass(4, "1 day")
+      expect((yield* durable.get(Order, paid)).state).toBe("Paid")
       expect((yield* durable.get(Order, unpaid)).state).toBe("Unpaid")
-      expect((yield* durable.get(Delivery, repeated)).state).toBe("Delivered")
-      for (const [id, reason] of [
-        [unknown, "PollExhausted"],
-        [late, "RunNotFound"]
-      ]) {
-        expect(yield* durable.get(Delivery, id)).toMatchObject({ status: "failed", payload: { paid: true } })
-        expect(yield* Effect.flip(durable.wait(Delivery, id))).toMatchObject({ _tag: "Undelivered", reason })
-      }
+      for (const id of ["p-2", "p-9"])
+        expect(yield* durable.get(Payment, id)).toMatchObject({ state: "Unclaimed", payload: true })
     })
   })
+})
+
+test("a debounce sends each change once: after a quiet minute, or after ten", function* () {
+  const sent: Array<unknown> = []
+  const mail = (_: string, changes: ReadonlyArray<string>) =>
+    Effect.flatMap(Clock.currentTimeMillis, (now) =>
+      Effect.as(Effect.sleep("40 seconds"), sent.push([now / 1000, changes.join("")]))
+    )
+  const { change, live } = yield* recipe("A debounce", { mail })
+  yield* inProcess(live, function* () {
+    for (const letter of "abcdefghijklmnop") {
+      yield* change("d-1", letter)
+      yield* pass(9, "5 seconds")
+    }
+    yield* pass(30, "5 seconds")
+  })
+  expect(sent).toEqual([
+    [600, "abcdefghijklmn"],
+    [735, "op"]
+  ])
+})
+
+test("a schedule follows its zone, makes one tick of the missed ones, and can be paused, deleted and set again", function* () {
+  const hours: Array<number> = []
+  const mail = () => Effect.map(Clock.currentTimeMillis, (now) => hours.push(Math.floor(now / 3_600_000)))
+  const { Digest, live, schedule } = yield* recipe("A schedule for each customer", { mail })
+  yield* inProcess(live, function* () {
+    yield* schedule("ada", { cron: "0 9 * * *", zone: "Europe/Berlin" })
+    yield* pass(24, "1 hour")
+  })
+  yield* pass(3, "1 day")
+  yield* inProcess(live, function* () {
+    yield* pass(2, "1 hour")
+    yield* schedule("ada", null)
+    yield* pass(22, "1 hour")
+    yield* durable.cancel(Digest, "ada")
+    yield* pass(1, "1 hour")
+    yield* schedule("ada", { cron: "0 3 * * *", zone: "UTC" })
+    yield* pass(3, "1 hour")
+  })
+  expect(hours).toEqual([8, 96, 123])
 })
 
 describe("an approval by link", () => {
