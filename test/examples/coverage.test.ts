@@ -12,7 +12,6 @@ import { adExchange } from "../../examples/ad-exchange/handlers.ts"
 import { BidRequest } from "../../examples/ad-exchange/openrtb.ts"
 import { Partners } from "../../examples/ad-exchange/partners.ts"
 import { Devices, Geo, Profiles, Sites, Tracking } from "../../examples/ad-exchange/services.ts"
-import { agent } from "../../examples/agent/agent.ts"
 import { Ship as DurableShip, order as durableOrder } from "../../examples/durable-orders/order.ts"
 import { Suppliers, Unavailable } from "../../examples/durable-orders/suppliers.ts"
 import * as Neighbourhood from "../../examples/onboarding/neighbours.ts"
@@ -23,6 +22,8 @@ import * as Goods from "../../examples/order-fulfilment/services.ts"
 import * as Shipping from "../../examples/order-fulfilment/shipping.ts"
 import { makeOrder, Order as PlainOrder } from "../../examples/plain-orders/order.ts"
 import { order as firstOrder } from "../../examples/starter/order.ts"
+import { Chat } from "../../examples/support-agent/chat.ts"
+import { Refund } from "../../examples/support-agent/refund.ts"
 import { inTurn } from "../support/runs.ts"
 
 const root = join(import.meta.dirname, "../..")
@@ -247,6 +248,6 @@ describe("every state, exit and edge is exercised of", () => {
 it("no other workflow is defined by an example", () => {
   const files = globSync("examples/**/*.ts", { cwd: root }).map((file) => readFileSync(join(root, file), "utf8"))
   const names = files.flatMap((text) => [...text.matchAll(/Workflow\.define\("(\w+)"\)/g)].map(([, name]) => name))
-  const known = [durableOrder, Fulfilment, adExchange, onboarding, agent, PlainOrder, firstOrder]
+  const known = [durableOrder, Fulfilment, adExchange, onboarding, Chat, Refund, PlainOrder, firstOrder]
   expect(names.toSorted()).toEqual(known.map(({ graph }) => graph.name).toSorted())
 })

@@ -1,8 +1,0 @@
-/** Runs the demonstration: `node examples/agent/main.ts`. */
-import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
-import { Effect } from "effect"
-import { TestClock } from "effect/testing"
-import { program } from "./program.ts"
-
-// The clock waits for woken fibers before it moves on. Its default of one second can be too short on a busy machine.
-program.pipe(Effect.provide(TestClock.layer({ warningDelay: "1 hour" })), NodeRuntime.runMain)

@@ -1,0 +1,121 @@
+import { fork } from "node:child_process"
+import { once } from "node:events"
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, it } from "@effect/vitest"
+import { Effect } from "effect"
+import type { Page } from "playwright-core"
+import { toPromise } from "sluice/promise"
+import * as Testing from "sluice/testing"
+import { onTestFinished } from "vitest"
+import { makeChat } from "../../examples/support-agent/chat.ts"
+import { advice } from "../../examples/support-agent/mocks.ts"
+import { makeRefund } from "../../examples/support-agent/refund.ts"
+import { kill, whileAlive } from "../support/children.ts"
+import { Chrome, open } from "../support/chrome.ts"
+import { freePort } from "../support/ports.ts"
+
+const startServer = async (...args: ReadonlyArray<string>) => {
+  const child = fork(join(import.meta.dirname, "supportServer.ts"), args, {
+    execArgv: ["--import", "./test/support/register.mjs"],
+    stdio: ["ignore", "ignore", "inherit", "ipc"]
+  })
+  onTestFinished(() => kill(child))
+  await whileAlive(child, once(child, "message"))
+  return child
+}
+
+it("in Chromium, the chat has its exact text after interruptions, a kill and a refund", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "sluice-agent-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const args = [String(await freePort()), join(folder, "agent.db")]
+  const server = await startServer(...args, "isSlow")
+
+  const talk = async (page: Page) => {
+    const lines: Array<string> = []
+    const shows = (draft: string) =>
+      expect.poll(() => page.locator("main p").allTextContents(), { timeout: 120_000 }).toEqual([...lines, draft])
+    const say = async (text: string) => {
+      await page.getByLabel("Message").fill(text)
+      await page.getByRole("button", { name: "Send" }).click()
+      lines.push(text)
+    }
+    const half = "Thank you for your message."
+    await page.goto("/")
+    await say("Answer slowly")
+    await shows(half)
+    await page.reload()
+    await shows(half)
+    await page.getByRole("button", { name: "Stop" }).click()
+    await shows("")
+    await say("Again, slowly")
+    await shows(half)
+    await say("No, more slowly")
+    await shows(half)
+
+    await kill(server)
+    await startServer(...args)
+    lines.push(advice)
+    await shows("")
+
+    await say("Please refund order 17")
+    lines.push("I am sorry about order 17. A colleague has to approve the refund.")
+    await shows("")
+    const [dashboard] = await Promise.all([page.context().waitForEvent("page"), page.getByRole("link").click()])
+    await dashboard.locator('a[href^="/runs/Refund/"]').click()
+    await dashboard.getByRole("button", { name: "Approve" }).click()
+    lines.push("The refund of order 17 was paid.")
+    await shows("")
+  }
+  await open(`http://127.0.0.1:${args[0]}`).pipe(
+    Effect.flatMap((page) => Effect.promise(() => talk(page))),
+    Effect.scoped,
+    Effect.provide(Chrome.layer),
+    Effect.runPromise
+  )
+})
+
+it("a model that is down is tried five times, and the conversation continues until it is closed", async () => {
+  const asked: Array<number> = []
+  const chat = makeChat(
+    async ({ length }) => (asked.push(length) <= 5 ? Promise.reject(new Error("503")) : { text: "Hello" }),
+    async () => {}
+  )
+  const signals = [
+    { at: "1 minute", signal: "Message", payload: "Hi" },
+    { at: "1 hour", signal: "Stop" },
+    { at: "2 hours", signal: "Message", payload: "Hi?" }
+  ] as const
+  const { outcome } = await toPromise(Testing.run(chat, undefined, { signals, limit: "40 days" }))
+  expect(asked).toEqual([1, 1, 1, 1, 1, 3])
+  expect(outcome?._tag).toBe("Closed")
+})
+
+const ledger = new Map<string, unknown>()
+const refund = makeRefund(
+  async ({ cents }, key) => void ledger.set(key, cents),
+  async (_, text, key) => void ledger.set(key, text)
+)
+const claim = { chat: "c-1", order: "17", cents: 4900 }
+
+it("an approved refund is paid and reported once, whenever its process dies", async () => {
+  const report = await toPromise(
+    Testing.crashes(refund, claim, {
+      reset: () => ledger.clear(),
+      effects: () => [...ledger.values()],
+      signals: [{ at: "1 minute", signal: "Approve" }]
+    })
+  )
+  expect(report.effects).toEqual([4900, "The refund of order 17 was paid."])
+  Testing.assertSurvives(report)
+})
+
+it.each([
+  ["1 day", "declined"],
+  ["4 days", "not decided in time"]
+] as const)("a refund that is declined after %s is only reported", async (at, result) => {
+  ledger.clear()
+  await toPromise(Testing.run(refund, claim, { signals: [{ at, signal: "Decline" }] }))
+  expect([...ledger.values()]).toEqual([`The refund of order 17 was ${result}.`])
+})
