@@ -4,9 +4,10 @@
  *
  * `npm run bench:growth` prints both processor times and their ratio, each the median of the rounds. `--rows 100000` uses fewer runs.
  * `--postgres` measures in PostgreSQL. It prints the times that have passed, because the server does most of the work.
+ * It begins with the size and the turns of a long conversation. `--conversation` measures only that.
  */
 import assert from "node:assert/strict"
-import { mkdtempSync, rmSync } from "node:fs"
+import { mkdtempSync, rmSync, statSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
@@ -19,13 +20,18 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { startServer } from "../test/durable/server.ts"
 import { copyRows } from "../test/support/copies.ts"
+import { converse, turns } from "./conversation.ts"
 import { all, type Cost, costOf } from "./cost.ts"
 import { median } from "./harness.ts"
 import { Wait, wait } from "./workflows.ts"
 
 const rounds = Number(process.env.BENCH_ROUNDS ?? 7)
 const { values } = parseArgs({
-  options: { rows: { type: "string", default: "1000000" }, postgres: { type: "boolean" } }
+  options: {
+    rows: { type: "string", default: "1000000" },
+    postgres: { type: "boolean" },
+    conversation: { type: "boolean" }
+  }
 })
 const rows = Number(values.rows)
 
@@ -55,6 +61,8 @@ const orders = Durable.layer(order, {
 interface Storage {
   readonly journal: Layer.Layer<Durable.Journal, unknown>
   readonly copy: (rows: number) => Effect.Effect<unknown, unknown>
+  /** Size of all tables and indexes of the closed journal. */
+  readonly bytes: Effect.Effect<number, unknown>
 }
 
 const live = ({ journal }: Storage) =>
@@ -125,6 +133,7 @@ const status = `case when i <= ${failed} then 'failed' else 'done' end`
 
 const inFile = (filename: string): Storage => ({
   journal: SqliteJournal.layer({ filename }),
+  bytes: Effect.sync(() => statSync(filename).size),
   copy: (rows) =>
     Effect.sync(() => {
       const db = new DatabaseSync(filename)
@@ -157,7 +166,13 @@ const inSchema = (url: string, schema: string): Storage => {
       yield* sql.unsafe("vacuum analyze")
       yield* sql.unsafe("checkpoint")
     }).pipe(Effect.provide(client))
-  return { journal: Layer.provide(PostgresJournal.layer({ schema }), client), copy }
+  const bytes = Effect.gen(function* () {
+    const sql = yield* PgClient.PgClient
+    const [all] = yield* sql<{ bytes: number }>`select sum(pg_total_relation_size(relid))::float8 as bytes
+      from pg_stat_user_tables where schemaname = ${schema}`
+    return all!.bytes
+  }).pipe(Effect.provide(client))
+  return { journal: Layer.provide(PostgresJournal.layer({ schema }), client), bytes, copy }
 }
 
 const fill = (storage: Storage, rows: number) =>
@@ -168,8 +183,28 @@ const server = values.postgres ? await startServer() : undefined
 const storage = (name: string) =>
   server ? inSchema(server.url, `${name}_journal`) : inFile(join(folder, `${name}.db`))
 const time = (cost: Cost) => (server ? cost.wall : cost.processor)
+
+const conversation = Effect.gen(function* () {
+  yield* converse(storage("warm").journal)
+  const { bytes, journal } = storage("chat")
+  const times = (yield* converse(journal)).map(time)
+  const [early, late] = [median(times.slice(0, 100)), median(times.slice(-100))]
+  console.table([
+    {
+      name: `${turns.toLocaleString("en")} turns of 2 kB`,
+      MB: ((yield* bytes) / 1e6).toFixed(1),
+      "at most": 8,
+      "ms early": early.toFixed(2),
+      "ms late": late.toFixed(2),
+      ratio: (late / early).toFixed(2)
+    }
+  ])
+})
+
 try {
   await Effect.gen(function* () {
+    yield* conversation
+    if (values.conversation) return
     const [full, empty] = [storage("full"), storage("empty")]
     yield* fill(full, rows)
     // So a list has the same number of runs in both journals.

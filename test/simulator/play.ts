@@ -5,6 +5,7 @@ import { Cluster } from "./Cluster.ts"
 import { allSteps, type Life, type Moment } from "./life/Life.ts"
 import { Operator } from "./Operator.ts"
 import { judgeLimits } from "./oracle/limits.ts"
+import { judgeList } from "./oracle/lists.ts"
 import { Money } from "./oracle/Money.ts"
 import { judgeMessages } from "./oracle/messages.ts"
 import { Order } from "./oracle/Order.ts"
@@ -99,6 +100,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
         )
       money.judge(order, report)
       judgeMessages(business, cluster.release, order, report.run)
+      judgeList(business, cluster.release, order, report.run)
       judgeProgress(world, order, report, all)
     }
     judgeLimits(business, orders)

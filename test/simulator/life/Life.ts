@@ -163,6 +163,8 @@ export interface Life {
   /** `shutdownTimeout`, in milliseconds. */
   readonly grace?: number
   readonly keepVisits?: true
+  /** Whether the functions of the order add lines to a long list in its store, and by which operation. */
+  readonly appends?: "append" | "update"
   /** Option `rollback` of the root workflow: nothing is rolled back, or only defects and interruptions are. */
   readonly rollback?: "never" | "unlessTyped"
   readonly job?: Job

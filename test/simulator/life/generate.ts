@@ -68,7 +68,8 @@ export const generate = (seed: number, { journal = journalOf(seed), without = []
   const whole: Life = {
     ...life,
     ...(life.orders && dice.allows("limit") && { limit: dice.pick([1, 1, 2, "rate"]) }),
-    ...randomTroubles(dice, life)
+    ...randomTroubles(dice, life),
+    ...dice.features<Life>({ appends: [0.4, "append", "append", "update"] })
   }
   return journal === "none" ? withoutJournal(whole) : whole
 }

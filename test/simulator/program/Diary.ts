@@ -24,6 +24,8 @@ export class Diary {
   readonly decisions: Array<Decision> = []
   /** Calls of signal handlers, by the payload of the signal. */
   readonly heard = new Map<string, number>()
+  /** Lines that functions have added to the store, each with the list that its function has read then. */
+  readonly lines = new Map<string, { readonly visit: string; readonly seen?: ReadonlyArray<string> }>()
   /** Waits whose deadline has passed. */
   readonly expired: Array<Beginning> = []
   onBegin: (beginning: Beginning) => void = () => {}

@@ -44,6 +44,19 @@ export class State {
     return payload.path.includes("/") ? "child" : ((yield store.get("account")) as string)
   }
 
+  /** Adds a line to the list of the order. Each call has another one. */
+  *addLine(context: Context) {
+    const { diary, world } = this.program.business
+    const { payload, store } = context
+    const { appends } = world.life
+    if (!appends || payload.path.includes("/") || !this.program.counts(this.step, context)) return
+    const [line, visit] = [`line ${diary.lines.size}`, visitIn(context, this.step)]
+    diary.lines.set(line, { visit })
+    yield appends === "append" ? store.append("lines", line) : store.update("lines", (lines) => [...lines, line])
+    const seen: string = yield store.get("lines")
+    diary.lines.set(line, { visit, seen: seen.split(",").slice(1) })
+  }
+
   /** Returns the input of the child for a part. */
   inputOf(context: Context, part: string): Payload {
     const path = `${this.program.begin(this.step, context)}/${part}`

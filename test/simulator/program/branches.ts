@@ -29,6 +29,7 @@ const branch = (state: State, partOf: PartOf): unknown => {
     const { item, run } = context
     const id = `${program.begin(step, context)}/${partOf(context)}`
     if (step.mutates && item) item.note = "sent"
+    yield* state.addLine(context)
     const account = item?.account ?? (yield* state.account(context))
     const receipt = yield program.pay({ id, key: run.idempotencyKey, account, undo: undoOf(step) })
     return { receipt, fee: state.isRefused && partOf(context) === "1" ? 0.5 : 1 }

@@ -62,6 +62,9 @@ const finish = (
   return class extends builder.start(nameOf(steps[0])) {} as Definition
 }
 
+/** Only a long list is stored as appends. */
+export const firstLine = "-".repeat(1024)
+
 export const defineOrder = ({ life, suffix }: World, release: Release): Definition => {
   const { text, texts } = schemasOf(life)
   let builder = Workflow.define(`Order${suffix}`, { version: release.version })
@@ -69,6 +72,7 @@ export const defineOrder = ({ life, suffix }: World, release: Release): Definiti
     .signal("Tip", text, ...(life.tipReply ? [{ reply: text }] : []))
     .signal("Move", text, { reply: text })
     .signal("Halt", text, { reply: text })
+  if (life.appends) builder = builder.store({ lines: texts }, { lines: [firstLine] })
   if (reacts(life)) builder = builder.fallback(["Refused"])
   if (life.limit)
     builder = builder.tag(

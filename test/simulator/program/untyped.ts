@@ -42,9 +42,10 @@ export interface Context {
   readonly run: { readonly idempotencyKey: string; readonly workKey: string }
   readonly to: Record<string, ((payload: unknown) => Transition) & { after(date: Date, payload: unknown): Transition }>
   readonly store: {
-    get(key: "account"): Effect.Effect<string>
+    get(key: "account" | "lines"): Effect.Effect<unknown>
+    append(key: "lines", line: string): Effect.Effect<void>
     set(key: "account", value: string): Effect.Effect<void>
-    update(key: "tips", change: (tips: ReadonlyArray<string>) => ReadonlyArray<string>): Effect.Effect<void>
+    update(key: "tips" | "lines", change: (list: ReadonlyArray<string>) => ReadonlyArray<string>): Effect.Effect<void>
   }
   readonly abortSignal: AbortSignal
   readonly item?: Row
@@ -91,7 +92,7 @@ export interface Run {
   readonly queuedFor?: string
   readonly waitsFor: ReadonlyArray<string>
   readonly wakeAt: DateTime.Utc | undefined
-  readonly store: { readonly tips?: ReadonlyArray<string> }
+  readonly store: { readonly tips?: ReadonlyArray<string>; readonly lines?: ReadonlyArray<string> }
   readonly leftOver?: ReadonlyArray<{ readonly signal: string; readonly payload: unknown }>
   readonly setAside?: ReadonlyArray<{ readonly signal: string; readonly payload: unknown }>
 }

@@ -17,6 +17,7 @@ const paying = (
   return program.function(step, function* (context) {
     const part = partOf(context)
     const id = `${program.begin(step, context)}/${part}`
+    yield* state.addLine(context)
     const account = yield* state.account(context)
     return then(context, part, yield program.pay({ id, key: context.run.idempotencyKey, account, undo: undoOf(step) }))
   })

@@ -1,0 +1,31 @@
+/** The laws of a list in the store: it has each line once, loses none of a completed visit, and stays what the functions have seen. */
+import { stepOf } from "../program/businessIds.ts"
+import { firstLine } from "../program/definitions.ts"
+import type { Business } from "../program/Program.ts"
+import type { Release } from "../program/releases.ts"
+import type { Run } from "../program/untyped.ts"
+import type { Order } from "./Order.ts"
+
+export const judgeList = ({ diary, world }: Business, release: Release, order: Order, run: Run): void => {
+  if (!world.life.appends || run.state === undefined) return
+  const [first, ...lines] = run.store.lines ?? []
+  if (first !== firstLine) world.violate("list has lost its beginning", order.id)
+  const visitOf = (line: string) => diary.lines.get(line)?.visit
+  for (const [index, line] of lines.entries()) {
+    const { seen = [], visit } = diary.lines.get(line) ?? {}
+    if (!visit?.startsWith(`${order.id}/`)) world.violate("list has a foreign line", line)
+    if (lines.indexOf(line) < index) world.violate("line appended twice", line)
+    // A crash may drop the other lines of the same visit.
+    const own = seen.findIndex((other) => visitOf(other) === visit)
+    if (seen.some((other, at) => at < own && other !== lines[at]))
+      world.violate("list differs from what was read", line)
+  }
+  if (run.status !== "done" || order.isMoved) return
+  const appending = new Set([...diary.lines.values()].map(({ visit }) => visit))
+  const last = new Map(diary.decisions.filter(({ path }) => path === order.id).map(({ paid, visit }) => [visit, paid]))
+  // A retry may take another way, and a deploy may remove a step before its decision is written.
+  const counts = (visit: string) => order.attempts.length === 1 && release.steps.some(({ id }) => id === stepOf(visit))
+  for (const [visit, paid] of last)
+    if (paid.length > 0 && appending.has(visit) && counts(visit) && !lines.some((line) => visitOf(line) === visit))
+      world.violate("line of a completed visit lost", visit)
+}
