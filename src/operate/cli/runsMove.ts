@@ -9,6 +9,7 @@ import { CliError } from "effect/cli"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { failure } from "../../durable/backends/postgres/connection.ts"
 import { constant, identifier } from "../../durable/backends/postgres/names.ts"
+import { storedAddress, storedStart } from "../../durable/backends/postgres/starts.ts"
 import { prepare } from "../../durable/backends/postgres/tables.ts"
 import { attempt, connect, failure as failureOfFile, whileLocked } from "../../durable/backends/sqlite/connection.ts"
 import { realPath } from "../../durable/backends/sqlite/fileProblems.ts"
@@ -23,9 +24,9 @@ type Row = Readonly<Record<string, SQLOutputValue>>
 
 /**
  * Tables, and functions that convert their rows for the server. These omit columns that the server does not have, and convert JSON texts
- * to values.
+ * to values. A `query` joins the texts that the file has cut into pieces.
  */
-const tables: ReadonlyArray<readonly [name: string, toServer: (row: Row) => object]> = [
+const tables: ReadonlyArray<readonly [name: string, toServer: (row: Row) => object, query?: string]> = [
   [
     "sluice_run",
     ({ held: _, tags, waits_for, ...row }) => ({
@@ -38,8 +39,32 @@ const tables: ReadonlyArray<readonly [name: string, toServer: (row: Row) => obje
   ["sluice_step", ({ n: _, ...row }) => row],
   ["sluice_tag", (row) => row],
   ["sluice_part", (row) => row],
-  ["sluice_cell", (row) => row],
-  ["sluice_message", (row) => row],
+  [
+    "sluice_cell",
+    (row) => row,
+    `select run, name, seq, value || ifnull((
+        select group_concat(items, '' order by piece) from sluice_append where run = cell.run and name = cell.name and seq = cell.seq and n < 0
+      ), '') as value from sluice_cell as cell`
+  ],
+  [
+    "sluice_append",
+    (row) => row,
+    `select run, name, seq, n, stamp, group_concat(items, '' order by piece) as items from sluice_append
+      where n >= 0 group by run, name, seq, n`
+  ],
+  [
+    "sluice_batch",
+    (row) => row,
+    "select run, n, next, seq, open, group_concat(entries, '' order by piece) as entries from sluice_batch group by run, n"
+  ],
+  [
+    "sluice_message",
+    ({ address, start, ...row }) => ({
+      ...row,
+      start: start && storedStart(JSON.parse(String(start))),
+      address: address && storedAddress(String(address))
+    })
+  ],
   ["sluice_note", (row) => row]
 ]
 
@@ -113,7 +138,7 @@ const copy = (db: DatabaseSync, sql: PgClient.PgClient, schema: string, hasOnce:
     if (found.length > 0) return yield* refusal.runsInTheWay(schema)
     if (hasOnce) yield* copyOnce(db, sql)
     let runs = 0
-    for (const [name, toServer] of tables) {
+    for (const [name, toServer, query = `select * from ${name}`] of tables) {
       const table = `${identifier(schema)}.${name}`
       const rows: Array<object> = []
       const send = Effect.suspend(() => {
@@ -124,7 +149,7 @@ const copy = (db: DatabaseSync, sql: PgClient.PgClient, schema: string, hasOnce:
           [JSON.stringify(rows.splice(0))]
         )
       })
-      for (const row of db.prepare(`select * from ${name}`).iterate()) {
+      for (const row of db.prepare(query).iterate()) {
         if (name === "sluice_run") runs++
         if (rows.push(toServer(row)) === batch) yield* send
       }

@@ -5,7 +5,7 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import { payloadOf, tagFields } from "./payloadSchemas.ts"
 
 /** Id of a new run that fits into a URL. Routers of Effect accept parameters of at most 100 characters. */
-const NewRunId = Schema.String.check(
+export const NewRunId = Schema.String.check(
   Schema.isPattern(/^(?!\.{1,2}$)[^\p{Cc}\p{Cs}]+$/u, {
     expected: "an id without control characters, other than '.' and '..'"
   }),

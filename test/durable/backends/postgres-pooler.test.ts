@@ -9,6 +9,8 @@ import * as Durable from "sluice/durable"
 import { identifier } from "../../../src/durable/backends/postgres/names.ts"
 import { kill, whileAlive } from "../../support/children.ts"
 import { isLong, long } from "../../support/long.ts"
+import { testStarts } from "../client/talk.ts"
+import { testConversations } from "../journal/conversations.ts"
 import { newRun, testJournal, to } from "../journal/journal.ts"
 import { startPooler } from "../pooler.ts"
 import { connect, newSchema, openIn, postgresJournal, serverOfTests, until } from "../postgres.ts"
@@ -44,6 +46,12 @@ if (isLong)
     "PostgresJournal behind a pooler",
     postgresJournal(() => pooler.url)
   )
+
+long.describe("conversations behind a pooler", () => {
+  const pooled = postgresJournal(() => pooler.url)
+  testConversations("PostgresJournal", pooled)
+  testStarts(pooled)
+})
 
 /** Has a client send parcels from their start to their end. */
 const sendAll = (front: Effect.Success<ReturnType<typeof client>>, ids: ReadonlyArray<string>) =>

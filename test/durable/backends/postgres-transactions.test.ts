@@ -16,6 +16,7 @@ import { open, type Runs } from "sluice/promise"
 import type { DriverTransaction } from "sluice/types"
 import { execute } from "../../support/children.ts"
 import { isLong, long } from "../../support/long.ts"
+import { talk } from "../client/talk.ts"
 import { startPooler } from "../pooler.ts"
 import { newSchema, serverOfTests } from "../postgres.ts"
 import { program, query } from "./shop.ts"
@@ -214,6 +215,23 @@ describe.each(setups)("a transaction of $name, $way", ({ connect, way }) => {
   afterAll(async () => {
     await Promise.all([runs.close(), front.close(), driver.end()])
     await pooler?.end()
+  })
+
+  it("starts a run by a signal, also in place of an ended one, unless it is rolled back", async () => {
+    await using talks = await open(talk, {
+      journal: PostgresJournal.layer({ url: (pooler ?? server()).url, schema, codec })
+    })
+    const say = (payload: number) =>
+      driver.transact(async (transaction) => {
+        await talks.with({ transaction }).signal("t", { signal: "Say", payload, start: { input: "" } })
+        if (payload === 0) throw rollback
+      })
+    for (const payload of [1, 2]) {
+      await expect(say(0)).rejects.toBe(rollback)
+      await say(payload)
+      expect(await talks.wait("t")).toEqual({ _tag: "Heard", payload })
+    }
+    expect(await talks.counts()).toEqual({ done: 2 })
   })
 
   /** Lets the worker take all runs that are due, by a run of another process that goes to its end. */

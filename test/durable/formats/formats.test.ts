@@ -2,7 +2,7 @@
 
 import { PgClient } from "@effect/sql-pg"
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Effect, Exit, Fiber, Layer, Redacted } from "effect"
+import { Cause, Effect, Exit, Fiber, Layer, Redacted, Stream } from "effect"
 import { SqlClient } from "effect/sql"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
@@ -14,6 +14,7 @@ import { called } from "../../support/keys.ts"
 import { newRun } from "../journal/journal.ts"
 import { connect, openIn, openWith, serverOfTests, until } from "../postgres.ts"
 import * as approvals from "./approvals.ts"
+import * as chats from "./chats.ts"
 import { copyOf, inFile, inServer, type Stored } from "./copies.ts"
 import * as orders from "./orders.ts"
 import { asked, work } from "./partner.ts"
@@ -171,6 +172,25 @@ const approvalsGoOn = Effect.fnUntraced(function* () {
   })
 })
 
+const chatsGoOn = Effect.fnUntraced(function* () {
+  const { Chat } = chats
+  yield* Durable.signal(Chat, "c", { signal: "Close" })
+  const [, former] = yield* until(Durable.list(Chat), ({ length }) => length === 2)
+  // The ids of these signals are still known.
+  yield* chats.start
+  yield* Durable.signal(Chat, "c", { signal: "Close" })
+  const read = Effect.fnUntraced(function* (id: string) {
+    const entries = yield* Stream.runCollect(Durable.stream(Chat, id))
+    return [
+      (yield* Durable.wait(Chat, id)).payload,
+      ...entries.flatMap((one) => ("payload" in one ? `${one.n} ${one.payload}` : []))
+    ]
+  })
+  expect(yield* read(former!.id)).toEqual(["one two three.", "0 one", "2 two", "4 three."])
+  expect(yield* read("c")).toEqual(["again.", "6 again."])
+  expect(yield* Durable.counts(Chat)).toEqual({ done: 2 })
+}, Effect.provide(chats.live))
+
 /** The pairs of files, and what is to go on in them. */
 const formats: ReadonlyArray<
   Stored & {
@@ -185,7 +205,8 @@ const formats: ReadonlyArray<
   { name: "format-3-files", written: "2026-12-24T14:29:03Z", format: 2, goOn: [ordersGoOn, tripsGoOn] },
   { name: "format-4", written: "2026-12-24T17:55:00Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] },
   { name: "format-5", written: "2026-12-26T03:11:32Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] },
-  { name: "format-6", written: "2026-12-26T05:40:08Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] }
+  { name: "format-6", written: "2026-12-26T05:40:08Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] },
+  { name: "format-7", written: "2026-12-27T05:05:41Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn, chatsGoOn] }
 ]
 
 /** After this time a pause of 20 days is over, and a timeout of 30 days is not. */
@@ -292,7 +313,7 @@ it.live("all runs of a file go on in a server that they were moved to", () =>
     const program = yield* connect(url)
     yield* program`create table booked (what text)`
     yield* program`insert into booked values ('Put')`
-    expect(yield* moveRuns(filename, url, "sluice")).toBe(25)
+    expect(yield* moveRuns(filename, url, "sluice")).toBe(26)
     expect((yield* Effect.flip(moveRuns(filename, url, "sluice"))).message).toContain(
       "Schema 'sluice' already has runs"
     )
@@ -301,6 +322,7 @@ it.live("all runs of a file go on in a server that they were moved to", () =>
     yield* Effect.provide(ordersGoOn(2), journal)
     yield* Effect.provide(tripsGoOn(2), journal)
     yield* Effect.provide(approvalsGoOn(), journal)
+    yield* Effect.provide(chatsGoOn(), journal)
     const left = yield* Layer.build(SqliteJournal.layer({ filename }))
     expect(
       yield* Effect.provide(Durable.list(Order), Layer.provideMerge(orders.client, Layer.succeedContext(left)))

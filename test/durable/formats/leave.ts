@@ -4,12 +4,13 @@
  */
 import { Effect, Layer } from "effect"
 import * as approvals from "./approvals.ts"
+import * as chats from "./chats.ts"
 import * as orders from "./orders.ts"
 import { asked } from "./partner.ts"
 import { journalAt } from "./place.ts"
 import * as trips from "./trips.ts"
 
-await Effect.all([orders.start, trips.start, approvals.start]).pipe(
+await Effect.all([orders.start, trips.start, approvals.start, chats.start]).pipe(
   // Long enough for all that the runs do until they stand.
   Effect.andThen(Effect.sleep("3 seconds")),
   Effect.andThen(
@@ -19,7 +20,7 @@ await Effect.all([orders.start, trips.start, approvals.start]).pipe(
     })
   ),
   Effect.andThen(Effect.never),
-  Effect.provide(Layer.mergeAll(orders.live, trips.live, approvals.live)),
+  Effect.provide(Layer.mergeAll(orders.live, trips.live, approvals.live, chats.live)),
   Effect.provide(journalAt(process.argv[2]!)),
   Effect.runPromise
 )

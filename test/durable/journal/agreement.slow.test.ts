@@ -32,8 +32,10 @@ const step = fc.oneof(
     /** Whether it believes the run to be in the visit before. */
     isLate: fc.boolean(),
     next: fc.option(place, { nil: undefined }),
-    cells: fc.constantFrom({}, { total: "1" }, { total: "2", owner: "3" }, { total: null }),
+    cells: fc.constantFrom({}, { total: "1" }, { total: "2", owner: "3" }, { total: null }, { lines: "[0]" }),
     parts: fc.array(fc.boolean(), { maxLength: 2 }),
+    appends: fc.boolean(),
+    emits: fc.boolean(),
     settles: fc.boolean(),
     takes: fc.nat(2),
     status: fc.option(fc.constantFrom(...runStatuses), { nil: undefined }),
@@ -46,6 +48,7 @@ const step = fc.oneof(
     id,
     kind: fc.constantFrom("signal", "signal", "signal", "ask", "cancel", "terminate", "pause"),
     name: signalName,
+    starts: fc.boolean(),
     messageId: fc.option(fc.constantFrom("m-1", "m-2"), { nil: undefined })
   }),
   fc.record({ does: fc.constant("take" as const), limit: fc.integer({ min: 1, max: 3 }) }),
@@ -116,11 +119,17 @@ const perform = (journal: Journal, step: Step, now: number) =>
       if (run === undefined) return
       const seq = run.visit.seq - (step.isLate ? 1 : 0)
       const [last] = yield* journal.toUndo(run.key, undefined, 1)
+      const { next = 0 } = run.stream ?? {}
       const change = {
         run: run.key,
         seq,
         next: step.next && to(step.next, { at: now }),
         cells: step.cells,
+        appended:
+          step.appends && run.cells.lines
+            ? { lines: { n: now, items: `[${now}]`, stamp: `${seq}/${now}` } }
+            : undefined,
+        batch: step.emits ? { n: next, next: next + 1, seq, open: "[]", entries: `[${now}]` } : undefined,
         parts: step.parts.map((undo, n) => ({
           seq,
           n: (run.parts.at(-1)?.n ?? -1) + 1 + n,
@@ -147,11 +156,13 @@ const perform = (journal: Journal, step: Step, now: number) =>
     if (step.does === "send") {
       const { id, kind, messageId, name } = step
       const by = kind === "signal" && name === "Approval" ? '"Ada"' : undefined
-      const message = { kind: kind as "signal", name, payload: "1", at: now, id: messageId, by }
+      const run = newRun(id, { startedAt: now, wakeAt: now, input: `${now}`, queue: "c-7", cells: { lines: "[]" } })
+      const start = step.starts && kind === "signal" ? run : undefined
+      const message = { kind: kind as "signal", name, payload: "1", at: now, id: messageId, by, start }
       return (yield* journal.send({ workflow: "Order", id }, message))._tag
     }
     if (step.does === "take")
-      return [yield* journal.backlog("Order", now), yield* journal.take(served, now, step.limit)]
+      return [yield* journal.backlog("Order", now), yield* journal.take(served, now, step.limit, () => ({}))]
     if (step.does === "wake") {
       const { limit, signals, states } = step
       return (yield* journal.wakeWaiting({ workflow: "Order", signals, states }, now, 0, limit)) !== undefined
@@ -171,10 +182,12 @@ const perform = (journal: Journal, step: Step, now: number) =>
     if (step.does === "list") return yield* journal.list(step as RunFilter, undefined, 3)
   })
 
-/** What a journal says, but for its keys: these are its own. */
+/** What a journal says, but for its keys: these are its own. A list may lack the end of a stream. */
 const plain = (said: unknown): unknown =>
   JSON.parse(
-    JSON.stringify({ said }, (name, value) => (["key", "run", "caller", "n"].includes(name) ? undefined : value))
+    JSON.stringify({ said }, (name, value) =>
+      ["key", "run", "caller", "n", "stream"].includes(name) ? undefined : value
+    ).replaceAll(/~\d+/g, "~")
   )
 
 /** What a journal says at each step, and of its runs in the end. */
@@ -201,7 +214,7 @@ const play = (make: Effect.Effect<Open, never, Scope.Scope>, steps: ReadonlyArra
       const { key, visit } = run
       const cells = yield* Effect.forEach([0, 1, visit.seq], (seq) => journal.cellsAt(key, seq))
       said.push(plain([run, yield* journal.visits(key, 0, 99), yield* journal.toUndo(key, undefined, 99), cells]))
-      said.push(yield* journal.namedSignals(key))
+      said.push(yield* journal.namedSignals(key), yield* journal.batches!(key, 0, 0, 99))
     }
     said.push(yield* journal.nextDue(served), yield* journal.counts("Order", runStatuses))
     yield* Scope.close(turn, Exit.void)

@@ -59,7 +59,7 @@ const tell = (url: string, statement: string) =>
 
 /**
  * Has so many parcels delivered while each program is struck so many times; gives what was found. Those of an earlier release begin, if it is
- * given. Whoever ends is replaced by one of that, and then by one of this release.
+ * given, until a deploy replaces them.
  */
 const deliver = async (
   program: string,
@@ -120,9 +120,28 @@ const deliver = async (
     } else await whenThere(restart)
   }
 
+  let ready = 0
+  let isUpgraded = false
+
+  /** Replaces a program of an earlier release. The first new one upgrades the tables, while the others still work and are refused. */
+  const deploy = async (first: number, release: string) => {
+    const old = begin(first, release)
+    await old.says("ready")
+    ready++
+    await old.until(() =>
+      first === 0 ? ready === size && statSync(ledger).size >= (parcels * ofParcel) / 5 : isUpgraded
+    )
+    old.kill("SIGKILL")
+    await old.ended
+    const one = begin(first)
+    await one.says("ready")
+    isUpgraded = true
+    return one
+  }
+
   /** Has one of the programs work, and strikes it; gives the one that is there in the end, when its parcels are delivered. */
   const torment = async (first: number) => {
-    let one = begin(first, earlier)
+    let one = earlier === undefined ? begin(first) : await deploy(first, earlier)
     // They are spread over the work, however fast that goes.
     const marks = Array.from({ length: times }, () => random(parcels * ofParcel * 0.9))
     for (const mark of marks.sort((one, other) => one - other)) {

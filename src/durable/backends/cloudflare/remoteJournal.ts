@@ -1,11 +1,12 @@
 /** The Worker's side of the protocol: the journal of an object, as another process sees it. */
 import { Clock, Effect, Predicate, Record, Schedule } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { storingAll } from "../../journal/features.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { remoteObjects } from "../../journal/remoteObjects.ts"
 import { backoff } from "../../journal/whenAvailable.ts"
 import { restOf } from "./pages.ts"
-import { type Method, methods, type ObjectAnswer, type ObjectCall, protocol, type Remote } from "./protocol.ts"
+import { type Method, methods, type ObjectAnswer, type ObjectCall, protocolOf, type Remote } from "./protocol.ts"
 
 export interface Stub {
   journal(call: ObjectCall): Promise<ObjectAnswer>
@@ -28,7 +29,7 @@ export const remoteJournal = (stub: () => Stub): Journal => {
     return Effect.tryPromise({
       try: async () => {
         if (needsTicket) ticket ??= { at: Date.now(), id: crypto.randomUUID() }
-        return stub().journal({ protocol, method, given, ticket, takesPages: true })
+        return stub().journal({ protocol: protocolOf(method, given), method, given, ticket, takesPages: true })
       },
       catch: (error) => error
     }).pipe(
@@ -68,7 +69,7 @@ export const remoteJournal = (stub: () => Stub): Journal => {
     ...remote,
     ...ofOwners,
     create,
-    send,
+    send: storingAll(send),
     aside: { parts: partsAside, giveBack },
     awaitEnd: (run) =>
       Effect.asVoid(Effect.repeat(call("hasEnded", [run]), { until: (hasEnded) => hasEnded === true })),

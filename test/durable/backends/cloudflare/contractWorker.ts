@@ -3,6 +3,7 @@ import { Effect } from "effect"
 import { answer } from "../../../../src/durable/backends/cloudflare/answer.ts"
 import { remoteJournal, type Stub } from "../../../../src/durable/backends/cloudflare/remoteJournal.ts"
 import { type ObjectStorage, openStorage } from "../../../../src/durable/backends/cloudflare/storage.ts"
+import { testConversations } from "../../journal/conversations.ts"
 import { testJournal } from "../../journal/journal.ts"
 import { cases } from "./contractKit.ts"
 
@@ -16,6 +17,8 @@ const turn = (text: string) => [...text].reverse().join("")
 
 for (const [kind, codec] of [["plain"], ["with a codec", { encode: turn, decode: turn }]] as const)
   testJournal(kind, Effect.succeed(Effect.sync(() => openStorage(storage, codec).journal)))
+
+testConversations("plain", Effect.succeed(Effect.sync(() => openStorage(storage).journal)))
 
 /** The first process is the object. Each further one is a Worker, whose calls and answers are copied as the platform copies them. */
 testJournal(

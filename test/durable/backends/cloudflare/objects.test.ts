@@ -44,6 +44,16 @@ if (isLong)
       expect(await shop.call("used")).toMatchObject({ alarmsSet: 0 })
     })
 
+    it("starts one run after the other for the signals of a Worker", async () => {
+      await using shop = await startShop()
+      const send = (payload: boolean) => shop.call("Order/signal", "o", { ...decide(payload), start: { input: lamp } })
+      await Promise.all([send(true), send(true), send(true)])
+      await expect.poll(() => shop.call("Order/counts"), eventually).toEqual({ done: 3 })
+      await send(false)
+      expect(await shop.call("Order/wait", "o")).toMatchObject({ _tag: "Refused" })
+      expect(new Set(shop.keys("charge")).size).toBe(4)
+    })
+
     it("goes on after SIGKILL in a charge and in its refund, with no request to wake it", async () => {
       await using shop = await startShop({ variables: { PATIENCE: "300" } })
       const { call, hanging, heard, keys, workerd } = shop

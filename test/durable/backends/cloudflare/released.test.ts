@@ -24,7 +24,7 @@ it("continues the runs of format 6, and answers the calls of protocol 1", async 
   expect(keys("refund")).toEqual(["first/zs6zc1r2/0/1/0"])
 
   for (const newer of [
-    { protocol: 2, method: "find", given: [] },
+    { protocol: 3, method: "find", given: [] },
     { protocol: 1, method: "commit", given: [] }
   ])
     expect(await call("object/journal", newer)).toEqual({ unavailable: expect.stringContaining("deploy the class") })

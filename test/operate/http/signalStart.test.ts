@@ -1,0 +1,27 @@
+import * as MemoryJournal from "sluice/durable/memory"
+import { open } from "sluice/promise"
+import { expect, it } from "vitest"
+import { talk } from "../../durable/client/talk.ts"
+
+it("starts a run for a signal only with a valid `start`, and where runs may be started", async () => {
+  await using talks = await open(talk, { journal: MemoryJournal.layer })
+  const all = talks.handler({ api: "/talks", endpoints: ["start", "signals"] })
+  const post = async (start: string, { handler = all, id = "t", signal = "Say" } = {}) => {
+    const url = `http://localhost/talks/${id}/signals/${signal}?${new URLSearchParams({ start })}`
+    const headers = { "content-type": "application/json", "idempotency-key": "k" }
+    const response = await handler(new Request(url, { method: "POST", headers, body: "7" }))
+    return `${response.status} ${await response.text()}`
+  }
+  const valid = '{"input":"é","priority":1}'
+  const handler = talks.handler({ api: "/talks", endpoints: ["signals"] })
+  expect(await post(valid, { handler })).toMatch(/^400 .*start no runs/)
+  expect(await post(valid, { signal: "Knock" })).toMatch(/^400 .*would drop/)
+  expect(await post(valid, { id: "%00" })).toMatch(/^400 .*control characters/)
+  for (const start of ["{", "{}", '{"input":1}', '{"input":"","at":1}']) expect(await post(start)).toMatch(/^400 /)
+  expect(await post("monday")).toMatch(/^404 /)
+
+  expect(await post(valid)).toBe("202 ")
+  expect(await talks.wait("t")).toEqual({ _tag: "Heard", payload: 7 })
+  expect(await post(valid)).toBe("202 ")
+  expect(await talks.list()).toMatchObject([{ id: "t", input: "é", priority: 1 }])
+})
