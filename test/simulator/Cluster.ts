@@ -4,6 +4,7 @@ import type { Act } from "./life/Life.ts"
 import { application } from "./program/application.ts"
 import { billing } from "./program/billing.ts"
 import { defineOrder, tagsOf } from "./program/definitions.ts"
+import { deskLayer } from "./program/desk.ts"
 import { type Business, Program } from "./program/Program.ts"
 import { nextRelease, type Release } from "./program/releases.ts"
 import { type AnyLayer, type Call, type Definition, Durable } from "./program/untyped.ts"
@@ -111,12 +112,13 @@ export class Cluster {
   private boot(slot: number): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const { world } = this.business
-      const { job, work } = world.life
+      const { job, letters, work } = world.life
       if (this.isEnded) return
       world.log(`worker ${slot} starts with version ${this.release.version}`)
       const process = new Process(slot)
       const program = new Program(this.business, this.release, process)
-      const { layer, Order } = application(program)
+      const { layer: orders, Order } = application(program)
+      const layer = letters ? Layer.merge(orders, deskLayer(world)) : orders
       const all = Layer.provide(
         job ? Layer.merge(layer, billing(program, job).layer) : layer,
         this.network.connect(process)

@@ -11,6 +11,7 @@ import { judgeMessages } from "./oracle/messages.ts"
 import { Order } from "./oracle/Order.ts"
 import { judgeProgress, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
 import { judgeTicks } from "./oracle/ticks.ts"
+import { Post } from "./Post.ts"
 import { ticks } from "./program/billing.ts"
 import { Diary } from "./program/Diary.ts"
 import { Table } from "./program/Table.ts"
@@ -59,6 +60,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
   const orders = Array.from({ length: life.orders ?? 1 }, (_, index) => new Order(`o-${index + 1}`))
   const money = new Money(business, () => cluster.release, orders)
   const operator = new Operator({ business, network, cluster, auditor, money, orders })
+  const post = life.letters && new Post(world, network)
   let blocked: string | undefined
 
   const counts = new Map<string, number>()
@@ -68,6 +70,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
     counts.set(moment + step, count)
     for (const event of life.events ?? []) {
       if (event.step !== step || (event.on ?? "begin") !== moment || (event.nth ?? 1) !== count) continue
+      if (post) operator.spawn(post.round)
       const act = () => operator.act(event, by?.slot)
       operator.spawn(event.after ? Effect.delay(Effect.suspend(act), event.after) : act())
     }
@@ -109,6 +112,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
 
   const story = Effect.gen(function* () {
     yield* cluster.start
+    if (post) operator.spawn(post.round)
     for (const order of orders) yield* Effect.delay(operator.open(order), 100)
     world.onMoment("begin", "start")
     yield* Effect.andThen(rest, judge)
@@ -117,6 +121,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
       yield* operator.act(act)
       yield* Effect.andThen(rest, judge)
     }
+    if (post) yield* post.judge
     yield* cluster.end
     const job = yield* auditor.job
     if (job !== undefined) judgeTicks(business, job)

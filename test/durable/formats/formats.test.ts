@@ -206,7 +206,12 @@ const formats: ReadonlyArray<
   { name: "format-4", written: "2026-12-24T17:55:00Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] },
   { name: "format-5", written: "2026-12-26T03:11:32Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] },
   { name: "format-6", written: "2026-12-26T05:40:08Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn] },
-  { name: "format-7", written: "2026-12-27T05:05:41Z", format: 2, goOn: [ordersGoOn, tripsGoOn, approvalsGoOn, chatsGoOn] }
+  {
+    name: "format-7",
+    written: "2026-12-27T05:05:41Z",
+    format: 2,
+    goOn: [ordersGoOn, tripsGoOn, approvalsGoOn, chatsGoOn]
+  }
 ]
 
 /** After this time a pause of 20 days is over, and a timeout of 30 days is not. */

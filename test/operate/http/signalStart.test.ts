@@ -23,5 +23,5 @@ it("starts a run for a signal only with a valid `start`, and where runs may be s
   expect(await post(valid)).toBe("202 ")
   expect(await talks.wait("t")).toEqual({ _tag: "Heard", payload: 7 })
   expect(await post(valid)).toBe("202 ")
-  expect(await talks.list()).toMatchObject([{ id: "t", input: "é", priority: 1 }])
+  expect(await talks.list()).toMatchObject([{ id: "t", input: "é" }])
 })

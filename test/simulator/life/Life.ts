@@ -168,6 +168,8 @@ export interface Life {
   /** Option `rollback` of the root workflow: nothing is rolled back, or only defects and interruptions are. */
   readonly rollback?: "never" | "unlessTyped"
   readonly job?: Job
+  /** How signals with a `start` are sent to a workflow beside the orders: at the beginning, and with each event. */
+  readonly letters?: "alone" | "inTransactions"
 
   /** Number of orders, all of one customer. Default: 1. */
   readonly orders?: number

@@ -71,5 +71,7 @@ export const generate = (seed: number, { journal = journalOf(seed), without = []
     ...randomTroubles(dice, life),
     ...dice.features<Life>({ appends: [0.4, "append", "append", "update"] })
   }
-  return journal === "none" ? withoutJournal(whole) : whole
+  return journal === "none"
+    ? withoutJournal(whole)
+    : { ...whole, ...dice.features<Life>({ letters: [0.25, "alone", "inTransactions"] }) }
 }

@@ -1,0 +1,29 @@
+/** A workflow beside the orders whose runs only signals start. A run takes up to two letters, and is deaf for a while before its end. */
+import { Effect, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { World } from "../world/World.ts"
+
+const Letters = Schema.Array(Schema.Int)
+
+export const defineDesk = (suffix: number) =>
+  class extends Workflow.define(`Desk${suffix}` as "Desk")
+    .signal("Letter", Schema.Int)
+    .state("Open", Schema.Void, ["Collect"])
+    .state("Collect", Schema.Int, ["File"])
+    .state("File", Letters, ["Filed"])
+    .exit("Filed", Letters)
+    .start("Open") {}
+
+export const deskLayer = ({ life, suffix }: World) => {
+  const Desk = defineDesk(suffix)
+  const desk = Desk.implement({
+    Open: Desk.wait("Open", { Letter: ({ signal, to }) => to.Collect(signal) }),
+    Collect: Desk.wait("Collect", { Letter: ({ payload, signal, to }) => to.File([payload, signal]) }).after(
+      "500 millis",
+      ({ payload, to }) => to.File([payload])
+    ),
+    File: ({ payload, to }) => Effect.as(Effect.sleep(300), to.Filed(payload))
+  })
+  return Durable.layer(desk, { shutdownTimeout: life.grace })
+}
