@@ -1,5 +1,7 @@
 /** Reads what the API says about an order. No outage hits these reads. */
-import { Effect, Fiber, Layer } from "effect"
+import { Effect, Fiber, Layer, Stream } from "effect"
+import { Journal as Service } from "sluice/durable"
+import type { Entry } from "../support/streams.ts"
 import { allSteps } from "./life/Life.ts"
 import type { Order } from "./oracle/Order.ts"
 import type { Cluster } from "./Cluster.ts"
@@ -20,6 +22,12 @@ export interface Statement {
 /** The run of an order, and those of its durable children. */
 export interface Report extends Statement {
   readonly children: ReadonlyArray<Statement>
+}
+
+export interface StreamReport {
+  readonly entries: ReadonlyArray<Entry>
+  /** States and exits of the history, with the names that they had. */
+  readonly states: ReadonlyArray<string>
 }
 
 export interface JobReport {
@@ -56,6 +64,19 @@ export class Auditor {
       const run = yield* this.run(order)
       return run && { ...(yield* this.statement(this.root, run)), children: yield* this.children(order) }
     })
+  }
+
+  /** Reads the stream of a run at rest. The journal knows the number of its last entry. */
+  stream({ id }: Run): Effect.Effect<StreamReport> {
+    const reading = Effect.gen({ self: this }, function* () {
+      const finding = Service.use((journal) => journal.find(`Order${this.business.world.suffix}`, id))
+      const next = (yield* Effect.provide(finding, this.journal))?.stream?.next ?? 0
+      const stored = Stream.takeUntil(Durable.stream(this.root, id), ({ n }) => n + 1 >= next)
+      const entries = next === 0 ? [] : yield* Stream.runCollect(stored)
+      const visits = yield* Durable.history(this.root, id)
+      return { entries, states: visits.map(({ state, stored }) => state ?? stored.state) }
+    })
+    return this.ask(this.root, reading)
   }
 
   /** Returns the number of actions of operators on a run; -1 if there is no such run. */

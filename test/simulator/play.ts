@@ -10,6 +10,7 @@ import { Money } from "./oracle/Money.ts"
 import { judgeMessages } from "./oracle/messages.ts"
 import { Order } from "./oracle/Order.ts"
 import { judgeProgress, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
+import { judgeStream } from "./oracle/stream.ts"
 import { judgeTicks } from "./oracle/ticks.ts"
 import { Post } from "./Post.ts"
 import { ticks } from "./program/billing.ts"
@@ -107,6 +108,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
       judgeProgress(world, order, report, all)
     }
     judgeLimits(business, orders)
+    if (life.stream) for (const { run } of all) judgeStream(world, run, yield* auditor.stream(run))
     blocked = all.map(whyBlocked).find((reason) => reason !== undefined)
   })
 

@@ -5,7 +5,7 @@
 
 import { Effect, Equal, Record, Schema } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { Graph, GraphWork } from "../../core/graph/Graph.ts"
+import { type Graph, type GraphWork, hasStream, streamedEvents } from "../../core/graph/Graph.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { hasRedacted } from "../encoding/redaction.ts"
@@ -44,6 +44,8 @@ export interface Fingerprint {
   readonly cells: Schemas<{ readonly redacted?: boolean }>
   /** Events that runs keep; absent if there are none. */
   readonly events?: Readonly<Record<string, { readonly redacted: boolean }>>
+  /** Events in the stream of a run; absent if there are none. */
+  readonly streamed?: Fingerprint["events"]
   /** Tags, for programs that find runs without the definition. */
   readonly tags: Schemas
   readonly failure: unknown
@@ -110,6 +112,11 @@ export const fingerprint = ({
   ...(events.some(({ keep }) => keep) && {
     events: Object.fromEntries(
       events.filter(({ keep }) => keep).map(({ name, payload }) => [name, { redacted: hasRedacted(payload) }])
+    )
+  }),
+  ...(hasStream({ events }) && {
+    streamed: Object.fromEntries(
+      streamedEvents({ events }).map(({ name, payload }) => [name, { redacted: hasRedacted(payload) }])
     )
   }),
   tags: Object.fromEntries(tags.map(({ name, schema }) => [name, { schema: jsonSchema(schema) }])),

@@ -54,7 +54,17 @@ export const storedGraph = (
 ): Effect.Effect<Graph | undefined, JournalUnavailable> =>
   Effect.map(readFingerprint(journal, workflow, version), (known) => known && graphOf(known))
 
-const graphOf = ({ cells, events = {}, name, places, signals, start, tags, version }: Fingerprint): Graph => ({
+const graphOf = ({
+  cells,
+  events = {},
+  name,
+  places,
+  signals,
+  start,
+  streamed = {},
+  tags,
+  version
+}: Fingerprint): Graph => ({
   name,
   version,
   start,
@@ -74,7 +84,14 @@ const graphOf = ({ cells, events = {}, name, places, signals, start, tags, versi
     ...(reply === undefined ? {} : { reply: shownJson(reply.redacted) }),
     ...(early && { early })
   })),
-  events: Object.entries(events).map(([name, { redacted }]) => ({ name, payload: shownJson(redacted), keep: true })),
+  events: [
+    ...Object.entries(events).map(([name, { redacted }]) => ({ name, payload: shownJson(redacted), keep: true })),
+    ...Object.entries(streamed).map(([name, { redacted }]) => ({
+      name,
+      payload: shownJson(redacted),
+      isStreamed: true
+    }))
+  ],
   // The definition has accepted these schemas for tags, so the cast is safe.
   tags: Object.entries(tags).map(([name, { schema }]) => ({
     name,

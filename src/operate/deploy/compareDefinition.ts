@@ -71,6 +71,7 @@ export const compareWith = (
 ): Compared => {
   const verdicts = new MadeUpRuns(published, deployed).pieces.flatMap((piece) => {
     const verdict = judge(piece, published, deployed, isUnchanged)
+    if (piece.at.kind === "event") return ofEvent(piece, verdict)
     if (piece.at.kind === "exit" && !isCalled) return ofUnawaited(piece, verdict)
     return verdict._tag === "Breaks" ? [verdict] : [verdict, ...warningsOf(piece)]
   })
@@ -175,6 +176,15 @@ const ofUnawaited = ({ at, now }: StoredPiece, verdict: Verdict): ReadonlyArray<
           found: { ...at, problem: `runs that have ended there cannot be read: ${verdict.found.problem}` }
         }
       ]
+}
+
+/** No run reads its own stream, so a changed event stops none. */
+const ofEvent = ({ at, now }: StoredPiece, verdict: Verdict): ReadonlyArray<Verdict> => {
+  if (!("found" in verdict)) return []
+  const why = now === undefined ? 'it no longer has `keep: "all"`' : verdict.found.problem
+  return [
+    { _tag: "Warning", found: { ...at, problem: `readers of a stream may get stored ones as unreadable: ${why}` } }
+  ]
 }
 
 const warningsOf = ({ at, before, isConverted, now }: StoredPiece): ReadonlyArray<Verdict> => {

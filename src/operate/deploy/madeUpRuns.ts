@@ -4,7 +4,7 @@
  */
 import { Record, Result, Schema } from "effect"
 import { defaultPriority } from "../../core/base/status.ts"
-import type { Graph } from "../../core/graph/Graph.ts"
+import { type Graph, streamedEvents } from "../../core/graph/Graph.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { codecsOf } from "../../durable/encoding/codecs.ts"
@@ -18,8 +18,8 @@ import type { CompensatedWork, Published } from "./publishedDefinitions.ts"
 
 /** Part of a run. */
 export interface PartName {
-  readonly kind: "input" | "state" | "exit" | "signal" | "cell" | "step" | "branch" | "unfinished"
-  /** Name of the state, the exit, the signal or the store key. */
+  readonly kind: "input" | "state" | "exit" | "signal" | "event" | "cell" | "step" | "branch" | "unfinished"
+  /** Name of the state, the exit, the signal, the event or the store key. */
   readonly name: string
   /** Target of a step, or name of a branch. */
   readonly part?: string
@@ -38,7 +38,7 @@ export interface StoredPiece {
   /** Whether the part is a signal that a branch has taken. */
   readonly isTaken?: boolean
   /** Hands a run with this stored text to the present code. */
-  readonly rehearse: (text: string) => Obstacle | undefined
+  readonly rehearse: (text: string) => Pick<Obstacle, "error"> | undefined
 }
 
 /** Name of a state that accepts any payload. It is added to each version. */
@@ -74,6 +74,7 @@ export class MadeUpRuns {
       this.input(),
       ...graph.places.map(({ kind, name }) => this.place(kind, name)),
       ...graph.signals.map(({ name, payload }) => this.signal(name, payload)),
+      ...streamedEvents(graph).map(({ name, payload }) => this.event(name, payload)),
       ...Object.entries(graph.cells).map(([name, cell]) => this.cell(name, schemaOf(cell))),
       ...each(undone, (state, target) => this.step(state, target)),
       ...each(onlyKept, (state, name) => this.work(state, ["branch", name], false)),
@@ -116,6 +117,21 @@ export class MadeUpRuns {
       isUndone: false,
       rehearse: (payload) =>
         this.withoutInput.obstacleOf(this.run({ inbox: [{ n: 0, run: 0, kind: "signal", name, payload, at: 0 }] }))
+    }
+  }
+
+  private event(name: string, before: PayloadSchema): StoredPiece {
+    const { graph } = this.served
+    return {
+      at: { kind: "event", name },
+      before,
+      now: streamedEvents(graph).find((event) => event.name === name)?.payload,
+      isConverted: false,
+      isUndone: false,
+      rehearse: (payload) => {
+        const read = Result.try(() => codecsOf(graph).event(name).decode(payload))
+        return Result.isFailure(read) ? { error: read.failure } : undefined
+      }
     }
   }
 

@@ -4,7 +4,7 @@
  */
 import { Record, Result } from "effect"
 import { findUndo } from "../../core/engine/undo/compensations.ts"
-import type { Graph, GraphWork } from "../../core/graph/Graph.ts"
+import { type Graph, type GraphWork, streamedEvents } from "../../core/graph/Graph.ts"
 import type { Spec } from "../../core/graph/Spec.ts"
 import { isCell, schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
@@ -133,8 +133,9 @@ export const isReadable = (published: Published): boolean =>
 const introduction =
   "// Definitions whose runs may be in progress. `npx --no sluice publish` writes this file, and `npx --no sluice check --against` reads it."
 
-const schemasIn = ({ graph: { cells, places, signals }, kept }: Published): ReadonlyArray<PayloadSchema> => [
+const schemasIn = ({ graph: { cells, events, places, signals }, kept }: Published): ReadonlyArray<PayloadSchema> => [
   ...signals.map(({ payload }) => payload),
+  ...streamedEvents({ events }).map(({ payload }) => payload),
   ...Object.values(cells).map(schemaOf),
   ...places.map(({ payload }) => payload),
   ...Object.values(kept).flatMap((branches) => Object.values(branches))
@@ -142,12 +143,15 @@ const schemasIn = ({ graph: { cells, places, signals }, kept }: Published): Read
 
 const writeClass = (
   className: string,
-  { cells, entries, fallback, name, places, signals, version }: Graph,
+  { cells, entries, events, fallback, name, places, signals, version }: Graph,
   write: (schema: PayloadSchema) => string
 ): string =>
   [
     `export class ${className} extends Workflow.define(${JSON.stringify(name)}, { version: ${version} })`,
     ...signals.map(({ name, payload }) => `  .signal(${JSON.stringify(name)}, ${write(payload)})`),
+    ...streamedEvents({ events }).map(
+      ({ name, payload }) => `  .event(${JSON.stringify(name)}, ${write(payload)}, { keep: "all" })`
+    ),
     ...(fallback.length === 0 ? [] : [`  .fallback(${writeList(fallback)})`]),
     ...(Record.isEmptyRecord(cells)
       ? []

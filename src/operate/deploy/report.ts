@@ -140,6 +140,8 @@ const partOf = ({ kind, name, part }: Remark): string => {
       return `unfinished ${part === undefined ? "work" : `branch ${part}`} of ${name}`
     case "signal":
       return `signal ${name}`
+    case "event":
+      return `event ${name}`
     case "cell":
       return `store key ${name}`
     case "step":

@@ -18,6 +18,7 @@ import { type Relatives, relativesOf } from "./relatives.ts"
 import { canContinueHere, drawForms, forkForm } from "./runActions.ts"
 import { placeOf, reasonOf, statusOf, tagsOf, whyOf } from "./runTexts.ts"
 import { type Asking, addressOf, type Shown, type Site, type View } from "./Site.ts"
+import { drawStream, streamLength } from "./streamView.ts"
 import { ago, moment, since } from "./times.ts"
 import { versionOf } from "./versions.ts"
 
@@ -39,7 +40,15 @@ export const runView = (site: Site, workflow: Shown, id: string, refused?: Fille
     const data = dataOf(workflow, run)
     return {
       title: `${short(id)} (${status})`,
-      version: versionOf(now, seq, status, attempt, DateTime.toEpochMillis(run.since), data),
+      version: versionOf(
+        now,
+        seq,
+        status,
+        attempt,
+        DateTime.toEpochMillis(run.since),
+        data,
+        yield* streamLength(workflow, id)
+      ),
       content: drawRun(site, workflow, run, now, refused)
     }
   })
@@ -80,6 +89,7 @@ ${drawFailure(failureDetails(loaded) ?? (site.isReadOnly ? reasonOf(run) : undef
 <div class="picture" id="diagram" data-live tabindex="0" role="region" aria-label="The way of the run">${diagram}${drawGone(workflow, named)}</div></section>
 <section class="card" aria-labelledby="time-title"><h2 id="time-title">Over time</h2>
 <div class="picture" id="timeline" data-live tabindex="0" role="region" aria-label="The run in time">${drawTimeline(events, actions, now)}</div></section>
+${yield* drawStream(workflow, loaded)}
 <section class="card" id="visits" data-live aria-labelledby="visits-title"><h2 id="visits-title">Steps</h2>
 ${from > 0 && html`<p class="soft">The last ${mostVisits} of ${run.seq + 1}.</p>`}
 ${drawVisits(site, workflow, run, named, relatives)}</section>

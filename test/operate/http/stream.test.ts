@@ -103,3 +103,9 @@ it("gives the program the secrets", async () => {
     if (entry._tag === "Emitted" && entry.event === "Login") keys.push(Redacted.value(entry.payload.key))
   expect(keys).toEqual(["hunter2"])
 })
+
+it("is on the dashboard, without markup and secrets", async () => {
+  const [card] = /<section class="card" id="stream".*?<\/section>/s.exec(await (await get("/ops/Chat/ended")).text())!
+  expect(card).toMatch(/group 3, kept.*>bye<.*Token, Login.*group 0, kept.*&#60;a&#62;\nLogin .*redacted/s)
+  expect(card).not.toContain("hunter2")
+})

@@ -183,6 +183,8 @@ export interface Life {
   /** When approvals are sent. Default: once, in time. */
   readonly approve?: "early" | "twice" | "late"
   readonly tipReply?: true
+  /** Whether the functions of the order emit events to its stream. */
+  readonly stream?: true
 
   readonly zod?: true
   /** A column that rows have, and their schema has not. */

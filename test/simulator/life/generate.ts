@@ -69,7 +69,8 @@ export const generate = (seed: number, { journal = journalOf(seed), without = []
     ...life,
     ...(life.orders && dice.allows("limit") && { limit: dice.pick([1, 1, 2, "rate"]) }),
     ...randomTroubles(dice, life),
-    ...dice.features<Life>({ appends: [0.4, "append", "append", "update"] })
+    ...dice.features<Life>({ appends: [0.4, "append", "append", "update"] }),
+    ...dice.features<Life>({ stream: [0.6] })
   }
   return journal === "none"
     ? withoutJournal(whole)

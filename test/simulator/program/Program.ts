@@ -6,6 +6,7 @@ import type { Books } from "../world/Books.ts"
 import type { Process, World } from "../world/World.ts"
 import { visitOf } from "./businessIds.ts"
 import type { Diary } from "./Diary.ts"
+import { begins, describeResult, say } from "./events.ts"
 import type { Release } from "./releases.ts"
 import type { Table } from "./Table.ts"
 import type { Context, Durable } from "./untyped.ts"
@@ -33,6 +34,15 @@ export const undoOf = ({ undo, unfinished }: Step): Request["undo"] => undo && (
 
 export const visitIn = ({ payload }: Context, step: Step): string => visitOf(payload.path, step.id, payload.looped)
 
+const emitting = (body: Body): Body =>
+  function* (context) {
+    if (context.emit?.Said === undefined) return yield* body(context)
+    yield say(context, begins)
+    const result = yield* body(context)
+    yield say(context, describeResult(context, result))
+    return result
+  }
+
 export class Program {
   readonly business: Business
   readonly release: Release
@@ -45,7 +55,8 @@ export class Program {
   }
 
   /** Makes a function in the style of a step. */
-  function({ async }: Pick<Step, "async">, body: Body): (context: Context) => unknown {
+  function({ async }: Pick<Step, "async">, given: Body): (context: Context) => unknown {
+    const body = emitting(given)
     if (async === undefined)
       return Effect.fnUntraced(function* (context: Context) {
         const code = body(context)

@@ -73,6 +73,7 @@ export const defineOrder = ({ life, suffix }: World, release: Release): Definiti
     .signal("Move", text, { reply: text })
     .signal("Halt", text, { reply: text })
   if (life.appends) builder = builder.store({ lines: texts }, { lines: [firstLine] })
+  if (life.stream) builder = builder.event("Said", text, { keep: "all" })
   if (reacts(life)) builder = builder.fallback(["Refused"])
   if (life.limit)
     builder = builder.tag(

@@ -1,7 +1,8 @@
 /** The API for workflows that are made at run time, and so have no static type. The type tests cover the types. */
-import type { DateTime, Effect, Layer } from "effect"
+import type { DateTime, Effect, Layer, Stream } from "effect"
 import * as Sluice from "sluice"
 import * as DurableApi from "sluice/durable"
+import type { Entry } from "../../support/streams.ts"
 
 export interface Row {
   readonly id: string
@@ -47,6 +48,7 @@ export interface Context {
     set(key: "account", value: string): Effect.Effect<void>
     update(key: "tips" | "lines", change: (list: ReadonlyArray<string>) => ReadonlyArray<string>): Effect.Effect<void>
   }
+  readonly emit?: { readonly Said?: (text: string) => Effect.Effect<void> }
   readonly abortSignal: AbortSignal
   readonly item?: Row
   readonly value?: unknown
@@ -76,7 +78,7 @@ export interface Definition
 }
 
 export interface Builder
-  extends Record<"state" | "exit" | "signal" | "store" | "tag" | "failure" | "fallback", Method<Builder>> {
+  extends Record<"state" | "exit" | "signal" | "event" | "store" | "tag" | "failure" | "fallback", Method<Builder>> {
   readonly start: Method<Definition>
 }
 
@@ -119,6 +121,10 @@ export const Durable = DurableApi as unknown as Record<Operation, Method<Call>> 
   readonly get: Method<Call<Run>>
   readonly list: Method<Call<ReadonlyArray<Run>>>
   readonly toUndo: Method<Call<ReadonlyArray<StepToUndo>>>
+  readonly history: Method<
+    Call<ReadonlyArray<{ readonly state?: string; readonly stored: { readonly state: string } }>>
+  >
+  readonly stream: Method<Stream.Stream<Entry>>
   readonly actions: Method<Call<ReadonlyArray<unknown>>>
   readonly work: Method<Call<DateTime.Utc | undefined>>
 } & Record<"layer" | "client", Method<AnyLayer>> &

@@ -2,6 +2,7 @@
 import { Effect } from "effect"
 import { enter } from "../world/Books.ts"
 import { branches } from "./branches.ts"
+import { begins, describeResult, say } from "./events.ts"
 import { undoOf, visitIn } from "./Program.ts"
 import { deadlineOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
@@ -86,12 +87,15 @@ const once = (state: State): Handler => {
   const undo = step.undo && !state.isInMemory ? "unfinished" : undoOf(step)
   const debit = Effect.fnUntraced(function* (context: Context) {
     const id = `${program.begin(step, context)}/x`
+    yield* say(context, begins)
     yield* program.business.bank.hesitate(id, "pay")
     yield* enter({
       debit: { id, key: context.run.idempotencyKey, account: "books", undo },
       at: program.business.world.now
     })
-    return state.leave(context, "paid", ["x"])
+    const transition = state.leave(context, "paid", ["x"])
+    yield* say(context, describeResult(context, transition))
+    return transition
   })
   return definition.task(name, Durable.once(debit))
 }

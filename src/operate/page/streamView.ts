@@ -1,0 +1,79 @@
+/** The end of the stream of a run, with the events of each call together. */
+import { Effect } from "effect"
+import { type Graph, hasStream } from "../../core/graph/Graph.ts"
+import { type AnyEntry, findStream, readPage } from "../../durable/client/readStream.ts"
+import { using } from "../../durable/client/service.ts"
+import { eventWriter, longestListed } from "../../durable/encoding/redaction.ts"
+import type { LoadedRun } from "../../durable/journal/Journal.ts"
+import { type Html, html } from "./html.ts"
+import type { Asking, Shown } from "./Site.ts"
+
+/** Numbers of entries and of groups shown, the last ones. */
+const [mostEntries, mostGroups] = [500, 20]
+
+/** Returns a number that changes with each entry. */
+export const streamLength = (workflow: Shown, id: string): Asking<number | undefined> =>
+  hasStream(workflow.graph)
+    ? using(workflow, (client) => Effect.map(findStream(client, id), ({ stream }) => stream?.next))
+    : Effect.undefined
+
+export const drawStream = (workflow: Shown, run: LoadedRun): Asking<Html | undefined> => {
+  if (!hasStream(workflow.graph)) return Effect.undefined
+  const drawn = Effect.match(readGroups(workflow, run), {
+    onFailure: ({ message }) => html`<p class="soft">${message}</p>`,
+    onSuccess: (groups) =>
+      groups.length === 0 ? html`<p class="soft">No events.</p>` : groups.slice(-mostGroups).reverse().map(drawGroup)
+  })
+  return Effect.map(
+    drawn,
+    (
+      content
+    ) => html`<section class="card" id="stream" data-live aria-labelledby="stream-title"><h2 id="stream-title">Stream</h2>
+${content}</section>`
+  )
+}
+
+interface ShownGroup {
+  readonly id: number
+  readonly events: Set<string>
+  end: "open" | "kept" | "discarded"
+  text: string
+}
+
+const readGroups = (workflow: Shown, run: LoadedRun): Asking<ReadonlyArray<ShownGroup>> =>
+  using(workflow, (client) =>
+    Effect.gen(function* () {
+      const end = run.stream?.next ?? 0
+      const groups = new Map<number, ShownGroup>()
+      for (let first = Math.max(0, end - mostEntries); first < end; ) {
+        const { entries } = yield* readPage(client, run, { first, from: 0 })
+        for (const entry of entries) {
+          const { group: id, n } = entry
+          const group = groups.get(id) ?? { id, events: new Set(), end: "open", text: id < n ? "…" : "" }
+          groups.set(id, group)
+          add(workflow.graph, group, entry)
+        }
+        first = (entries.at(-1)?.n ?? end) + 1
+      }
+      return [...groups.values()]
+    })
+  )
+
+/** Texts are joined, as tokens are. Any other payload gets a line of JSON, without its `Redacted` values. */
+const add = (graph: Graph, group: ShownGroup, entry: AnyEntry): void => {
+  if (entry._tag !== "Emitted") group.end = entry._tag === "Kept" ? "kept" : "discarded"
+  else if (entry.event === undefined) group.events.add(`${entry.stored.event} (unreadable)`)
+  else {
+    const { event, payload } = entry
+    const newLine = group.text === "" || group.text.endsWith("\n") ? "" : "\n"
+    const text =
+      group.text +
+      (typeof payload === "string" ? payload : `${newLine}${event} ${eventWriter(graph)(event, payload)}\n`)
+    group.events.add(event)
+    group.text = text.length > longestListed ? `…${text.slice(-longestListed)}` : text
+  }
+}
+
+const drawGroup = ({ end, events, id, text }: ShownGroup): Html =>
+  html`<p><b>${[...events].join(", ")}</b> <span class="soft">group ${id}, ${end}</span></p>
+${text !== "" && html`<pre tabindex="0">${end === "discarded" ? html`<s>${text}</s>` : text}</pre>`}`

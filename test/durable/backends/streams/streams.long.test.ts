@@ -1,0 +1,90 @@
+/** A reader has the exact text after the owner of its run has died or was frozen, in real processes. */
+import { spawn } from "node:child_process"
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { open, work } from "sluice/promise"
+import { expect, it, onTestFinished } from "vitest"
+import { kill } from "../../../support/children.ts"
+import { type Entry, keptOf, textsOf } from "../../../support/streams.ts"
+import { startWorkerd } from "../../../support/workerd.ts"
+import { startPooler } from "../../pooler.ts"
+import { startServer } from "../../server.ts"
+import { answer, Chat, chatOf } from "./chat.ts"
+import { journalAt } from "./journals.ts"
+
+const eventually = { timeout: 120_000, interval: 200 }
+
+const addressOf = async (kind: string): Promise<string> => {
+  if (kind === "SQLite") {
+    const folder = mkdtempSync(join(tmpdir(), "sluice-streams-"))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    return join(folder, "runs.db")
+  }
+  const server = await startServer()
+  onTestFinished(() => server.end())
+  if (kind === "PostgreSQL") return server.url
+  const pooler = await startPooler(server.url)
+  onTestFinished(() => pooler.end())
+  return pooler.url
+}
+
+const expectExact = (entries: ReadonlyArray<Entry>): void => {
+  expect(textsOf(entries)[0]).toContain(`Discarded ${answer.slice(0, 5)}`)
+  expect(keptOf(entries)).toEqual([`Kept ${answer}`])
+}
+
+it.each([
+  ["SQLite", "SIGKILL"],
+  ["PostgreSQL", "SIGKILL"],
+  ["PgBouncer", "SIGSTOP"]
+] as const)("in %s, after %s and a call of `work`", async (kind, signal) => {
+  const address = await addressOf(kind)
+  await using chats = await open.client(Chat, { journal: journalAt(address) })
+  const [register, program] = ["../../../support/register.mjs", "owner.ts"].map((path) =>
+    join(import.meta.dirname, path)
+  )
+  const owner = spawn(process.execPath, ["--import", register!, program!, address])
+  onTestFinished(() => kill(owner))
+  let output = ""
+  owner.stdout.on("data", (text) => (output += text))
+  const id = await chats.start(answer)
+  const entries: Array<Entry> = []
+  const read = async () => {
+    for await (const entry of chats.stream(id, { after: entries.at(-1)?.n })) entries.push(entry)
+  }
+  const reading = read()
+  await expect.poll(() => entries.length, eventually).toBeGreaterThan(5)
+  owner.kill(signal)
+  const working = () => work(chatOf(false), { journal: journalAt(address) }).then(() => chats.get(id))
+  await expect.poll(working, eventually).toMatchObject({ status: "done" })
+  await reading
+  if (signal === "SIGSTOP") {
+    owner.kill("SIGCONT")
+    await expect.poll(() => output, eventually).toContain("aborted")
+    await read()
+  }
+  expectExact(entries)
+})
+
+it("in a Durable Object, over HTTP", async () => {
+  const entry = join(import.meta.dirname, "object.ts")
+  await using workerd = await startWorkerd({ entry, objects: { CHATS: "Chats" }, variables: { ENDLESS: "true" } })
+  const body = JSON.stringify({ id: "c", input: answer })
+  await workerd.fetch("/chats", { method: "POST", headers: { "content-type": "application/json" }, body })
+  const read = async (count: number, headers: Record<string, string> = {}): Promise<ReadonlyArray<Entry>> => {
+    const reader = (await workerd.fetch("/chats/c/stream", { headers }))
+      .body!.pipeThrough(new TextDecoderStream())
+      .getReader()
+    for (let text = ""; ; ) {
+      const { done, value = "" } = await reader.read()
+      text += value
+      const entries = Array.from(text.matchAll(/^data: (.*)\n/gm), ([, data]) => JSON.parse(data!))
+      if (done || entries.length >= count) return reader.cancel().then(() => entries)
+    }
+  }
+  // The second request outlasts the first one.
+  const [, first] = await Promise.all([read(5), read(100)])
+  await workerd.restart({ variables: {} })
+  expectExact([...first, ...(await read(Number.POSITIVE_INFINITY, { "last-event-id": `${first.at(-1)!.n}` }))])
+})
