@@ -520,3 +520,17 @@ it("a caught timeout does not start again if the run parks while it undoes the c
   const { payments, violation } = await withStorages((storages) => play(life, storages))
   expect({ payments, violation }).toEqual({ payments: 3, violation: undefined })
 })
+
+it("a change that waits for a batch of events is not written after its process has lost the run", async () => {
+  const life: Life = {
+    steps: [{ id: "S0", kind: "forEach", undo: true, unfinished: true, each: "short" }],
+    stream: true,
+    faults: [{ step: "S0", how: "late", times: 99 }],
+    events: [
+      { act: "cancel", step: "S0", on: "pay", nth: 3 },
+      { act: "tip", local: true, step: "S0", nth: 2 },
+      { act: "cutOff", step: "S0", on: "pay", nth: 2 }
+    ]
+  }
+  expect((await withStorages((storages) => play(life, storages))).violation).toBeUndefined()
+})

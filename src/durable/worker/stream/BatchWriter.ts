@@ -110,9 +110,13 @@ export class BatchWriter {
   ): Effect.Effect<A> {
     return this.inTurn(() => {
       const decided = ends()
-      return decided ? this.write(change, decided, watching, then) : this.host.commitThen(change, watching, then)
+      return decided ? this.write(change, decided, watching, then) : this.commitThen(change, watching, then)
     })
   }
+
+  /** The run may have been lost while a change has waited. If this process has taken it again since, the journal would accept the change. */
+  private readonly commitThen: Host["commitThen"] = (change, watching, then) =>
+    this.owner.stop.reason === "lost" ? then("Lost") : this.host.commitThen(change, watching, then)
 
   private get isClosed(): boolean {
     return this.isReleased || this.owner.stop.reason === "lost"
@@ -147,9 +151,10 @@ export class BatchWriter {
       // A timer may come a little early.
       const now = Math.max(host.now(), Math.min(this.notBefore, host.now() + period))
       this.notBefore = now - (now % period) + period
-      return this.write({ run: owner.loaded.key, seq: owner.seq }, [], undefined, (committed) =>
-        committed === "Lost" ? Effect.sync(() => owner.stop.leave("lost")) : Effect.void
-      )
+      return this.write({ run: owner.loaded.key, seq: owner.seq }, [], undefined, (committed) => {
+        if (committed === "Lost") owner.stop.leave("lost")
+        return Effect.void
+      })
     })
     return Effect.uninterruptible(flushing)
   }
@@ -184,7 +189,7 @@ export class BatchWriter {
       }
       const links = [...this.written.links, ...linked.map(({ id, part }): Link => [id!, part!.n])]
       const committed = yield* last.length + ends.length + linked.length === 0
-        ? this.host.commitThen(change, watching, Effect.succeed)
+        ? this.commitThen(change, watching, Effect.succeed)
         : this.writeOne(change, last, ends, oldest === undefined ? [] : [oldest, ...links], watching)
       if (isWritten(committed)) this.forget(change, linked, ending)
       // This begins the visit to which the next batch belongs.
@@ -211,7 +216,7 @@ export class BatchWriter {
     const batch = writeBatch(this.written.next, change.seq, numbered, open)
     const outdated = entries.flatMap(outdatedPart)
     const settled = outdated.length === 0 ? change.settled : joined(change.settled, outdated)
-    return this.host.commitThen({ ...change, settled, batch }, watching, (committed) => {
+    return this.commitThen({ ...change, settled, batch }, watching, (committed) => {
       if (isWritten(committed)) {
         const [oldest, ...links] = open
         this.written = { next: batch.next, oldest, links: all.length === 0 ? links : [] }

@@ -1,7 +1,9 @@
 /** A process that never ends its answer. */
-import { open } from "sluice/promise"
+import { open, work } from "sluice/promise"
 import { chatOf } from "./chat.ts"
 import { journalAt } from "./journals.ts"
 
-await open(chatOf(true), { journal: journalAt(process.argv[2]!) })
 process.stdin.resume().on("end", () => process.exit())
+const [address, way] = process.argv.slice(2)
+const journal = journalAt(address!)
+await (way === "open" ? open(chatOf(true), { journal }) : work(chatOf(true), { journal, timeout: "10 minutes" }))

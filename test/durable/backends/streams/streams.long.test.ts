@@ -35,20 +35,21 @@ const expectExact = (entries: ReadonlyArray<Entry>): void => {
 }
 
 it.each([
-  ["SQLite", "SIGKILL"],
-  ["PostgreSQL", "SIGKILL"],
-  ["PgBouncer", "SIGSTOP"]
-] as const)("in %s, after %s and a call of `work`", async (kind, signal) => {
+  ["SQLite", "work", "SIGKILL"],
+  ["PostgreSQL", "open", "SIGKILL"],
+  ["PgBouncer", "work", "SIGKILL"],
+  ["PgBouncer", "open", "SIGSTOP"]
+] as const)("in %s, under `%s`, after %s", async (kind, way, signal) => {
   const address = await addressOf(kind)
   await using chats = await open.client(Chat, { journal: journalAt(address) })
+  const id = await chats.start(answer)
   const [register, program] = ["../../../support/register.mjs", "owner.ts"].map((path) =>
     join(import.meta.dirname, path)
   )
-  const owner = spawn(process.execPath, ["--import", register!, program!, address])
+  const owner = spawn(process.execPath, ["--import", register!, program!, address, way])
   onTestFinished(() => kill(owner))
   let output = ""
   owner.stdout.on("data", (text) => (output += text))
-  const id = await chats.start(answer)
   const entries: Array<Entry> = []
   const read = async () => {
     for await (const entry of chats.stream(id, { after: entries.at(-1)?.n })) entries.push(entry)
@@ -56,7 +57,9 @@ it.each([
   const reading = read()
   await expect.poll(() => entries.length, eventually).toBeGreaterThan(5)
   owner.kill(signal)
-  const working = () => work(chatOf(false), { journal: journalAt(address) }).then(() => chats.get(id))
+  const journal = journalAt(address)
+  await using next = way === "open" ? await open(chatOf(false), { journal }) : undefined
+  const working = () => next?.get(id) ?? work(chatOf(false), { journal }).then(() => chats.get(id))
   await expect.poll(working, eventually).toMatchObject({ status: "done" })
   await reading
   if (signal === "SIGSTOP") {
