@@ -27,18 +27,29 @@ const chat = Chat.implement({
 
 const kilobyte = () => randomBytes(750).toString("base64")
 
-/** Returns the cost of each turn, with its sender, a follower and a waiter. */
-export const converse = <E>(journal: Layer.Layer<Durable.Journal, E>): Effect.Effect<ReadonlyArray<Cost>, unknown> =>
+type Journal = Layer.Layer<Durable.Journal, unknown>
+
+/** Starts a run with a follower and a waiter. The cost of a turn includes these, and its sender. */
+const begin = (journal: Journal) =>
   Effect.gen(function* () {
-    const id = yield* Durable.start(Chat, 1)
-    yield* Effect.forkChild(Stream.runDrain(Durable.follow(Chat, id)))
-    yield* Effect.forkChild(Durable.wait(Chat, id))
+    const provided = Effect.provide(yield* Layer.build(Layer.fresh(Layer.provide(Durable.layer(chat), journal))))
+    const id = yield* provided(Durable.start(Chat, 1))
+    yield* Effect.forkScoped(provided(Stream.runDrain(Durable.follow(Chat, id))))
+    yield* Effect.forkScoped(provided(Durable.wait(Chat, id)))
     const parked = Effect.repeat(Durable.list(Chat, { status: "running" }), {
-      schedule: Schedule.spaced(1),
+      schedule: Schedule.spaced(5),
       while: (runs) => runs.length > 0
     })
     const turn = Effect.suspend(() => costOf(Chat.signal(id, "Message", kilobyte())))
-    const costs = yield* Effect.replicateEffect(Effect.andThen(Effect.delay(parked, 3), turn), turns)
-    assert.equal((yield* Durable.get(Chat, id)).store.lines?.length, 2 * turns)
+    return { turn: provided(Effect.tap(turn, Effect.delay(parked, 5))), run: provided(Durable.get(Chat, id)) }
+  })
+
+/** Returns the costs of the first 100 turns of a conversation in `short`, and of the last 100 of one in `long`. They take turns. */
+export const converse = (short: Journal, long: Journal): Effect.Effect<ReadonlyArray<readonly [Cost, Cost]>, unknown> =>
+  Effect.gen(function* () {
+    const [early, late] = [yield* begin(short), yield* begin(long)]
+    yield* Effect.replicateEffect(late.turn, turns - 100)
+    const costs = yield* Effect.replicateEffect(Effect.zip(early.turn, late.turn), 100)
+    assert.equal((yield* late.run).store.lines?.length, 2 * turns)
     return costs
-  }).pipe(Effect.provide(Layer.provide(Durable.layer(chat), journal)))
+  }).pipe(Effect.scoped)

@@ -185,10 +185,9 @@ const storage = (name: string) =>
 const time = (cost: Cost) => (server ? cost.wall : cost.processor)
 
 const conversation = Effect.gen(function* () {
-  yield* converse(storage("warm").journal)
-  const { bytes, journal } = storage("chat")
-  const times = (yield* converse(journal)).map(time)
-  const [early, late] = [median(times.slice(0, 100)), median(times.slice(-100))]
+  const { bytes, journal } = storage("long")
+  const pairs = yield* converse(storage("short").journal, journal)
+  const [early, late] = [median(pairs.map(([one]) => time(one))), median(pairs.map(([, other]) => time(other)))]
   console.table([
     {
       name: `${turns.toLocaleString("en")} turns of 2 kB`,
