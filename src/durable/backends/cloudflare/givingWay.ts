@@ -3,6 +3,7 @@
  * would then repeat all of them, and would not be counted.
  */
 import { Effect } from "effect"
+import { passingOn } from "../../journal/features.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import type { ObjectStorage } from "./storage.ts"
 
@@ -18,10 +19,10 @@ export const givingWay = (journal: Journal, storage: ObjectStorage): Journal => 
   const stored = Effect.promise(() => (next ??= pause()))
   const after = <A, E>(write: Effect.Effect<A, E>, isNeeded: (result: A) => boolean): Effect.Effect<A, E> =>
     Effect.uninterruptible(Effect.tap(write, (result) => (isNeeded(result) ? stored : Effect.void)))
-  return {
+  return passingOn(journal, {
     ...journal,
     create: (run) => after(journal.create(run), ({ isHeld }) => isHeld),
-    take: (served, now, limit) => after(journal.take(served, now, limit), (runs) => runs.length > 0),
+    take: (...given) => after(journal.take(...given), (runs) => runs.length > 0),
     commit: (change) => after(journal.commit(change), () => true)
-  }
+  })
 }
