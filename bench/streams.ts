@@ -55,10 +55,14 @@ const measure = async (name: string, address: string): Promise<void> => {
     const ids = await Promise.all(Array.makeBy(runs, () => chats.start(undefined)))
     const reading = ids.flatMap((id) => Array.makeBy(readers, () => read(id)))
     await setTimeout(1500)
+    const before = process.cpuUsage()
     await Promise.all([...reading, ...ids.map((id) => chats.signal(id, { signal: "Ask", payload: undefined }))])
+    const { system, user } = process.cpuUsage(before)
     const sorted = Int32Array.from(delays).sort()
     const [p50, p99] = [0.5, 0.99].map((share) => sorted[Math.floor(sorted.length * share)])
-    console.log(`${name}, ${runs} × ${readers} readers: p50 ${p50} ms, p99 ${p99} ms`)
+    console.log(
+      `${name}, ${runs} × ${readers} readers: p50 ${p50} ms, p99 ${p99} ms, ${Math.round((system + user) / 1000)} ms of processor time to read`
+    )
   }
   owner.disconnect()
   await once(owner, "exit")

@@ -58,7 +58,7 @@ it.each([
   await expect.poll(() => entries.length, eventually).toBeGreaterThan(5)
   owner.kill(signal)
   const journal = journalAt(address)
-  await using next = way === "open" ? await open(chatOf(false), { journal }) : undefined
+  await using next = kind !== "SQLite" ? await open(chatOf(false), { journal }) : undefined
   const working = () => next?.get(id) ?? work(chatOf(false), { journal }).then(() => chats.get(id))
   await expect.poll(working, eventually).toMatchObject({ status: "done" })
   await reading
