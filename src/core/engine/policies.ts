@@ -341,7 +341,7 @@ const placed = (
   layer,
   timedOut: (duration) => new Timeout({ state, duration }),
   recover: (handle) => {
-    const recovering = underPresentKey(finisherOf(undos)(registering(undos)(handle)))
+    const recovering = underPresentKey(finisherOf(undos)(registering(undos, true)(handle)))
     return (visit, error) => {
       visit.runtime.undoLog?.choosesAside()
       return recovering(failed(visit, error))

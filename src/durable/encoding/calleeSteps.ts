@@ -4,7 +4,7 @@
  */
 import { Schema } from "effect"
 import type { KeptWork } from "../../core/engine/keys/CalleeKeys.ts"
-import type { CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
+import type { CompensatedCall, CompletedBranch, CompletedStep, Run, Undo } from "../../core/engine/model.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Work } from "../../core/graph/Spec.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
@@ -13,6 +13,7 @@ import { inMemory } from "../journal/names.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
 import { textCodec } from "./codecs.ts"
 import { isPlain } from "./keptItems.ts"
+import type { Unsettled } from "./unsettledWork.ts"
 import { lostText, readResult, writeReadable, writeRefused } from "./withoutSchema.ts"
 
 /** Whether a part is the call of a durable run. */
@@ -35,6 +36,7 @@ export interface CalleeStep extends Pick<Undo, "kind" | "state" | "target"> {
   readonly label: Omit<CompletedBranch["label"], "item">
   readonly texts: Readonly<Record<"input" | "payload" | "value" | "item", Text>>
   readonly store: Readonly<Record<string, Text>>
+  readonly unsettled?: Unsettled
 }
 
 /** Returns the schemas of the values of a step. Those that are no schemas stand for plain data. */
@@ -81,6 +83,17 @@ export const writeCalleeStep = (
     value: JSON.stringify(JSON.stringify(step)),
     isWhole: ![...Object.values(texts), ...Object.values(store)].includes(null)
   }
+}
+
+/** Writes the value of the part for a call whose Promise has not settled. No compensation gets it, so it has no texts. */
+export const writeUnsettledStep = (
+  { named, run: { id, state } }: CompensatedCall,
+  place: Pick<CalleeStep, "path" | "workKey" | "work" | "unsettled">
+): string => {
+  const texts = { input: null, payload: null, value: null, item: null }
+  const empty = { target: undefined, callee: undefined, label: {}, texts, store: {} }
+  const step: CalleeStep = { ...place, ...empty, kind: "unfinished", state, id, name: named?.name }
+  return JSON.stringify(JSON.stringify(step))
 }
 
 export const readCalleeStep = ({ value }: Part): CalleeStep => JSON.parse(JSON.parse(value))

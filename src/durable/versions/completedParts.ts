@@ -19,6 +19,7 @@ import { acceptedBy } from "../encoding/AcceptedValues.ts"
 import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { type Codecs, textCodec, type ValueCodec, withName } from "../encoding/codecs.ts"
 import { hasValue, isDone, type KeptItem, readItem, smallItem, textOf, writeItem } from "../encoding/keptItems.ts"
+import { describeUnsettled, readUnsettled } from "../encoding/unsettledWork.ts"
 import { readData, readResult, unknownWork, writeReadable, writeRefused } from "../encoding/withoutSchema.ts"
 import type { Part, PartKey, Step, Visit } from "../journal/Journal.ts"
 import type { MigratedUndo, Migrations } from "./Migrations.ts"
@@ -143,6 +144,16 @@ export class Parts {
         produced: { named: { name: id }, payload: undefined, value, label: {} }
       }
     }
+    const unsettled = readUnsettled(stored)
+    if (unsettled !== undefined) {
+      const { state } = stored
+      const compensation = plain(() => Effect.die(new Error(describeUnsettled(state, unsettled))))
+      return {
+        ...place,
+        undo: { kind: "unfinished", state, target: undefined, compensation },
+        produced: { named: place.generation.branch, payload: undefined, value: undefined, label: {} }
+      }
+    }
     try {
       return { ...place, ...this.readMigrated(stored, visit, run) }
     } catch (error) {
@@ -152,7 +163,7 @@ export class Parts {
 
   /** Throws if a rollback could not call the compensation of a step. It calls no function of a handler. */
   check(stored: Step, visit: Visit | undefined, format: RunFormat): void {
-    if (stored.kind === "run" || stored.value === unknownWork) return
+    if (stored.kind === "run" || stored.value === unknownWork || readUnsettled(stored) !== undefined) return
     const part = this.migrated(stored, visit)
     if ("produced" in part) return
     if (this.findUndoOf(part) === undefined || this.isBranchAmongItems(part, format)) throw new NoCompensation(part)
@@ -304,7 +315,8 @@ const isItem = ({ label }: CompletedBranch, { keys }: Run): boolean =>
   label.index !== undefined && keys.format.storesItems
 
 /** Whether a part is the whole work of its state, without a name. */
-const isWhole = ({ kind, value }: Pick<Part, "kind" | "value">): boolean => kind === "unfinished" && value === "null"
+const isWhole = (part: Pick<Part, "kind" | "name" | "value">): boolean =>
+  part.kind === "unfinished" && (part.value === "null" || (part.name === "" && readUnsettled(part) !== undefined))
 
 /**
  * Writes the generation that a step belongs to; `undefined` for the first generation. The version of the step may follow it, and then the

@@ -10,6 +10,7 @@ import type { AnyEffect, Callee, Spec } from "../../core/graph/Spec.ts"
 import { makeStore, schemaOf } from "../../core/graph/Store.ts"
 import type { Values } from "../../core/graph/storeChanges.ts"
 import { type CalleeStep, decodeText, schemasOf } from "../encoding/calleeSteps.ts"
+import { describeUnsettled } from "../encoding/unsettledWork.ts"
 
 type Specs = ReadonlyMap<string, Spec>
 
@@ -46,6 +47,7 @@ const undoWithin = (
   context: Undoing
 ): AnyEffect =>
   Effect.suspend(() => {
+    if (step.unsettled !== undefined) throw new Error(describeUnsettled(step.state, step.unsettled))
     const callee = calleeIn(specs, name, step)
     return Effect.flatMap(callee.machine, (given) => {
       if (given === undefined) throw notUndone(step, `this process lacks the code of '${name}'`)

@@ -32,7 +32,7 @@ const abandon = (execution: Execution): Effect.Effect<void> => {
   const { id, state, workflow } = execution.run
   return Effect.andThen(
     Effect.logWarning(
-      `Run '${id}' of workflow '${workflow}' is left to the next process, although a Promise of state '${state}' has not settled. Its result is dropped, as in a crash. After a cancellation, a timeout, a signal or a lost race, the work may not be repeated, and only \`unfinished\` undoes it: check whether it has taken effect`
+      `Run '${id}' of workflow '${workflow}' is left to the next process, although a Promise of state '${state}' has not settled. That process repeats the work with its key. If compensated work does not succeed there, and has no \`unfinished\`, the run fails and lists it in \`toUndo\``
     ),
     execution.abandon()
   )

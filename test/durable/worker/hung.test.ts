@@ -8,7 +8,7 @@ import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
 const kinds = ["Task", "Firm", "Branch", "FirmBranch", "Items", "Handler", "Child"] as const
-const all = [...kinds, "Limited", "Undo", "ChildUndo", "Finalizer"] as const
+const all = [...kinds, "Limited", "Undo", "ChildUndo", "Finalizer", "Left"] as const
 type Kind = (typeof all)[number]
 
 class Payment extends Workflow.define("Payment")
@@ -33,6 +33,7 @@ class Order extends Workflow.define("Order")
   .state("Undo", Schema.Void, ["Undone"])
   .state("ChildUndo", Schema.Void, ["Done"])
   .state("Finalizer", Schema.Void, ["Done"])
+  .state("Left", Schema.Void, ["Done"])
   .exit("Done")
   .exit("Undone", Schema.Void, { rollback: true })
   .failure(Rejected)
@@ -90,6 +91,9 @@ const program = () => {
       .timeout("1 second")
       .compensate({ Done: refund })
       .catch(({ to }) => to.Done()),
+    Left: Order.task("Left", (_) => ask(_).then(() => _.to.Done()))
+      .compensate({ Done: refund })
+      .on({ Card: ({ to }) => to.Done() }),
     Undo: Order.task("Undo", ({ to }) => to.Undone()).compensate({ Undone: ask }),
     Finalizer: ({ to }) => Effect.as(Effect.ensuring(Effect.never, Effect.sleep("6 seconds")), to.Done())
   })
@@ -122,7 +126,7 @@ const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second") {
     }
   })
   const work = Effect.forkDetach(Effect.provide(Durable.work(layer, { timeout: "2 seconds" }), services))
-  return { answer, boot, seen, work, get: asClient(Durable.get(Order, "o-1")) }
+  return { answer, asClient, boot, seen, work, get: asClient(Durable.get(Order, "o-1")) }
 })
 
 const waits = expect.stringContaining("waits for the Promise of")
@@ -178,6 +182,53 @@ describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
       })
     )
   }
+)
+
+describe.each(kinds)("a hung %s that its process has left", (kind) => {
+  it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
+    "is owed until `resolve`, if its run is %s",
+    (how) =>
+      Effect.gen(function* () {
+        const { asClient, boot, get, seen } = yield* started(kind, how === "timed out" ? "1 second" : undefined)
+        const { cancel, close } = yield* boot
+        if (how === "cancelled before") yield* cancel(true)
+        yield* Effect.andThen(close, pass(2))
+        const keys = [...seen.keys]
+        if (how === "left twice") yield* Effect.andThen((yield* boot).close, pass(2))
+        if (how === "left twice" || how === "cancelled after") yield* asClient(Durable.cancel(Order, "o-1"))
+        yield* boot
+        const { reason, status } = yield* get
+        expect([status, seen.refunds]).toEqual(["failed", 0])
+        expect(reason).toContain(`Check the work '${keys.at(-1)}'`)
+        const toUndo = asClient(Durable.toUndo(Order, "o-1"))
+        expect(yield* toUndo).toHaveLength(keys.length)
+        yield* asClient(Durable.resolve(Order, "o-1", { note: "refunded" }))
+        expect(yield* toUndo).toEqual([])
+      })
+  )
+
+  it.effect("is undone by its compensation, if the repetition succeeds after a cancellation", () =>
+    Effect.gen(function* () {
+      const { answer, boot, get, seen } = yield* started(kind)
+      yield* Effect.andThen((yield* boot).close, pass(2))
+      yield* Effect.andThen((yield* boot).cancel(true), pass(1))
+      answer()
+      yield* pass(1)
+      expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", new Set(seen.keys).size])
+    })
+  )
+})
+
+it.effect("a signal does not lead a run past the work that its last process has left", () =>
+  Effect.gen(function* () {
+    const { answer, asClient, boot, get, seen } = yield* started("Left")
+    yield* Effect.andThen((yield* boot).close, pass(2))
+    yield* asClient(Durable.signal(Order, "o-1", { signal: "Card", payload: undefined }))
+    yield* boot
+    answer()
+    yield* pass(1)
+    expect([(yield* get).status, seen.refunds]).toEqual(["failed", 0])
+  })
 )
 
 it.effect("the next process does not show what the last one has waited for", () =>

@@ -31,9 +31,6 @@ export class Process {
 /** Length of a trace that only endless work reaches. */
 const mostLines = 20_000
 
-/** Longest time of a request to the bank, in milliseconds. */
-const slowestRequest = 13_000
-
 let worlds = 0
 
 export class World {
@@ -51,17 +48,13 @@ export class World {
   step = ""
   onMoment: (moment: Moment, step: string, by?: Process) => void = () => {}
 
-  private readonly loggerOf = (process: Process) =>
-    Logger.layer([
-      Logger.make(({ logLevel, message }) => {
-        if (logLevel !== "Warn" && logLevel !== "Error") return
-        this.warnings.push(String(message))
-        // The process lives on, and has said that it drops the answer to an open request.
-        if (String(message).includes("Its result is dropped"))
-          process.losses.push({ from: this.now, to: this.now + slowestRequest })
-        this.log(`${logLevel}: ${message}`)
-      })
-    ])
+  private readonly logger = Logger.layer([
+    Logger.make(({ logLevel, message }) => {
+      if (logLevel !== "Warn" && logLevel !== "Error") return
+      this.warnings.push(String(message))
+      this.log(`${logLevel}: ${message}`)
+    })
+  ])
 
   constructor(life: Life) {
     this.life = life
@@ -87,10 +80,7 @@ export class World {
   /** Starts a fiber of a process, or one that outlives all processes. */
   fork<A, E>(effect: Effect.Effect<A, E>, process?: Process): Fiber.Fiber<A, E> {
     if (process === undefined) return this.time.fork(effect)
-    return this.time.fork(
-      Random.withSeed(Effect.provide(effect, this.loggerOf(process)), this.now),
-      () => process.isAlive
-    )
+    return this.time.fork(Random.withSeed(Effect.provide(effect, this.logger), this.now), () => process.isAlive)
   }
 
   sleepUntil(millis: number): Effect.Effect<void> {

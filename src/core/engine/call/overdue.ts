@@ -1,6 +1,6 @@
 /** Functions that work on after an interruption, while their run waits for them. Such a wait has no limit, so it is reported. */
 import { Context, Effect, References } from "effect"
-import type { Visit } from "../model.ts"
+import type { CompensatedCall, Visit } from "../model.ts"
 import { attribute } from "../watch/attributeNames.ts"
 
 /** Time after the interruption at which a function is overdue, in milliseconds. */
@@ -9,7 +9,7 @@ const patience = 3_000
 /** The Promises for which a durable run waits, with those of its children in memory. */
 export interface PromiseWatch {
   /** Promises for which a fiber waits now. */
-  readonly open: Set<object>
+  readonly open: Set<{ readonly compensated: CompensatedCall | undefined }>
   /** Shows what the run waits for, until it is interrupted. Ends if the run must not wait any longer. */
   show(what: string): Effect.Effect<void>
 }

@@ -7,7 +7,7 @@ import { isExit } from "../effectInternals.ts"
 import type { StepKey, Visit } from "../model.ts"
 import { isUsable, tapEffect, toEffect } from "../result.ts"
 import { ofBranch } from "../storedNames.ts"
-import { allOrNothing, undoneUnless } from "../undo/compensations.ts"
+import { allOrNothing, needsWatching, undoneUnless, watched } from "../undo/compensations.ts"
 import { begunAround, type Frame } from "../undo/frame.ts"
 import { failedBefore } from "../waits/failuresBefore.ts"
 import { withinPolicies } from "./branchPolicies.ts"
@@ -232,7 +232,8 @@ const isCancellation = (reason: Cause.Reason<unknown>): boolean =>
 const nameOfWork = ({ named }: Branch): string => ofBranch(named.name, "work", 0)
 
 /** Makes an interruption wait for the Promise of a branch, if a compensation covers the branch. */
-const coveredBranch = ({ kind }: Branch, visit: Visit, result: unknown, late: Late): unknown =>
-  isAwaited(result) && (kind.undo !== undefined || begunAround(visit.frame) !== undefined)
-    ? covered(visit, result, late)
-    : result
+const coveredBranch = ({ kind, named }: Branch, visit: Visit, result: unknown, late: Late): unknown => {
+  if (kind.undo !== undefined && needsWatching(visit, result))
+    return watched(visit, result, { named, isCatch: false, hasUnfinished: kind.unfinished !== undefined }, late)
+  return isAwaited(result) && begunAround(visit.frame) !== undefined ? covered(visit, result, late) : result
+}

@@ -5,11 +5,11 @@
 import { Cause, Effect, Exit, Function } from "effect"
 import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, Spec, Work } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
-import { covered, isAwaited, toItsEnd } from "../call/Awaiting.ts"
+import { covered, isAwaited, type Late, toItsEnd } from "../call/Awaiting.ts"
 import { performing } from "../call/performing.ts"
 import { isExit } from "../effectInternals.ts"
 import { generationOfCallee } from "../keys/idempotencyKeys.ts"
-import type { CalledRun, CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "../model.ts"
+import type { CalledRun, CompensatedCall, CompletedBranch, Perform, Transition, Undo, Undos, Visit } from "../model.ts"
 import { tagOf, tapEffect, toEffect } from "../result.ts"
 import { runOf } from "../run/Run.ts"
 import { resumedFailure } from "../waits/failuresBefore.ts"
@@ -97,9 +97,9 @@ const calleeOfBranch = (branch: BranchWork): ReadonlyArray<Callee> => (isCall(br
 
 /** Registers the compensation of the target that a function chooses. */
 export const registering =
-  (undos: Undos | undefined): Choosing =>
+  (undos: Undos | undefined, isCatch = false): Choosing =>
   (choose) => {
-    const perform = registeringLate(undos)(choose)
+    const perform = registeringLate(undos, isCatch)(choose)
     if (undos === undefined) return perform
     return (visit) => {
       const chosen = tapEffect(perform(visit), (result) => register(undos, visit, result))
@@ -116,15 +116,35 @@ export const registering =
 
 /** Makes an interruption wait for the Promise of a function that a compensation covers, and registers the target that it chooses then. */
 export const registeringLate =
-  (undos: Undos | undefined): Choosing =>
+  (undos: Undos | undefined, isCatch = false): Choosing =>
   (choose) => {
     const perform = performing(choose)
     if (undos === undefined) return perform
     return (visit) => {
       const result = perform(visit)
-      return isAwaited(result) ? covered(visit, result, (late) => void register(undos, visit, late)) : result
+      if (!needsWatching(visit, result)) return result
+      const call = { named: visit.named, isCatch, hasUnfinished: undos.hasUnfinished }
+      return watched(visit, result, call, (late) => void register(undos, visit, late))
     }
   }
+
+/** Whether the result of a compensated function is a Promise, or may be the answer to one that an earlier process has left. */
+export const needsWatching = ({ runtime: run }: Visit, result: unknown): boolean =>
+  isAwaited(result) || run.undoLog?.unsettled.isEmpty === false
+
+/** Tells the undo log if such a result is a success, and makes an interruption wait for a Promise. */
+export const watched = (
+  visit: Visit,
+  result: unknown,
+  of: Omit<CompensatedCall, "frame" | "run">,
+  late: Late
+): AnyEffect => {
+  const call = { ...of, frame: visit.frame, run: visit.runtime }
+  if (!isAwaited(result)) return tapEffect(result, () => call.run.undoLog?.unsettled.settle(call))
+  const awaiting = covered(visit, result, late)
+  awaiting.compensated = call
+  return awaiting
+}
 
 const register = (undos: Undos, { frame, named, runtime: run }: Visit, result: unknown): void => {
   takeCommitted(run, frame)

@@ -1,6 +1,7 @@
 /** The Promises for which an execution waits. Its journal gets the oldest overdue one, so that every process can show it. */
 import { Effect, Semaphore } from "effect"
 import type { PromiseWatch } from "../../../core/engine/call/overdue.ts"
+import type { CompensatedCall } from "../../../core/engine/model.ts"
 import { readOverdue, writeOverdue } from "../../encoding/overdueWait.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import type { Host } from "../Host.ts"
@@ -16,7 +17,7 @@ interface Awaiter {
 export class AwaitedPromises implements PromiseWatch {
   private readonly host: Host
   private readonly owner: Awaiter
-  readonly open: Set<object> = new Set()
+  readonly open: PromiseWatch["open"] = new Set()
   private readonly overdue: Array<string> = []
   /** What the journal has. */
   private shown: string | undefined
@@ -26,6 +27,10 @@ export class AwaitedPromises implements PromiseWatch {
     this.host = host
     this.owner = owner
     this.shown = readOverdue(owner.loaded)
+  }
+
+  get compensated(): ReadonlyArray<CompensatedCall> {
+    return [...this.open].flatMap(({ compensated }) => compensated ?? [])
   }
 
   show(what: string): Effect.Effect<void> {

@@ -202,7 +202,8 @@ export class Execution implements RunJournal {
     return Effect.suspend(() => {
       if (this.over === undefined) return Effect.void
       this.stop.leave("suspended")
-      return Effect.map(Effect.exit(Effect.suspend(() => this.end(Exit.interrupt()))), () => {
+      const noted = Effect.exit(this.parts.writeUnsettled(this.promises.compensated))
+      return Effect.map(Effect.exit(Effect.andThen(noted, () => this.end(Exit.interrupt()))), () => {
         this.leaveWorker()
         this.stop.leave("lost")
       })

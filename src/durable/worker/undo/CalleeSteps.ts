@@ -4,13 +4,14 @@
  */
 import { Effect, Semaphore } from "effect"
 import { calleeIdOf, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { CompletedStep, Dropped, Run, Undo } from "../../../core/engine/model.ts"
+import type { CompensatedCall, CompletedStep, Dropped, Run, Undo } from "../../../core/engine/model.ts"
 import { keyOfUndo } from "../../../core/engine/storedNames.ts"
-import { type CalleeStep, writeCalleeStep } from "../../encoding/calleeSteps.ts"
+import { type CalleeStep, writeCalleeStep, writeUnsettledStep } from "../../encoding/calleeSteps.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, Part, PartKey } from "../../journal/Journal.ts"
 import { finalStep, finishedStep, inMemory, usedParts } from "../../journal/names.ts"
 import type { Stop } from "../execution/Stop.ts"
+import type { UnsettledWork } from "./UnsettledWork.ts"
 
 /** The durable run that calls. */
 interface Caller {
@@ -23,6 +24,7 @@ interface Caller {
 
 /** The parts of its visit. */
 interface Parts {
+  readonly unsettled: UnsettledWork
   newKey(): PartKey
   takeOver(name: string): PartKey | undefined
   isRecovered(name: string): boolean
@@ -39,7 +41,7 @@ const completedKinds = ["target", "branch"] as const
 
 export class CalleeSteps {
   private readonly caller: Caller
-  private readonly parts: Parts
+  readonly parts: Parts
   /** Largest text, in bytes. */
   private readonly limit: number
   /** Steps that this process undoes from its memory. */
@@ -97,17 +99,37 @@ export class CalleeSteps {
     const workKey = run.keys.keyAt(seq, generation)
     if (caller.cells.metadata.has(finalStep(caller.seq, workKey))) return false
     const ofWork = undo.kind === "run" ? run.keys.calleeIdOf(generation) : workKey
-    // The name of a part of this kind ends as the id of a callee does, which shows its branch.
-    const nameAs = (kind: Undo["kind"]) => calleeIdOf(`${kind} ${ofWork}`, caller.seq, { state: 1, number: 1, branch })
-    const name = nameAs(undo.kind)
+    const name = this.nameOf(undo.kind, ofWork, branch)
     const key = this.parts.takeOver(name)
     // Work that an earlier process has completed does not become unfinished by being repeated. Its stored step undoes it.
-    const isRepeated = () => completedKinds.some((kind) => this.parts.isRecovered(nameAs(kind)))
-    if (undo.kind === "unfinished" && key === undefined && isRepeated()) return false
+    if (undo.kind === "unfinished" && key === undefined && this.isRepeated(ofWork, branch)) return false
     this.kept.set(step, { run, path, workKey, work: run.keys.keptWork(seq, generation), name, key })
     // A write counts as progress. Work that is only repeated must not hide a poison run.
     if (key === undefined && !caller.cells.metadata.has(finishedStep(caller.seq, name))) this.store(step)
     return true
+  }
+
+  /** Gives a part to a call whose Promise has not settled, unless an earlier process has completed its work. */
+  abandon(call: CompensatedCall, path: Kept["path"], branch: Named | undefined): void {
+    const { caller, parts } = this
+    const { frame, named, run } = call
+    parts.unsettled.add(call, (unsettled) => {
+      const { workKey } = unsettled
+      if (caller.cells.metadata.has(finalStep(caller.seq, workKey)) || this.isRepeated(workKey, branch))
+        return undefined
+      const work = run.keys.keptWork(run.seq, run.keys.generationOf(named, frame))
+      const value = writeUnsettledStep(call, { path, workKey, work, unsettled })
+      return this.part(parts.newKey(), this.nameOf("unfinished", workKey, branch), value)
+    })
+  }
+
+  /** The name of a part of this kind ends as the id of a callee does, which shows its branch. */
+  private nameOf(kind: Undo["kind"], work: string, branch: Named | undefined): string {
+    return calleeIdOf(`${kind} ${work}`, this.caller.seq, { state: 1, number: 1, branch })
+  }
+
+  private isRepeated(work: string, branch: Named | undefined): boolean {
+    return completedKinds.some((kind) => this.parts.isRecovered(this.nameOf(kind, work, branch)))
   }
 
   /** Returns the key of the part for a step. The next write has that part, unless the journal does. */
@@ -152,7 +174,11 @@ export class CalleeSteps {
     const { key, name, run, ...place } = this.kept.get(step)!
     const { isWhole, value } = writeCalleeStep(step, run, place, this.limit)
     if (!isWhole) this.incomplete.add(step)
-    return { ...key!, state: this.caller.run.state, kind: "run", name, value, life: inMemory, undo: true }
+    return this.part(key!, name, value)
+  }
+
+  private part(key: PartKey, name: string, value: string): Part {
+    return { ...key, state: this.caller.run.state, kind: "run", name, value, life: inMemory, undo: true }
   }
 }
 

@@ -1,7 +1,7 @@
 /** Undo log of a callee in memory within a durable run. Its steps are parts of the caller's visit, and its retries last as long as the process. */
 import { Cause, Duration, Effect, type Option } from "effect"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { CompletedStep, Retrying, UndoLog } from "../../../core/engine/model.ts"
+import type { CompensatedCall, CompletedStep, Retrying, UndoLog } from "../../../core/engine/model.ts"
 import { sleepUntil } from "../../../core/engine/time.ts"
 import { withConditions } from "../../../core/graph/withConditions.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
@@ -66,6 +66,14 @@ export class CalleeUndoLog implements UndoLog {
 
   register(): Effect.Effect<void> | undefined {
     return this.all.write()
+  }
+
+  abandon(call: CompensatedCall): void {
+    this.all.abandon(call, this.path, this.branch)
+  }
+
+  get unsettled(): UndoLog["unsettled"] {
+    return this.all.parts.unsettled
   }
 
   ended(): void {}

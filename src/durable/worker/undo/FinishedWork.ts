@@ -18,7 +18,7 @@ export class FinishedWork {
   }
 
   /** Lets the next write remove the record of a step. */
-  remove({ storedAs }: BegunStep): void {
+  remove({ storedAs }: Pick<BegunStep, "storedAs">): void {
     // A step gets its key before it starts.
     this.ready = [...this.ready, { seq: storedAs!.seq, n: storedAs!.n }]
   }

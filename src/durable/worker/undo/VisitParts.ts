@@ -5,7 +5,13 @@
 
 import { Cause, Effect, Function, Option } from "effect"
 import { first, isSameGeneration, type Named, type WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { BegunStep, CompletedBranch, CompletedStep, PartJournal } from "../../../core/engine/model.ts"
+import type {
+  BegunStep,
+  CompensatedCall,
+  CompletedBranch,
+  CompletedStep,
+  PartJournal
+} from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import type { Frame } from "../../../core/engine/undo/frame.ts"
@@ -15,11 +21,12 @@ import { undoneBefore } from "../../encoding/earlierVisits.ts"
 import { isDone, isRefused, type KeptItem, smallItem, writeItem } from "../../encoding/keptItems.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { movingEntry, signalsOfBranches } from "../../encoding/signalsBehind.ts"
+import { readUnsettled, writeUnsettled } from "../../encoding/unsettledWork.ts"
 import type { Change, LoadedRun, Part, PartKey, Step, Visit } from "../../journal/Journal.ts"
 import { metadataCell, usedParts } from "../../journal/names.ts"
 import { readAdded } from "../../versions/addedCompensations.ts"
 import { addedSteps } from "../../versions/addedSteps.ts"
-import { readGeneration } from "../../versions/completedParts.ts"
+import { readGeneration, writeGeneration } from "../../versions/completedParts.ts"
 import type { CurrentVisit } from "../execution/CurrentVisit.ts"
 import { joined } from "../execution/joined.ts"
 import type { Stop } from "../execution/Stop.ts"
@@ -29,6 +36,7 @@ import { FinishedWork } from "./FinishedWork.ts"
 import { isOfCallee, nameOfGeneration, RecoveredParts } from "./RecoveredParts.ts"
 import { stepsToUndo } from "./stepsToUndo.ts"
 import { UndoProgress } from "./UndoProgress.ts"
+import { UnsettledWork } from "./UnsettledWork.ts"
 
 /** The run to which the parts belong. */
 interface PartsRun {
@@ -60,6 +68,7 @@ export class VisitParts implements PartJournal {
   /** Steps in the last change for the journal, in case the journal does not write it. */
   private given: ReadonlyArray<CompletedStep> = none
   readonly finished: FinishedWork = new FinishedWork()
+  readonly unsettled: UnsettledWork = new UnsettledWork(this.finished)
   /** Steps of any visit that this process has undone, or has tried to undo. */
   private tried: Set<string> | undefined
   private calleeSteps: CalleeSteps | undefined
@@ -111,7 +120,9 @@ export class VisitParts implements PartJournal {
     if (ofCallee !== undefined) this.ofCallees.recover(ofCallee, readGeneration(part).branch)
     if (kind === "over" || kind === "reply" || kind === "aside" || kind === "called") return
     if (undoProgress.value?.parts.includes(n)) return
-    if (ofCallee?.work !== undefined && run.keys.calledVisits.hasEnded(ofCallee.work)) this.recovered.cutOff.add(n)
+    const unsettled = ofCallee?.unsettled ?? readUnsettled(part)
+    if (unsettled !== undefined) this.unsettled.recover(unsettled, part)
+    else if (ofCallee?.work !== undefined && run.keys.calledVisits.hasEnded(ofCallee.work)) this.recovered.cutOff.add(n)
     // The next callee would get the keys of the steps that a failed one has spared.
     else if (isCalledRun(part) && run.keys.format.storesItems && run.keys.generations.hasEnded(readGeneration(part)))
       this.recovered.cutOff.add(n)
@@ -323,6 +334,32 @@ export class VisitParts implements PartJournal {
     else if (!isRemoved) this.finished.remove(step)
   }
 
+  /** Writes the calls whose Promises a stopping process does not wait for, also those of callees in memory. */
+  writeUnsettled(calls: ReadonlyArray<CompensatedCall>): Effect.Effect<void> {
+    const { owner } = this
+    for (const call of calls) if (!call.hasUnfinished) call.run.undoLog?.abandon(call)
+    const parts = this.unsettled.takeUnwritten()
+    const own = parts.length === 0 ? Effect.void : owner.write({ parts, cells: owner.cells.takeMetadata() })
+    // A callee that still waits for one branch has not written the late results of its others.
+    return Effect.andThen(own, () => this.calleeSteps?.write() ?? Effect.void)
+  }
+
+  /** Gives a part to such a call of the run itself, unless an earlier process has completed its work. */
+  abandon(call: CompensatedCall): void {
+    const { frame, named, run } = call
+    const generation = run.keys.generationOf(named, frame)
+    if (this.isRecovered(`target ${nameOfGeneration(generation)}`)) return
+    this.unsettled.add(call, (work) => ({
+      ...this.newKey(),
+      state: run.state,
+      kind: "unfinished",
+      name: named?.name ?? "",
+      value: writeUnsettled(work),
+      life: writeGeneration(generation, generation?.call === undefined ? undefined : this.host.code.graph.version),
+      undo: true
+    }))
+  }
+
   private takeUnfinished(generation: WorkId | undefined): BegunStep | undefined {
     if (this.unfinished.size === 0) return undefined
     const name = nameOfGeneration(generation)
@@ -398,14 +435,14 @@ export class VisitParts implements PartJournal {
   /** Undoes the parts of earlier processes that nothing has continued. Returns `undefined` if there are none. */
   undoAbandoned(): Effect.Effect<void> | undefined {
     const { owner, recovered } = this
-    if (recovered === undefined || recovered.isEmpty) return undefined
+    if (recovered === undefined || (recovered.isEmpty && this.unsettled.isEmpty)) return undefined
     for (const step of owner.run.rollback?.unwritten ?? none) this.replaceRecovered(step)
     // The work of the state itself has ended.
     recovered.beginGeneration(owner.run.keys.generationOf(undefined, undefined))
     const { abandoned, unasked } = recovered
     this.recovered = undefined
     for (const step of abandoned) owner.run.steps.finish(step)
-    const left = [...abandoned.map(({ storedAs }) => storedAs!), ...unasked]
+    const left = [...abandoned.map(({ storedAs }) => storedAs!), ...unasked, ...this.unsettled.takeOpen()]
     this.isLeaving = left.length > 0
     return this.isLeaving ? this.undo(left, Cause.interrupt()) : undefined
   }

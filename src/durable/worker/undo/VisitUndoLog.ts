@@ -1,7 +1,7 @@
 /** Undo log of a durable run: the parts of its visits, and the notes from which a parked rollback continues. */
 import { type Cause, type Duration, Effect, type Option, Predicate } from "effect"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
-import type { BegunStep, CompletedStep, Retrying, UndoLog } from "../../../core/engine/model.ts"
+import type { BegunStep, CompensatedCall, CompletedStep, Retrying, UndoLog } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { keyOfUndo, ofRollback, ofUndo } from "../../../core/engine/storedNames.ts"
 import { beginning } from "../../../core/engine/waits/notes.ts"
@@ -74,6 +74,14 @@ export class VisitUndoLog implements UndoLog {
 
   register(step: BegunStep): Effect.Effect<void> {
     return this.owner.parts.register(step)
+  }
+
+  abandon(call: CompensatedCall): void {
+    this.owner.parts.abandon(call)
+  }
+
+  get unsettled(): UndoLog["unsettled"] {
+    return this.owner.parts.unsettled
   }
 
   ended(step: BegunStep, hasFinished: boolean): void {
