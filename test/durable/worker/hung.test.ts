@@ -8,7 +8,7 @@ import * as Durable from "sluice/durable"
 import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
 const kinds = ["Task", "Firm", "Branch", "FirmBranch", "Items", "Handler", "Child"] as const
-const all = [...kinds, "Limited", "Undo", "ChildUndo", "Finalizer", "Left"] as const
+const all = [...kinds, "Limited", "Undo", "ChildUndo", "Finalizer", "Left", "Race", "Busy", "Caught"] as const
 type Kind = (typeof all)[number]
 
 class Payment extends Workflow.define("Payment")
@@ -34,6 +34,9 @@ class Order extends Workflow.define("Order")
   .state("ChildUndo", Schema.Void, ["Done"])
   .state("Finalizer", Schema.Void, ["Done"])
   .state("Left", Schema.Void, ["Done"])
+  .state("Race", Schema.Void, ["Done"])
+  .state("Busy", Schema.Void, ["Done"])
+  .state("Caught", Schema.Void, ["Done"])
   .exit("Done")
   .exit("Undone", Schema.Void, { rollback: true })
   .failure(Rejected)
@@ -56,6 +59,11 @@ const program = () => {
   const ask = ({ run }: { readonly run: { readonly idempotencyKey: string } }) => {
     seen.keys.push(run.idempotencyKey)
     return answered
+  }
+  /** Rejects the first repetition. */
+  const askBusy: typeof ask = (_) => {
+    const asked = ask(_)
+    return seen.keys.length === 2 ? Promise.reject(new Error("The key is in use")) : asked
   }
   const refund = async () => void seen.refunds++
   const firm = { uninterruptible: true } as const
@@ -94,6 +102,17 @@ const program = () => {
     Left: Order.task("Left", (_) => ask(_).then(() => _.to.Done()))
       .compensate({ Done: refund })
       .on({ Card: ({ to }) => to.Done() }),
+    Race: Order.split("Race", { cash: () => Effect.sleep(100), card: ask })
+      .journal({ cash: Schema.Void, card: Schema.Void })
+      .compensate({ card: refund })
+      .join(Join.any, ({ to }) => to.Done())
+      .catch(({ to }) => to.Done()),
+    Busy: Order.task("Busy", (_) => askBusy(_).then(() => _.to.Done()))
+      .compensate({ Done: refund })
+      .retry({ times: 1 }),
+    Caught: Order.task("Caught", (_) => askBusy(_).then(() => _.to.Done()))
+      .catch(async ({ to }) => to.Done())
+      .compensate({ Done: refund }),
     Undo: Order.task("Undo", ({ to }) => to.Undone()).compensate({ Undone: ask }),
     Finalizer: ({ to }) => Effect.as(Effect.ensuring(Effect.never, Effect.sleep("6 seconds")), to.Done())
   })
@@ -202,7 +221,7 @@ describe.each(kinds)("a hung %s that its process has left", (kind) => {
         expect(reason).toContain(`Check the work '${keys.at(-1)}'`)
         const toUndo = asClient(Durable.toUndo(Order, "o-1"))
         expect(yield* toUndo).toHaveLength(keys.length)
-        yield* asClient(Durable.resolve(Order, "o-1", { note: "refunded" }))
+        yield* asClient(Durable.resolve(Order, "o-1", "refunded"))
         expect(yield* toUndo).toEqual([])
       })
   )
@@ -228,6 +247,21 @@ it.effect("a signal does not lead a run past the work that its last process has 
     answer()
     yield* pass(1)
     expect([(yield* get).status, seen.refunds]).toEqual(["failed", 0])
+  })
+)
+
+it.effect.each([
+  ["the loser of a race stays owed", "Race", "failed"],
+  ["a retry keeps the key, and settles the work", "Busy", "done"],
+  ["a catch does not settle the work", "Caught", "failed"]
+] as const)("after a stop, %s", ([, kind, status]) =>
+  Effect.gen(function* () {
+    const { answer, boot, get, seen } = yield* started(kind)
+    yield* Effect.andThen((yield* boot).close, pass(2))
+    answer()
+    yield* Effect.andThen(boot, pass(1))
+    expect([(yield* get).status, new Set(seen.keys).size]).toEqual([status, 1])
+    if (status === "failed") expect((yield* get).reason).toContain(`Check the work '${seen.keys[0]}'`)
   })
 )
 
