@@ -98,9 +98,10 @@ export class Network {
       process.isOut = true
       yield* this.leave(member)
       yield* Effect.sleep(lease)
-      const isMember = process.isAlive && this.members.get(process) === member
-      if (isMember) for (const { lost } of member.owners) lost?.()
-      if (isMember) yield* this.join(process, member)
+      const isMember = () => process.isAlive && this.members.get(process) === member
+      if (isMember()) for (const { lost } of member.owners) lost?.()
+      // A process that was stopping has left by now. Its membership would outlast its life.
+      if (isMember()) yield* this.join(process, member)
       process.isCutOff = process.isOut = false
       this.notify()
     })
