@@ -15,7 +15,7 @@ import { fromRequest } from "../../core/graph/requests.ts"
 import { Client } from "../../durable/client/Client.ts"
 import * as operations from "../../durable/client/operations.ts"
 import { showUntaken } from "../../durable/client/untakenSignals.ts"
-import { blockedCallee, whyStill } from "../../durable/client/whyStalled.ts"
+import { stalledCallee, whyStill } from "../../durable/client/whyStalled.ts"
 import { actionsOf, Operator } from "../../durable/encoding/actions.ts"
 import { asNew, type Codecs, codecsOf, textCodec } from "../../durable/encoding/codecs.ts"
 import { failureDetails } from "../../durable/encoding/failureDetails.ts"
@@ -119,7 +119,7 @@ const show = Command.make(
     }
     const path = yield* refusing(Effect.flatMap(client.visits(id), Effect.forEach(read)))
     const still = (yield* refusing(whyStill(journal, [run])))(run)
-    const why = { ...still, stalled: still.stalled ?? (yield* refusing(blockedCallee(journal, run))) }
+    const why = { ...still, stalled: still.stalled ?? (yield* refusing(stalledCallee(journal, run))) }
     const data = yield* refusing(readData(journal, run))
     const actions = yield* refusing(actionsOf(journal, run))
     const untaken = yield* refusing(showUntaken(journal, client.graph, run))
