@@ -1,6 +1,8 @@
 /** Lists, streams and signals with a `start` in PostgreSQL, also beside open transactions. */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Effect, Fiber, Latch } from "effect"
+import { Cause, Effect, Fiber, Latch, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
 import { encoded } from "../../../src/durable/journal/encodedJournal.ts"
 import { long } from "../../support/long.ts"
 import { testStarts } from "../client/talk.ts"
@@ -92,6 +94,42 @@ describe("a signal with a `start` in an open transaction", () => {
     Effect.gen(function* () {
       const { send } = yield* begun
       expect(Cause.pretty(yield* Effect.flip(Effect.sandbox(send(1, "x".repeat(2501)))))).toContain("id has 2501 bytes")
+    })
+  )
+})
+
+describe("a list with characters that the encoding of the database lacks", () => {
+  class Chat extends Workflow.define("Chat")
+    .store({ lines: Schema.Array(Schema.String) }, { lines: [] })
+    .signal("Say", Schema.String, { reply: Schema.Void, early: "keep" })
+    .state("Listen", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Listen") {}
+  const lines = Array.from({ length: 6 }, (_, n) => `${n} \\u00e4 \ud83d ${"€🙂".repeat(400)}`)
+
+  it.live.each(["append", "update"] as const)("keeps its order when two processes %s it, and is written once", (how) =>
+    Effect.gen(function* () {
+      const chat = Chat.implement({
+        Listen: Chat.wait("Listen", {
+          *Say({ signal, stay, store }) {
+            yield* how === "append" ? store.append("lines", signal) : store.update("lines", (all) => [...all, signal])
+            return stay(undefined)
+          }
+        }).after("1 day", ({ to }) => to.Done())
+      })
+      const pathname = `latin_${how}`
+      yield* (yield* connect(server().url)).unsafe(`create database ${pathname} encoding 'LATIN1' template template0`)
+      const sql = yield* connect(Object.assign(new URL(server().url), { pathname }).href)
+      const process = Effect.map(openWith(sql, { schema: "chats" }), (journal) =>
+        Effect.provide(Layer.provide(Durable.layer(chat), Layer.succeed(Durable.Journal, journal)))
+      )
+      const [here, there] = [yield* process, yield* process]
+      yield* here(Durable.start(Chat, undefined, { id: "c" }))
+      for (const [n, line] of lines.entries()) yield* (n === 3 ? there : here)(Chat.signal("c", "Say", line))
+      expect((yield* here(Durable.get(Chat, "c"))).store.lines?.map((line) => lines.indexOf(line))).toEqual([
+        0, 1, 2, 3, 4, 5
+      ])
+      expect(yield* sql`select n from chats.sluice_append`).toHaveLength(5)
     })
   )
 })
