@@ -45,9 +45,16 @@ export const streamOf = (
       })
       // A Cloudflare Worker may have used up the calls of its request, so the browser has to send a new one.
       const retried = remoteObjects.has(client.journal) ? texts : Stream.retry(texts, whileUnavailable)
-      return eventStream(Stream.provideContext(retried, yield* Effect.context<never>()))
+      const all = Stream.concat(reconnects && run ? positionIn(run, options) : Stream.empty, retried)
+      return eventStream(Stream.provideContext(all, yield* Effect.context<never>()))
     })
   )
+
+/** Gives a browser an id without an event, if it has to wait for its first one. It would otherwise apply `from` to the next run of the id. */
+const positionIn = ({ stream, visit }: LoadedRun, { after, from = 0 }: StreamOptions): Stream.Stream<string> =>
+  after === undefined && stream !== undefined && stream.next > 0 && stream.seq < from && from <= visit.seq
+    ? Stream.succeed(`id: ${stream.next - 1}\n\n`)
+    : Stream.empty
 
 /** The readers of a run share its entries, and so their texts. */
 const writerOf = Function.memoize((graph: Graph) => {

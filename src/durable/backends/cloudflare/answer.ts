@@ -1,7 +1,7 @@
 /** The object's side of the protocol. */
 import { Effect, Option, Predicate } from "effect"
 import type { Journal, NewMessage, NewRun } from "../../journal/Journal.ts"
-import { firstPage, hasPages } from "./pages.ts"
+import { firstBatches, firstPage, hasPages } from "./pages.ts"
 import { type Method, methods, type ObjectAnswer, type ObjectCall, protocol, type Remote } from "./protocol.ts"
 import { onlyOnce } from "./receipts.ts"
 import type { ObjectStorage, OpenStorage } from "./storage.ts"
@@ -44,6 +44,7 @@ export const answer = async (
 const servedBy = (journal: Journal): Pick<Journal & Partial<Remote>, keyof Remote> & Record<"hasEnded", unknown> => ({
   ...journal,
   ...(journal.aside && { partsAside: journal.aside.parts, giveBack: journal.aside.giveBack }),
+  ...(journal.batches && { batches: (...given) => firstBatches(journal.batches!, ...given) }),
   // A Worker executes no runs.
   create: (run: NewRun) => journal.create({ ...run, wakeAt: run.wakeAt ?? run.startedAt }),
   // The sender has the payload, and a receipt must not keep it.

@@ -1,6 +1,7 @@
 /** Lists that take several calls. The platform passes at most 32 MiB in one, and an object has little memory. */
 import { Effect, Predicate } from "effect"
-import type { LoadedRun, Step, Visit } from "../../journal/Journal.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import type { Batch, Batches, Journal, LoadedRun, Step, Visit } from "../../journal/Journal.ts"
 
 type Arguments = ReadonlyArray<unknown>
 
@@ -44,6 +45,23 @@ export const firstPage = Effect.fnUntraced(function* (
       value.push(item)
     }
     if (items.length < readAtOnce || items.length >= limit) return { value }
+  }
+})
+
+/** Reads as many batches as fit a page, and at least one. A stream may have no end, so the reader itself asks for the rest. */
+export const firstBatches = Effect.fnUntraced(function* (
+  read: NonNullable<Journal["batches"]>,
+  ...[run, first, from, limit]: Parameters<typeof read>
+): Effect.fn.Return<Batches, JournalUnavailable> {
+  const batches: Array<Batch> = []
+  while (true) {
+    const count = Math.min(readAtOnce, limit - batches.length)
+    const { batches: more, status } = yield* read(run, batches.at(-1)?.next ?? first, from, count)
+    for (const batch of more) {
+      if (batches.length > 0 && sizeOf(batches) + sizeOf(batch) > pageSize) return { batches, status, hasMore: true }
+      batches.push(batch)
+    }
+    if (more.length < count || batches.length >= limit) return { batches, status }
   }
 })
 

@@ -91,3 +91,10 @@ it("in a Durable Object, over HTTP", async () => {
   await workerd.restart({ variables: {} })
   expectExact([...first, ...(await read(Number.POSITIVE_INFINITY, { "last-event-id": `${first.at(-1)!.n}` }))])
 })
+
+it("in a Durable Object, with more than a row or a call can hold", async () => {
+  const entry = join(import.meta.dirname, "largeObject.ts")
+  await using workerd = await startWorkerd({ entry, objects: { ALBUMS: "Albums" } })
+  const all = Array.from({ length: 40 }, (_, n) => n)
+  expect(await (await workerd.fetch("/")).text()).toBe(JSON.stringify({ listed: [all, all], streamed: all }))
+})
