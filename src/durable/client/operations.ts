@@ -58,7 +58,7 @@ export const resume = (client: Client, id: string): Effect.Effect<void, Failure 
 /** Whether a run has been told to pause, and has yet to do so. A run that has to end does not pause first. */
 const isPausing = (client: Client, id: string): Effect.Effect<boolean, Failure> =>
   Effect.gen(function* () {
-    const { key, status } = yield* client.find(id)
+    const { key, status } = yield* client.find(id, true)
     if (status !== "running" && status !== "waiting" && status !== "queued") return false
     const kinds = new Set((yield* client.journal.inbox([key])).map(({ kind }) => kind))
     return kinds.has("pause") && !kinds.has("cancel") && !kinds.has("terminate")
@@ -201,7 +201,7 @@ const goBack = (
 /** Reads the steps that a rollback would undo. The journal may still have the steps before a place that has become final in a deploy. */
 export const stepsLeft = (client: Client, id: string): Effect.Effect<ReadonlyArray<Step>, Failure> =>
   Effect.gen(function* () {
-    const run = yield* client.find(id)
+    const run = yield* client.find(id, true)
     const stored = yield* allToUndo(client, run.key)
     const added = beforeRollback.includes(run.status) ? yield* addedStepsOf(client, run) : []
     const all = [...stored, ...added].sort((one, other) => other.seq - one.seq || other.n - one.n)
@@ -392,7 +392,7 @@ const revise = (
     const cells = { ...changed?.cells, ...behind, ...cellOf(action, yield* Operator, now) }
     const change = changed && { ...Struct.omit(changed, ["to"]), ...longer, cells, run: run.key, seq: run.visit.seq }
     if (change !== undefined && (yield* client.journal.revise(change, from))) return client.wake(now)
-    const { status, workflow } = yield* client.find(id)
+    const { status, workflow } = yield* client.find(id, true)
     const noMigration = `the code has no migration from version ${run.version}`
     return yield* new RunNotReady({
       workflow,

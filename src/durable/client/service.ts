@@ -78,7 +78,7 @@ const withoutCode = (callee: string): string =>
   `A call of '${callee}' has begun in memory, and has steps to undo. Provide '${callee}' by \`Durable.layer\` until such calls have ended`
 
 const failAgain = ({ codecs, graph, journal }: Client, id: string): AnyEffect =>
-  Effect.flatMap(whenAvailable(journal, graph.name, journal.find(graph.name, id)), (run) =>
+  Effect.flatMap(whenAvailable(journal, graph.name, journal.find(graph.name, id, true)), (run) =>
     run?.status === "failed" && run.reason !== undefined
       ? Effect.failCause(codecs.cause.decode(run.reason))
       : Effect.void
@@ -120,7 +120,7 @@ const fork = (
       id,
       fiber: typed,
       await: Fiber.await(typed),
-      state: Effect.orDie(Effect.map(client.find(id), ({ visit }) => visit.place)),
+      state: Effect.orDie(Effect.map(client.find(id, true), ({ visit }) => visit.place)),
       snapshot: Effect.orDie(snapshot(client, id)),
       changes: changes(client, id),
       events: log.stream as Stream.Stream<EventOf<AnyDefinition>>,

@@ -24,9 +24,9 @@ export const summarize = ({
 }: Client): Effect.Effect<Summary<AnyDefinition>, JournalUnavailable> =>
   Effect.gen(function* () {
     const workflow = graph.name
-    const runs = yield* journal.list({ workflow }, undefined, mostRuns)
-    const blocked = yield* journal.list({ workflow, statuses: ["blocked"] }, undefined, mostRuns)
-    const inFlight = yield* journal.list({ workflow, statuses: openStatuses }, undefined, mostRuns)
+    const runs = yield* journal.list({ workflow }, undefined, mostRuns, true)
+    const blocked = yield* journal.list({ workflow, statuses: ["blocked"] }, undefined, mostRuns, true)
+    const inFlight = yield* journal.list({ workflow, statuses: openStatuses }, undefined, mostRuns, true)
     const paths = yield* Effect.forEach(
       runs,
       ({ key, visit }) => journal.visits(key, Math.max(0, visit.seq + 1 - mostVisits), mostVisits),

@@ -74,12 +74,12 @@ export const stalledCallee = (
     for (const [text, ofWorkflow] of Object.entries(Array.groupBy(calls, ({ value }) => value))) {
       const workflow: string = JSON.parse(text)
       const ids = new Set(ofWorkflow.map(({ name }) => name))
-      const blocked = yield* journal.list({ workflow, statuses: ["blocked"] }, undefined, mostBlocked)
+      const blocked = yield* journal.list({ workflow, statuses: ["blocked"] }, undefined, mostBlocked, true)
       const callee = blocked.findLast(({ id }) => ids.has(id))
       if (callee !== undefined)
         return `its child workflow '${callee.id}' of '${workflow}' is blocked: retry or cancel that run`
       for (const id of Array.takeRight(ids, mostRead)) {
-        const run = yield* journal.find(workflow, id)
+        const run = yield* journal.find(workflow, id, true)
         const overdue = run !== undefined && isWorkedOn(run) ? readOverdue(run) : undefined
         if (overdue !== undefined) return `its child workflow '${id}' of '${workflow}' is stalled: ${overdue}`
       }

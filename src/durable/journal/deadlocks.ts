@@ -56,7 +56,7 @@ const slotHolders = (journal: Journal, run: LoadedRun): Runs =>
     const { concurrency = Number.POSITIVE_INFINITY } = limits
     if (concurrency > mostRuns) return []
     const filter = { ...withEqualTags(limits, run), statuses: ["running", "waiting"] } as const
-    const open = yield* journal.list(filter, undefined, mostRuns)
+    const open = yield* journal.list(filter, undefined, mostRuns, true)
     const holders = open.filter(({ isFirst, queue }) => isFirst && queue === run.queue)
     return holders.length < concurrency ? [] : holders
   })
@@ -67,7 +67,7 @@ const openCallees = (journal: Journal, { parts, status }: LoadedRun): Runs => {
   // The value of such a part is the name of the called workflow.
   const calls = isAtWork ? parts.filter(({ kind, value }) => kind === "run" && !isEncoded(value)) : []
   return Effect.map(
-    Effect.forEach(calls, ({ name, value }) => journal.find(JSON.parse(value), name)),
+    Effect.forEach(calls, ({ name, value }) => journal.find(JSON.parse(value), name, true)),
     (callees) => callees.flatMap((callee) => (callee === undefined || isEnded(callee.status) ? [] : callee))
   )
 }

@@ -39,12 +39,16 @@ export const checkRuns = (
   Effect.gen(function* () {
     const check = new RunsCheck(journal, served)
     let inFlight = 0
-    yield* forEachPage(journal, { workflow, statuses: openStatuses }, (runs) =>
-      Effect.flatMap(journal.inbox(runs.map(({ key }) => key)), (messages) => {
-        inFlight += runs.length
-        const inboxes = Array.groupBy(messages, ({ run }) => String(run))
-        return Effect.forEach(runs, (run) => check.add({ ...run, inbox: inboxes[run.key] ?? [] }), { discard: true })
-      })
+    yield* forEachPage(
+      journal,
+      { workflow, statuses: openStatuses },
+      (runs) =>
+        Effect.flatMap(journal.inbox(runs.map(({ key }) => key)), (messages) => {
+          inFlight += runs.length
+          const inboxes = Array.groupBy(messages, ({ run }) => String(run))
+          return Effect.forEach(runs, (run) => check.add({ ...run, inbox: inboxes[run.key] ?? [] }), { discard: true })
+        }),
+      { withLists: true }
     )
     return { inFlight, stranded: check.stranded, notLookedAt: check.notLookedAt }
   })

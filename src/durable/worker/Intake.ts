@@ -231,7 +231,7 @@ export class Intake implements RunConsumer {
     const change = { run: key, seq: visit.seq, next, input, cells: { ...cells, ...writeLeft(key, visit.seq, "moved") } }
     const isWorking = ({ name, value }: Step) =>
       Effect.map(
-        this.worker.journal.find(JSON.parse(value), name),
+        this.worker.journal.find(JSON.parse(value), name, true),
         (child) => child !== undefined && !isEnded(child.status)
       )
     const moved = Effect.gen({ self: this }, function* () {

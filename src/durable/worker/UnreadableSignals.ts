@@ -85,8 +85,9 @@ export class UnreadableSignals {
   /** Does the same for the run with a key, whose owner has just set a signal aside. */
   checkKey(key: number): Effect.Effect<void, JournalUnavailable> {
     const { code, journal } = this.worker
-    return Effect.flatMap(journal.list({ workflow: code.graph.name, statuses: openStatuses }, key + 1, 1), ([run]) =>
-      run?.key === key ? this.giveBack(run) : Effect.void
+    return Effect.flatMap(
+      journal.list({ workflow: code.graph.name, statuses: openStatuses }, key + 1, 1, true),
+      ([run]) => (run?.key === key ? this.giveBack(run) : Effect.void)
     )
   }
 

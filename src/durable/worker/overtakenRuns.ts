@@ -26,7 +26,7 @@ export const catchUp = (
 ): Effect.Effect<Omit<Change, "run" | "seq"> | undefined, JournalUnavailable> => {
   const { graph, migrations } = host.code
   const filter = withEqualTags(limitsOf(graph.tags)!, run)
-  return Effect.map(host.journal.list({ ...filter, statuses: ["done"] }, undefined, 1), ([newest]) => {
+  return Effect.map(host.journal.list({ ...filter, statuses: ["done"] }, undefined, 1, true), ([newest]) => {
     if (newest === undefined || newest.key < run.key || newest.queue !== run.queue) return undefined
     // The newer run may be of a version that this process cannot read.
     const input = Result.getOrUndefined(Result.try(() => migrations.rest({ ...newest, cells: {} }).input))

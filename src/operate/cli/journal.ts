@@ -133,8 +133,11 @@ export const locate = Effect.fnUntraced(function* (
   if (Option.isSome(workflow)) found.push(...Array.fromNullishOr(yield* refusing(journal.find(workflow.value, id))))
   else
     yield* refusing(
-      forEachPage(journal, { idPrefix: id }, (runs) =>
-        Effect.sync(() => void found.push(...runs.filter((run) => run.id === id)))
+      forEachPage(
+        journal,
+        { idPrefix: id },
+        (runs) => Effect.sync(() => void found.push(...runs.filter((run) => run.id === id))),
+        { withLists: true }
       )
     )
   const [run, ...others] = found

@@ -78,7 +78,7 @@ const list = Command.make(
       statuses: Option.getOrUndefined(Option.map(status, Array.of)),
       place: Option.getOrUndefined(state)
     }
-    const runs = yield* refusing(journal.list(filter, undefined, limit))
+    const runs = yield* refusing(journal.list(filter, undefined, limit, true))
     const why = yield* refusing(whyStill(journal, runs))
     if (json)
       yield* Console.log(

@@ -34,7 +34,7 @@ const mostRuns = 1000
  */
 export const storedGraphs = (journal: Journal): Effect.Effect<ReadonlyArray<Graph>, JournalUnavailable> =>
   Effect.gen(function* () {
-    const runs = yield* journal.list({}, undefined, mostRuns)
+    const runs = yield* journal.list({}, undefined, mostRuns, true)
     const versions = Array.dedupeWith(
       runs,
       (run, other) => run.workflow === other.workflow && run.version === other.version

@@ -58,7 +58,7 @@ export const findRuns = (
   const status =
     words === "" ? filter.status : Array.intersection(withReason, Array.ensure(filter.status ?? withReason))
   if (status?.length === 0) return Effect.succeed({ runs: [], last: undefined })
-  return Effect.map(client.list({ ...filter, status }), (runs) => ({
+  return Effect.map(client.list({ ...filter, status }, true), (runs) => ({
     // Only the text that the page shows is searched. The stored text has the `Redacted` values of a failure.
     runs: words === "" ? runs : runs.filter((run) => client.views.run(run).reason?.includes(words) === true),
     last: runs.length < filter.limit ? undefined : runs.at(-1)?.id

@@ -31,7 +31,7 @@ export const relativesOf = (site: Site, { id, origin = id, visit }: LoadedRun, f
     const all = new Map<string, Child>()
     for (const [name, workflow] of site.workflows) {
       for (const caller of callerIdsOf(id))
-        if (yield* using(workflow, ({ journal }) => journal.find(name, caller)))
+        if (yield* using(workflow, ({ journal }) => journal.find(name, caller, true)))
           callers.push(linkToRun(site, name, caller))
       const found = [...(yield* below(workflow, `${origin}/`))]
       newest.push(...found)
@@ -55,4 +55,4 @@ export const relativesOf = (site: Site, { id, origin = id, visit }: LoadedRun, f
   })
 
 const below = (workflow: Shown, idPrefix: string): Asking<ReadonlyArray<Child>> =>
-  using(workflow, (client) => client.list({ idPrefix, limit: mostShown }))
+  using(workflow, (client) => client.list({ idPrefix, limit: mostShown }, true))

@@ -92,7 +92,7 @@ const retryWith = (workflow: Served, id: string, form: URLSearchParams): Asking<
 
 /** Whether a run can continue in its present state. It cannot if steps of earlier states were undone: they have to be repeated. */
 export const canContinueHere = (workflow: Served, id: string): Asking<boolean> =>
-  using(workflow, (client) => Effect.map(client.find(id), (run) => firstUndone(run) === run.visit.seq))
+  using(workflow, (client) => Effect.map(client.find(id, true), (run) => firstUndone(run) === run.visit.seq))
 
 /** Returns the present state of a run, if the definition has this state. */
 const stateOf = ({ graph }: Served, run: Run<AnyDefinition>): GraphPlace | undefined =>

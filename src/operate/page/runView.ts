@@ -72,7 +72,7 @@ const drawRun = (
     const undone = undoneSteps(workflow, run, visits, toUndo)
     const events = eventsOf(workflow, run, visits, undone)
     const diagram = yield* drawDiagram(workflow.picture, { run: events, now })
-    const loaded = yield* using(workflow, (client) => client.find(run.id))
+    const loaded = yield* using(workflow, (client) => client.find(run.id, true))
     const relatives = yield* relativesOf(site, loaded, from)
     return html`<nav aria-label="Path"><a href="${site.path}">Runs</a> / <a href="${addressOf(site, [name])}">${name}</a></nav>
 <h1 class="id">${short(run.id)}</h1>

@@ -46,7 +46,7 @@ const requeue = (
       const moves = limited.flatMap((run) => moveOf(limits, run) ?? [])
       return (moves.length > 0 && journal.requeue?.(moves)) || Effect.void
     },
-    largePage
+    { page: largePage }
   )
 
 /** Lets one run of each queue check again whether it may start. */

@@ -52,6 +52,6 @@ const mayHaveLater = (
 ): Effect.Effect<boolean, JournalUnavailable> =>
   Effect.gen(function* () {
     if ((yield* journal.note(fingerprintName(workflow, present + 1))) !== undefined) return true
-    const [newest] = yield* journal.list({ workflow, statuses: openStatuses }, undefined, 1)
+    const [newest] = yield* journal.list({ workflow, statuses: openStatuses }, undefined, 1, true)
     return newest !== undefined && newest.version > present
   })

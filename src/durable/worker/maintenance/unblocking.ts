@@ -18,19 +18,23 @@ export const unblock = (
   maxRecoveries: number,
   reader?: Reader
 ): Effect.Effect<void, JournalUnavailable> =>
-  forEachPage(journal, { workflow, statuses: ["blocked"] }, (runs) =>
-    Effect.gen(function* () {
-      const now = yield* Clock.currentTimeMillis
-      const others = runs.filter(
-        (run) => run.recoveries <= maxRecoveries && versions.includes(run.version) && undecidedOf(run) === undefined
-      )
-      // The journal combines concurrent changes into one transaction.
-      yield* Effect.forEach(
-        reader === undefined ? others : yield* changedFor(reader, journal, others),
-        (run) => journal.revise({ run: run.key, seq: run.visit.seq, standing: unblocked(run, now) }, ["blocked"]),
-        { concurrency: "unbounded", discard: true }
-      )
-    })
+  forEachPage(
+    journal,
+    { workflow, statuses: ["blocked"] },
+    (runs) =>
+      Effect.gen(function* () {
+        const now = yield* Clock.currentTimeMillis
+        const others = runs.filter(
+          (run) => run.recoveries <= maxRecoveries && versions.includes(run.version) && undecidedOf(run) === undefined
+        )
+        // The journal combines concurrent changes into one transaction.
+        yield* Effect.forEach(
+          reader === undefined ? others : yield* changedFor(reader, journal, others),
+          (run) => journal.revise({ run: run.key, seq: run.visit.seq, standing: unblocked(run, now) }, ["blocked"]),
+          { concurrency: "unbounded", discard: true }
+        )
+      }),
+    { withLists: reader !== undefined }
   )
 
 /** Returns the blocked runs that a reader can read, or that it refuses for a new reason. */
@@ -56,7 +60,7 @@ export const countsBefore = Effect.fnUntraced(function* (
   all: Counts
 ): Effect.fn.Return<Counts, JournalUnavailable> {
   // A new run may change its status between two counts. That must not make a journal without older runs report one.
-  if ((yield* journal.list({ workflow, statuses: openStatuses }, first, 1)).length === 0) return {}
+  if ((yield* journal.list({ workflow, statuses: openStatuses }, first, 1, true)).length === 0) return {}
   const counts = { ...all }
   for (const status of openStatuses) {
     const total = all[status] ?? 0
