@@ -1,6 +1,7 @@
 /** Changes of a migration, which are written with the next transition of the run. Until then, the run has its old version. */
 import { Record } from "effect"
 import type { Graph } from "../../core/graph/Graph.ts"
+import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Change, LoadedRun } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell } from "../journal/names.ts"
 import type { StoredResult } from "./onceResult.ts"
@@ -48,4 +49,16 @@ export const besideOldStore = (
   const separate: SeparateStore = { version: graph.version, seq, keys, cells: own }
   const shared = Record.filter(stored, (_, name) => !separateKeys.has(name))
   return { now: { ...shared, [separateCell]: JSON.stringify(separate) }, later }
+}
+
+/** Throws if a later version has its own value for a key of this one. The changes of one of the two would be lost. */
+export const refuseIfAhead = ({ cells, visit }: LoadedRun, graph: Graph): void => {
+  const text = cells[separateCell]
+  if (text === undefined || isEncoded(text)) return
+  const { keys, seq, version }: SeparateStore = JSON.parse(text)
+  const key = keys.find((name) => Object.hasOwn(graph.cells, name))
+  if (key !== undefined && seq === visit.seq && version > graph.version)
+    throw new Error(
+      `Version ${version} has converted store key '${key}', and changed the store since. Run a process with that version, which continues the run`
+    )
 }

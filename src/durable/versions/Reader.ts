@@ -3,6 +3,7 @@ import { Result } from "effect"
 import { errorLine, messageOf } from "../../core/base/errorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Codecs } from "../encoding/codecs.ts"
+import { refuseIfAhead } from "../encoding/migratedRun.ts"
 import { StoreBuffer } from "../encoding/runStore.ts"
 import { firstSignals, type LoadedRun, type Visit } from "../journal/Journal.ts"
 import { checkValue } from "./completedParts.ts"
@@ -53,6 +54,7 @@ export class Reader {
   /** Reads a run. Throws if it cannot continue. */
   decode(loaded: LoadedRun, given?: DecodedRun): ReadableRun {
     const { codecs, graph } = this
+    refuseIfAhead(loaded, graph)
     const run = this.migrations.run(loaded)
     const { input, visit } = run
     if (run.parts.length > 0) {

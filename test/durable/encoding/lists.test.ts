@@ -265,6 +265,33 @@ test("a migration gets the whole list, and writes it once", () => {
   return Effect.andThen(over(Durable.layer(chat), journal)(Effect.andThen(start, next(1, 2))), later)
 })
 
+test("the old version does not continue a list that the new one has converted and changed", () => {
+  class Second extends Workflow.define("Chat", { version: 2 })
+    .store({ lines: z.array(z.number()) }, { lines: [] })
+    .signal("Next", z.number())
+    .signal("Close")
+    .state("Listen", z.void(), ["Done"])
+    .exit("Done")
+    .start("Listen") {}
+  const second = Second.implement({
+    Listen: Second.wait("Listen", {
+      Close: ({ to }) => to.Done(),
+      Next: ({ signal, stay, store }) => Effect.as(store.append("lines", signal), stay())
+    })
+  })
+  const migration = Durable.migrate(Chat, Second, { cells: { lines: ({ value }) => numbers(value) } })
+  const memory = new Memory()
+  const before = over(Durable.layer(chat), make(memory))
+  const after = over(Durable.layer(second, { migrations: [migration] }), make(memory))
+  return Effect.gen(function* () {
+    yield* before(Effect.andThen(start, next(1)))
+    yield* after(Effect.andThen(Second.signal("c", "Next", 2), Effect.sleep("1 minute")))
+    const { reason } = yield* before(Effect.andThen(next(3), Durable.get(Chat, "c")))
+    expect((yield* after(Effect.delay(Durable.get(Second, "c"), "1 minute"))).store.lines).toEqual([0, 1, 2, 3])
+    expect(reason).toContain("Version 2 has converted store key 'lines'")
+  })
+})
+
 test("a journal that knows no appends gets whole lists", () => {
   const real = make(new Memory())
   const journal: Journal = { ...real, commit: (change) => real.commit({ ...change, appended: undefined }) }
