@@ -64,10 +64,14 @@ export class LeaseOwner extends Membership {
   protected get keep(): Effect.Effect<void, JournalUnavailable, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
       yield* Effect.catch(this.begin, failure)
+      // The time between two calls of `work` is no outage.
+      this.beatenAt = performance.now()
       const wait = Effect.timeoutOption(this.over.await, Math.min(this.interval, longestBeat))
       const beat = Effect.retry(this.beat, Schedule.spaced(pause))
       yield* Effect.forkScoped(Effect.forever(Effect.andThen(wait, beat)))
-      yield* Effect.forkScoped(Effect.repeat(Effect.ignore(this.poll), Schedule.spaced(pollEvery)))
+      // A call of `work` may end before a poll in the background has freed the runs of a dead process.
+      yield* Effect.ignore(this.poll)
+      yield* Effect.forkScoped(Effect.schedule(Effect.ignore(this.poll), Schedule.spaced(pollEvery)))
     })
   }
 

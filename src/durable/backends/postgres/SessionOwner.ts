@@ -98,8 +98,22 @@ export class SessionOwner extends Membership {
       })
     return Effect.andThen(
       keepSession((joined) => Session.use(this.server, (session) => this.listen(session, joined))),
-      keepSession(watch)
+      Effect.andThen(keepSession(watch), Effect.ignore(this.buryAbsent))
     )
+  }
+
+  /** Frees the runs of the processes that have died before this one joined. A call of `work` may end before `watch` has noticed them. */
+  private get buryAbsent(): Effect.Effect<void, JournalUnavailable> {
+    return Effect.gen({ self: this }, function* () {
+      const { server, sql } = this
+      const look = () => ask<Pick<Peer, "is_known" | "n">>(server, sql.absent, this.n)
+      const before = new Set((yield* look()).map(({ n }) => n))
+      if (before.size === 0) return
+      yield* Effect.sleep(longestPause)
+      for (const { is_known, n } of yield* look()) if (is_known && before.has(n)) yield* ask(server, sql.leave, n)
+      // The others have a lease, or get one: after a restart of the server, living processes have no locks either.
+      yield* ask(server, sql.bury, this.n)
+    })
   }
 
   protected ended(): void {

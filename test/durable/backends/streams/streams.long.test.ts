@@ -37,6 +37,7 @@ const expectExact = (entries: ReadonlyArray<Entry>): void => {
 it.each([
   ["SQLite", "work", "SIGKILL"],
   ["PostgreSQL", "open", "SIGKILL"],
+  ["PostgreSQL", "work", "SIGKILL"],
   ["PgBouncer", "work", "SIGKILL"],
   ["PgBouncer", "open", "SIGSTOP"]
 ] as const)("in %s, under `%s`, after %s", async (kind, way, signal) => {
@@ -58,7 +59,7 @@ it.each([
   await expect.poll(() => entries.length, eventually).toBeGreaterThan(5)
   owner.kill(signal)
   const journal = journalAt(address)
-  await using next = kind !== "SQLite" ? await open(chatOf(false), { journal }) : undefined
+  await using next = way === "open" ? await open(chatOf(false), { journal }) : undefined
   const working = () => next?.get(id) ?? work(chatOf(false), { journal }).then(() => chats.get(id))
   await expect.poll(working, eventually).toMatchObject({ status: "done" })
   await reading
