@@ -19,8 +19,11 @@ export const right = [chats.stream("c", { after: 1 }), chats.handler({ api: "/ch
 export const cost: number = entry._tag === "Emitted" && entry.event === "Cost" ? entry.payload : 0
 
 export const withEffect = Durable.stream(Quiet, "c") // expect: "this definition has no stream: declare an event with { keep: 'all' }"
-export const withPromises = quiet.stream("c") // expect: "this definition has no stream"
+export const withPromises = quiet.stream("c") // expect: "'stream' does not exist"
 export const endpoint = quiet.handler({ api: "/chats", endpoints: ["stream"] }) // expect: '"stream"'
 export const name = entry._tag === "Emitted" && entry.event === "Plain" // expect: '"Plain"', '"Token"'
 export const unread = entry._tag === "Emitted" && entry.payload // expect: "'payload' does not exist"
 export const unstorable = Durable.layer(Blobs.implement({ Think: ({ to }) => to.Done() })) // expect: "the event 'Piece' has a payload without a schema"
+
+// Runs that a test builds by hand need `stream` only if their definition has one.
+export const byHand = (fake: Omit<Runs<typeof Quiet>, "stream">): Runs<typeof Quiet> => fake
