@@ -1,4 +1,5 @@
-import { presentClock, type Run, runOf } from "./Run.ts"
+import { Clock, Context, Fiber } from "effect"
+import { type Run, runOf } from "./Run.ts"
 
 /**
  * Returns the present time of a run, which is virtual in a test. It takes the context of any function of a handler. The time is not stored:
@@ -21,5 +22,6 @@ import { presentClock, type Run, runOf } from "./Run.ts"
 export const now = (context: { readonly store: object }): Date => {
   // A context that a test has built by hand has no run.
   const run: Run | undefined = runOf(context)
-  return new Date((run?.clock ?? presentClock())?.currentTimeMillisUnsafe() ?? Date.now())
+  const services = run?.services ?? Fiber.getCurrent()?.context ?? Context.empty()
+  return new Date((run?.settings?.clock ?? Context.get(services, Clock.Clock)).currentTimeMillisUnsafe())
 }
