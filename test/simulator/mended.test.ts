@@ -534,3 +534,17 @@ it("a change that waits for a batch of events is not written after its process h
   }
   expect((await withStorages((storages) => play(life, storages))).violation).toBeUndefined()
 })
+
+it("unfinished work is not left behind by a state that a migration has put in its place", async () => {
+  const life: Life = {
+    steps: [
+      { id: "S2", kind: "wait", undo: true, unfinished: true },
+      { id: "S3", kind: "wait" }
+    ],
+    grace: 100,
+    events: [{ act: "deploy", change: "remove", of: "S2", step: "S2" }]
+  }
+  const { trace, violation } = await withStorages((storages) => play(life, storages))
+  expect(trace.join("\n")).toContain("pay o-1/S2")
+  expect(violation).toBeUndefined()
+})

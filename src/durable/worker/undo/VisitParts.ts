@@ -205,7 +205,8 @@ export class VisitParts implements PartJournal {
   }
 
   beginGeneration(generation: WorkId | undefined): void {
-    this.recovered?.beginGeneration(generation)
+    // A state to which a migration has moved the run repeats nothing of the former one.
+    if (this.owner.visit.migrated?.movedFrom === undefined) this.recovered?.beginGeneration(generation)
   }
 
   valueOf(generation: WorkId | undefined): Option.Option<{ readonly value: unknown; readonly key: PartKey }> {
@@ -438,7 +439,7 @@ export class VisitParts implements PartJournal {
     if (recovered === undefined || (recovered.isEmpty && this.unsettled.isEmpty)) return undefined
     for (const step of owner.run.rollback?.unwritten ?? none) this.replaceRecovered(step)
     // The work of the state itself has ended.
-    recovered.beginGeneration(owner.run.keys.generationOf(undefined, undefined))
+    this.beginGeneration(owner.run.keys.generationOf(undefined, undefined))
     const { abandoned, unasked } = recovered
     this.recovered = undefined
     for (const step of abandoned) owner.run.steps.finish(step)
