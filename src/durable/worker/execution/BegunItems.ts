@@ -118,7 +118,7 @@ export class BegunItems implements ItemLog {
     if (repeated !== undefined) {
       const reason = `state '${run.state}' ${describeMissing(repeated, named.name)}. Or check what has taken effect, and continue with \`from\``
       // The missing item would be undone, or be complete beside the new one.
-      if (this.hasTaken || (this.list.hasUndo && this.begun.size > 0)) doubts.block(reason)
+      if (this.hasTaken || ((this.list.hasUndo || this.list.calls) && this.begun.size > 0)) doubts.block(reason)
       visit.doubtedItems = (visit.doubtedItems ?? new Map<string, string>()).set(named.name, reason)
       this.begun.clear()
       return false
