@@ -548,3 +548,39 @@ it("unfinished work is not left behind by a state that a migration has put in it
   expect(trace.join("\n")).toContain("pay o-1/S2")
   expect(violation).toBeUndefined()
 })
+
+it.each([
+  { catch: "next" },
+  { kind: "forEach", join: "allSettled" },
+  { kind: "split", join: "any", catch: "next" }
+] as const)("a parent with %o fails if its child in memory could not refund", async (step) => {
+  const life: Life = {
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true }, { id: "S0b" }], inMemory: true }, ...step }],
+    faults: [
+      { step: "S0b", times: 99 },
+      { step: "S0", refund: true, times: 99 }
+    ]
+  }
+  const { trace, violation } = await withStorages((storages) => play(life, storages))
+  expect(trace.at(-1)).toMatch(/o-1 is failed .* to undo \[\{.*CompensationFailed/)
+  expect(violation).toBeUndefined()
+})
+
+it("a retry does not take the child of a doubted item for one that has begun", async () => {
+  const life: Life = {
+    steps: [
+      {
+        id: "S0",
+        kind: "forEach",
+        child: { steps: [{ id: "S0a", kind: "forEach", undo: true, unfinished: true }], inMemory: true },
+        concurrency: 2
+      }
+    ],
+    grace: 0,
+    events: [{ act: "deploy", change: "name", of: "S0", step: "S0", on: "answer" }],
+    acts: [{ act: "retry" }]
+  }
+  const { blocked, violation } = await withStorages((storages) => play(life, storages))
+  expect(blocked).toContain("may be the same")
+  expect(violation).toBeUndefined()
+})

@@ -121,7 +121,7 @@ const running = (
         run.undoLog?.ended(step, true)
       }
     } else {
-      keepFailures(run.steps, exit.cause)
+      keepFailures(run.steps, exit.cause, undoLog !== undefined && called === undefined)
       if (!Cause.hasInterrupts(exit.cause)) run.keys.failGeneration(generation)
     }
     return (called && noteEnd(visit, called.id, exit)) ?? undoLog?.steps?.write()
@@ -139,9 +139,13 @@ const warnOfNewKeys = ({ id, workflow }: Run, reasons: Iterable<string>): Effect
     { discard: true }
   )
 
-/** Stores the failed compensations of an interrupted callee, which reports them by a defect. */
-const keepFailures = (steps: Steps, cause: Cause.Cause<unknown>): void => {
+/**
+ * Stores the failed compensations of an interrupted callee, which reports them by a defect. If the journal of the caller has the steps, it
+ * also stores those of a failed callee: no catch and no join may let a durable run succeed while it owes them.
+ */
+const keepFailures = (steps: Steps, cause: Cause.Cause<unknown>, areOwed: boolean): void => {
   for (const reason of cause.reasons) {
-    if (reason._tag === "Die" && reason.defect instanceof CompensationFailed) steps.keep(reason.defect)
+    const error = reason._tag === "Die" ? reason.defect : areOwed && reason._tag === "Fail" && reason.error
+    if (error instanceof CompensationFailed) steps.keep(error)
   }
 }
