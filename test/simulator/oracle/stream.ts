@@ -30,9 +30,7 @@ export const judgeStream = (world: World, run: Run, { entries, states }: StreamR
 
   const ofBranches = kept.flatMap(({ receipt }) => receipt ?? []).sort()
   const counted = kept.flatMap(({ counted }) => counted).sort()
-  // The events of a stored branch are discarded when its run ends, and a retry does not repeat the branch.
-  const mayReuse = steps.some(({ journal }) => journal) && [...acts, ...events].some(({ act }) => act === "retry")
-  if (mayReuse ? !isWithin(ofBranches, counted) : String(ofBranches) !== String(counted))
+  if (String(ofBranches) !== String(counted))
     world.violate("kept branches are not the counted ones", `[${ofBranches}], and [${counted}]`)
   if (keepVisits) return
 
