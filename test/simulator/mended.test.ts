@@ -584,3 +584,17 @@ it("a retry does not take the child of a doubted item for one that has begun", a
   expect(blocked).toContain("may be the same")
   expect(violation).toBeUndefined()
 })
+
+it.each<Life>([
+  { steps: [{ id: "S2", kind: "forEach", timeout: "attempt", journal: true }], faults: [{ step: "S2", how: "late" }] },
+  {
+    steps: [{ id: "S0", kind: "forEach", undo: true }],
+    rollback: "unlessTyped",
+    faults: [{ step: "S0", part: 2, how: "after" }]
+  },
+  { steps: [{ id: "S0", kind: "forEach", journal: true }], faults: [{ step: "S0", part: 2, times: 2 }] }
+])("each retry emits the events of the stored branches again: %j", async (life) => {
+  const acts = [{ act: "retry" }, { act: "retry" }] as const
+  const { violation } = await withStorages((storages) => play({ ...life, acts, stream: true }, storages))
+  expect(violation).toBeUndefined()
+})

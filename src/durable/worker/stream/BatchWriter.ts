@@ -28,6 +28,8 @@ export interface StreamOwner {
 export interface End {
   readonly group: Group
   readonly keeps: boolean
+  /** Number of the part that stays for a `retry`, which then emits the events again. */
+  readonly part?: number | undefined
 }
 
 interface Entry {
@@ -54,6 +56,8 @@ export class BatchWriter {
   /** Ends the wait for that time; `undefined` unless such a batch is planned. */
   private planned: Latch.Latch | undefined
   private isReleased = false
+  /** Oldest of the discarded groups whose parts stay. */
+  private oldestToRepeat: number | undefined
 
   constructor(host: Host, owner: StreamOwner, open: Groups) {
     const { stream } = owner.loaded
@@ -68,10 +72,16 @@ export class BatchWriter {
     const { host, owner } = this
     if (this.written.oldest === undefined) return undefined
     return Effect.flatMap(host.waitFor(leftGroups(host.journal, owner.loaded)), (left) => {
-      for (const { id, part } of left) {
-        const group: Group = { id, branch: part?.name, frame: undefined, state: "unused", part }
-        if (part === undefined) this.push(group, endText(false))
-        else this.open.add(group)
+      for (const { discarded, id, part } of left) {
+        const group: Group = { branch: part?.name, frame: undefined, state: "unused", part }
+        if (part === undefined) this.push({ ...group, id }, endText(false))
+        else if (discarded === undefined) this.open.add({ ...group, id })
+        else if (owner.loaded.status === "undoing") this.oldestToRepeat = this.written.oldest
+        else {
+          this.open.add(group)
+          for (const text of discarded) this.push(group, text)
+          this.link(group, part)
+        }
       }
       // A link may name a part that was never written. Its group has to end before another part gets that number.
       return this.flush()
@@ -147,7 +157,8 @@ export class BatchWriter {
   private flush(): Effect.Effect<void> {
     const { host, owner } = this
     const flushing = this.inTurn(() => {
-      if (this.entries.length === 0 || this.isClosed) return Effect.void
+      if ((this.entries.length === 0 && this.oldestAfter([]) === this.written.oldest) || this.isClosed)
+        return Effect.void
       // A timer may come a little early.
       const now = Math.max(host.now(), Math.min(this.notBefore, host.now() + period))
       this.notBefore = now - (now % period) + period
@@ -179,8 +190,7 @@ export class BatchWriter {
     for (const [index, { group }] of this.entries.entries()) group.id ??= this.written.next + index
     const pieces = inPieces(this.entries)
     const last = pieces.pop()!
-    const ending = new Set(ends.map(({ group }) => group))
-    const oldest = oldestOf(this.open.all, ending)
+    const oldest = this.oldestAfter(ends)
     const linked = [...this.toLink]
     const writing = Effect.gen({ self: this }, function* () {
       for (const piece of pieces) {
@@ -188,10 +198,10 @@ export class BatchWriter {
         if ((yield* this.writeOne({ run, seq }, piece, [], open, watching)) === "Lost") return then("Lost")
       }
       const links = [...this.written.links, ...linked.map(({ id, part }): Link => [id!, part!.n])]
-      const committed = yield* last.length + ends.length + linked.length === 0
+      const committed = yield* last.length + ends.length + linked.length === 0 && oldest === this.written.oldest
         ? this.commitThen(change, watching, Effect.succeed)
         : this.writeOne(change, last, ends, oldest === undefined ? [] : [oldest, ...links], watching)
-      if (isWritten(committed)) this.forget(change, linked, ending)
+      if (isWritten(committed)) this.forget(change, linked, ends)
       // This begins the visit to which the next batch belongs.
       return then(committed)
     })
@@ -204,6 +214,14 @@ export class BatchWriter {
     )
   }
 
+  /** Returns the first group that the next owner has to read. */
+  private oldestAfter(ends: ReadonlyArray<End>): number | undefined {
+    if (this.oldestToRepeat !== undefined) return this.oldestToRepeat
+    const over = new Set(ends.filter(({ part }) => part === undefined).map(({ group }) => group))
+    for (const group of this.open.all) if (!over.has(group)) return group.id
+    return undefined
+  }
+
   private writeOne(
     change: Change,
     entries: ReadonlyArray<Entry>,
@@ -211,7 +229,7 @@ export class BatchWriter {
     open: Open,
     watching: Watching
   ): Effect.Effect<Committed> {
-    const all = [...entries, ...ends.map(({ group, keeps }) => ({ group, text: endText(keeps) }))]
+    const all = [...entries, ...ends.map(({ group, keeps, part }) => ({ group, text: endText(keeps, part) }))]
     const numbered = all.map(({ group, text }) => [group.id!, text] as const)
     const batch = writeBatch(this.written.next, change.seq, numbered, open)
     const outdated = entries.flatMap(outdatedPart)
@@ -227,7 +245,9 @@ export class BatchWriter {
   }
 
   /** Forgets what a change has written. Ended groups lose what they have added since. */
-  private forget({ next, standing }: Change, linked: ReadonlyArray<Group>, ended: ReadonlySet<Group>): void {
+  private forget({ next, standing }: Change, linked: ReadonlyArray<Group>, ends: ReadonlyArray<End>): void {
+    const ended = new Set(ends.map(({ group }) => group))
+    if (ends.some(({ part }) => part !== undefined)) this.oldestToRepeat = this.written.oldest
     for (const group of linked) this.toLink.delete(group)
     for (const group of ended) this.open.remove(group)
     this.entries = this.entries.filter(({ group }) => !ended.has(group))
@@ -242,11 +262,6 @@ export class BatchWriter {
 const isWritten = (committed: Committed): boolean => committed === "Written" || committed === "Due"
 
 const lengthOf = (entries: ReadonlyArray<Entry>): number => entries.reduce((sum, { text }) => sum + text.length, 0)
-
-const oldestOf = (groups: Iterable<Group>, ending: ReadonlySet<Group>): number | undefined => {
-  for (const group of groups) if (!ending.has(group)) return group.id
-  return undefined
-}
 
 /** Returns the stored value of a discarded group, which a restart would use without its events. An undo removes its own part. */
 const outdatedPart = ({ group: { part }, text }: Entry): PartKey | ReadonlyArray<never> =>

@@ -176,7 +176,8 @@ const endOf = (group: Group, { next, standing }: Change): End | undefined => {
   const { part, state } = group
   if (next !== undefined) return { group, keeps: state !== "working" && state !== "unused" }
   const { status } = standing!
-  if (part !== undefined && status !== "undoing" && !isEnded(status)) return undefined
+  if (part !== undefined)
+    return status === "undoing" || isEnded(status) ? { group, keeps: false, part: part.n } : undefined
   // A poll that is stopped loses its changes of the store, and so makes the same calls again.
   const isStopped = status === "running" || status === "blocked"
   return { group, keeps: state === "stayed" || (state === "pending" && !isStopped) }
