@@ -34,6 +34,7 @@ export const toEffect = (result: unknown): AnyEffect => {
  * caller can process such results in a loop.
  */
 export const toEffectThen = (result: unknown, then: Continue): AnyEffect => {
+  if (result instanceof Promise) return Effect.flatMap(new Awaiting(result).asEffect(), then)
   if (isGenerator(result)) return drive(result, undefined, then)
   const effect = toEffect(result)
   return isExit(effect) ? effect : Effect.flatMap(effect, then)
