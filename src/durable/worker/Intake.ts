@@ -71,8 +71,6 @@ export class Intake implements RunConsumer {
   readonly unreadable: UnreadableSignals
   /** Reasons for blocked runs that this process has logged. */
   private readonly blockedFor = new Set<string>()
-  /** Key of the first run that this worker has created. */
-  firstCreated: number | undefined
 
   constructor(worker: Executor, workers: Neighbours) {
     this.worker = worker
@@ -115,7 +113,6 @@ export class Intake implements RunConsumer {
       const begins =
         this.worker.isOwner && !this.isStopping && at <= this.now() && this.room > 0 && run.queue === undefined
       const created = Effect.map(this.worker.journal.create({ ...run, wakeAt: begins ? undefined : at }), (created) => {
-        if (created.isNew) this.firstCreated = Math.min(created.key, this.firstCreated ?? created.key)
         if (created.isHeld) this.begin(asNew(created.key, run), given)
         else if (created.isNew) this.worker.wake(at)
         return created

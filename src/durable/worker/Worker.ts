@@ -29,7 +29,7 @@ import { Intake } from "./Intake.ts"
 import { Invocation, lastEnd, WithinRun } from "./Invocation.ts"
 import { LeftFunctions } from "./LeftFunctions.ts"
 import { LostRuns } from "./LostRuns.ts"
-import { maintain, prepare } from "./maintenance/index.ts"
+import { maintenanceOf, prepare } from "./maintenance/index.ts"
 import { publishLimits } from "./maintenance/limits.ts"
 import { OldVisits } from "./maintenance/retention.ts"
 import type { WorkerOptions } from "./options.ts"
@@ -220,6 +220,7 @@ export class Worker implements Host {
           Effect.sync(() => workers.all.delete(this))
         )
       )
+      const maintenance = invocation === undefined ? yield* maintenanceOf(this) : prepare(this)
       const owning = Effect.gen({ self: this }, function* () {
         const { visits } = this.options
         // This comes first, because a full journal may have no room for a new owner.
@@ -237,7 +238,7 @@ export class Worker implements Host {
         this.isOwner = true
         yield* this.waitFor(writeNote(this.journal, limitName(graph.name), String(this.options.payloadLimit)))
         yield* this.waitFor(publishLimits(this.journal, graph))
-        yield* invocation === undefined ? maintain(this) : prepare(this)
+        yield* maintenance
         yield* prepared.open
         yield* this.due.serve(this.intake)
       })

@@ -1,15 +1,14 @@
 /** Jobs that a worker does beside its runs. Each may take long, so runs continue meanwhile. */
-import { Effect, type Scope } from "effect"
-import { openStatuses } from "../../../core/base/status.ts"
+import { Effect, Fiber, type Scope } from "effect"
 import type { Host } from "../Host.ts"
+import { countsUpTo, lastFound, report } from "./foundRuns.ts"
 import { warnOfOlder } from "./olderVersions.ts"
 import { type OldVisits, purge } from "./retention.ts"
-import { countsBefore, report, unblock } from "./unblocking.ts"
+import { unblock } from "./unblocking.ts"
 import { compare, wakeChanged } from "./waking.ts"
 
 /** A worker, as far as its jobs need it. */
-interface Maintained extends Pick<Host, "journal" | "code" | "options" | "waitFor"> {
-  readonly intake: Host["intake"] & { readonly firstCreated: number | undefined }
+interface Maintained extends Pick<Host, "journal" | "code" | "options" | "waitFor" | "intake" | "now"> {
   /** Visits to delete; `undefined` if runs keep all of them. */
   readonly oldVisits: OldVisits | undefined
   /** Versions of the workflow whose runs this process takes. Other versions may have workers of their own in this process. */
@@ -27,18 +26,16 @@ const waking: Job = (worker) => {
   return Effect.map(worker.waitFor(woken), () => worker.wake())
 }
 
-const unblocking: Job = Effect.fnUntraced(function* (worker) {
-  const { code, journal, options } = worker
-  const { name } = code.graph
-  yield* worker.waitFor(unblock(journal, name, code.migrations.versions, options.maxRecoveries))
-  const counts = yield* worker.waitFor(journal.counts(name, openStatuses))
-  worker.wake()
-  const { firstCreated } = worker.intake
-  yield* report(
-    name,
-    firstCreated === undefined ? counts : yield* worker.waitFor(countsBefore(journal, name, firstCreated, counts))
-  )
-})
+const unblocking = (found: Fiber.Fiber<number | undefined>): Job =>
+  Effect.fnUntraced(function* (worker) {
+    const { code, journal, options } = worker
+    const { name } = code.graph
+    yield* worker.waitFor(unblock(journal, name, code.migrations.versions, options.maxRecoveries))
+    const last = yield* Fiber.join(found)
+    const counts = last === undefined ? {} : yield* worker.waitFor(countsUpTo(journal, name, last))
+    worker.wake()
+    yield* report(name, counts)
+  })
 
 const givingBack: Job = (worker) => worker.waitFor(worker.intake.unreadable.checkAll)
 
@@ -48,10 +45,20 @@ const retention: Job = (worker) => worker.waitFor(purge(worker.journal, worker.c
 
 const trimming: Job = (worker) => worker.waitFor(worker.oldVisits?.trim(worker.journal) ?? Effect.void)
 
-/** Starts the jobs, which last until the scope closes. Those that make runs due start before the first search for runs. */
-export const maintain = Effect.fnUntraced(function* (worker: Maintained): Effect.fn.Return<void, never, Scope.Scope> {
-  for (const job of [waking, unblocking, givingBack]) yield* Effect.forkScoped(job(worker), { startImmediately: true })
-  for (const job of [warning, retention, trimming]) yield* Effect.forkScoped(job(worker))
+/**
+ * Notes which runs a worker finds, before its Layer can start any. Returns an Effect that starts the jobs, which last until the scope
+ * closes. Those that make runs due start before the first search for runs.
+ */
+export const maintenanceOf = Effect.fnUntraced(function* (
+  worker: Maintained
+): Effect.fn.Return<Effect.Effect<void, never, Scope.Scope>, never, Scope.Scope> {
+  const finding = worker.waitFor(lastFound(worker.journal, worker.code.graph.name, worker.now()))
+  const found = yield* Effect.forkScoped(finding, { startImmediately: true })
+  return Effect.gen(function* () {
+    for (const job of [waking, unblocking(found), givingBack])
+      yield* Effect.forkScoped(job(worker), { startImmediately: true })
+    for (const job of [warning, retention, trimming]) yield* Effect.forkScoped(job(worker))
+  })
 })
 
 /**

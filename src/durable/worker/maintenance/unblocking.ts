@@ -1,9 +1,8 @@
-/** Continues the blocked runs that a new process can, and logs the open runs that it has found. */
+/** Continues the blocked runs that a new process can. */
 import { Clock, Effect, Result } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import { openStatuses } from "../../../core/base/status.ts"
 import { forEachPage } from "../../journal/forEachPage.ts"
-import type { Counts, Journal, LoadedRun } from "../../journal/Journal.ts"
+import type { Journal, LoadedRun } from "../../journal/Journal.ts"
 import { unblocked, undecidedOf } from "../../journal/runStatus.ts"
 import type { Reader } from "../../versions/Reader.ts"
 
@@ -51,34 +50,3 @@ const changedFor = (
           return Result.isSuccess(read) || read.failure !== run.reason
         })
       )
-
-/** Returns the numbers of open runs without the runs from the key `first` on, which were started after the worker. */
-export const countsBefore = Effect.fnUntraced(function* (
-  journal: Journal,
-  workflow: string,
-  first: number,
-  all: Counts
-): Effect.fn.Return<Counts, JournalUnavailable> {
-  // A new run may change its status between two counts. That must not make a journal without older runs report one.
-  if ((yield* journal.list({ workflow, statuses: openStatuses }, first, 1, true)).length === 0) return {}
-  const counts = { ...all }
-  for (const status of openStatuses) {
-    const total = all[status] ?? 0
-    const newer = total === 0 ? [] : yield* journal.versions(workflow, status, first - 1, total)
-    counts[status] = newer.reduce((left, { count }) => left - count, total)
-  }
-  return counts
-})
-
-/** Logs the numbers of open runs, by status. */
-export const report = (
-  workflow: string,
-  { blocked, paused, queued, running, undoing, waiting }: Counts
-): Effect.Effect<void> => {
-  const counts = Object.entries({ running, waiting, queued, "being undone": undoing, paused, blocked })
-    .filter(([, count = 0]) => count > 0)
-    .map(([status, count]) => `${count} ${status}`)
-  return counts.length === 0
-    ? Effect.void
-    : Effect.logInfo(`Workflow '${workflow}' started with runs in its journal: ${counts.join(", ")}`)
-}
