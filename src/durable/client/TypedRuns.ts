@@ -57,15 +57,15 @@ export class TypedRuns {
       ...(queuedFor === undefined ? {} : { queuedFor })
     }
     const place = this.place(visit, input)
-    const read =
+    const data =
       place.state === undefined
-        ? { ...place, events: {}, store: {} }
-        : { ...place, events: this.events(loaded.cells), store: this.store(cells) }
+        ? { events: {}, store: {} }
+        : { events: this.events(loaded.cells), store: this.store(cells) }
     const hasOutcome = (status === "done" || status === "undone") && this.isExit(visit.place)
     const outcome =
       hasOutcome && place.state !== undefined ? { outcome: { _tag: place.state, payload: place.payload } } : {}
     // The definition has decoded the values, so they have its types.
-    return { ...common, ...read, ...outcome } as unknown as Run<D>
+    return Object.assign(common, place, data, outcome) as unknown as Run<D>
   }
 
   /** Returns a function that converts visits. */

@@ -34,14 +34,17 @@ const showSetAside = (journal: Journal, graph: Graph, run: LoadedRun): Effect.Ef
   })
 
 /** Only the stored definition says whether a signal of the run's version may have secrets. */
-const showLeftOver = (journal: Journal, graph: Graph, run: LoadedRun): Effect.Effect<Untaken, JournalUnavailable> =>
-  Effect.gen(function* () {
-    const inbox = isEnded(run.status) ? yield* journal.inbox([run.key]) : []
-    const signals = inbox.filter(({ kind }) => kind === "signal")
-    if (signals.length === 0) return {}
-    const known = yield* readFingerprint(journal, run.workflow, run.version)
-    return { leftOver: signals.map((one) => shown(graph, one, known?.signals[one.name]?.redacted !== false)) }
-  })
+const showLeftOver = Effect.fnUntraced(function* (
+  journal: Journal,
+  graph: Graph,
+  run: LoadedRun
+): Effect.fn.Return<Untaken, JournalUnavailable> {
+  const inbox = isEnded(run.status) ? yield* journal.inbox([run.key]) : []
+  const signals = inbox.filter(({ kind }) => kind === "signal")
+  if (signals.length === 0) return {}
+  const known = yield* readFingerprint(journal, run.workflow, run.version)
+  return { leftOver: signals.map((one) => shown(graph, one, known?.signals[one.name]?.redacted !== false)) }
+})
 
 /** A payload that no run has read may not match its schema. It does not show which parts are secret, so it is hidden as a whole. */
 const shown = (

@@ -25,32 +25,31 @@ export interface WhyStill {
 }
 
 /** Returns a function that gives the reason why one of these runs does not continue. */
-export const whyStill = (
+export const whyStill = Effect.fnUntraced(function* (
   journal: Journal,
   runs: ReadonlyArray<LoadedRun>
-): Effect.Effect<(run: LoadedRun) => WhyStill, JournalUnavailable> =>
-  Effect.gen(function* () {
-    const now = yield* Clock.currentTimeMillis
-    const isInNeed = (run: LoadedRun) => isWorkedOn(run) || (run.wakeAt ?? now) < now
-    const hasWorkers = !runs.some(isInNeed) || (yield* journal.hasWorkers)
-    const limits = yield* limitsOfQueued(journal, runs)
-    const inDeadlock = yield* deadlocked(journal, runs)
-    const whyStalled = (run: LoadedRun): string | undefined => {
-      if (inDeadlock.has(run.key)) return describeDeadlock
-      if (!isInNeed(run)) return undefined
-      if (!hasWorkers) return "no running process executes runs"
-      if (isWorkedOn(run)) return readOverdue(run)
-      const { version, wakeAt = now, workflow } = run
-      return now - wakeAt < patience
-        ? undefined
-        : `no running process accepts version ${version} of '${workflow}', or all are at their \`concurrency\` limit`
-    }
-    return (run) => {
-      const { deadline, status, tags, wakeAt, workflow } = run
-      const known = status === "queued" ? limits.get(workflow) : undefined
-      return { stalled: whyStalled(run), queuedFor: known && describeQueue(known, tags, wakeAt !== deadline) }
-    }
-  })
+): Effect.fn.Return<(run: LoadedRun) => WhyStill, JournalUnavailable> {
+  const now = yield* Clock.currentTimeMillis
+  const isInNeed = (run: LoadedRun) => isWorkedOn(run) || (run.wakeAt ?? now) < now
+  const hasWorkers = !runs.some(isInNeed) || (yield* journal.hasWorkers)
+  const limits = yield* limitsOfQueued(journal, runs)
+  const inDeadlock = yield* deadlocked(journal, runs)
+  const whyStalled = (run: LoadedRun): string | undefined => {
+    if (inDeadlock.has(run.key)) return describeDeadlock
+    if (!isInNeed(run)) return undefined
+    if (!hasWorkers) return "no running process executes runs"
+    if (isWorkedOn(run)) return readOverdue(run)
+    const { version, wakeAt = now, workflow } = run
+    return now - wakeAt < patience
+      ? undefined
+      : `no running process accepts version ${version} of '${workflow}', or all are at their \`concurrency\` limit`
+  }
+  return (run) => {
+    const { deadline, status, tags, wakeAt, workflow } = run
+    const known = status === "queued" ? limits.get(workflow) : undefined
+    return { stalled: whyStalled(run), queuedFor: known && describeQueue(known, tags, wakeAt !== deadline) }
+  }
+})
 
 /** Largest number of blocked runs of a workflow that are searched for callees. */
 const mostBlocked = 1000
@@ -62,40 +61,38 @@ const mostRead = 10
  * Says which callee of the present visit of a run is blocked, or waits for an overdue function. It takes further reads, so lists go without
  * it.
  */
-export const stalledCallee = (
+export const stalledCallee = Effect.fnUntraced(function* (
   journal: Journal,
   { parts, status }: LoadedRun
-): Effect.Effect<string | undefined, JournalUnavailable> =>
-  Effect.gen(function* () {
-    if (status !== "running" && status !== "waiting" && status !== "undoing") return undefined
-    const calls = parts.flatMap(({ kind, ...part }) =>
-      kind === "run" && !isEncoded(part.value) ? calledRunOf({ ...part, kind }) : []
-    )
-    for (const [text, ofWorkflow] of Object.entries(Array.groupBy(calls, ({ value }) => value))) {
-      const workflow: string = JSON.parse(text)
-      const ids = new Set(ofWorkflow.map(({ name }) => name))
-      const blocked = yield* journal.list({ workflow, statuses: ["blocked"] }, undefined, mostBlocked, true)
-      const callee = blocked.findLast(({ id }) => ids.has(id))
-      if (callee !== undefined)
-        return `its child workflow '${callee.id}' of '${workflow}' is blocked: retry or cancel that run`
-      for (const id of Array.takeRight(ids, mostRead)) {
-        const run = yield* journal.find(workflow, id, true)
-        const overdue = run !== undefined && isWorkedOn(run) ? readOverdue(run) : undefined
-        if (overdue !== undefined) return `its child workflow '${id}' of '${workflow}' is stalled: ${overdue}`
-      }
+): Effect.fn.Return<string | undefined, JournalUnavailable> {
+  if (status !== "running" && status !== "waiting" && status !== "undoing") return undefined
+  const calls = parts.flatMap(({ kind, ...part }) =>
+    kind === "run" && !isEncoded(part.value) ? calledRunOf({ ...part, kind }) : []
+  )
+  for (const [text, ofWorkflow] of Object.entries(Array.groupBy(calls, ({ value }) => value))) {
+    const workflow: string = JSON.parse(text)
+    const ids = new Set(ofWorkflow.map(({ name }) => name))
+    const blocked = yield* journal.list({ workflow, statuses: ["blocked"] }, undefined, mostBlocked, true)
+    const callee = blocked.findLast(({ id }) => ids.has(id))
+    if (callee !== undefined)
+      return `its child workflow '${callee.id}' of '${workflow}' is blocked: retry or cancel that run`
+    for (const id of Array.takeRight(ids, mostRead)) {
+      const run = yield* journal.find(workflow, id, true)
+      const overdue = run !== undefined && isWorkedOn(run) ? readOverdue(run) : undefined
+      if (overdue !== undefined) return `its child workflow '${id}' of '${workflow}' is stalled: ${overdue}`
     }
-    return undefined
-  })
+  }
+  return undefined
+})
 
 /** Reads the limits of the workflows that have queued runs in `runs`. */
-const limitsOfQueued = (
+const limitsOfQueued = Effect.fnUntraced(function* (
   journal: Journal,
   runs: ReadonlyArray<LoadedRun>
-): Effect.Effect<ReadonlyMap<string, QueueLimits>, JournalUnavailable> =>
-  Effect.gen(function* () {
-    const limits = new Map<string, QueueLimits>()
-    for (const { status, workflow } of runs)
-      if (status === "queued" && !limits.has(workflow))
-        limits.set(workflow, readLimits(yield* journal.note(limitsName(workflow))))
-    return limits
-  })
+): Effect.fn.Return<ReadonlyMap<string, QueueLimits>, JournalUnavailable> {
+  const limits = new Map<string, QueueLimits>()
+  for (const { status, workflow } of runs)
+    if (status === "queued" && !limits.has(workflow))
+      limits.set(workflow, readLimits(yield* journal.note(limitsName(workflow))))
+  return limits
+})

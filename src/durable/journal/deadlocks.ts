@@ -23,8 +23,10 @@ type Runs = Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable>
 export const deadlocked = (
   journal: Journal,
   runs: ReadonlyArray<LoadedRun>
-): Effect.Effect<ReadonlySet<number>, JournalUnavailable> =>
-  Effect.gen(function* () {
+): Effect.Effect<ReadonlySet<number>, JournalUnavailable> => {
+  const candidates = runs.filter((run) => (isQueued(run) ? run.caller !== undefined : run.isFirst))
+  if (candidates.length === 0) return Effect.succeed(new Set())
+  return Effect.gen(function* () {
     const known = new Map<string, ReadonlyArray<LoadedRun>>()
     /** Returns the runs that a run waits for. All runs in a queue wait for the same ones. */
     const awaitedBy = Effect.fnUntraced(function* (run: LoadedRun) {
@@ -43,9 +45,9 @@ export const deadlocked = (
       }
       return true
     })
-    const candidates = runs.filter((run) => (isQueued(run) ? run.caller !== undefined : run.isFirst))
     return new Set((yield* Effect.filter(candidates, isStuck)).map(({ key }) => key))
   })
+}
 
 const isQueued = (run: LoadedRun): boolean => run.status === "queued" && waitsForSlot(run)
 

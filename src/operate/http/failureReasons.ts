@@ -1,7 +1,7 @@
 /**
  * Reasons of failed runs for clients. The message of an undeclared error may name servers and users.
  */
-import { Cause, Predicate, Schema } from "effect"
+import { Cause, Function, Predicate, Schema } from "effect"
 import { CompensationFailed, PollExhausted, Rejected, RunCancelled, RunTimeout } from "../../core/base/Errors.ts"
 import { errorToJson, isJsonObject, listingTags } from "../../core/base/errorJson.ts"
 import { causeLine, errorLine, messageOf, nameOf, readProperty } from "../../core/base/errorLine.ts"
@@ -15,7 +15,7 @@ const unexpected = "unexpected error"
  * Returns a function that describes a cause in one line. For an error that the definition does not declare, the line says only that there
  * was one. It has no text of such an error either if a declared one carries it.
  */
-export const reasonOf = ({ failure }: Graph): ((cause: Cause.Cause<unknown>) => string) => {
+export const reasonOf = Function.memoize(({ failure }: Graph): ((cause: Cause.Cause<unknown>) => string) => {
   // The type of the definition ensures that failures have a schema.
   const declared = Schema.Union([
     RunTimeout,
@@ -35,7 +35,7 @@ export const reasonOf = ({ failure }: Graph): ((cause: Cause.Cause<unknown>) => 
       const isOwn = message !== undefined && !inner.some((one) => quotes(message, errorToJson(one)))
       return isOwn ? errorLine(error) : (nameOf(error) ?? unexpected)
     })
-}
+})
 
 /** The further lines of these messages contain the underlying errors. */
 const firstLine = (error: unknown): string =>

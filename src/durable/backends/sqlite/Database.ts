@@ -6,7 +6,7 @@
  * begin is therefore repeated from here.
  */
 import { statSync } from "node:fs"
-import type { DatabaseSync } from "node:sqlite"
+import type { DatabaseSync, StatementSync } from "node:sqlite"
 import { Effect, type Scope } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { soon } from "../../../core/base/realTimers.ts"
@@ -32,6 +32,8 @@ export class Database {
   private readonly inode: number | undefined
   private readonly begun: () => void
   private readonly looks: () => void
+  private readonly beginRead: StatementSync
+  private readonly endRead: StatementSync
   /** Jobs to be written. As long as there are any, a call of `flush` is scheduled. */
   private queue: Array<Job> = []
   private lockedSince: number | undefined
@@ -43,6 +45,8 @@ export class Database {
     this.inode = inodeOf(filename)
     this.begun = begun
     this.looks = looks
+    this.beginRead = db.prepare("begin")
+    this.endRead = db.prepare("commit")
   }
 
   /**
@@ -79,13 +83,13 @@ export class Database {
     return Effect.suspend(() => {
       try {
         this.check()
-        this.db.exec("begin")
+        this.beginRead.run()
         this.looks()
         return Effect.succeed(read())
       } catch (error) {
         return isLocked(error) ? this.write(read) : failure(this.filename, error)
       } finally {
-        if (this.db.isTransaction) this.db.exec("commit")
+        if (this.db.isTransaction) this.endRead.run()
       }
     })
   }

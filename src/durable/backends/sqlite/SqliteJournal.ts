@@ -113,7 +113,9 @@ const make = (
       // A transaction has the lock of the file, so a write waits for its end.
       senders: () => database.write(() => []),
 
-      hasWorkers: database.read(() => turns.hasOwner),
+      hasWorkers: Effect.suspend(() =>
+        turns.held === undefined ? database.read(() => turns.hasOwner) : Effect.succeed(true)
+      ),
       awaitEnd: (run) =>
         Effect.andThen(
           Effect.andThen(RcRef.get(listening), keepAlive),

@@ -42,6 +42,11 @@ export interface ListedRow extends RunRow {
   readonly has_parts: number
 }
 
+/** Present visit of a run, with the end of its stream as JSON. */
+export interface VisitRow extends Visit, Pick<ListedRow, "has_cells" | "has_parts"> {
+  readonly stream: string | null
+}
+
 /** Row of `sluice_part`. */
 export interface PartRow<P extends Part> extends Omit<Part, "undo" | "kind" | "life"> {
   readonly kind: P["kind"]
@@ -49,10 +54,11 @@ export interface PartRow<P extends Part> extends Omit<Part, "undo" | "kind" | "l
   readonly undo: number
 }
 
-/** Converts a row to a run in its present visit, without the data in other tables. */
-export const toRun = (row: RunRow, visit: Visit): Omit<LoadedRun, "cells" | "parts" | "inbox"> => {
+/** Converts a row to a run in its present visit, without its inbox. */
+export const toRun = (row: RunRow, visit: Visit, cells: LoadedRun["cells"], parts: LoadedRun["parts"]): LoadedRun => {
   // The row has data of the visit in which it was written. The run may have continued since.
   const isPresent = row.seq === visit.seq
+  const { notes, reason, since, status, waitsFor, wakeAt } = toStanding(row)
   return {
     workflow: row.workflow,
     version: visit.version,
@@ -67,12 +73,19 @@ export const toRun = (row: RunRow, visit: Visit): Omit<LoadedRun, "cells" | "par
     queue: row.queue ?? undefined,
     priority: row.priority,
     trace: row.trace ?? undefined,
-    ...toStanding(row),
-    notes: isPresent ? (row.notes ?? undefined) : undefined,
+    status,
+    since,
+    wakeAt,
+    waitsFor,
+    notes: isPresent ? notes : undefined,
+    reason,
     key: row.n,
     isFirst: row.is_first === 1,
     visit,
-    recoveries: isPresent ? row.recoveries : 0
+    recoveries: isPresent ? row.recoveries : 0,
+    cells,
+    parts,
+    inbox: []
   }
 }
 
