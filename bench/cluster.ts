@@ -21,6 +21,7 @@ import type { Load } from "./byHand.ts"
 import { now, type Said, type Settings, type Task } from "./clusterProcess.ts"
 import { spread } from "./cost.ts"
 import type { peers } from "./peers.ts"
+import { withAsyncFunctions } from "./promises/table.ts"
 import { Walk } from "./workflows.ts"
 
 const rounds = Number(process.env.BENCH_ROUNDS ?? 3)
@@ -427,6 +428,7 @@ const tables = {
   transitions,
   "five states": fiveStates,
   peers: besidePeers,
+  "async functions": () => withAsyncFunctions(postgres.url, rounds),
   parked,
   growth,
   takeover,

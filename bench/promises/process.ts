@@ -1,0 +1,79 @@
+/** A program that starts and executes runs with one engine. It imports nothing else, because its own start is measured. */
+import type { Parked, Start, Waiters } from "./Engine.ts"
+
+/** Result of a task: its time or times in milliseconds, and its number of runs. */
+export interface Measured {
+  readonly millis: ReadonlyArray<number>
+  readonly runs: number
+}
+
+const [file, url] = process.argv.slice(2)
+const { start }: { readonly start: Start } = await import(`./${file}.js`)
+
+let onStep: ((at: number) => void) | undefined
+const engine = await start(url!, async (count) => {
+  onStep?.(performance.now())
+  return { count: count + 1, receipt: "r-2f6c01d9a4b7e3" }
+})
+
+let ids = 0
+const nextId = (): string => `${performance.timeOrigin}-${ids++}`
+
+const five = async (): Promise<void> => {
+  const count = await engine.five(nextId())
+  if (count !== 5) throw new Error(`A run of ${file} has counted ${count} steps, not 5`)
+}
+
+/** Executes one run after another until an instant, and returns their times. */
+const runUntil = async (end: number): Promise<ReadonlyArray<number>> => {
+  const millis: Array<number> = []
+  do {
+    const began = performance.now()
+    await five()
+    millis.push(performance.now() - began)
+  } while (performance.now() < end)
+  return millis
+}
+
+let waiters: Waiters | undefined
+const parked: Array<Parked> = []
+
+const tasks = {
+  together: async (duration: number): Promise<Measured> => {
+    const began = performance.now()
+    const all = await Promise.all(Array.from({ length: 100 }, () => runUntil(began + duration)))
+    return { millis: [performance.now() - began], runs: all.flat().length }
+  },
+  alone: async (duration: number): Promise<Measured> => {
+    const millis = await runUntil(performance.now() + duration)
+    return { millis, runs: millis.length }
+  },
+  park: async (runs: number): Promise<Measured> => {
+    waiters ??= await engine.waiters()
+    for (let n = 0; n < runs; n++) parked.push(await waiters.park(nextId()))
+    // The last runs have to reach their wait.
+    await new Promise((resolve) => setTimeout(resolve, 300))
+    return { millis: [], runs }
+  },
+  signal: async (runs: number): Promise<Measured> => {
+    const millis: Array<number> = []
+    for (const { signal, wait } of parked.splice(0, runs)) {
+      const stepped = new Promise<number>((resolve) => {
+        onStep = resolve
+      })
+      const sent = performance.now()
+      await signal()
+      millis.push((await stepped) - sent)
+      await wait()
+    }
+    onStep = undefined
+    return { millis, runs }
+  }
+}
+
+export type Task = readonly [name: keyof typeof tasks, size: number]
+
+await five()
+process.send!({ millis: [performance.now()], runs: 1 } satisfies Measured)
+process.on("message", async ([name, size]: Task) => process.send!(await tasks[name](size)))
+process.on("disconnect", () => engine.close().then(() => process.exit()))
