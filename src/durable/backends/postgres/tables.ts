@@ -63,7 +63,18 @@ const reserve = (client: Pool): Effect.Effect<Query, SqlError, Scope.Scope> =>
  * Creates the tables if there are none, and returns their format. Tables of an older release stay unchanged until a process `works` on
  * runs, as processes of that release may still use them. If there is nothing to create, the role needs no right to do so.
  */
-export const prepare = (client: Pool, schema: string, works: boolean): Effect.Effect<number, JournalUnavailable> =>
+export const prepare = (
+  client: Pool & { readonly identity?: string | undefined },
+  schema: string,
+  works: boolean
+): Effect.Effect<number, JournalUnavailable> =>
+  Effect.gen(function* () {
+    // Only a server with the tables has an identity. A session that has missed them may still miss them after it has waited for their maker.
+    const format = client.identity === undefined ? 0 : yield* Effect.orElseSucceed(formatOf(client, schema), () => 0)
+    return format === newest ? format : yield* prepareInTurn(client, schema, works)
+  })
+
+const prepareInTurn = (client: Pool, schema: string, works: boolean): Effect.Effect<number, JournalUnavailable> =>
   Effect.gen(function* () {
     const query = yield* reserve(client)
     const rollback = Effect.ignore(despiteLimits(query("rollback")))
