@@ -5,7 +5,7 @@ import { expect, it } from "vitest"
 it("sluice/promise imports no journal, no driver and no module of Node", async () => {
   const input = join(import.meta.dirname, "../../src/promise/index.ts")
   await using bundle = await rolldown({ input, external: (id) => !/^[./]/.test(id), treeshake: false })
-  const { output } = await bundle.generate()
+  const { output } = await bundle.generate({ codeSplitting: false })
   const [{ imports, moduleIds }] = output
   expect(moduleIds.length).toBeGreaterThan(100)
   expect(moduleIds.filter((id) => /\/(backends|cli|testing)\//.test(id))).toEqual([])

@@ -1,5 +1,5 @@
 /** Checks of the types, repeated at run time. They are for workflows that are built in a loop, through `any`, or in plain JavaScript. */
-import { Array, Graph as EffectGraph, Record as EffectRecord, Predicate, Result, Schedule } from "effect"
+import { Array, Record as EffectRecord, Predicate, Schedule } from "effect"
 import { match } from "ts-pattern"
 import {
   amountProblems,
@@ -122,24 +122,24 @@ const shapeProblems = ({ entries, fallback, places, start }: Graph): ReadonlyArr
   ]
 }
 
+/** Effect's `Graph` could do this, but each program would load its 200 kB. */
 const reach = (
   places: ReadonlyArray<GraphPlace>,
   from: ReadonlyArray<string>,
   direction: "outgoing" | "incoming"
 ): ReadonlySet<string> => {
-  const index = new Map<string, EffectGraph.NodeIndex>()
+  const next = new Map<string, Array<string>>(places.map(({ name }) => [name, []]))
   // Undeclared names are reported as separate problems.
-  const nodesOf = (names: ReadonlyArray<string>) =>
-    Array.filterMap(names, (name) => Result.fromNullishOr(index.get(name), () => name))
-  const graph = EffectGraph.directed<string, void>((mutable) => {
-    for (const { name } of places) index.set(name, EffectGraph.addNode(mutable, name))
-    for (const { name, targets } of places) {
-      for (const target of nodesOf(targets)) EffectGraph.addEdge(mutable, index.get(name)!, target, undefined)
+  const declared = (names: ReadonlyArray<string>) => names.filter((name) => next.has(name))
+  for (const { name, targets } of places) {
+    for (const target of declared(targets)) {
+      if (direction === "outgoing") next.get(name)!.push(target)
+      else next.get(target)!.push(name)
     }
-    return undefined
-  })
-  const start = nodesOf(from)
-  return new Set(EffectGraph.values(EffectGraph.bfs(graph, { start, direction })))
+  }
+  const reached = new Set(declared(from))
+  for (const name of reached) for (const other of next.get(name)!) reached.add(other)
+  return reached
 }
 
 /** Returns every problem of the handlers of a definition. `undefined` stands for a value that is not a handler. */
