@@ -26,7 +26,7 @@ try {
   const repository = join(folder, "sluice")
   cpSync(root, repository, { recursive: true, filter: (path) => path === root || !others.includes(basename(path)) })
   const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
-  const tools = ["@types/node", "typescript", ...Object.keys(manifest.peerDependencies)]
+  const tools = ["@types/node", "rolldown", "typescript", ...Object.keys(manifest.peerDependencies)]
   const links = tools.map((name) => [name, `file:${realpathSync(join(root, "node_modules", name))}`])
   writeFileSync(
     join(repository, "package.json"),

@@ -38,7 +38,7 @@ const load = async (name: string, plugins: ReadonlyArray<Plugin>): Promise<Libra
     plugins: [...plugins]
   })
   const { output } = await bundle.write({ file, format: "esm", minify: "dce-only", codeSplitting: false })
-  if (/\.hooks\b(?! = )/.test(output[0].code) === plugins.length > 0)
+  if (/(?<!\.)\.hooks\b(?! = )/.test(output[0].code) === plugins.length > 0)
     throw new Error(`${file} is not what it is named after`)
   return import(file)
 }

@@ -26,6 +26,7 @@ it.each([{}, { legacyFakeTimers: true }])("%o", async (timers) => {
   await expect(toPromise(crashes, { logger: false }).then(Testing.assertSurvives)).rejects.toThrow("ran twice")
   const runs = await open(payout, { journal })
   await runs.wait(await runs.start(0))
+  expect((await runs.handler({ metrics: "/metrics" })(new Request("http://localhost/metrics"))).status).toBe(200)
   await runs.close()
 })`
 

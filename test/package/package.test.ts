@@ -34,7 +34,9 @@ describe("the package", () => {
         .map((path) => path.slice(folder.length + 1, -ending.length))
         .sort()
     expect(modules("src", ".ts")).toEqual(sources.sort())
-    expect(modules("dist", ".js")).toEqual(sources)
+    expect(sources).toEqual(
+      expect.arrayContaining(modules("dist", ".js").filter((name) => !name.startsWith("chunks/")))
+    )
     expect(modules("dist", ".d.ts")).toEqual(sources)
   })
 

@@ -7,7 +7,7 @@ import { diagram } from "./diagram.ts"
 import { publish } from "./publish.ts"
 import { runs } from "./runs.ts"
 
-const { version }: { readonly version: string } = createRequire(import.meta.url)("../../../package.json")
+const { version }: { readonly version: string } = createRequire(import.meta.url)("sluice/package.json")
 
 const command = Command.make("sluice").pipe(
   Command.withDescription("Draws and checks the workflows of a module, and manages their durable runs"),

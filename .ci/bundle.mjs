@@ -1,0 +1,110 @@
+/**
+ * Writes the JavaScript of `dist`. Node takes far longer for many small modules than for a few large ones, so the entry points share a few
+ * chunks. `prepare` executes this on the machines of users, so it needs no Node that runs TypeScript.
+ */
+import { readdirSync, readFileSync } from "node:fs"
+import { dirname, join, resolve } from "node:path"
+import { fileURLToPath } from "node:url"
+import { build, RolldownMagicString } from "rolldown"
+
+const root = fileURLToPath(new URL("..", import.meta.url))
+const { bin, dependencies, exports, peerDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
+
+const expand = (name) =>
+  name.endsWith("/*")
+    ? readdirSync(join(root, "src", dirname(name))).map((file) => name.replace("*", file.replace(/\.ts$/, "")))
+    : name
+
+/** The modules that keep their paths. Tests call `command` within their process. */
+const entries = [...Object.values(exports).flatMap((paths) => paths.default ?? []), bin.sluice]
+  .flatMap((path) => expand(path.replace(/^\.\/dist\/|\.js$/g, "")))
+  .concat("operate/cli/command")
+
+const sourceOf = (name) => join(root, "src", `${name}.ts`)
+
+/** An index of Effect loads all of its modules. So `import { Layer } from "effect"` becomes `import * as Layer from "effect/Layer"`. */
+const avoidIndex = ({ end, importKind, source, specifiers, start, type }, text) => {
+  if (type !== "ImportDeclaration" || importKind === "type" || !/^@?effect(\/[a-z-]+)*$/.test(source.value)) return
+  if (specifiers[0].type === "ImportNamespaceSpecifier") return
+  const imports = specifiers
+    .filter((specifier) => specifier.importKind !== "type")
+    .map(({ imported, local }) => {
+      if (!/^[A-Z]/.test(imported.name))
+        throw new Error(`'${local.name}' is no module of "${source.value}": import the module that has it`)
+      return `import * as ${local.name} from "${source.value}/${imported.name}";`
+    })
+  text.overwrite(start, end, imports.join("") || ";")
+}
+
+const inert = /^(ArrowFunctionExpression|FunctionExpression|Literal|Identifier)$/
+const withoutTypes = (node) => (node.type.startsWith("TS") ? withoutTypes(node.expression) : node)
+
+/** `sideEffects: false` lets the bundler of a user drop only whole files. Within a chunk, each declaration has to say so itself. */
+const markPure = (statement, text) => {
+  const node = statement.declaration ?? statement
+  const wrap = ({ end, start }, before, after) => text.appendLeft(start, before).appendLeft(end, after)
+  if (node.declare) return
+  for (const { init } of node.declarations ?? [])
+    if (init && !inert.test(withoutTypes(init).type)) wrap(init, "/* @__PURE__ */ (() => (", "))()")
+  if (node.type === "ClassDeclaration")
+    wrap(node, `const ${node.id.name} = /* @__PURE__ */ (() => { `, ` return ${node.id.name} })();`)
+}
+
+const edits = {
+  name: "edits",
+  transform: {
+    filter: { id: /\.ts$/ },
+    handler(code) {
+      const text = new RolldownMagicString(code)
+      for (const statement of this.parse(code, { lang: "ts" }).body) {
+        avoidIndex(statement, text)
+        markPure(statement, text)
+      }
+      return { code: text.toString(), map: text.generateMap({ hires: "boundary" }).toString() }
+    }
+  }
+}
+
+/** The index exports other entry points as namespaces. If it were bundled with them, these would be objects, which keep all members. */
+const namespaces = {
+  name: "namespaces",
+  resolveId: (id, importer) =>
+    importer !== undefined &&
+    dirname(importer) === join(root, "src") &&
+    entries.some((name) => sourceOf(name) === resolve(root, "src", id))
+      ? { id: id.replace(/\.ts$/, ".js"), external: true }
+      : undefined
+}
+
+/** Each of these chunks has its sources, and all that they import and no earlier chunk has. Rolldown divides the rest. */
+const groups = Object.entries({
+  core: ["core/Workflow", "core/Join"],
+  durable: ["durable/index"]
+}).map(([name, sources]) => ({ name, test: (id) => sources.map(sourceOf).includes(id) }))
+
+await build({
+  cwd: root,
+  input: Object.fromEntries(entries.map((name) => [name, sourceOf(name)])),
+  external: [
+    /^(node|cloudflare):/,
+    ...Object.keys({ ...dependencies, ...peerDependencies }).map((name) => new RegExp(`^${name}(/|$)`))
+  ],
+  makeAbsoluteExternalsRelative: false,
+  platform: "neutral",
+  preserveEntrySignatures: "strict",
+  treeshake: { moduleSideEffects: false },
+  transform: { target: "es2023" },
+  plugins: [edits, namespaces],
+  checks: { bundlerTimings: false },
+  output: {
+    dir: "dist",
+    chunkFileNames: "chunks/[name].js",
+    codeSplitting: { groups },
+    comments: { annotation: true, jsdoc: false },
+    keepNames: true,
+    minify: false,
+    minifyInternalExports: false,
+    sourcemap: true,
+    sourcemapExcludeSources: true
+  }
+})

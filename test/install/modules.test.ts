@@ -1,0 +1,70 @@
+/** The built package has the names of its sources, and a program loads few modules of it. */
+import { globSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { rolldown } from "rolldown"
+import { afterAll, beforeAll, expect, it } from "vitest"
+import manifest from "../../package.json" with { type: "json" }
+import { execute } from "../support/children.ts"
+import { installed, makeProject } from "../types/project.ts"
+
+const root = join(import.meta.dirname, "../..")
+
+let cwd: string
+beforeAll(() => {
+  cwd = makeProject()
+  mkdirSync(join(cwd, "node_modules/@effect"))
+  symlinkSync(installed("@effect/sql-pg"), join(cwd, "node_modules/@effect/sql-pg"), "dir")
+})
+afterAll(() => rmSync(cwd, { recursive: true }))
+
+const program = `
+import { registerHooks } from "node:module"
+const urls = []
+registerHooks({ load: (url, context, next) => (urls.push(url), next(url, context)) })
+const { Rejected, Workflow } = await import("sluice")
+const { open } = await import("sluice/promise")
+const { layer } = await import("sluice/durable/sqlite")
+await import("sluice/durable/postgres")
+const { z } = await import("zod")
+class Pay extends Workflow.define("Pay").state("Pay", z.int(), ["Paid"]).exit("Paid").failure(Rejected).start("Pay") {}
+const runs = await open(Pay.implement({ Pay: async ({ to }) => to.Paid() }), { journal: layer({ filename: "runs.db" }), logger: false })
+await runs.wait(await runs.start(1, { id: "p-1" }))
+const loaded = [...urls]
+const handler = runs.handler({ api: "/api", page: "/page" })
+const responses = await Promise.all(["api/p-1", "page"].map((path) => handler(new Request("http://localhost/" + path))))
+await runs.close()
+console.log(JSON.stringify({ loaded, statuses: responses.map(({ status }) => status) }))`
+
+it("loads no index of Effect for a durable run, and HTTP only for a handler", async () => {
+  writeFileSync(join(cwd, "run.js"), program)
+  const { loaded, statuses } = JSON.parse(await execute(process.execPath, ["run.js"], { cwd }))
+  const matching = (pattern: RegExp) => loaded.filter((url: string) => pattern.test(url))
+  expect(matching(/\/(effect|sql-pg)\/dist\/(.*index\.js|http-api|http\/HttpRouter|observability)/)).toEqual([])
+  expect(matching(/\/sluice\/dist\//).length).toBeGreaterThan(0)
+  expect(matching(/\/sluice\/dist\//).length).toBeLessThan(40)
+  expect(matching(/\/effect\/dist\//).length).toBeLessThan(200)
+  expect(statuses).toEqual([200, 200])
+})
+
+it("has each exported module, with the names of its functions and classes", async () => {
+  const namesIn = async (file: string) =>
+    Object.entries(await import(file)).map(([key, value]) => [key, typeof value === "function" && value.name])
+  const patterns = Object.values(manifest.exports)
+    .flatMap((paths) => (typeof paths === "string" ? [] : (paths.default ?? [])))
+    .map((path) => path.replace("./dist/", "").replace(/js$/, "ts"))
+  // Only workerd loads the journal of Cloudflare.
+  const sources = globSync(patterns, { cwd: join(root, "src") }).filter((path) => !path.includes("cloudflare"))
+  expect(sources).toContain("index.ts")
+  for (const source of sources) {
+    const built = join(cwd, "node_modules/sluice/dist", source.replace(/ts$/, "js"))
+    expect(await namesIn(built), source).toEqual(await namesIn(join(root, "src", source)))
+  }
+})
+
+it("lets a bundler drop the unused parts of its chunks", async () => {
+  const input = join(cwd, "small.js")
+  writeFileSync(input, 'import { Join, Rejected } from "sluice"\nconsole.log(Join.all, Rejected)')
+  await using bundle = await rolldown({ input, external: [/^effect/, /^@hpcc-js/] })
+  const { output } = await bundle.generate({ minify: true })
+  expect(output[0].code.length).toBeLessThan(25_000)
+})
