@@ -1,11 +1,15 @@
 /** Runs that one worker executes now. */
 import { Effect, Fiber, Latch } from "effect"
+import type { LoadedRun } from "../journal/Journal.ts"
+import { Listeners } from "../journal/Listeners.ts"
 import type { Execution } from "./execution/Execution.ts"
 import type { Transfers } from "./Transfers.ts"
 
 export class ActiveRuns {
   /** Executions by run key. */
   readonly all = new Map<number, Execution>()
+  private readonly byId = new Map<string, Execution>()
+  private readonly leaving = new Listeners<Execution, () => void>()
   /** Those of the runs that only wait, by run key, with the number of their waits. */
   private readonly idle = new Map<number, number>()
 
@@ -24,11 +28,37 @@ export class ActiveRuns {
     else this.idle.set(run, waits)
   }
 
+  add(execution: Execution): void {
+    this.all.set(execution.key, execution)
+    this.byId.set(execution.loaded.id, execution)
+  }
+
+  /** Removes an execution, calls `then`, and ends the waits of `whenLeft`. This process may have taken the run again already. */
+  remove(execution: Execution, then: () => void): void {
+    const { id, key } = execution.loaded
+    if (this.all.get(key) === execution) this.all.delete(key)
+    if (this.byId.get(id) === execution) this.byId.delete(id)
+    this.changed()
+    then()
+    for (const left of [...(this.leaving.of(execution) ?? [])]) left()
+  }
+
+  /** Returns the run that has an id, if it is executed here. Once its end is on the way to the journal, another run may have the id. */
+  withId(id: string): LoadedRun | undefined {
+    const execution = this.byId.get(id)
+    return execution === undefined || execution.isEnding || execution.isLeft ? undefined : execution.loaded
+  }
+
   /** Waits while this process executes a run. */
-  whenLeft(key: number): Effect.Effect<unknown> {
-    return Effect.suspend(() => {
-      const fiber = this.all.get(key)?.stop.fiber
-      return fiber === undefined ? Effect.void : Fiber.await(fiber)
+  whenLeft(key: number): Effect.Effect<void> {
+    return Effect.callback((resume) => {
+      const execution = this.all.get(key)
+      if (execution === undefined) return resume(Effect.void)
+      const stop = this.leaving.add(execution, () => {
+        stop()
+        resume(Effect.void)
+      })
+      return Effect.sync(stop)
     })
   }
 

@@ -306,8 +306,10 @@ export class Worker implements Host {
     const { workers } = this
     if (blocked !== undefined) this.due.addBlocked(this.intake, blocked)
     if (workers.listener !== this) return
+    // Runs that this search takes come with their messages.
+    const { isBusy } = workers
     workers.wakeAll()
-    if (workers.isBusy) this.fork(this.waitFor(workers.readMessages()))
+    if (isBusy) this.fork(this.waitFor(workers.readMessages()))
   }
 
   /** Starts a search for due runs of this workflow at `at`, or earlier. Default: now. */
@@ -322,24 +324,20 @@ export class Worker implements Host {
   execute(read: ReadableRun, migrated: Migrated | undefined): void {
     const { caller, id, key, queue } = read.run
     const owned = new Execution(this, read, migrated)
-    this.active.all.set(key, owned)
-    this.fork(
-      owned.work(() => {
-        // This process may have taken the run again already.
-        if (this.active.all.get(key) === owned) this.active.all.delete(key)
-        this.active.changed()
-        this.clear(key)
-        if (owned.stop.reason === "lost" && !this.isClosed) this.lost.add(key, owned.seq, owned.run)
-        if (owned.outcome !== undefined) {
-          for (const waiter of this.waiters.of(id) ?? []) waiter(owned.outcome, owned.finality.hasFinalSteps, key)
-          // The caller may be due, in any worker.
-          if (caller !== undefined) this.workers.wakeAll()
-        }
-        // Other runs of its queue may have waited for this run, and may be due.
-        this.wake(queue === undefined ? owned.wakeAt : this.now())
-        if (this.room === 1) this.due.lookAgain()
-      })
-    )
+    this.active.add(owned)
+    const over = (): void => {
+      this.clear(key)
+      if (owned.stop.reason === "lost" && !this.isClosed) this.lost.add(key, owned.seq, owned.run)
+      if (owned.outcome !== undefined) {
+        for (const waiter of this.waiters.of(id) ?? []) waiter(owned.outcome, owned.finality.hasFinalSteps, key)
+        // The caller may be due, in any worker.
+        if (caller !== undefined) this.workers.wakeAll()
+      }
+      // Other runs of its queue may have waited for this run, and may be due.
+      this.wake(queue === undefined ? owned.wakeAt : this.now())
+      if (this.room === 1) this.due.lookAgain()
+    }
+    this.fork(owned.work(() => this.active.remove(owned, over)))
   }
 
   /** Begins no further step, and interrupts those that have not ended within a time, or before the end of a call of `work`. */

@@ -24,6 +24,8 @@ export interface Greeting {
 
 export class Connections {
   readonly reserve: Effect.Effect<Link, SqlError, Scope.Scope>
+  /** Reserves a connection for one operation, at less cost. */
+  readonly use: <A>(operation: (link: Link) => Effect.Effect<A, SqlError>) => Effect.Effect<A, SqlError>
   /** Keeps later callers of `own` from getting the same pool. */
   readonly retire: () => void
   private readonly scope: Scope.Closeable
@@ -35,8 +37,10 @@ export class Connections {
   private constructor(
     reserve: Connections["reserve"],
     scope: Scope.Closeable,
-    retire: () => void = Function.constVoid
+    retire: () => void = Function.constVoid,
+    use: Connections["use"] = (operation) => Effect.scoped(Effect.flatMap(reserve, operation))
   ) {
+    this.use = use
     this.retire = retire
     this.reserve = reserve
     this.scope = scope
@@ -48,18 +52,28 @@ export class Connections {
       const scope = Scope.makeUnsafe()
       const { pool, retire } = yield* Scope.provide(pools.present, scope)
       const greeted = new WeakSet<PgConnection>()
-      const reserve = Effect.gen(function* () {
-        const connection = yield* pool.get
-        const pinned = yield* connection.pin
-        const isNew = !greeted.has(connection)
-        const discard = pool.invalidate(connection)
-        if (isNew) yield* Effect.tapError(greeting.greet(pinned), () => discard)
-        greeted.add(connection)
-        const query: Link["query"] = (sql, parameters) =>
-          Effect.map(pinned.query(sql, parameters.map(ofOneType), greeting.hasSessions), ({ rows }) => rows)
-        return { isNew, query, discard }
-      })
-      return new Connections(reserve, scope, retire)
+      const linkOf = (connection: PgConnection, view = connection): Effect.Effect<Link, SqlError> => {
+        const link: Link = {
+          isNew: !greeted.has(connection),
+          query: (sql, parameters) =>
+            Effect.map(view.query(sql, parameters.map(ofOneType), greeting.hasSessions), ({ rows }) => rows),
+          discard: pool.invalidate(connection)
+        }
+        if (!link.isNew) return Effect.succeed(link)
+        return Effect.map(
+          Effect.tapError(greeting.greet(view), () => link.discard),
+          () => {
+            greeted.add(connection)
+            return link
+          }
+        )
+      }
+      const reserve = Effect.flatMap(pool.get, (connection) =>
+        Effect.flatMap(connection.pin, (pinned) => linkOf(connection, pinned))
+      )
+      return new Connections(reserve, scope, retire, (operation) =>
+        pool.use((connection) => Effect.flatMap(linkOf(connection), operation))
+      )
     }).pipe(Effect.uninterruptible)
   }
 

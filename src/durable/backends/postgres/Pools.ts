@@ -26,7 +26,7 @@ export class Pools {
   get present(): Effect.Effect<{ readonly pool: PgPool.PgPool; readonly retire: () => void }, SqlError, Scope.Scope> {
     return Effect.suspend(() => {
       const { generation, program, size } = this
-      const making = PgPool.make({ ...program.config, minConnections: 0, maxConnections: size })
+      const making = PgPool.make({ ...program.config, minConnections: 0, maxConnections: size, multiplex: false })
       const retire = () => {
         this.generation = Math.max(this.generation, generation + 1)
       }

@@ -218,7 +218,7 @@ export class Server implements Executor, Greeting, Pool {
       Effect.suspend(() => {
         const { connections } = this
         let used: Link | undefined
-        const executed = Effect.flatMap(connections.reserve, (link) => {
+        const executed = connections.use((link) => {
           if (connections.isGivenUp) return Effect.fail(connectionLost("The address leads to another server now"))
           used = link
           sent()
@@ -227,7 +227,7 @@ export class Server implements Executor, Greeting, Pool {
           const answer = answered(isPlain ? query : this.withSettings(link, query), longest)
           return Effect.tapError(answer, (error) => (codeOf(error) === readOnly ? link.discard : Effect.void))
         })
-        return Effect.catch(connections.whileUsed(Effect.scoped(executed)), (error) => {
+        return Effect.catch(connections.whileUsed(executed), (error) => {
           const code = codeOf(error)
           const isStale = used === undefined ? connections.isGivenUp : code === readOnly && !used.isNew
           return left > 1 && (isStale || passing.has(code)) ? attempt(left - 1, passing.has(code)) : Effect.fail(error)

@@ -229,7 +229,7 @@ export class SessionOwner extends Membership {
   }).pipe(Effect.provideService(Clock.Clock, Clock.Clock.defaultValue()))
 
   private hear(payload: string): void {
-    const [sender, message] = payload.split(" ")
+    const [sender, message, owner] = payload.split(" ")
     // Another connection handles this notification: see `hearEnds`.
     if (sender === "ended") return
     if (sender === "todo") {
@@ -244,7 +244,7 @@ export class SessionOwner extends Membership {
     const n = Number(message ?? this.lastMessage)
     const isLate = n < this.lastMessage
     this.lastMessage = Math.max(this.lastMessage, n)
-    if (sender === String(this.n)) return
+    if (sender === String(this.n) || (owner && owner !== String(this.n))) return
     if (isLate) this.late.add(n)
     // By then, the workers have read the first of these messages.
     if (this.late.size > mostLate) this.late.delete(Math.min(...this.late))

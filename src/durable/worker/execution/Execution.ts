@@ -95,6 +95,8 @@ export class Execution implements RunJournal {
    * while this process owns the run.
    */
   private releasedUntil: number | undefined
+  /** Whether the journal has been asked to write the end of the run. */
+  isEnding = false
   /** Result of the run, once it has ended here. At an exit, it is set when the exit is written. */
   outcome: Exit.Exit<unknown, unknown> | undefined
 
@@ -476,6 +478,7 @@ export class Execution implements RunJournal {
     const holding = isEnd && !stop.isSuspended ? host.leftFunctions?.waitFor(key, run, stop.isToEnd) : undefined
     if (holding !== undefined)
       return Effect.flatMap(Effect.exit(stop.whileKept(holding)), () => this.writeThen(change, then))
+    this.isEnding ||= isEnd
     const { forgotten, next } = change
     noteRepeats(host.code, run, this.earlier, change)
     if (next !== undefined) markRecorded(this)
