@@ -149,6 +149,16 @@ describe.each(["directly", "through a pooler"] as const)("%s", (route) => {
     })
   )
 
+  it.live("nor does it hide the runs that are read beside it", () =>
+    Effect.gen(function* () {
+      const { url } = yield* database([], "encoding 'LATIN1' template template0")
+      const { run } = yield* client(url)
+      yield* run(start("a"))
+      const found = Effect.forEach(["€", "a"], (id) => Effect.isSuccess(Durable.get(Parcel, id)), { concurrency: 2 })
+      expect(yield* run(found)).toEqual([false, true])
+    })
+  )
+
   it.live("a database that only reads shows its runs, and refuses a start", () =>
     Effect.gen(function* () {
       const { direct, name, url } = yield* database([])

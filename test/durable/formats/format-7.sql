@@ -168,9 +168,10 @@ CREATE FUNCTION sluice.sluice_create(creator integer, runs jsonb) RETURNS TABLE(
     SET enable_seqscan TO 'off'
     SET enable_hashjoin TO 'off'
     SET enable_mergejoin TO 'off'
-    AS $$
+    AS $_$
     declare
       created bigint[];
+      has_free boolean;
       works boolean := creator is not null;
       format integer;
       patience text := current_setting('lock_timeout');
@@ -191,9 +192,9 @@ CREATE FUNCTION sluice.sluice_create(creator integer, runs jsonb) RETURNS TABLE(
           case when format > 1 then origin end, case when format > 1 and origin is not null then 2 else 1 end
         from jsonb_populate_recordset(null::sluice_run, runs)
         on conflict do nothing
-        returning n
+        returning n, owner
       )
-      select coalesce(array_agg(n), '{}') into created from made;
+      select coalesce(array_agg(n), '{}'), bool_or(owner is null) into created, has_free from made;
       exception when lock_not_available then
         if works then
           return;
@@ -208,15 +209,19 @@ CREATE FUNCTION sluice.sluice_create(creator integer, runs jsonb) RETURNS TABLE(
         cross join lateral (
           select n, started_at, version, owner from sluice_run where workflow = given.workflow and id = given.id limit 1
         ) as run where n = any (created);
-      insert into sluice_tag (name, value, run)
-        select tag.key, tag.value, n from sluice_run, jsonb_each_text(tags) as tag where n = any (created);
-      insert into sluice_cell (run, name, seq, value)
-        select n, cell.key, -1, cell.value
-        from jsonb_to_recordset(runs) as given (workflow text, id text, cells jsonb)
-        cross join lateral (
+      if runs @? '$[*].tags.*' then
+        insert into sluice_tag (name, value, run)
+          select tag.key, tag.value, n from sluice_run, jsonb_each_text(tags) as tag where n = any (created);
+      end if;
+      if runs @? '$[*].cells.*' then
+        insert into sluice_cell (run, name, seq, value)
+          select n, cell.key, -1, cell.value
+          from jsonb_to_recordset(runs) as given (workflow text, id text, cells jsonb)
+          cross join lateral (
           select n, started_at, version, owner from sluice_run where workflow = given.workflow and id = given.id limit 1
         ) as run, jsonb_each_text(cells) as cell where n = any (created);
-      if exists (select from sluice_run where n = any (created) and owner is null) then
+      end if;
+      if has_free then
         perform pg_notify(current_schema(), concat(creator));
       end if;
       return query select given.i, n::float8, n = any (created), n = any (created) and owner is not null
@@ -224,7 +229,7 @@ CREATE FUNCTION sluice.sluice_create(creator integer, runs jsonb) RETURNS TABLE(
         cross join lateral (
           select n, started_at, version, owner from sluice_run where workflow = given.workflow and id = given.id limit 1
         ) as run;
-    end $$
+    end $_$
 --
 CREATE FUNCTION sluice.sluice_deliver(sender integer, to_run bigint, message_id text, kind text, name text, payload text, sent_at double precision) RETURNS bigint
     LANGUAGE plpgsql
@@ -242,7 +247,9 @@ CREATE FUNCTION sluice.sluice_deliver(sender integer, to_run bigint, message_id 
         values (to_run, message_id, kind, name, payload, sent_at) returning n into message;
       update sluice_run as run set wake_at = least(wake_at, sent_at)
         where n = to_run and owner is null and sluice_wakes(run.status, run.waits_for, sluice_deliver.kind, sluice_deliver.name);
-      perform pg_notify(current_schema(), concat(sender, ' ', message));
+      perform pg_notify(current_schema(), concat(sender, ' ', message, ' ', case when not found then (
+        select coalesce(owner, 0) from sluice_run where n = to_run
+      ) end));
       return message;
     end $$
 --
@@ -297,6 +304,45 @@ CREATE FUNCTION sluice.sluice_list(of_run bigint, of_name text, first text, afte
         return concat('encoded pieces:', to_json(pieces));
       end if;
       return concat('[', array_to_string(array(select left(substr(piece, 2), -1) from unnest(pieces) as piece where piece <> '[]'), ','), ']');
+    end $$
+--
+CREATE FUNCTION sluice.sluice_load(keys bigint[], with_inbox boolean, is_bare boolean, stamps jsonb) RETURNS TABLE(key double precision, loaded json)
+    LANGUAGE plpgsql
+    SET search_path TO 'sluice', 'pg_temp'
+    SET plan_cache_mode TO 'force_generic_plan'
+    SET jit TO 'off'
+    SET enable_seqscan TO 'off'
+    SET enable_hashjoin TO 'off'
+    SET enable_mergejoin TO 'off'
+    AS $$
+    #variable_conflict use_column
+    begin
+      return query 
+    select key, to_json(loaded) as loaded from (
+      select run.n::float8 as key, workflow, run.version, id, input, started_at, deadline, compensation_timeout, caller::float8 as caller,
+        tags, queue, priority, is_first, trace, origin, status, since, wake_at, waits_for, notes, reason, recoveries,
+        json_build_object('seq', run.seq, 'place', visit.place, 'payload', payload, 'at', at, 'version', visit.version) as visit,
+        case when (select true from sluice_cell where run = run.n limit 1)
+          then sluice_store(run.n, run.seq + 1, is_bare, case when stamps is not null then coalesce(stamps->run.n::text, '{}') end) else '{"cells": {}}'
+        end as store,
+        (select json_build_object('next', next, 'seq', seq, 'open', open) from sluice_batch where run = run.n order by n desc limit 1) as stream,
+        array(select to_json(part) from (
+          select seq, n, state, kind, name, value, undo, life from sluice_part
+          where run = run.n and seq = run.seq order by n
+        ) as part) as parts,
+        array(select to_json(message) from (
+          select n::float8 as n, run::float8 as run, kind, name, payload, at from sluice_message
+          where with_inbox and run = run.n and not taken and (kind <> 'signal' or n <= coalesce((
+            select n from sluice_message where run = run.n and not taken and kind = 'signal'
+            order by n limit 1 offset 99
+          ), n))
+          order by n
+        ) as message) as inbox
+      from sluice_run as run cross join lateral (
+        select place, payload, at, version from sluice_step where run = run.n and seq = run.seq limit 1
+      ) as visit
+      where run.n = any (keys)
+    ) as loaded;
     end $$
 --
 CREATE FUNCTION sluice.sluice_look() RETURNS boolean
@@ -694,8 +740,15 @@ CREATE FUNCTION sluice.sluice_take(taker integer, workflows text[], versions int
       if not found then
         return;
       end if;
-      perform sluice_look();
-      foreach level in array array[1,2,3,4,5] loop
+      perform sluice_look() where exists (select from sluice_todo);
+      for level in
+        select distinct each.priority from unnest(array[1,2,3,4,5]) as each (priority), unnest(workflows, versions) as served (workflow, version)
+        cross join lateral (
+          select from sluice_run as run
+          where run.workflow = served.workflow and run.version = served.version and run.priority = each.priority and wake_at <= until
+          order by wake_at limit 1
+        ) as first order by 1
+      loop
         return query with due as (
           select next.n, next.wake_at
           from unnest(workflows, versions) as served (workflow, version) cross join lateral (
@@ -755,25 +808,44 @@ CREATE FUNCTION sluice.sluice_write(writer integer, given jsonb, OUT written int
     SET enable_seqscan TO 'off'
     SET enable_hashjoin TO 'off'
     SET enable_mergejoin TO 'off'
-    AS $$
+    AS $_$
     declare
       changes sluice_change[];
-      ending bigint[];
       free bigint[];
       held integer[];
       unlocked bigint[];
       has_parked boolean;
       has_others boolean;
-      has_additions boolean;
+      has_callers boolean;
       passing integer[];
       ended record;
       freed record;
     begin
       perform from sluice_run
         where n = any (array(select run from jsonb_to_recordset(given) as change (run bigint))) order by n for no key update;
-      ending := array(select run from jsonb_to_recordset(given) as change (run bigint, may_be_held boolean) where may_be_held);
-      if cardinality(ending) > 0 then
-        free := array(select n from sluice_run where n = any (ending) for update skip locked);
+      -- Most changes are mere transitions. If one is lost or repeated, the rest of the function finds the others by their marks.
+      if not given @? '$[*] ? (!exists(@.only_moves))' then
+        with moved as (
+          update sluice_run as run set seq = run.seq + 1, version = change.version, notes = null, recoveries = 0, mark = change.mark, place = null
+          from jsonb_to_recordset(given) as change (i integer, run bigint, seq integer, mark text, place text, payload text, at float8, version integer)
+          -- In this form, the planner does not use the index of owners.
+          where run.n = change.run and (run.seq = change.seq and run.owner = writer) is true
+          returning change.*
+        ),
+        visits as (insert into sluice_step (run, seq, place, payload, at, version) select run, seq + 1, place, payload, at, version from moved)
+        select array_agg(i) into written from moved;
+        if cardinality(written) = jsonb_array_length(given) then
+          return;
+        end if;
+      end if;
+      if given @? '$[*].may_be_held' then
+        free := array(
+          select n from sluice_run
+          where n = any (array(select run from jsonb_to_recordset(given) as change (run bigint, may_be_held boolean) where may_be_held))
+          for update skip locked
+        );
+      end if;
+      if given @? '$[*].has_waited' then
         free := free || array(
           select n from jsonb_to_recordset(given) as change (run bigint, has_waited boolean, obeys boolean) join sluice_run on n = change.run
           where case when has_waited and n <> all (free) then obeys is not true or pg_try_advisory_xact_lock(hashtext(current_schema()), hashtext(id) & 255) end
@@ -781,11 +853,11 @@ CREATE FUNCTION sluice.sluice_write(writer integer, given jsonb, OUT written int
       end if;
       select array_agg(change) filter (where (change.mark = run.mark) is not true and not is_told and not is_held),
           array_agg(-1 - i) filter (where is_held and not is_told),
-          array_agg(i) filter (where change.mark = run.mark),
+          array_agg(i) filter (where not is_told and not is_held),
           array_agg(i) filter (where change.mark = run.mark and parks or is_told),
           bool_or(parks and change.status not in ('done', 'undone', 'failed', 'cancelled')),
           bool_or(queue is not null or is_awaited),
-          bool_or(appended is not null or batch is not null),
+          bool_or(caller is not null and parks),
           array_agg(i) filter (where (change.status in ('done', 'undone', 'cancelled')) is true and (
             select true from sluice_message as message where message.run = run.n and not taken and start is not null limit 1
           )),
@@ -793,7 +865,7 @@ CREATE FUNCTION sluice.sluice_write(writer integer, given jsonb, OUT written int
             where change.status in ('done', 'undone', 'failed', 'cancelled') and not is_told and not is_held
               and (has_waited or may_be_held is not true)
           )
-        into changes, held, written, woken, has_parked, has_others, has_additions, passing, unlocked
+        into changes, held, written, woken, has_parked, has_others, has_callers, passing, unlocked
         from jsonb_populate_recordset(null::sluice_change, given) as change join sluice_run as run on run.n = change.run
         cross join lateral (
           select coalesce(obeys, false) and (change.mark = run.mark) is not true and exists (
@@ -814,17 +886,19 @@ CREATE FUNCTION sluice.sluice_write(writer integer, given jsonb, OUT written int
       end if;
       insert into sluice_step (run, seq, place, payload, at, version)
         select run, seq + 1, place, payload, at, version from unnest(changes) where place is not null;
-      -- A whole value replaces what its visit has added before.
-      with replaced as (
-        delete from sluice_append where ctid = any (array(
-          select old.ctid from unnest(changes) as change, jsonb_object_keys(cells) as whole
-          cross join lateral (select ctid from sluice_append where run = change.run and name = whole and seq = change.seq offset 0) as old
-        ))
-      )
-      insert into sluice_cell (run, name, seq, value)
-        select run, cell.key, seq, cell.value from unnest(changes), jsonb_each_text(cells) as cell
-        on conflict (run, name, seq) do update set value = excluded.value;
-      if has_additions then
+      if given @? '$[*].cells.*' then
+        -- A whole value replaces what its visit has added before.
+        with replaced as (
+          delete from sluice_append where ctid = any (array(
+            select old.ctid from unnest(changes) as change, jsonb_object_keys(cells) as whole
+            cross join lateral (select ctid from sluice_append where run = change.run and name = whole and seq = change.seq offset 0) as old
+          ))
+        )
+        insert into sluice_cell (run, name, seq, value)
+          select run, cell.key, seq, cell.value from unnest(changes), jsonb_each_text(cells) as cell
+          on conflict (run, name, seq) do update set value = excluded.value;
+      end if;
+      if given @? '$[*].appended' or given @? '$[*].batch' then
         insert into sluice_append (run, name, seq, n, stamp, items)
           select run, list.key, seq, added.* from unnest(changes), jsonb_each(appended) as list,
             jsonb_to_record(list.value) as added (n bigint, stamp text, items text)
@@ -835,26 +909,30 @@ CREATE FUNCTION sluice.sluice_write(writer integer, given jsonb, OUT written int
           where batch is not null
           on conflict (run, n) do update set next = excluded.next, seq = excluded.seq, open = excluded.open, entries = excluded.entries;
       end if;
-      insert into sluice_part (run, seq, n, state, kind, name, value, undo, life)
-        select run, part.* from unnest(changes),
-          jsonb_to_recordset(parts) as part (seq integer, n integer, state text, kind text, name text, value text, undo boolean, life text)
-        on conflict do nothing;
-      -- Parts and messages are found one by one. For a join, a server may read all that a run has.
-      delete from sluice_part where ctid = any (array(
-        select part.ctid from unnest(changes) as change, jsonb_to_recordset(settled) as gone (seq integer, n integer)
-        cross join lateral (select ctid from sluice_part where run = change.run and seq = gone.seq and n = gone.n limit 1) as part
-      ));
-      -- A visit that gets on with its parts is not what its processes have died of.
-      update sluice_run set recoveries = 0 where recoveries > 0 and n = any (array(
-        select run from unnest(changes) where jsonb_array_length(parts) > 0 or jsonb_array_length(settled) > 0
-      ));
-      update sluice_run set needs = 2 where needs < 2 and n = any (array(
-        select run from unnest(changes) where parts @> '[{"kind": "over"}]'
-      ));
-      update sluice_message set taken = true, start = null where n = any (array(
-        select given.n from unnest(changes) as change, unnest(change.taken) as given (n)
-        cross join lateral (select run from sluice_message where n = given.n limit 1) as message where message.run = change.run
-      ));
+      if given @? '$[*].parts[*]' or given @? '$[*].settled[*]' then
+        insert into sluice_part (run, seq, n, state, kind, name, value, undo, life)
+          select run, part.* from unnest(changes),
+            jsonb_to_recordset(parts) as part (seq integer, n integer, state text, kind text, name text, value text, undo boolean, life text)
+          on conflict do nothing;
+        -- Parts and messages are found one by one. For a join, a server may read all that a run has.
+        delete from sluice_part where ctid = any (array(
+          select part.ctid from unnest(changes) as change, jsonb_to_recordset(settled) as gone (seq integer, n integer)
+          cross join lateral (select ctid from sluice_part where run = change.run and seq = gone.seq and n = gone.n limit 1) as part
+        ));
+        -- A visit that gets on with its parts is not what its processes have died of.
+        update sluice_run set recoveries = 0 where recoveries > 0 and n = any (array(
+          select run from unnest(changes) where jsonb_array_length(parts) > 0 or jsonb_array_length(settled) > 0
+        ));
+        update sluice_run set needs = 2 where needs < 2 and n = any (array(
+          select run from unnest(changes) where parts @> '[{"kind": "over"}]'
+        ));
+      end if;
+      if given @? '$[*].taken[*]' then
+        update sluice_message set taken = true, start = null where n = any (array(
+          select given.n from unnest(changes) as change, unnest(change.taken) as given (n)
+          cross join lateral (select run from sluice_message where n = given.n limit 1) as message where message.run = change.run
+        ));
+      end if;
 
       update sluice_run as run set
           seq = run.seq + (change.place is not null)::integer,
@@ -895,28 +973,30 @@ CREATE FUNCTION sluice.sluice_write(writer integer, given jsonb, OUT written int
           where parks and run.wake_at is distinct from change.wake_at;
       end if;
 
-      for ended in
-        select caller.n, run.id, run.since
-        from unnest(changes) as change
-        join sluice_run as run on run.n = change.run
-        join sluice_run as caller on caller.n = run.caller
-        where change.status in ('done', 'undone', 'failed', 'cancelled')
-        order by caller.n
-      loop
-        perform sluice_renumber(false);
-        perform from sluice_run
-          where n = ended.n and status not in ('done', 'undone', 'failed', 'cancelled') for no key update skip locked;
-        if found then
-          perform sluice_deliver(writer, ended.n, null, 'ended', ended.id, 'null', ended.since);
-        elsif exists (select from sluice_run where n = ended.n and status not in ('done', 'undone', 'failed', 'cancelled')) then
-          with message as (
-            insert into sluice_message (run, kind, name, payload, at)
-              values (ended.n, 'ended', ended.id, 'null', ended.since) returning n
-          )
-          insert into sluice_todo (run, message) select ended.n, n from message;
-          perform pg_notify(current_schema(), 'todo');
-        end if;
-      end loop;
+      if has_callers then
+        for ended in
+          select caller.n, run.id, run.since
+          from unnest(changes) as change
+          join sluice_run as run on run.n = change.run
+          join sluice_run as caller on caller.n = run.caller
+          where change.status in ('done', 'undone', 'failed', 'cancelled')
+          order by caller.n
+        loop
+          perform sluice_renumber(false);
+          perform from sluice_run
+            where n = ended.n and status not in ('done', 'undone', 'failed', 'cancelled') for no key update skip locked;
+          if found then
+            perform sluice_deliver(writer, ended.n, null, 'ended', ended.id, 'null', ended.since);
+          elsif exists (select from sluice_run where n = ended.n and status not in ('done', 'undone', 'failed', 'cancelled')) then
+            with message as (
+              insert into sluice_message (run, kind, name, payload, at)
+                values (ended.n, 'ended', ended.id, 'null', ended.since) returning n
+            )
+            insert into sluice_todo (run, message) select ended.n, n from message;
+            perform pg_notify(current_schema(), 'todo');
+          end if;
+        end loop;
+      end if;
       if has_others then
         perform pg_notify(current_schema(), concat('ended ', run.n))
           from unnest(changes) as change join sluice_run as run on run.n = change.run
@@ -945,11 +1025,13 @@ CREATE FUNCTION sluice.sluice_write(writer integer, given jsonb, OUT written int
           end if;
         end loop;
       end if;
-      -- Another process may have the code for it.
-      perform pg_notify(current_schema(), concat_ws(' ', 'blocked', run, writer)) from unnest(changes) where status = 'blocked';
-      written := array(select i from unnest(changes)) || written;
+      if given @> '[{"status": "blocked"}]' then
+        -- Another process may have the code for it.
+        perform pg_notify(current_schema(), concat_ws(' ', 'blocked', run, writer)) from unnest(changes) where status = 'blocked';
+      end if;
+      written := coalesce(written, '{}');
       woken := woken || held;
-    end $$
+    end $_$
 --
 CREATE TABLE public.booked (
     what text
@@ -1140,11 +1222,11 @@ ALTER TABLE sluice.sluice_todo ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
 --
 INSERT INTO public.booked VALUES ('Put')
 --
-INSERT INTO public.sluice_once VALUES ('o-Put/9qbfbesj', 'o-Put/9qbfbesj/1', 'Last', '"Put"', NULL, '{}')
+INSERT INTO public.sluice_once VALUES ('o-Put/n1u8mwer', 'o-Put/n1u8mwer/1', 'Last', '"Put"', NULL, '{}')
 --
-INSERT INTO sluice.sluice_append VALUES (26, 'lines', 3, 1504, '1069d0e6-b0fa-4be6-a55c-e8ec9f4e107f', '["two                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                         "]')
+INSERT INTO sluice.sluice_append VALUES (26, 'lines', 3, 1504, 'ccd233e9-e0a1-48d3-bf8e-e8263f06c8c5', '["two                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                         "]')
 --
-INSERT INTO sluice.sluice_append VALUES (26, 'lines', 5, 3007, 'da5e3974-3904-4652-a923-b9fe1a3d0c93', '["three.                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                      "]')
+INSERT INTO sluice.sluice_append VALUES (26, 'lines', 5, 3007, '82fa56b1-bdb0-4b85-a9a4-135fe6e54656', '["three.                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                      "]')
 --
 INSERT INTO sluice.sluice_batch VALUES (26, 0, 2, 1, '[]', '[[0,"Token","one"],[0,true]]')
 --
@@ -1156,13 +1238,9 @@ INSERT INTO sluice.sluice_cell VALUES (8, 'steps', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (9, 'steps', -1, '0')
 --
-INSERT INTO sluice.sluice_cell VALUES (8, 'steps', 0, '1')
---
 INSERT INTO sluice.sluice_cell VALUES (10, 'steps', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (9, 'steps', 0, '1')
---
-INSERT INTO sluice.sluice_cell VALUES (8, '', 1, '{"keys/use/1/value.map":2664224924683980}')
 --
 INSERT INTO sluice.sluice_cell VALUES (11, 'steps', -1, '0')
 --
@@ -1172,9 +1250,13 @@ INSERT INTO sluice.sluice_cell VALUES (12, 'steps', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (11, 'steps', 0, '1')
 --
+INSERT INTO sluice.sluice_cell VALUES (8, 'steps', 0, '1')
+--
 INSERT INTO sluice.sluice_cell VALUES (13, 'steps', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (12, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (8, '', 1, '{"keys/use/1/value.map":2664224924683980}')
 --
 INSERT INTO sluice.sluice_cell VALUES (14, 'steps', -1, '0')
 --
@@ -1188,25 +1270,23 @@ INSERT INTO sluice.sluice_cell VALUES (13, '', 1, '{"keys/use/1/value.Chad":3487
 --
 INSERT INTO sluice.sluice_cell VALUES (16, 'steps', -1, '0')
 --
-INSERT INTO sluice.sluice_cell VALUES (15, '', 0, '{"keys/recorded":0}')
---
 INSERT INTO sluice.sluice_cell VALUES (15, 'steps', 0, '1')
 --
-INSERT INTO sluice.sluice_cell VALUES (18, 'steps', -1, '0')
+INSERT INTO sluice.sluice_cell VALUES (17, 'steps', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (16, '', 0, '{"keys/recorded":0}')
 --
 INSERT INTO sluice.sluice_cell VALUES (16, 'steps', 0, '1')
 --
-INSERT INTO sluice.sluice_cell VALUES (15, '', 1, '{"keys/recorded":0,"keys/unused":1}')
+INSERT INTO sluice.sluice_cell VALUES (15, '', 1, '{"keys/unused":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (18, '', 0, '{"keys/recorded":0}')
+INSERT INTO sluice.sluice_cell VALUES (17, '', 0, '{"keys/recorded":0}')
 --
-INSERT INTO sluice.sluice_cell VALUES (18, 'steps', 0, '1')
+INSERT INTO sluice.sluice_cell VALUES (17, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (16, '', 1, '{"keys/recorded":0,"keys/unused":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (18, '', 1, '{"keys/recorded":1}')
+INSERT INTO sluice.sluice_cell VALUES (17, '', 1, '{"keys/recorded":1}')
 --
 INSERT INTO sluice.sluice_cell VALUES (21, 'asked', -1, '0')
 --
@@ -1232,15 +1312,11 @@ INSERT INTO sluice.sluice_cell VALUES (21, '', 1, '{"store/first/asked":1,"store
 --
 INSERT INTO sluice.sluice_cell VALUES (21, 'asked', 1, '5')
 --
-INSERT INTO sluice.sluice_cell VALUES (21, 'event Progress', 1, '50')
---
 INSERT INTO sluice.sluice_cell VALUES (22, '', 1, '{"store/first/asked":1,"store/last/asked":1}')
 --
 INSERT INTO sluice.sluice_cell VALUES (22, 'asked', 1, '7')
 --
 INSERT INTO sluice.sluice_cell VALUES (26, 'lines', -1, '[]')
---
-INSERT INTO sluice.sluice_cell VALUES (24, 'reminded', 1, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (23, 'moving signals', 1, '{"seq":1,"signals":[],"branches":[5]}')
 --
@@ -1252,83 +1328,87 @@ INSERT INTO sluice.sluice_cell VALUES (26, 'moving signals', 2, '{"seq":2,"signa
 --
 INSERT INTO sluice.sluice_cell VALUES (26, 'moving signals', 4, '{"seq":4,"signals":[{"n":8}]}')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 1, 'mail-1', 'signal', 'Approval', '{"by":"Ada"}', 1798347980700, false, NULL, NULL)
+INSERT INTO sluice.sluice_cell VALUES (21, 'event Progress', 1, '50')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 12, 'mail-1', 'ask', 'Question', '"when?"', 1798347986041, true, NULL, NULL)
+INSERT INTO sluice.sluice_cell VALUES (24, 'reminded', 1, '1')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 21, 'ask-1', 'ask', 'Ask', '5', 1798347988875, true, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 1, 'mail-1', 'signal', 'Approval', '{"by":"Ada"}', 1798358529839, false, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 22, 'ask-1', 'ask', 'Ask', '7', 1798347989147, true, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 12, 'mail-1', 'ask', 'Question', '"when?"', 1798358530655, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (9, 26, 'again.', 'signal', 'Say', '"again."', 1798347990195, false, '{"workflow":"Chat","version":1,"id":"c","origin":"c/6voru4or","input":"null","tags":{},"priority":3,"cells":{"lines":"[]"},"place":"Listen","payload":"null","started_at":1798347990195,"status":"running","since":1798347990195,"wake_at":1798347990195}', 'TapqtbX_GsgM8w0H45_IPItcgb1eUl-lNVtxs1x3LYg')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 21, 'ask-1', 'ask', 'Ask', '5', 1798358531460, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 23, 'sluice-made:d17dd8b5-64e8-496d-b8a8-2ff28c0e6088', 'signal', 'Signed', '"Ada"', 1798347989767, true, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 22, 'ask-1', 'ask', 'Ask', '7', 1798358531500, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (6, 26, 'one', 'signal', 'Say', '"one"', 1798347989794, true, NULL, 'TppRuHfixwdPnwFjvT7fpLx6BitsGmA4t7B6goIHl50')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 23, 'sluice-made:0cbfc5dd-0572-4361-9511-4fc9b3e32d39', 'signal', 'Signed', '"Ada"', 1798358531567, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (7, 26, 'two', 'signal', 'Say', '"two"', 1798347989940, true, NULL, '23fgz-wp2jBWBM0z31dd8LrS0CaqawaVr5KZQldNwSM')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (9, 26, 'again.', 'signal', 'Say', '"again."', 1798358531631, false, '{"workflow":"Chat","version":1,"id":"c","origin":"c/b0fsi3vm","input":"null","tags":{},"priority":3,"cells":{"lines":"[]"},"place":"Listen","payload":"null","started_at":1798358531633,"status":"running","since":1798358531633,"wake_at":1798358531633}', 'TapqtbX_GsgM8w0H45_IPItcgb1eUl-lNVtxs1x3LYg')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (8, 26, 'three.', 'signal', 'Say', '"three."', 1798347990077, true, NULL, 'RE79QIJ_IEg7455tuLHMFwBccL8OeMzuLocB5_Na9K8')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (6, 26, 'one', 'signal', 'Say', '"one"', 1798358531578, true, NULL, 'TppRuHfixwdPnwFjvT7fpLx6BitsGmA4t7B6goIHl50')
 --
-INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-27 05:06:18.88151+00', 'sluice')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (7, 26, 'two', 'signal', 'Say', '"two"', 1798358531614, true, NULL, '23fgz-wp2jBWBM0z31dd8LrS0CaqawaVr5KZQldNwSM')
 --
-INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-27 05:06:18.88151+00', 'sluice')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (8, 26, 'three.', 'signal', 'Say', '"three."', 1798358531621, true, NULL, 'RE79QIJ_IEg7455tuLHMFwBccL8OeMzuLocB5_Na9K8')
 --
-INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-27 05:06:18.88151+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-27 08:02:09.549604+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-27 05:06:18.88151+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-27 08:02:09.549604+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-27 05:06:18.88151+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-27 08:02:09.549604+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (6, '2026-12-27 05:06:18.88151+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-27 08:02:09.549604+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (7, '2026-12-27 05:06:18.88151+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-27 08:02:09.549604+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (6, '2026-12-27 08:02:09.549604+00', 'sluice')
+--
+INSERT INTO sluice.sluice_migration VALUES (7, '2026-12-27 08:02:09.549604+00', 'sluice')
 --
 INSERT INTO sluice.sluice_note VALUES ('oldest format that may write', '7')
 --
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Ship', '1048576')
---
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Order', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Ship', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Visa', '1048576')
 --
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Trip', '1048576')
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Chat', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Approval', '1048576')
 --
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Chat', '1048576')
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Trip', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Chat', '{"name":"Chat","version":1,"start":"Listen","places":{"Listen":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Answer"],"redacted":false},"Answer":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Closing","Listen"],"redacted":false},"Closing":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Say":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false},"Close":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{"lines":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"string"}}},"redacted":false}},"streamed":{"Token":{"redacted":false}},"tags":{},"failure":null}')
 --
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Ship', '{"name":"Ship","version":1,"start":"Pick","places":{"Pick":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Shipped"],"redacted":false},"Shipped":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Picked":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{},"tags":{},"failure":null}')
 --
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Trip', '{"name":"Trip","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive","Ask","Decline","Fail","Later","Pack","Pay","Poll","Retry","Visas"],"redacted":false},"Pack":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Retry":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Later":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Poll":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Ask":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Visas":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Pay":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Decline":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Fail":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Arrive":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Home"],"redacted":false},"Home":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"with":{"type":"string"},"steps":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"required":["steps","with"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Question":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false,"reply":{"redacted":false}}},"cells":{"steps":{"schema":{"definitions":{},"schema":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
---
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Visa', '{"name":"Visa","version":1,"start":"Apply","places":{"Apply":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Granted"],"redacted":false},"Granted":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":null}')
 --
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Chat', '{"name":"Chat","version":1,"start":"Listen","places":{"Listen":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Answer"],"redacted":false},"Answer":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Closing","Listen"],"redacted":false},"Closing":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Say":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false},"Close":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{"lines":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"string"}}},"redacted":false}},"tags":{},"failure":null}')
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Trip', '{"name":"Trip","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive","Ask","Decline","Fail","Later","Pack","Pay","Poll","Retry","Visas"],"redacted":false},"Pack":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Retry":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Later":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Poll":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Ask":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Visas":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Pay":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Decline":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Fail":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Arrive":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Home"],"redacted":false},"Home":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"with":{"type":"string"},"steps":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"required":["steps","with"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Question":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false,"reply":{"redacted":false}}},"cells":{"steps":{"schema":{"definitions":{},"schema":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
 --
 INSERT INTO sluice.sluice_note VALUES ('limits of Order', '{"tags":["customer"],"concurrency":1}')
 --
 INSERT INTO sluice.sluice_note VALUES ('limits of Approval', '{"tags":["team"],"concurrency":4}')
 --
-INSERT INTO sluice.sluice_note VALUES ('added compensations of Ship', '{"all":[],"markedSince":-1}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Ship', '{"Pick":"{\"kind\":\"wait\",\"signals\":[\"Picked\"],\"policies\":[]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('added compensations of Visa', '{"all":[],"markedSince":-1}')
---
-INSERT INTO sluice.sluice_note VALUES ('added compensations of Trip', '{"all":[],"markedSince":-1}')
---
 INSERT INTO sluice.sluice_note VALUES ('added compensations of Chat', '{"all":[],"markedSince":-1}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Trip', '{"Plan":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Pay\",\"Decline\",\"Fail\"],\"unfinished\":false}]}","Pack":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Retry":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Later":"{\"kind\":\"task\",\"policies\":[]}","Poll":"{\"kind\":\"poll\",\"failures\":0,\"policies\":[{\"kind\":\"catch\"}]}","Ask":"{\"kind\":\"wait\",\"signals\":[\"Question\"],\"policies\":[]}","Visas":"{\"kind\":\"forEach\",\"callee\":\"Visa\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":false,\"policies\":[]}","Pay":"{\"kind\":\"task\",\"policies\":[]}","Decline":"{\"kind\":\"task\",\"policies\":[]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Arrive":"{\"kind\":\"task\",\"policies\":[]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Visa', '{"Apply":"{\"kind\":\"task\",\"policies\":[]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Chat', '{"Listen":"{\"kind\":\"wait\",\"signals\":[\"Say\"],\"policies\":[]}","Answer":"{\"kind\":\"task\",\"policies\":[]}","Closing":"{\"kind\":\"wait\",\"signals\":[\"Close\"],\"policies\":[]}"}')
 --
 INSERT INTO sluice.sluice_note VALUES ('queues of Approval', 'present')
 --
+INSERT INTO sluice.sluice_note VALUES ('added compensations of Visa', '{"all":[],"markedSince":-1}')
+--
+INSERT INTO sluice.sluice_note VALUES ('added compensations of Ship', '{"all":[],"markedSince":-1}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Chat', '{"Listen":"{\"kind\":\"wait\",\"signals\":[\"Say\"],\"policies\":[]}","Answer":"{\"kind\":\"task\",\"policies\":[]}","Closing":"{\"kind\":\"wait\",\"signals\":[\"Close\"],\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('added compensations of Trip', '{"all":[],"markedSince":-1}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Visa', '{"Apply":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Ship', '{"Pick":"{\"kind\":\"wait\",\"signals\":[\"Picked\"],\"policies\":[]}"}')
+--
 INSERT INTO sluice.sluice_note VALUES ('queues of Order', 'present')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Trip', '{"Plan":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Pay\",\"Decline\",\"Fail\"],\"unfinished\":false}]}","Pack":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Retry":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Later":"{\"kind\":\"task\",\"policies\":[]}","Poll":"{\"kind\":\"poll\",\"failures\":0,\"policies\":[{\"kind\":\"catch\"}]}","Ask":"{\"kind\":\"wait\",\"signals\":[\"Question\"],\"policies\":[]}","Visas":"{\"kind\":\"forEach\",\"callee\":\"Visa\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":false,\"policies\":[]}","Pay":"{\"kind\":\"task\",\"policies\":[]}","Decline":"{\"kind\":\"task\",\"policies\":[]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Arrive":"{\"kind\":\"task\",\"policies\":[]}"}')
 --
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Approval', '{"name":"Approval","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Work","Try","Sign","Late","Queue"]},"team":{"type":"string"}},"required":["team","way"],"additionalProperties":true}},"targets":["Late","Queue","Sign","Try","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Try":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Sign":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":"Signed"}}},"Late":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Queue":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Check":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Approved"],"redacted":false},"Approved":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"},"asked":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991},"reminded":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["asked","by","reminded"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Ask":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false,"reply":{"redacted":false}},"Signed":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}},"cells":{"asked":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false},"reminded":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Progress":{"redacted":false}},"tags":{"team":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
 --
@@ -1346,19 +1426,19 @@ INSERT INTO sluice.sluice_part VALUES (8, 1, 0, 'Pack', 'item', 'map', '{"index"
 --
 INSERT INTO sluice.sluice_part VALUES (14, 0, 0, 'Plan', 'target', 'Pay', '"Pay"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (3, 1, 0, 'Call', 'run', 'o-Call/9fkt6dhb/1/1', '"Ship"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (15, 0, 0, 'Plan', 'target', 'Decline', '"Decline"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (3, 1, 0, 'Call', 'run', 'o-Call/pdxmkm8u/1/1', '"Ship"', true, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (4, 1, 0, 'Book', 'branch', 'flight', '"LH 1"', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (15, 0, 0, 'Plan', 'target', 'Decline', '"Decline"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, 0, 'Visas', 'run', 't-Visas/dwonojfq/1/1.Chad', '"Visa"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, 0, 'Visas', 'run', 't-Visas/by4ceyb4/1/1.Chad', '"Visa"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, -1, 'Visas', 'called', 't-Visas/dwonojfq/1/1.Chad', '{"index":0,"item":"Chad"}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, -1, 'Visas', 'called', 't-Visas/by4ceyb4/1/1.Chad', '{"index":0,"item":"Chad"}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Visas', 'run', 't-Visas/dwonojfq/1/1.Mali', '"Visa"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Visas', 'run', 't-Visas/by4ceyb4/1/1.Mali', '"Visa"', true, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (13, 1, -2, 'Visas', 'called', 't-Visas/by4ceyb4/1/1.Mali', '{"index":1,"item":"Mali"}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, -2, 'Visas', 'called', 't-Visas/dwonojfq/1/1.Mali', '{"index":1,"item":"Mali"}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (15, 1, 0, 'Decline', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"declined\"}]","lives":{}}', false, NULL)
 --
@@ -1372,171 +1452,171 @@ INSERT INTO sluice.sluice_part VALUES (22, 2139095040, 4, 'Try', 'reply', '4', '
 --
 INSERT INTO sluice.sluice_part VALUES (23, 1, 0, 'Sign', 'item', 'Ada', '{"index":0,"item":"Ada","value":"\"Ada\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (1, 74, 100, '2026-12-27 05:05:42.393576+00', 2, false)
+INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (1, 45, 100, '2026-12-27 08:02:00.061294+00', 2, false)
 --
-INSERT INTO sluice.sluice_receipt VALUES (1, 77, '0738bb77-c481-405e-be4a-d9f7129ac87e')
+INSERT INTO sluice.sluice_receipt VALUES (1, 76, '742e49e2-341b-4a32-871a-ec09e252499d')
 --
-INSERT INTO sluice.sluice_receipt VALUES (1, 78, '0738bb77-c481-405e-be4a-d9f7129ac87e')
+INSERT INTO sluice.sluice_receipt VALUES (1, 77, '742e49e2-341b-4a32-871a-ec09e252499d')
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Trip', 't-Pack', 1, '"Pack"', 1798347981291, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798347981291, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 3', 't-Pack/cjpa22ov', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Trip', 't-Retry', 1, '"Retry"', 1798358529899, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798358530229, 1800086530228, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800086530228},"tries":{"1":{"count":1,"since":1798358530227,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Retry', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 3', 't-Retry/1d38x75d', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Trip', 't-Retry', 1, '"Retry"', 1798347982432, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798347984118, 1800075984115, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800075984115},"tries":{"1":{"count":1,"since":1798347984090,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Retry', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 5', 't-Retry/t04l3c4l', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Trip', 't-Later', 1, '"Later"', 1798358530030, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798358530370, 1800086530370, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800086530370},"tries":{}}', NULL, NULL, 2, 'Arrive', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 6', 't-Later/gpwnwvmc', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Order', 'o-second', 1, '{"how":"Charge","customer":"Charge"}', 1798347980639, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', false, false, 3, NULL, 'queued', 1798347984324, NULL, '{}', NULL, NULL, NULL, 0, 'Choose', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 12', 'o-second/sls4lrwg', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Order', 'o-Approve', 1, '{"how":"Approve","customer":"Approve"}', 1798358529785, NULL, NULL, NULL, '{"customer": "\"Approve\""}', '["\"Approve\""]', true, false, 3, NULL, 'waiting', 1798358530580, 1800950530580, '{Approval}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"1":1800950530580},"tries":{},"layers":{"timeout 2592000000":1}}', NULL, NULL, 1, 'Approve', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 28', 'o-Approve/ruwwo927', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Order', 'o-Approve', 1, '{"how":"Approve","customer":"Approve"}', 1798347980431, NULL, NULL, NULL, '{"customer": "\"Approve\""}', '["\"Approve\""]', true, false, 3, NULL, 'waiting', 1798347985323, 1800939985306, '{Approval}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"1":1800939985306},"tries":{},"layers":{"timeout 2592000000":1}}', NULL, NULL, 1, 'Approve', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 27', 'o-Approve/1wg8ueqy', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Trip', 't-Pack', 1, '"Pack"', 1798358529863, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798358529863, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 16', 't-Pack/3olzp12w', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Trip', 't-Later', 1, '"Later"', 1798347983269, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798347984440, 1800075984440, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800075984440},"tries":{}}', NULL, NULL, 2, 'Arrive', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 14', 't-Later/pwle0lbo', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Order', 'o-Sleep', 1, '{"how":"Sleep","customer":"Sleep"}', 1798358529816, NULL, NULL, NULL, '{"customer": "\"Sleep\""}', '["\"Sleep\""]', true, false, 3, NULL, 'waiting', 1798358530594, 1800086530593, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1800086530593},"tries":{},"durations":["wait"],"timers":[{"name":"wait","limit":"1728000000"}]}', NULL, NULL, 1, 'Sleep', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 29', 'o-Sleep/agamq1r7', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Trip', 't-Poll', 1, '"Poll"', 1798347983901, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798347984613, 1800075984612, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"-1":1800075984612},"tries":{"0":{"count":1,"since":1798347984612,"failed":0}}}', NULL, NULL, 1, 'Poll', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 16', 't-Poll/38jqsq20', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Order', 'o-Charge', 1, '{"how":"Charge","customer":"Charge"}', 1798358529740, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', true, false, 3, NULL, 'running', 1798358530384, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 20', 'o-Charge/00x71e9k', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Order', 'o-Charge', 1, '{"how":"Charge","customer":"Charge"}', 1798347980284, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', true, false, 3, NULL, 'running', 1798347984324, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 18', 'o-Charge/dtp3fuck', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Order', 'o-Book', 1, '{"how":"Book","customer":"Book"}', 1798358529807, NULL, NULL, NULL, '{"customer": "\"Book\""}', '["\"Book\""]', true, false, 3, NULL, 'running', 1798358530384, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 23', 'o-Book/9eayucbb', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Order', 'o-Book', 1, '{"how":"Book","customer":"Book"}', 1798347980524, NULL, NULL, NULL, '{"customer": "\"Book\""}', '["\"Book\""]', true, false, 3, NULL, 'running', 1798347984324, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 21', 'o-Book/tg5hvt0p', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Order', 'o-Put', 1, '{"how":"Put","customer":"Put"}', 1798358529825, NULL, NULL, NULL, '{"customer": "\"Put\""}', '["\"Put\""]', true, false, 3, NULL, 'running', 1798358530384, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 25', 'o-Put/n1u8mwer', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Trip', 't-Ask', 1, '"Ask"', 1798347984397, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798347987177, NULL, '{Question}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":2,"hasStayed":true}}', NULL, NULL, 1, 'Ask', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 37', 't-Ask/hqzhfe2v', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Trip', 't-Visas', 1, '"Visas"', 1798358530377, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798358530377, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 26', 't-Visas/dwonojfq', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Order', 'o-Put', 1, '{"how":"Put","customer":"Put"}', 1798347980600, NULL, NULL, NULL, '{"customer": "\"Put\""}', '["\"Put\""]', true, false, 3, NULL, 'running', 1798347984324, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 23', 'o-Put/9qbfbesj', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Visa', 't-Visas/dwonojfq/1/1.Chad', 1, '"Chad"', 1798358530637, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798358530637, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/dwonojfq/1/1.Chad', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Order', 'o-Sleep', 1, '{"how":"Sleep","customer":"Sleep"}', 1798347980563, NULL, NULL, NULL, '{"customer": "\"Sleep\""}', '["\"Sleep\""]', true, false, 3, NULL, 'waiting', 1798347985404, 1800075985394, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1800075985394},"tries":{},"durations":["wait"],"timers":[{"name":"wait","limit":"1728000000"}]}', NULL, NULL, 1, 'Sleep', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 28', 'o-Sleep/x1i3tu6b', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Visa', 't-Visas/dwonojfq/1/1.Mali', 1, '"Mali"', 1798358530637, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798358530637, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/dwonojfq/1/1.Mali', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Visa', 't-Visas/by4ceyb4/1/1.Chad', 1, '"Chad"', 1798347985946, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798347985946, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/by4ceyb4/1/1.Chad', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Ship', 'o-Call/pdxmkm8u/1/1', 1, '"Call"', 1798358530636, NULL, NULL, 3, '{}', NULL, false, false, 3, NULL, 'waiting', 1798358530719, NULL, '{Picked}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 0, 'Pick', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 34', 'o-Call/pdxmkm8u/1/1', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Order', 'o-Call', 1, '{"how":"Call","customer":"Call"}', 1798347980472, NULL, NULL, NULL, '{"customer": "\"Call\""}', '["\"Call\""]', true, false, 3, NULL, 'waiting', 1798347986162, NULL, '{o-Call/9fkt6dhb/1/1}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Call', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 34', 'o-Call/9fkt6dhb', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Order', 'o-Call', 1, '{"how":"Call","customer":"Call"}', 1798358529804, NULL, NULL, NULL, '{"customer": "\"Call\""}', '["\"Call\""]', true, false, 3, NULL, 'waiting', 1798358530751, NULL, '{o-Call/pdxmkm8u/1/1}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Call', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 35', 'o-Call/pdxmkm8u', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Approval', 'a-Queue', 1, '{"way":"Queue","team":"blue"}', 1798347988266, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', false, false, 3, NULL, 'queued', 1798347988321, NULL, '{}', NULL, NULL, NULL, 0, 'Plan', 0, NULL, 'a-Queue/3kzoeqkq', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Trip', 't-Ask', 1, '"Ask"', 1798358530264, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798358530814, NULL, '{Question}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":2,"hasStayed":true}}', NULL, NULL, 1, 'Ask', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 37', 't-Ask/19cxnp7r', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Approval', 'a-Work', 1, '{"way":"Work","team":"blue"}', 1798347987586, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798347987765, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{}}', NULL, 1, 1, NULL, 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 50', 'a-Work/twjd6yiy', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Approval', 'a-Queue', 1, '{"way":"Queue","team":"blue"}', 1798358530937, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', false, false, 3, NULL, 'queued', 1798358530949, NULL, '{}', NULL, NULL, NULL, 0, 'Plan', 0, NULL, 'a-Queue/b7ve5pmv', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Approval', 'a-Sign', 1, '{"way":"Sign","team":"blue"}', 1798347987801, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798347990374, NULL, '{Signed,Ask}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Sign', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 57', 'a-Sign/wkc6w15v', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Approval', 'a-Late', 1, '{"way":"Late","team":"blue"}', 1798358530907, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798358530949, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"heard":{"since":1798358530994,"times":{"1000":{"at":1800086532008,"calls":1}}},"durations":["1000"],"timers":[{"name":"1000","limit":"1000"}]}', NULL, 1, 1, NULL, 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 63', 'a-Late/9axascjc', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Trip', 't-Pay', 1, '"Pay"', 1798347984692, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798347984692, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 25', 't-Pay/a86a6ev3', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Approval', 'a-Try', 1, '{"way":"Try","team":"blue"}', 1798358530876, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798358531550, 1799222530949, '{Ask}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800086530974},"tries":{"1":{"count":1,"since":1798358530973,"failed":0}},"heard":{"since":1798358530949,"times":{"864000000":{"at":1799222530949,"calls":0}}},"durations":["864000000"],"timers":[{"limit":"864000000","name":"864000000"}],"layers":{"retry":1}}', NULL, NULL, 1, 'Try', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 51', 'a-Try/8dbpu44l', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Trip', 't-Decline', 1, '"Decline"', 1798347985130, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798347985945, NULL, '{}', NULL, '[{"_tag":"Fail","error":"declined"}]', 1, 1, NULL, 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 31', 't-Decline/zxxxnxdx', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Approval', 'a-Work', 1, '{"way":"Work","team":"blue"}', 1798358530867, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798358530879, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{}}', NULL, 1, 1, NULL, 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 61', 'a-Work/ekl9jjpe', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Ship', 'o-Call/9fkt6dhb/1/1', 1, '"Call"', 1798347985619, NULL, NULL, 3, '{}', NULL, false, false, 3, NULL, 'waiting', 1798347986012, NULL, '{Picked}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 0, 'Pick', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 32', 'o-Call/9fkt6dhb/1/1', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Approval', 'a-Sign', 1, '{"way":"Sign","team":"blue"}', 1798358530884, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798358531606, NULL, '{Signed,Ask}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Sign', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 53', 'a-Sign/hogim2g7', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Trip', 't-Arrive', 1, '"Arrive"', 1798347985703, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'done', 1798347986573, NULL, '{}', NULL, NULL, NULL, 2, 'Home', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 36', 't-Arrive/6hb7t1a2', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Order', 'o-second', 1, '{"how":"Charge","customer":"Charge"}', 1798358529832, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', false, false, 3, NULL, 'queued', 1798358530384, NULL, '{}', NULL, NULL, NULL, 0, 'Choose', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 14', 'o-second/c6os998a', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Trip', 't-Fail', 1, '"Fail"', 1798347985490, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798347987327, NULL, '{}', NULL, '[{"_tag":"Fail","error":"no money"}]', NULL, 1, 'Fail', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 38', 't-Fail/4w0kmk2e', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Trip', 't-Poll', 1, '"Poll"', 1798358530165, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798358530436, 1800086530434, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"-1":1800086530434},"tries":{"0":{"count":1,"since":1798358530434,"failed":0}}}', NULL, NULL, 1, 'Poll', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 15', 't-Poll/ybda72zl', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (26, 'Chat', 'c', 1, 'null', 1798347989833, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798347990631, NULL, '{Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 6, 'Closing', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 63', 'c/l4rf2kb5', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Trip', 't-Pay', 1, '"Pay"', 1798358530472, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798358530472, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 19', 't-Pay/68g10tp4', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Trip', 't-Visas', 1, '"Visas"', 1798347984512, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798347984512, NULL, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{},"positions":{}}', NULL, 1, 1, NULL, 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 64', 't-Visas/by4ceyb4', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Trip', 't-Decline', 1, '"Decline"', 1798358530533, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798358530635, NULL, '{}', NULL, '[{"_tag":"Fail","error":"declined"}]', 1, 1, NULL, 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 31', 't-Decline/xhe1y1fa', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Visa', 't-Visas/by4ceyb4/1/1.Mali', 1, '"Mali"', 1798347985960, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798347985960, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/by4ceyb4/1/1.Mali', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Trip', 't-Arrive', 1, '"Arrive"', 1798358530616, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'done', 1798358530753, NULL, '{}', NULL, NULL, NULL, 2, 'Home', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 36', 't-Arrive/geueapzx', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Approval', 'a-Late', 1, '{"way":"Late","team":"blue"}', 1798347988111, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798347988321, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"heard":{"since":1798347988451,"times":{"1000":{"at":1800075989756,"calls":1}}},"durations":["1000"],"timers":[{"name":"1000","limit":"1000"}]}', NULL, 1, 1, NULL, 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 54', 'a-Late/s90xqeya', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Trip', 't-Fail', 1, '"Fail"', 1798358530575, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798358530842, NULL, '{}', NULL, '[{"_tag":"Fail","error":"no money"}]', NULL, 1, 'Fail', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 38', 't-Fail/9yacaaca', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Approval', 'a-Try', 1, '{"way":"Try","team":"blue"}', 1798347987691, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798347989704, 1799211988320, '{Ask}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800075988400},"tries":{"1":{"count":1,"since":1798347988400,"failed":0}},"heard":{"since":1798347988320,"times":{"864000000":{"at":1799211988320,"calls":0}}},"durations":["864000000"],"timers":[{"limit":"864000000","name":"864000000"}],"layers":{"retry":1}}', NULL, NULL, 1, 'Try', 0, '1c0f4573-245e-4c7c-b280-cd4e4e4ac5c0 53', 'a-Try/dbh1pav3', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (26, 'Chat', 'c', 1, 'null', 1798358531578, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798358531720, NULL, '{Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 6, 'Closing', 0, '8e66d8ec-e150-4b9a-88ee-593c06a1c4fe 60', 'c/mecquzhv', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798347980284, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798358529740, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 0, 'Choose', '{"how":"Approve","customer":"Approve"}', 1798347980431, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 0, 'Choose', '{"how":"Approve","customer":"Approve"}', 1798358529785, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 0, 'Choose', '{"how":"Call","customer":"Call"}', 1798347980472, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 0, 'Choose', '{"how":"Call","customer":"Call"}', 1798358529804, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 0, 'Choose', '{"how":"Book","customer":"Book"}', 1798347980524, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 0, 'Choose', '{"how":"Book","customer":"Book"}', 1798358529807, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 0, 'Choose', '{"how":"Sleep","customer":"Sleep"}', 1798347980563, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 0, 'Choose', '{"how":"Sleep","customer":"Sleep"}', 1798358529816, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 0, 'Choose', '{"how":"Put","customer":"Put"}', 1798347980600, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 0, 'Choose', '{"how":"Put","customer":"Put"}', 1798358529825, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (7, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798347980639, 1)
+INSERT INTO sluice.sluice_step VALUES (7, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798358529832, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"Pack"', 1798347981291, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"Pack"', 1798358529863, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Retry"', 1798347982432, 1)
+INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Retry"', 1798358529899, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 1, 'Pack', '"Pack"', 1798347982387, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Later"', 1798358530030, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Later"', 1798347983269, 1)
+INSERT INTO sluice.sluice_step VALUES (9, 1, 'Retry', '"Retry"', 1798358530017, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 1, 'Retry', '"Retry"', 1798347983265, 1)
+INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Poll"', 1798358530165, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Poll"', 1798347983901, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 1, 'Later', '"Later"', 1798358530164, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 1, 'Later', '"Later"', 1798347983901, 1)
+INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Ask"', 1798358530264, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Ask"', 1798347984397, 1)
+INSERT INTO sluice.sluice_step VALUES (11, 1, 'Poll', '"Poll"', 1798358530263, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 1, 'Poll', '"Poll"', 1798347984396, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 1, 'Pack', '"Pack"', 1798358530340, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 2, 'Arrive', '"Later"', 1798347984440, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 2, 'Arrive', '"Later"', 1798358530370, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Visas"', 1798347984512, 1)
+INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Visas"', 1798358530377, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (12, 1, 'Ask', '"Ask"', 1798347984502, 1)
+INSERT INTO sluice.sluice_step VALUES (12, 1, 'Ask', '"Ask"', 1798358530376, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 0, 'Plan', '"Pay"', 1798347984692, 1)
+INSERT INTO sluice.sluice_step VALUES (14, 0, 'Plan', '"Pay"', 1798358530472, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (13, 1, 'Visas', '"Visas"', 1798347984691, 1)
+INSERT INTO sluice.sluice_step VALUES (13, 1, 'Visas', '"Visas"', 1798358530469, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 1, 'Charge', '"Charge"', 1798347984832, 1)
+INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Decline"', 1798358530533, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 1, 'Approve', '"Approve"', 1798347984845, 1)
+INSERT INTO sluice.sluice_step VALUES (14, 1, 'Pay', '"Pay"', 1798358530532, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 1, 'Call', '"Call"', 1798347984869, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 1, 'Charge', '"Charge"', 1798358530549, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 1, 'Book', '"Book"', 1798347984911, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 1, 'Approve', '"Approve"', 1798358530550, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 1, 'Sleep', '"Sleep"', 1798347984928, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 1, 'Call', '"Call"', 1798358530554, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 1, 'Put', '"Put"', 1798347984929, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 1, 'Book', '"Book"', 1798358530554, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Decline"', 1798347985130, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 1, 'Sleep', '"Sleep"', 1798358530555, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 1, 'Pay', '"Pay"', 1798347985109, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 1, 'Put', '"Put"', 1798358530555, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (16, 0, 'Plan', '"Fail"', 1798347985490, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 0, 'Plan', '"Fail"', 1798358530575, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 1, 'Decline', '"Decline"', 1798347985470, 1)
+INSERT INTO sluice.sluice_step VALUES (15, 1, 'Decline', '"Decline"', 1798358530575, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 0, 'Pick', '"Call"', 1798347985619, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 0, 'Plan', '"Arrive"', 1798358530616, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (18, 0, 'Plan', '"Arrive"', 1798347985703, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 1, 'Fail', '"Fail"', 1798358530616, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (16, 1, 'Fail', '"Fail"', 1798347985702, 1)
+INSERT INTO sluice.sluice_step VALUES (18, 0, 'Pick', '"Call"', 1798358530636, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (19, 0, 'Apply', '"Chad"', 1798347985946, 1)
+INSERT INTO sluice.sluice_step VALUES (19, 0, 'Apply', '"Chad"', 1798358530637, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 0, 'Apply', '"Mali"', 1798347985960, 1)
+INSERT INTO sluice.sluice_step VALUES (20, 0, 'Apply', '"Mali"', 1798358530637, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (18, 1, 'Arrive', '"Arrive"', 1798347986041, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 1, 'Arrive', '"Arrive"', 1798358530654, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (18, 2, 'Home', '{"with":"Arrive","steps":1}', 1798347986573, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 2, 'Home', '{"with":"Arrive","steps":1}', 1798358530753, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '{"way":"Work","team":"blue"}', 1798347987586, 1)
+INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '{"way":"Work","team":"blue"}', 1798358530867, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '{"way":"Try","team":"blue"}', 1798347987691, 1)
+INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '{"way":"Try","team":"blue"}', 1798358530876, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '{"way":"Sign","team":"blue"}', 1798347987801, 1)
+INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '{"way":"Sign","team":"blue"}', 1798358530884, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (21, 1, 'Work', 'null', 1798347988072, 1)
+INSERT INTO sluice.sluice_step VALUES (21, 1, 'Work', 'null', 1798358530901, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '{"way":"Late","team":"blue"}', 1798347988111, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '{"way":"Late","team":"blue"}', 1798358530907, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '{"way":"Queue","team":"blue"}', 1798347988266, 1)
+INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '{"way":"Queue","team":"blue"}', 1798358530937, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 1, 'Try', 'null', 1798347988320, 1)
+INSERT INTO sluice.sluice_step VALUES (22, 1, 'Try', 'null', 1798358530949, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (23, 1, 'Sign', 'null', 1798347988437, 1)
+INSERT INTO sluice.sluice_step VALUES (23, 1, 'Sign', 'null', 1798358530993, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 1, 'Late', 'null', 1798347988451, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 1, 'Late', 'null', 1798358530994, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 0, 'Listen', 'null', 1798347989833, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 0, 'Listen', 'null', 1798358531578, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 1, 'Answer', '"one"', 1798347990117, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 1, 'Answer', '"one"', 1798358531638, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 2, 'Listen', 'null', 1798347990381, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 2, 'Listen', 'null', 1798358531659, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 3, 'Answer', '"two"', 1798347990516, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 3, 'Answer', '"two"', 1798358531693, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 4, 'Listen', 'null', 1798347990554, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 4, 'Listen', 'null', 1798358531698, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 5, 'Answer', '"three."', 1798347990574, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 5, 'Answer', '"three."', 1798358531707, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 6, 'Closing', 'null', 1798347990602, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 6, 'Closing', 'null', 1798358531711, 1)
 --
 INSERT INTO sluice.sluice_tag VALUES ('customer', '"Charge"', 1)
 --
@@ -1568,7 +1648,7 @@ SELECT pg_catalog.setval('sluice.sluice_process_n_seq', 1, true)
 --
 SELECT pg_catalog.setval('sluice.sluice_run_n_seq', 26, true)
 --
-SELECT pg_catalog.setval('sluice.sluice_server', -6341788632566254462, true)
+SELECT pg_catalog.setval('sluice.sluice_server', -1311185291284717736, true)
 --
 SELECT pg_catalog.setval('sluice.sluice_todo_n_seq', 1, false)
 --

@@ -1,0 +1,80 @@
+/** Operations of one moment share a statement in PostgreSQL, and each still gets its own result. */
+import { expect, it } from "@effect/vitest"
+import { Array, Effect } from "effect"
+import { newRun, standing } from "../journal/journal.ts"
+import { postgresJournal, serverOfTests, until } from "../postgres.ts"
+
+const server = serverOfTests()
+const inServer = postgresJournal(() => server().url)
+const owning = Effect.tap(Effect.flatten(inServer), (journal) => journal.own(() => {}))
+const atOnce = { concurrency: "unbounded" } as const
+const next = { place: "Pay", payload: "1", at: 2000, version: 1 }
+
+it.live("each find gets its run, beside ids that no run can have", () =>
+  Effect.gen(function* () {
+    const journal = yield* owning
+    const ids = [...Array.makeBy(150, String), 'a "b" \\ 🙂']
+    yield* Effect.forEach(ids, (id) => journal.create(newRun(id)), atOnce)
+    const sought = ["none", "\0", "\ud800", "7", ...ids.toReversed()]
+    const found = yield* Effect.forEach(sought, (id, at) => journal.find("Order", id, at % 3 === 0), atOnce)
+    expect(found.map((run) => run?.id)).toEqual(sought.map((id) => ids.find((known) => known === id)))
+  })
+)
+
+it.live("a lost transition leaves the others of its batch written once", () =>
+  Effect.gen(function* () {
+    const journal = yield* owning
+    const runs = yield* Effect.forEach(["a", "b", "c"], (id) => journal.create(newRun(id)))
+    const results = yield* Effect.forEach(
+      runs,
+      ({ key }, at) => journal.commit({ run: key, seq: at % 2, next }),
+      atOnce
+    )
+    expect(results).toEqual(["Written", "Lost", "Written"])
+    const visits = yield* Effect.forEach(runs, ({ key }) => journal.visits(key, 0, 10))
+    expect(visits.map(({ length }) => length)).toEqual([2, 1, 2])
+  })
+)
+
+it.live.each([{ sizes: [1] }, { sizes: [1, 100_000] }, { sizes: [1, 2, 3, 4, 5, 6] }])(
+  "takes runs with payloads of $sizes bytes whole",
+  ({ sizes }) =>
+    Effect.gen(function* () {
+      const journal = yield* owning
+      yield* Effect.forEach(sizes, (size) =>
+        journal.create(newRun(`${size}`, { payload: "1".repeat(size), wakeAt: 1000 }))
+      )
+      const taken = yield* journal.take({ Order: [1] }, 5000, 10)
+      expect(taken).toEqual(yield* Effect.forEach(sizes, (size) => journal.find("Order", `${size}`)))
+    })
+)
+
+it.live("a message concerns only the owner of its run, unless it wakes the run", () =>
+  Effect.gen(function* () {
+    const [owner, sender, other] = yield* Effect.replicateEffect(yield* inServer, 3)
+    const heard: Array<Array<number | undefined>> = [[], [], []]
+    yield* Effect.forEach([owner!, sender!, other!], (journal, at) =>
+      journal.own((blocked) => heard[at]!.push(blocked))
+    )
+    // Notifications keep their order, so that of a blocked run shows that the earlier ones have come.
+    const countHeard = Effect.gen(function* () {
+      const { key } = yield* sender!.create(newRun(crypto.randomUUID()))
+      yield* sender!.commit({ run: key, seq: 0, standing: standing("blocked") })
+      const lists = yield* until(Effect.succeed([heard[0]!, heard[2]!]), (lists) =>
+        lists.every((list) => list.includes(key))
+      )
+      return lists.map((list) => list.splice(0).length - 1)
+    })
+    const send = (name: string) =>
+      Effect.andThen(
+        sender!.send({ workflow: "Order", id: "o" }, { kind: "signal", name, payload: "1", at: 1000 }),
+        countHeard
+      )
+    const { key } = yield* owner!.create(newRun("o"))
+    yield* countHeard
+    expect(yield* send("Note")).toEqual([1, 0])
+    yield* owner!.commit({ run: key, seq: 0, standing: standing("waiting", { waitsFor: ["Pay"] }) })
+    expect(yield* send("Note")).toEqual([0, 0])
+    expect(yield* send("Pay")).toEqual([1, 1])
+  })
+)
