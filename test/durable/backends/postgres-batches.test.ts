@@ -2,7 +2,7 @@
 import { expect, it } from "@effect/vitest"
 import { Array, Effect } from "effect"
 import { newRun, standing } from "../journal/journal.ts"
-import { postgresJournal, serverOfTests, until } from "../postgres.ts"
+import { connect, openIn, postgresJournal, serverOfTests, until } from "../postgres.ts"
 
 const server = serverOfTests()
 const inServer = postgresJournal(() => server().url)
@@ -18,6 +18,30 @@ it.live("each find gets its run, beside ids that no run can have", () =>
     const sought = ["none", "\0", "\ud800", "7", ...ids.toReversed()]
     const found = yield* Effect.forEach(sought, (id, at) => journal.find("Order", id, at % 3 === 0), atOnce)
     expect(found.map((run) => run?.id)).toEqual(sought.map((id) => ids.find((known) => known === id)))
+  })
+)
+
+it.live("an id that is no text fails only its own find", () =>
+  Effect.gen(function* () {
+    const journal = yield* owning
+    yield* journal.create(newRun("o"))
+    const find = (id: unknown) => Effect.exit(journal.find("Order", id as string))
+    expect(yield* Effect.forEach([undefined, "o", 42], find, atOnce)).toMatchObject([
+      { _tag: "Failure" },
+      { value: { id: "o" } },
+      { _tag: "Failure" }
+    ])
+  })
+)
+
+it.live("finds a run whose id the encoding of the database spells in another way", () =>
+  Effect.gen(function* () {
+    yield* (yield* connect(server().url)).unsafe("create database japanese encoding 'EUC_JP' template template0")
+    const journal = yield* openIn(Object.assign(new URL(server().url), { pathname: "japanese" }).href, {})
+    const ids = ["a¦b", "o"]
+    const created = yield* Effect.forEach(ids, (id) => journal.create(newRun(id, { wakeAt: 1000 })))
+    const found = yield* Effect.forEach(ids, (id) => journal.find("Order", id), atOnce)
+    expect(found.map((run) => run?.key)).toEqual(created.map(({ key }) => key))
   })
 )
 

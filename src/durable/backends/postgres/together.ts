@@ -17,7 +17,7 @@ export const together = <Given, Found>(
     const answer = (
       entries: ReadonlyArray<Request.Entry<Read<Given, Found>>>
     ): Effect.Effect<unknown, JournalUnavailable> =>
-      readAll(entries.map(({ request }) => request.given)).pipe(
+      Effect.suspend(() => readAll(entries.map(({ request }) => request.given))).pipe(
         Effect.flatMap((found) => Effect.forEach(entries, (entry, at) => Request.succeed(entry, found[at]!))),
         // A mistake in one question must not fail the others.
         Effect.catchDefect((defect) =>
