@@ -1,4 +1,5 @@
-import { Effect, Layer } from "effect"
+import { Effect, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open, toPromise, work } from "sluice/promise"
 import { afterEach, beforeEach, expect, it, vi } from "vitest"
@@ -39,7 +40,9 @@ it("the journal, other Layers and the fetch handler log there, also while they c
   const logger = makeLogger()
   const talking = (name: string) =>
     Layer.effectDiscard(Effect.acquireRelease(Effect.log(`+${name}`), () => Effect.log(`-${name}`)))
-  const orders = await open.client(Order, {
+  // The warning comes once for each definition, and other files of this process serve `Order`.
+  class Logged extends Workflow.define("Logged").state("Work", Schema.Void, ["Done"]).exit("Done").start("Work") {}
+  const orders = await open.client(Logged, {
     journal: Layer.merge(journal, talking("journal")),
     provide: [talking("provide")],
     alongside: [talking("alongside")],
