@@ -32,6 +32,7 @@ import { LostRuns } from "./LostRuns.ts"
 import { maintenanceOf, prepare } from "./maintenance/index.ts"
 import { publishLimits } from "./maintenance/limits.ts"
 import { OldVisits } from "./maintenance/retention.ts"
+import { storeFirstCode } from "./maintenance/waking.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { Poller } from "./Poller.ts"
 import { ShutdownTime } from "./ShutdownTime.ts"
@@ -234,6 +235,7 @@ export class Worker implements Host {
             turn
           )
         )
+        if (invocation === undefined) yield* this.waitFor(storeFirstCode(this.journal, this.code))
         yield* this.waitFor(workers.skipMessages)
         this.isOwner = true
         yield* this.waitFor(writeNote(this.journal, limitName(graph.name), String(this.options.payloadLimit)))

@@ -17,6 +17,7 @@ export const endsOfRuns = (
 ): Effect.Effect<Journal["awaitEnd"], never, Scope.Scope> =>
   Effect.gen(function* () {
     const ends = new EndWaiters()
+    yield* Effect.addFinalizer(() => ends.close)
     /** Opened when this journal closes. This ends a query for ended runs whose answer the network may have lost. */
     const closing = Latch.makeUnsafe()
     yield* Effect.addFinalizer(() => closing.open)

@@ -67,6 +67,7 @@ const make = (
     }
 
     const ends = new EndWaiters()
+    yield* Effect.addFinalizer(() => ends.close)
     /** Checks whether awaited runs have ended that another process executes. */
     const lookForEnds = () => {
       const awaited = turns.held === undefined ? ends.runs : []

@@ -119,12 +119,15 @@ export const wakeChanged = (journal: Journal, code: Code): Effect.Effect<void, J
     const text = JSON.stringify(now)
     const kept = yield* journal.note(note)
     if (kept === text) return
-    // A first process may be short. Without its handlers, the next one could not see what has changed.
-    if (kept === undefined)
-      return void (yield* Effect.uninterruptible(Effect.andThen(noteAdded(journal, code), journal.note(note, text))))
     yield* noteAdded(journal, code)
-    const before: typeof now = JSON.parse(kept)
+    const before: typeof now = JSON.parse(kept ?? "{}")
     const changed = Object.keys(before).filter((state) => before[state] !== now[state])
     if (changed.length > 0) yield* wakeAll(journal, { workflow, signals: [], states: changed })
     yield* journal.note(note, text)
   })
+
+/** Stores the first definition and handlers of a workflow before a run can park. The next deploy needs them to see which runs to wake. */
+export const storeFirstCode = (journal: Journal, code: Code): Effect.Effect<void, JournalUnavailable> =>
+  Effect.flatMap(journal.note(handlersName(code.graph.name)), (stored) =>
+    stored === undefined ? Effect.andThen(compare(journal, code.graph, []), wakeChanged(journal, code)) : Effect.void
+  )

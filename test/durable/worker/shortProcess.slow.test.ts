@@ -1,0 +1,49 @@
+/** What a process leaves behind that stops soon after its start. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { fingerprintName } from "../../../src/durable/journal/names.ts"
+import { newRun } from "../journal/journal.ts"
+import { memoryJournal, sqliteJournal } from "../kinds.ts"
+import { postgresJournal, serverOfTests, until } from "../postgres.ts"
+
+const server = serverOfTests()
+
+class Job extends Workflow.define("Job").signal("Go").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
+
+it.live("a deploy wakes the runs of a first process, however slowly that stores its code", () =>
+  Effect.gen(function* () {
+    const journal = yield* Effect.flatten(memoryJournal)
+    const note: typeof journal.note = (name, text) =>
+      Effect.andThen(name === fingerprintName("Job", 1) ? Effect.sleep(200) : Effect.void, journal.note(name, text))
+    const slow = Layer.succeed(Durable.Journal, { ...journal, note })
+    const Wait = Job.wait("Wait", { Go: ({ to }) => to.Done() })
+    const parked = until(Durable.get(Job, "j"), ({ status }) => status === "waiting")
+    yield* Effect.andThen(Durable.start(Job, undefined, { id: "j" }), parked).pipe(
+      Effect.provide(Layer.provide(Durable.layer(Job.implement({ Wait })), slow))
+    )
+    const withTimer = Durable.layer(Job.implement({ Wait: Wait.after(1, ({ to }) => to.Done()) }))
+    const ended = yield* Durable.wait(Job, "j").pipe(
+      Effect.provide(Layer.provide(withTimer, slow)),
+      Effect.timeout("20 seconds")
+    )
+    expect(ended._tag).toBe("Done")
+  })
+)
+
+it.live.each([
+  { name: "SQLite", kind: sqliteJournal },
+  { name: "PostgreSQL", kind: postgresJournal(() => server().url) }
+])("a wait for the end of a run does not outlast its journal in $name", ({ kind }) =>
+  Effect.gen(function* () {
+    const scope = yield* Scope.make()
+    const journal = yield* Scope.provide(yield* kind, scope)
+    const { key } = yield* journal.create(newRun("o"))
+    const waiting = yield* Effect.forkChild(journal.awaitEnd(key), { startImmediately: true })
+    // No run has this key. When this wait ends, the first one has had its answer, too.
+    yield* journal.awaitEnd(key + 1)
+    yield* Scope.close(scope, Exit.void)
+    expect((yield* Effect.timeout(Effect.flip(waiting.pipe(Fiber.join)), "20 seconds")).reason).toContain("closed")
+  })
+)
