@@ -97,7 +97,7 @@ export class DurableJob {
    * not wait for it.
    */
   wait(run: string): Effect.Effect<unknown, unknown> {
-    return Effect.raceFirst(this.waitFor(this.client.wait(run)), this.waitWhileBlocked(run))
+    return Effect.raceFirst(Effect.flatten(this.waitFor(this.client.ended(run))), this.waitWhileBlocked(run))
   }
 
   /** Fails when a run is blocked at two checks in a row. One check is not enough, because a deploy may bring the code for the run. */

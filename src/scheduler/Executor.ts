@@ -10,7 +10,7 @@ import { Backoff } from "./Backoff.ts"
 import { type AnyExit, type Due, inputOf } from "./Due.ts"
 import { runOptionsOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
-import { begin, end, isKnown, type JobState } from "./JobState.ts"
+import { begin, end, isKnown, type JobState, stored } from "./JobState.ts"
 import type { RunQueue } from "./RunQueue.ts"
 import type { SharedState } from "./SharedState.ts"
 import type { CompletedRun } from "./Status.ts"
@@ -82,7 +82,12 @@ export class Executor {
       const input = inputOf(due)
       return durable === undefined
         ? Effect.andThen(begun, this.job.definition.run(input, { ...options, id: due.id }))
-        : Effect.andThen(durable.start(due.id, input, options), Effect.andThen(begun, durable.wait(due.id)))
+        : durable
+            .start(due.id, input, options)
+            .pipe(
+              Effect.andThen(due.triggered ? begun : this.shared.change((state) => stored(state, due.id))),
+              Effect.andThen(durable.wait(due.id))
+            )
     })
   }
 
@@ -92,15 +97,16 @@ export class Executor {
    */
   private follow(due: Due): Effect.Effect<unknown, unknown> {
     Deferred.doneUnsafe(due.accepted, Exit.succeed(true))
-    const isMissing = (error: unknown) => error instanceof RunNotFound
-    return Effect.retry(this.job.durable!.wait(due.id), { schedule: untilStarted, while: isMissing }).pipe(
+    const isMissing = (error: unknown) => error instanceof RunNotFound && error.runId === due.id
+    const waiting = this.job.durable!.wait(due.id)
+    const present = () => (this.shared.state.run?.id === due.id ? this.shared.state.run : undefined)
+    if (present()?.isStored) return Effect.catchIf(waiting, isMissing, () => Effect.interrupt)
+    return Effect.retry(waiting, { schedule: untilStarted, while: isMissing }).pipe(
       Effect.catchIf(isMissing, () =>
-        Effect.andThen(
-          this.shared.refresh,
-          Effect.suspend(() =>
-            this.shared.state.run?.id === due.id && !due.triggered ? this.run(due) : Effect.interrupt
-          )
-        )
+        Effect.flatMap(this.shared.refresh, () => {
+          if (present() === undefined || due.triggered) return Effect.interrupt
+          return present()?.isStored ? this.follow(due) : this.run(due)
+        })
       )
     )
   }

@@ -10,6 +10,8 @@ export interface Begun {
   readonly started: number
   /** Whether a call triggered the run, not a tick. */
   readonly triggered: boolean
+  /** Whether the journal has had the run. If it is missing then, it has ended and was deleted, and must not start again. */
+  readonly isStored?: true
 }
 
 export interface JobState {
@@ -64,6 +66,10 @@ export const begin = (state: JobState, run: Begun): JobState => {
   const mayBegin = run.triggered || !(paused || backoffUntil > run.started)
   return state.run === undefined && !tripped && mayBegin && !ended.includes(run.id) ? { ...state, run } : state
 }
+
+/** Records that the journal has the run in progress. */
+export const stored = (state: JobState, id: string): JobState =>
+  state.run?.id === id && !state.run.isStored ? { ...state, run: { ...state.run, isStored: true } } : state
 
 /** Result of a run, and its consequences for the job. */
 interface End {

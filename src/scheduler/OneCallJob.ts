@@ -10,7 +10,7 @@ import { blocked, type DurableJob } from "./DurableJob.ts"
 import { logFailure } from "./Executor.ts"
 import { runOptionsOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
-import { type Begun, end, type JobState } from "./JobState.ts"
+import { type Begun, end, type JobState, stored } from "./JobState.ts"
 import { type JobChange, Skips, withSkips } from "./Skips.ts"
 import { afterHeadStart, beginTick, overtaking, takeTicks } from "./tickQueue.ts"
 
@@ -93,15 +93,16 @@ export class OneCallJob implements InvocationJob {
     return Effect.gen({ self: this }, function* () {
       const { durable, job } = this
       const found = yield* durable.find(run.id)
-      if (found === undefined && !run.triggered) {
+      if (found === undefined && !run.triggered && !run.isStored) {
         const due = makeDue(job, run.scheduled, job.options.input, false)
         const starting = Effect.suspend(() => durable.startOnce(run.id, inputOf(due), runOptionsOf(job.options)))
-        return yield* Effect.catchDefect(Effect.as(starting, true), (defect) =>
+        const noting = this.change((state) => stored(state, run.id))
+        return yield* Effect.catchDefect(Effect.as(Effect.andThen(starting, noting), true), (defect) =>
           Effect.as(this.finish(run, Exit.die(defect), job.now()), false)
         )
       }
       if (found === undefined) {
-        if (job.now() < run.started + untilStarted) this.expected = run.started + untilStarted
+        if (!run.isStored && job.now() < run.started + untilStarted) this.expected = run.started + untilStarted
         else yield* this.finish(run, Exit.interrupt(), job.now())
       } else if (isEnded(found.status)) yield* this.finish(run, yield* durable.exitOf(found), found.since)
       else if (found.status === "blocked") yield* this.finish(run, Exit.die(blocked(found)), job.now())

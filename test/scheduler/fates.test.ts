@@ -6,7 +6,7 @@ import fc from "fast-check"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Scheduler from "sluice/scheduler"
-import { Memory, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { Memory, make, remove } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import type { JobOptions, TimeOptions } from "../../src/scheduler/Job.ts"
 import { MortalProcess } from "../../src/testing/MortalProcess.ts"
 import { patientClock } from "../support/processes.ts"
@@ -71,6 +71,20 @@ const downUntil = (end: number) => TestClock.setTime(end * minute)
 const ticksUpTo = (last: number) => Array.makeBy(Math.floor(last / 10) + 1, (n) => 10 * n).slice(1)
 
 const overlaps = ["skip", "cancel", "queue", { queue: 1 }] as const
+
+it.effect.each(["a process", "calls of `work`"])("starts no deleted run again in %s", (where) =>
+  Effect.gen(function* () {
+    const { billed, deploy, memory } = business("2 minutes")
+    const { upUntil, work } = deploy({})
+    const until = (end: number) =>
+      where === "a process" ? Effect.asVoid(upUntil(end)) : Effect.asVoid(Effect.andThen(downUntil(end), work))
+    yield* Effect.forEach([0, 11], until)
+    // Another process ends the run, and its retention passes, while no scheduler is up.
+    expect(remove(memory, [...memory.runs.values()])).toBe(1)
+    yield* Effect.forEach([15, 21], until)
+    expect(billed()).toEqual([10, 20])
+  })
+)
 
 describe('`missed: "all"`', () => {
   it.effect.each(overlaps)("makes up for more ticks than any queue holds, with the overlap policy %j", (overlap) =>

@@ -25,7 +25,7 @@ export class Post {
     this.Desk = defineDesk(world.suffix)
   }
 
-  /** Sends some letters, and then the first of the life again. */
+  /** Sends some letters, and then the first of the life again, without and with `start`. */
   readonly round = Effect.gen({ self: this }, function* () {
     for (const pause of pauses) {
       yield* Effect.sleep(pause)
@@ -40,6 +40,7 @@ export class Post {
         this.world.log(`letter ${n}: accepted`)
       }
     }
+    yield* this.insist(1, false)
     yield* this.insist(1)
   }).pipe(this.turn.withPermits(1))
 
@@ -56,15 +57,20 @@ export class Post {
     )
   }).pipe(this.turn.withPermits(1))
 
-  private insist(n: number): Effect.Effect<void> {
-    const sending = this.send(n, this.network.connect(new Process(clientSlot)))
+  private insist(n: number, starts = true): Effect.Effect<void> {
+    const sending = this.send(n, this.network.connect(new Process(clientSlot)), starts)
     return Effect.orDie(
       Effect.retry(sending, { schedule: Schedule.spaced(1000), while: ({ _tag }) => _tag === "JournalUnavailable" })
     )
   }
 
-  private send(n: number, journal: Layer.Layer<Journal>) {
-    const letter = { signal: "Letter", payload: n, id: `l${n}`, start: { input: undefined } } as const
+  private send(n: number, journal: Layer.Layer<Journal>, starts = true) {
+    const letter = {
+      signal: "Letter",
+      payload: n,
+      id: `l${n}`,
+      ...(starts && { start: { input: undefined } })
+    } as const
     return Effect.provide(Durable.signal(this.Desk, "desk", letter), this.client(journal))
   }
 

@@ -1,7 +1,7 @@
 /** Runs that have given up their id. Each later run of the id continues the stream of the one before it. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import type { Asked, Journal, LoadedRun } from "../journal/Journal.ts"
 import { formerId, hasGivenUpId } from "../journal/starts.ts"
 
 /** Number of runs that are read at once. */
@@ -24,6 +24,22 @@ export const formerRuns = Effect.fnUntraced(function* (
     begin = (yield* journal.batches!(former.key, first, 0, 1)).batches[0]?.n ?? first
   }
   return found.reverse()
+})
+
+/** Finds a request among the runs that had the id before `run`. */
+export const askedEarlier = Effect.fnUntraced(function* (
+  journal: Journal,
+  run: LoadedRun,
+  signal: string,
+  id: string
+): Effect.fn.Return<Asked | undefined, JournalUnavailable> {
+  for (let { key } = run; ; ) {
+    const former: LoadedRun | undefined = yield* lastBefore(journal, run, key)
+    if (former === undefined) return undefined
+    key = former.key
+    const asked = yield* journal.asked(key, signal, id)
+    if (asked !== undefined) return asked
+  }
 })
 
 const lastBefore = (

@@ -5,7 +5,7 @@
  * - The change that ends a run passes on those that it has not taken. The first one starts the next run, and loses its `start`. So a
  *   workflow that ignores the signal does not loop.
  * - A cancellation is also meant for the signals before it, which start nothing any more.
- * - The id of such a signal counts for all stored runs that have had the id of its run.
+ * - The id of any signal counts for all stored runs that have had the id of its run. With a `start`, it is found by its address.
  */
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"

@@ -26,7 +26,7 @@ export const streamOf = (
       let options = last === undefined ? query : { after: Number.parseInt(last, 10) }
       let run: LoadedRun | undefined
       const found = Effect.gen(function* () {
-        run ??= yield* findStream(client, id)
+        run ??= yield* findStream(client, id, options)
         return run
       })
       const entries = Stream.unwrap(Effect.map(found, (run) => entriesOf(client, run, options)))

@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { PgClient } from "@effect/sql-pg"
 import { afterAll, beforeAll, describe, expect, it } from "@effect/vitest"
 import { drizzle } from "drizzle-orm/node-postgres"
-import { Effect, type Layer, Schema } from "effect"
+import { Effect, Layer, Schema } from "effect"
 import pg from "pg"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -433,6 +433,20 @@ describe("a transaction", () => {
       })
       const error = yield* front.run(Effect.flatMap(PgClient.PgClient, (sql) => sql.withTransaction(work)))
       expect(error._tag).toBe("RunIdInUse")
+    })
+  )
+
+  it.live("warns once of a transaction of a `PgClient` that the journal does not use", () =>
+    Effect.gen(function* () {
+      const { url } = server()
+      const client = Layer.provide(Durable.client(Sale), PostgresJournal.layer({ url, schema }))
+      const { log, run } = yield* program(client, url, { schema })
+      const start = Durable.start(Sale, "stool")
+      const warnings = () => log.filter((line) => line.includes("not part of the transaction"))
+      yield* run(start)
+      expect(warnings()).toEqual([])
+      yield* run(Effect.flatMap(PgClient.PgClient, (sql) => sql.withTransaction(Effect.all([start, start]))))
+      expect(warnings()).toHaveLength(1)
     })
   )
 })

@@ -63,3 +63,13 @@ it("gives a browser its position before any event, as the next run counts its st
   expect(await idsOf(idle)).toEqual(["2"])
   expect(await idsOf(await get({ "last-event-id": "2" }))).toEqual(["3", "4"])
 })
+
+it("refuses a position beyond the end, as that of a deleted run with the id", async () => {
+  await complete("d", "ab")
+  await expect(read("d", 3)).rejects.toMatchObject({
+    _tag: "RunNotFound",
+    message: expect.stringContaining("no entry 3")
+  })
+  const handler = chats.handler({ api: "/chats", endpoints: ["stream"] })
+  expect((await handler(new Request("http://localhost/chats/d/stream?after=3"))).status).toBe(404)
+})

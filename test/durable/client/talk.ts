@@ -8,6 +8,8 @@ import type { Open } from "../kinds.ts"
 export class Talk extends Workflow.define("Talk")
   .signal("Say", Schema.Number)
   .signal("Knock", Schema.Number, { early: "drop" })
+  .signal("Ask", Schema.Number, { reply: Schema.String })
+  .signal("Open")
   .state("Listen", Schema.String, ["Heard"])
   .exit("Heard", Schema.Number)
   .start("Listen") {}
@@ -16,6 +18,8 @@ export class Talk extends Workflow.define("Talk")
 export const talk = Talk.implement({
   Listen: Talk.wait("Listen", {
     Say: ({ signal, to }) => to.Heard(signal),
+    Ask: ({ payload, signal, to }) => to.Heard(signal).reply(payload),
+    Open: ({ stay }) => stay(),
     Knock: ({ signal, to }) => to.Heard(signal)
   })
 })
@@ -79,6 +83,25 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
         expect(yield* heard).toEqual([1, 2, 3])
       }).pipe(Effect.provide(Layer.provide(Durable.client(Talk), Layer.succeed(Durable.Journal, { ...journal, find }))))
     })
+  )
+
+  it.live("gives no later run a repeated signal or request without `start`", () =>
+    Effect.flatMap(processes, ({ worker }) =>
+      Effect.gen(function* () {
+        const begin = (input: string) =>
+          Durable.signal(Talk, "t", { signal: "Open", payload: undefined, start: { input } })
+        const tell = (n: number, run = "t") => Durable.signal(Talk, run, { signal: "Say", payload: n, id: `m${n}` })
+        const ask = Durable.signal(Talk, "t", { signal: "Ask", payload: 2, id: "m1" })
+        const end = Durable.wait(Talk, "t")
+        // This run only looks like a former one.
+        yield* Effect.all([Durable.start(Talk, "", { id: "t~1" }), tell(3, "t~1"), Durable.wait(Talk, "t~1")])
+        yield* Effect.all([begin("a"), tell(1), end, begin("b"), tell(1), ask, end, begin("c"), tell(1)])
+        expect(yield* ask).toBe("b")
+        yield* Effect.all([tell(3), end, tell(1)])
+        expect(yield* ask).toBe("b")
+        expect(yield* heard).toEqual([3, 1, 2, 3])
+      }).pipe(Effect.provide(worker))
+    )
   )
 
   it.live("starts anew right after `cancel`, and refuses to retry the former run", () =>

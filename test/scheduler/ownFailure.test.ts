@@ -1,0 +1,44 @@
+/** A run that starts or signals other runs can itself fail with `JournalUnavailable`. That is its result, and no outage to wait out. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Scheduler from "sluice/scheduler"
+
+class Fan extends Workflow.define("Fan")
+  .failure(Durable.JournalUnavailable)
+  .state("Start", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Start") {}
+
+class Parent extends Workflow.define("Parent")
+  .failure(Schema.Unknown)
+  .state("Call", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Call") {}
+
+class Jobs extends Scheduler.define("Jobs", { fan: Scheduler.job(Fan, { every: "10 minutes" }) }) {}
+
+const failing = Effect.fail(new Durable.JournalUnavailable({ reason: "down" }))
+
+const fans = Durable.layer(Fan.implement({ Start: ({ to }) => Effect.as(failing, to.Done()) })).pipe(
+  Layer.provideMerge([MemoryJournal.layer, Logger.layer([])])
+)
+
+it.effect("its job counts the failure, and continues", () =>
+  Effect.gen(function* () {
+    yield* TestClock.adjust("35 minutes")
+    expect(yield* Jobs.status("fan")).toMatchObject({ failures: 3, missed: 0 })
+  }).pipe(Effect.provide(Layer.provide(Jobs.layer(), fans)))
+)
+
+it.effect("its parent ends", () => {
+  const parent = Parent.implement({ Call: Workflow.call(Fan, () => undefined, { Done: ({ to }) => to.Done() }) })
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Parent, undefined)
+    yield* TestClock.adjust("1 minute")
+    expect(yield* Durable.get(Parent, id)).toMatchObject({ status: "failed" })
+  }).pipe(Effect.provide(Layer.provide(Durable.layer(parent), fans)))
+})
