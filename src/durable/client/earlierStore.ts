@@ -56,17 +56,17 @@ export const forSameRun = (
 }
 
 /**
- * Returns the present values of the keys that the functions for signals have changed since the visit `to`; `null` for a removed value. A retry
- * keeps them, because it does not repeat these functions. It fails if it would repeat work that has changed the same key.
+ * Returns the keys that the functions for signals have changed since the visit `to`. A retry keeps their present values, because it does
+ * not repeat these functions. It fails if it would repeat work that has changed the same key.
  */
-export const valuesOfSignals = (
+export const keysOfSignals = (
   journal: Journal,
   run: LoadedRun,
   keys: ReadonlyArray<string>,
   to: number
-): Effect.Effect<Readonly<Record<string, string | null>>, JournalUnavailable | RunNotReady> =>
+): Effect.Effect<ReadonlyArray<string>, JournalUnavailable | RunNotReady> =>
   Effect.gen(function* () {
-    const values: Record<string, string | null> = {}
+    const kept: Array<string> = []
     const valueAt = (key: string, seq: number) => Effect.map(journal.cellsAt(run.key, seq), (cells) => cells[key])
     for (const key of keys) {
       const { first, last, work = -1 } = changedIn(metadataIn(run.cells), key) ?? { first: -1, last: -1 }
@@ -78,7 +78,7 @@ export const valuesOfSignals = (
           status: run.status,
           needs: `\`retry\` would repeat work that has changed store key '${key}', but not the signals that have changed it, too. Use \`from\` to keep the present store, or \`visit: ${to}\` for the store of that time`
         })
-      values[key] = run.cells[key] ?? null
+      kept.push(key)
     }
-    return values
+    return kept
   })

@@ -1,6 +1,6 @@
 /** Operations on a run from outside: stop, continue, retry, rewind and fork. */
 
-import { Cause, Clock, Effect, Record, Struct } from "effect"
+import { Array, Cause, Clock, Effect, Predicate, Record, Struct } from "effect"
 import { CompensationFailed, RunIdInUse, type RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus, runStatuses } from "../../core/base/status.ts"
@@ -10,7 +10,7 @@ import { cellOf, Operator, type OperatorActionName, withoutActions } from "../en
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import { readFinalCalls } from "../encoding/finalCalls.ts"
 import { writeLeft } from "../encoding/leftVisit.ts"
-import { migratedCells } from "../encoding/migratedRun.ts"
+import { carriedTo, migratedCells, separateOf } from "../encoding/migratedRun.ts"
 import { asUnwritten } from "../encoding/onceRecords.ts"
 import { overOf } from "../encoding/overPart.ts"
 import { behindEntry, lastVisitTo } from "../encoding/signalsBehind.ts"
@@ -24,7 +24,7 @@ import { metadataFor } from "../worker/execution/repeatedVisits.ts"
 import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
 import { Door } from "./Door.ts"
-import { forAnotherRun, forSameRun, valuesOfSignals } from "./earlierStore.ts"
+import { forAnotherRun, forSameRun, keysOfSignals } from "./earlierStore.ts"
 import { liftedCancellations, visitsOfRetry } from "./keptKeys.ts"
 import {
   addedStepsOf,
@@ -149,7 +149,10 @@ const retryHere = (
     // The operator has said that the work is complete, so no rollback may undo it as unfinished.
     const settled = undecided?.isBeside === false ? run.parts.filter(isUnfinishedState) : undefined
     const change = { next, settled, cells: metadataFor(client, run, next, "operator"), standing: going(now) }
-    if (run.version === graph.version) return change
+    if (run.version === graph.version) {
+      const kept = carriedTo({ ...next, seq: run.visit.seq + 1 }, run, separateOf(run)?.keys ?? [])
+      return { ...change, cells: { ...kept, ...change.cells } }
+    }
     const { cells, input } = migrations.rest(run)
     return { ...change, input, cells: { ...migratedCells(run.cells, cells, graph), ...change.cells } }
   })
@@ -184,8 +187,9 @@ const goBack = (
   Effect.gen(function* () {
     const { cells, isMoved, visit } = yield* past(client, run, to)
     const emptied = Record.map(withoutActions(run.cells), () => null)
-    const kept =
-      action === "retry" ? yield* valuesOfSignals(client.journal, run, Object.keys(client.graph.cells), to) : {}
+    const keys = Array.union(Object.keys(client.graph.cells), separateOf(run)?.keys ?? [])
+    const ofSignals = action === "retry" ? yield* keysOfSignals(client.journal, run, keys, to) : []
+    const kept = carriedTo({ ...visit, seq: run.visit.seq + 1 }, run, ofSignals, separateOf({ cells, visit }))
     const visits = action === "retry" ? yield* visitsOfRetry(client, run, to) : undefined
     const same = forSameRun(cells, run, to, visits, isMoved)
     const isReplaced = isMoved || (visits !== undefined && visits[0]?.work.seq !== to)
@@ -308,7 +312,11 @@ export const fork = (
     const now = yield* Clock.currentTimeMillis
     const { payload, place, version } = visit
     const { compensationTimeout, input, priority, queue, tags, workflow } = run
-    const all = { ...forAnotherRun(cells), ...cellOf("fork", yield* Operator, now) }
+    const kept = Record.filter(
+      carriedTo({ seq: 0, version }, run, [], separateOf({ cells, visit })),
+      Predicate.isString
+    )
+    const all = { ...forAnotherRun(cells), ...kept, ...cellOf("fork", yield* Operator, now) }
     const copied = { workflow, version, input, compensationTimeout, tags, queue, priority, place, payload, cells: all }
     const origin = originOf(newId)
     const own = { id: newId, origin, startedAt: now, deadline: undefined, caller: undefined, trace: undefined }

@@ -2,7 +2,7 @@
 import { Record } from "effect"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
-import type { Change, LoadedRun } from "../journal/Journal.ts"
+import type { Change, LoadedRun, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell } from "../journal/names.ts"
 import type { StoredResult } from "./onceResult.ts"
 import { type SeparateStore, storeChange } from "./runStore.ts"
@@ -13,6 +13,9 @@ export interface Migrated extends Pick<Change, "input" | "cells" | "taken"> {
   readonly version: number
   /** Store keys whose values a process with the old version of the run cannot read. */
   readonly separateKeys: ReadonlySet<string>
+  /** Whether a value of the present version would be the same after it was read as one of the old version. */
+  readonly isShared: (key: string, text: string) => boolean
+  readonly inputVersion: SeparateStore["inputVersion"]
   /** Whether the migration has changed the payload or the input, from which work takes its items and the inputs of its calls. */
   readonly hasOtherPayload: boolean
   /** Converts a result of `once` that a process with the old version may have written. */
@@ -39,25 +42,83 @@ export const besideOldStore = (
   graph: Graph,
   seq: number
 ): { readonly now: Change["cells"]; readonly later: Migrated } => {
-  const { separateKeys } = migrated
+  const { inputVersion, isShared } = migrated
+  const separateKeys = new Set(migrated.separateKeys)
+  for (const [name, text] of Object.entries(stored))
+    if (text !== null && Object.hasOwn(graph.cells, name) && !separateKeys.has(name) && !isShared(name, text))
+      separateKeys.add(name)
   const isInStore = (name: string) => name === metadataCell || Object.hasOwn(graph.cells, name)
   const cells = { ...migrated.cells, ...Record.filter(stored, (_, name) => isInStore(name)) }
-  const later = { ...migrated, cells: { ...cells, [separateCell]: null } }
+  const later = { ...migrated, separateKeys, cells: { ...cells, [separateCell]: null } }
   const keys = [...separateKeys]
   if (!keys.some((name) => Object.hasOwn(stored, name))) return { now: stored, later }
   const own = Record.filter(cells, (value, name): value is string => value !== null && separateKeys.has(name))
-  const separate: SeparateStore = { version: graph.version, seq, keys, cells: own }
+  const separate: SeparateStore = { version: graph.version, seq, keys, cells: own, inputVersion }
   const shared = Record.filter(stored, (_, name) => !separateKeys.has(name))
   return { now: { ...shared, [separateCell]: JSON.stringify(separate) }, later }
 }
 
-/** Throws if a later version has its own value for a key of this one. The changes of one of the two would be lost. */
-export const refuseIfAhead = ({ cells, visit }: LoadedRun, graph: Graph): void => {
+/** The store of a run, with its present visit if there is one. */
+export type InVisit = Pick<LoadedRun, "cells"> & Partial<Pick<LoadedRun, "visit">>
+
+/** Reads the separate values of a run. If the old version has left their visit, only the keys that it does not have still count. */
+export const separateOf = ({ cells, visit }: InVisit): SeparateStore | undefined => {
   const text = cells[separateCell]
-  if (text === undefined || isEncoded(text)) return
-  const { keys, seq, version }: SeparateStore = JSON.parse(text)
+  if (text === undefined || isEncoded(text)) return undefined
+  const separate: SeparateStore = JSON.parse(text)
+  if (separate.seq === visit?.seq) return separate
+  const own = Record.filter({ ...separate.cells }, (_, name) => !Object.hasOwn(cells, name))
+  return { ...separate, keys: Object.keys(own), cells: own }
+}
+
+/**
+ * Returns the entries with which a run keeps its input, and its present values of `keys`, in the visit to which an operator moves it.
+ * What has a later version than that visit is stored separately, so that no migration converts it twice. `earlier` has what was
+ * separate in the store to which the run goes back.
+ */
+export const carriedTo = (
+  { seq, version }: Pick<Visit, "seq" | "version">,
+  run: LoadedRun,
+  keys: ReadonlyArray<string>,
+  earlier?: SeparateStore
+): NonNullable<Change["cells"]> => {
+  const before = separateOf(run)
+  const isOlder = version < run.version
+  const isSeparate = (name: string) => before?.keys.includes(name) === true
+  const values = Record.fromIterableWith(keys, (name) => [name, (isSeparate(name) ? before! : run).cells[name] ?? null])
+  if ((before ?? earlier) === undefined && !isOlder) return values
+  const own = keys.filter((name) => isOlder || isSeparate(name))
+  const others = earlier?.keys.filter((name) => !keys.includes(name)) ?? []
+  const latest = before?.version ?? run.version
+  if (others.length > 0 && earlier!.version !== latest)
+    throw new Error(
+      `Run '${run.id}' has values of versions ${earlier!.version} and ${latest} in that step: use \`retry\` with \`from\``
+    )
+  const all = [...others, ...own]
+  const separate: SeparateStore = {
+    version: latest,
+    seq,
+    keys: all,
+    cells: Record.filter(
+      { ...earlier?.cells, ...values },
+      (text, name): text is string => text !== null && all.includes(name)
+    ),
+    inputVersion: before?.inputVersion ?? (isOlder ? run.version : undefined)
+  }
+  return { ...Record.filter(values, (_, name) => !own.includes(name)), [separateCell]: JSON.stringify(separate) }
+}
+
+/** Throws if a later version has its own input, or its own value for a key of this one. The changes of one of the two would be lost. */
+export const refuseIfAhead = (run: LoadedRun, graph: Graph): void => {
+  const separate = separateOf(run)
+  if (separate === undefined) return
+  const { inputVersion = run.version, keys, seq, version } = separate
+  if (inputVersion > graph.version)
+    throw new Error(
+      `Version ${inputVersion} has converted the input. Run a process with that version, which continues the run`
+    )
   const key = keys.find((name) => Object.hasOwn(graph.cells, name))
-  if (key !== undefined && seq === visit.seq && version > graph.version)
+  if (key !== undefined && seq === run.visit.seq && version > graph.version)
     throw new Error(
       `Version ${version} has converted store key '${key}', and changed the store since. Run a process with that version, which continues the run`
     )

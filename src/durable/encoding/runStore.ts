@@ -27,6 +27,8 @@ export interface SeparateStore {
   readonly seq: number
   readonly keys: ReadonlyArray<string>
   readonly cells: Readonly<Record<string, string>>
+  /** Version of the input, if a process without the migration has moved the run back to a visit of an older one. */
+  readonly inputVersion?: number | undefined
 }
 
 /** Returns the change that makes a store from another one. It also removes values, unless the store of `keys` does not know them. */
@@ -216,11 +218,12 @@ export class StoreBuffer extends Map<string, unknown> {
   }
 
   /**
-   * Returns the changes since the last call, encoded by `encode`; `null` for a removed value. If a value cannot be encoded, a run that
-   * continues fails with the error. The value then leaves the list of changes, so that it does not block later writes.
+   * Returns the changes since the last call, encoded by `encode`; `null` for a removed value. If a value cannot be encoded, `refused` gets
+   * the error, and may throw it. The value leaves the list of changes, so that it does not block later writes.
    */
   takeWritten(
     encode: (name: string, value: unknown) => string,
+    refused: (name: string, error: unknown) => void,
     isGoingOn: boolean,
     seq: number
   ): Readonly<Record<string, string | null>> | undefined {
@@ -246,7 +249,7 @@ export class StoreBuffer extends Map<string, unknown> {
         texts.push([name, this.has(name) ? encode(name, this.get(name)) : null])
       } catch (error) {
         this.changed.delete(name)
-        if (isGoingOn) throw error
+        refused(name, error)
       }
     }
     texts.push(...Object.entries(this.takeMetadata()))

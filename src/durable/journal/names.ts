@@ -177,6 +177,12 @@ export const handlersName = (workflow: string): string => `handlers of ${workflo
 /** Name of the note with the compensations that deploys have added to a workflow. */
 export const addedName = (workflow: string): string => `added compensations of ${workflow}`
 
+/** Name of the note with the states whose payloads the migrations of a workflow convert, also deleted ones. */
+export const convertedName = (workflow: string): string => `converted states of ${workflow}`
+
+/** Name of the note with the states whose waiting runs have yet to be woken, because other handlers have parked them. */
+export const unwokenName = (workflow: string): string => `unwoken states of ${workflow}`
+
 /** Name of the note with the searches for runs that wait for signals of older versions. */
 export const removedSignalsName = (workflow: string): string => `removed signals of ${workflow}`
 

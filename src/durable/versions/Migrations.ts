@@ -9,14 +9,15 @@ import { orUnreadable } from "../../core/engine/undo/unreadable.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyFunction } from "../../core/types/Result.ts"
 import { asAccepted, isAccepted, readSignal } from "../encoding/acceptedSignals.ts"
-import { asKnown, asNew, type Codecs, codecsOf, type ValueCodec, type Write } from "../encoding/codecs.ts"
+import { type Codecs, codecsOf } from "../encoding/codecs.ts"
 import { hasValue, readItem, textOf } from "../encoding/keptItems.ts"
+import { type InVisit, separateOf } from "../encoding/migratedRun.ts"
 import type { Changes, StoredResult } from "../encoding/onceResult.ts"
-import type { SeparateStore } from "../encoding/runStore.ts"
 import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell, onceEvents } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
+import { readsWhole, refit, writeAfter } from "./refit.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */
 export interface MigratedUndo {
@@ -51,15 +52,28 @@ export class Migrations {
     const steps = this.leadingFrom(run.version)
     if (this.steps.size === 0) return run
     const last = steps.reduce((now, step) => step.run(now), run)
-    const migrated = last === run ? run : { ...last, cells: this.withSeparate(last.cells, run) }
+    const migrated = last === run ? run : { ...last, input: this.input(run), cells: this.withSeparate(last.cells, run) }
     const inbox = run.inbox.flatMap((message) => this.message(message) ?? [])
     return run.inbox.some((message, index) => message !== inbox[index]) ? { ...migrated, inbox } : migrated
   }
 
   /** Converts the input and store of a run from an older version to the present one. Throws as `run` does. */
   rest(run: Rest & Pick<LoadedRun, "version"> & InVisit): Rest {
-    const { cells, input } = this.leadingFrom(run.version).reduce((rest: Rest, step) => step.rest(rest), run)
-    return { cells: this.withSeparate(cells, run), input }
+    const cells = this.leadingFrom(run.version).reduce((cells, step) => step.cells(cells), run.cells)
+    return { cells: this.withSeparate(cells, run), input: this.input(run) }
+  }
+
+  private input(run: Rest & Pick<LoadedRun, "version">): string {
+    return this.leadingFrom(separateOf(run)?.inputVersion ?? run.version).reduce(
+      (input, step) => step.input(input),
+      run.input
+    )
+  }
+
+  /** Converts a value of the store from a version to the present one; `undefined` if that fails. */
+  value(version: number, key: string, text: string): string | undefined {
+    const convert = () => this.from(version).reduce((cells, step) => step.cells(cells), { [key]: text })
+    return Result.getOrUndefined(Result.try(convert))?.[key]
   }
 
   /**
@@ -70,20 +84,31 @@ export class Migrations {
     return new Set(this.from(version).flatMap((step) => step.separateKeys))
   }
 
-  /** Adds the values to a migrated store that the run has stored separately in its present visit. */
-  private withSeparate(cells: LoadedRun["cells"], run: InVisit): LoadedRun["cells"] {
-    const text = run.cells[separateCell]
-    if (text === undefined) return cells
-    const separate: SeparateStore = JSON.parse(text)
-    if (separate.seq !== run.visit?.seq) return cells
-    const own = this.from(separate.version).reduce((own, step) => step.cells(own), separate.cells)
+  /** Adds the values to a migrated store that the run has stored separately. */
+  private withSeparate(
+    cells: LoadedRun["cells"],
+    run: InVisit,
+    version: number = this.versions[0]!
+  ): LoadedRun["cells"] {
+    const separate = separateOf(run)
+    if (separate === undefined) return cells
+    const own = this.between(separate.version, version).reduce((own, step) => step.cells(own), separate.cells)
     return { ...Record.filter(cells, (_, name) => !separate.keys.includes(name)), ...own }
   }
 
   /** Converts an earlier visit of a run, and the store of that time, to the version that the run has now. Throws as `run` does. */
   past(run: LoadedRun, past: Past): Past {
-    const steps = this.from(past.visit.version).filter(({ version }) => version <= run.version)
-    return steps.reduce((past, step) => step.past(past), past)
+    const separate = separateOf(past)
+    // Values of a version that the run has not reached stay separate.
+    if (separate !== undefined && separate.version > run.version) return past
+    const steps = this.between(past.visit.version, run.version)
+    if (steps.length === 0) return past
+    const { cells, visit } = steps.reduce((past, step) => step.past(past), past)
+    return { visit, cells: this.withSeparate(cells, past, run.version) }
+  }
+
+  private between(first: number, last: number): ReadonlyArray<VersionStep> {
+    return this.from(first).filter(({ version }) => version <= last)
   }
 
   /** Converts an earlier visit of a run to the present version. Throws as `run` does. */
@@ -151,8 +176,13 @@ export class Migrations {
     const { kind, name, payload } = message
     if ((kind !== "signal" && kind !== "ask") || this.steps.size === 0) return message
     if (!this.signals.has(name)) return this.olderSignals.has(name) ? undefined : message
+    // A schema ignores a field that has got another name, so the versions that know all fields come first.
+    const knowsAll = (version: number) =>
+      readsWhole(() => (this.steps.get(version)?.old ?? this.codecs).signal(name), payload)
+    const isConverted = [...this.steps.values()].some(({ migration }) => caseOf(migration.cases.signals, name))
+    const versions = isConverted ? Array.union(this.versions.filter(knowsAll), this.versions) : this.versions
     const readings = Array.getSuccesses(
-      this.versions.map((version) => Result.try(() => this.signal(version, name, payload)))
+      versions.map((version) => Result.try(() => this.signal(version, name, payload)))
     )
     // Only a rule may show that a signal is of an older version.
     const passes = (text: string) => Result.isSuccess(Result.try(() => this.codecs.signal(name).admit(text)))
@@ -225,9 +255,6 @@ type Rest = Pick<LoadedRun, "cells" | "input">
 /** Earlier visit of a run, with the store as it was then. */
 export interface Past extends Pick<LoadedRun, "cells" | "visit"> {}
 
-/** Store of a run, with the present visit if there is one. */
-type InVisit = Pick<LoadedRun, "cells"> & Partial<Pick<LoadedRun, "visit">>
-
 /** What becomes of a place whose runs a migration moves: it follows these runs, or it stays as long as it exists. */
 export type Way = "withRuns" | "inPlace"
 
@@ -240,7 +267,7 @@ class VersionStep {
   /** Version to which the migration leads. */
   readonly version: number
   readonly migration: AnyMigration
-  private readonly old: Codecs
+  readonly old: Codecs
   private readonly next: Codecs
   private readonly to: Readonly<Record<string, (payload: unknown) => unknown>>
 
@@ -256,11 +283,9 @@ class VersionStep {
   run(run: LoadedRun): LoadedRun {
     // A renamed state continues the same visit, with its completed parts and its notes.
     const visit = this.visit(run.visit)
-    const { cells, input } = this.rest(run)
     return {
       ...run,
-      input,
-      cells: renamed(cells, run.visit.place, visit.place),
+      cells: renamed(this.cells(run.cells), run.visit.place, visit.place),
       version: this.version,
       visit,
       parts: run.parts.map((part) =>
@@ -275,12 +300,9 @@ class VersionStep {
     return { ...visit, ...this.stay(visit, way), version: this.version }
   }
 
-  rest({ cells, input }: Rest): Rest {
+  input(text: string): string {
     const { cases, from, to } = this.migration
-    return {
-      input: refit(this.old.payload(from.start), this.next.payload(to.start), input, converting("input", cases.input)),
-      cells: this.cells(cells)
-    }
+    return refit(this.old.payload(from.start), this.next.payload(to.start), text, converting("input", cases.input))
   }
 
   past({ cells, visit }: Past): Past {
@@ -396,24 +418,3 @@ const caseOf = <F>(cases: Readonly<Record<string, F>> | undefined, name: string)
 /** Converts a function of a context to a function of the value in that context. */
 const converting = (key: string, convert: AnyFunction | undefined) =>
   convert && ((value: unknown): unknown => convert({ [key]: value } as never))
-
-/** Only the first rules of a schema are asked. Others may be those that the old value has passed: a published schema does not have them. */
-const writeAfter = (old: ValueCodec): Write => (old.hasRules() ? asKnown : asNew)
-
-/** Converts a text of one schema to a text of another. */
-const refit = (from: ValueCodec, to: ValueCodec, text: string, convert?: (value: unknown) => unknown): string => {
-  const value = from.decode(text)
-  const write = writeAfter(from)
-  if (convert !== undefined) return write(to, convert(value))
-  try {
-    return write(to, value)
-  } catch {
-    // A class encodes only its own instances, but decodes all data of the same shape.
-    const read = from.hasRules() ? to.decode(text) : to.admit(text)
-    // The new text has the defaults, which would otherwise be computed at each reading.
-    return Result.getOrElse(
-      Result.try(() => to.rewrite(read)),
-      () => text
-    )
-  }
-}

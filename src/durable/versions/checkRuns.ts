@@ -6,6 +6,7 @@ import { isDone } from "../encoding/keptItems.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import { forEachPage } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { unconvertedIn } from "./deletedMigrations.ts"
 import { readFingerprint } from "./fingerprint.ts"
 import { describe } from "./Reader.ts"
 import { keptNameOf, Rehearsal, type Served, type StepInVisit, servingOf, type TakenSignal } from "./Rehearsal.ts"
@@ -97,6 +98,10 @@ class RunsCheck {
       if (broken !== undefined && obstacle?.to !== "rollback")
         return note(this.stranded, broken.problem, { only: "rollback" })
       if (obstacle !== undefined) return note(this.stranded, describe(obstacle.error), { only: obstacle.to })
+      for (const one of [{ run, steps }, ...ended]) {
+        const error = yield* this.unconvertedOf(one)
+        if (error !== undefined) return note(this.stranded, describe(error), { only: "rollback" })
+      }
       if (serving.specs === undefined && hasOwn(steps))
         return note(this.notLookedAt, `its compensations: ${exportHandlers}`)
       if (serving.specs === undefined && taken.length > 0)
@@ -108,6 +113,15 @@ class RunsCheck {
           "one of its branches is gone, and an earlier release has not stored whether it took a signal"
         )
     })
+  }
+
+  /** Returns the error of a step that needs a deleted migration. */
+  private unconvertedOf({ run, steps }: EndedCallee): Effect.Effect<Error | undefined, JournalUnavailable> {
+    const serving = servingOf(this.served, run.workflow, run.version)
+    if (serving === undefined || steps.length === 0) return Effect.undefined
+    return Effect.map(unconvertedIn(this.journal, serving.graph, serving.migrations), (errorOf) =>
+      steps.flatMap(({ step, visit }) => errorOf?.(step, visit) ?? []).at(0)
+    )
   }
 
   /** Returns the signals that the branches of a run have taken. The fingerprint of an earlier release shows only their schemas. */

@@ -121,8 +121,11 @@ export class Parts {
     return kind !== "target" || this.migrations.versions.length > 1
   }
 
-  /** Reads a step of a run. `visit` is the visit that the step belongs to. If the step cannot be read, its compensation fails. */
-  read(stored: Step, visit: Visit | undefined, run: Run): CompletedStep {
+  /**
+   * Reads a step of a run. `visit` is the visit that the step belongs to. If the step cannot be read, its compensation fails.
+   * `unconverted` takes the place of its payload.
+   */
+  read(stored: Step, visit: Visit | undefined, run: Run, unconverted?: Error): CompletedStep {
     const { kind, n, seq } = stored
     const place = { storedAs: { seq, n }, frame: restored, generation: readGeneration(stored) }
     if (kind === "run" && !isCalledRun(stored)) {
@@ -155,7 +158,7 @@ export class Parts {
       }
     }
     try {
-      return { ...place, ...this.readMigrated(stored, visit, run) }
+      return { ...place, ...this.readMigrated(stored, visit, run, unconverted) }
     } catch (error) {
       return { ...place, undo: dying(this.undoOf(stored), error), produced: stored.value }
     }
@@ -182,7 +185,12 @@ export class Parts {
   }
 
   /** Reads a step in the present version: its compensation, and what it produced. */
-  private readMigrated(stored: Step, visit: Visit | undefined, run: Run): Pick<CompletedStep, "undo" | "produced"> {
+  private readMigrated(
+    stored: Step,
+    visit: Visit | undefined,
+    run: Run,
+    unconverted: Error | undefined
+  ): Pick<CompletedStep, "undo" | "produced"> {
     const { kind } = stored
     if (stored.value === unknownWork) throw new Error(describeUnknown(stored))
     const part = this.migrated(stored, visit)
@@ -193,7 +201,7 @@ export class Parts {
     }
     if (this.isBranchAmongItems(part, run.keys.format)) throw new NoCompensation(part)
     const undo = this.undoOf(part)
-    const payload = orUnreadable(() => this.payloadOf(part, visit))
+    const payload = unconverted ? new Unreadable(unconverted) : orUnreadable(() => this.payloadOf(part, visit))
     if (kind === "target") return { undo, produced: payload }
     const value = hasValue(part) ? orUnreadable(() => this.valueOf(part)) : undefined
     const called = isWhole(part) ? { named: undefined, label: {} } : this.branchOf(part, payload, run)
@@ -333,7 +341,7 @@ export const writeGeneration = (
 }
 
 /** Version in which a target was chosen, if the step has one. Otherwise, it is that of its visit. */
-const versionOf = ({ kind, life }: Step): number | undefined => {
+export const versionOf = ({ kind, life }: Step): number | undefined => {
   const version = kind === "target" ? life?.split(".")[2] : undefined
   return version === undefined ? undefined : Number(version)
 }

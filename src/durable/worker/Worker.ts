@@ -32,7 +32,7 @@ import { LostRuns } from "./LostRuns.ts"
 import { maintenanceOf, prepare } from "./maintenance/index.ts"
 import { publishLimits } from "./maintenance/limits.ts"
 import { OldVisits } from "./maintenance/retention.ts"
-import { storeFirstCode } from "./maintenance/waking.ts"
+import { compare, wakeForSuccessor, storeCode } from "./maintenance/waking.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { Poller } from "./Poller.ts"
 import { ShutdownTime } from "./ShutdownTime.ts"
@@ -215,6 +215,7 @@ export class Worker implements Host {
       const prepared = Latch.makeUnsafe()
       // The turn lasts until all runs in progress are written.
       const turn = yield* Effect.acquireRelease(Scope.make(), (scope, exit) => Scope.close(scope, exit))
+      yield* Effect.addFinalizer(() => (this.isOwner ? wakeForSuccessor(this.journal, this.code) : Effect.void))
       yield* Effect.addFinalizer(() =>
         Effect.ensuring(
           this.stop(this.options.stopWithin ?? Context.get(context, ShutdownTime)()),
@@ -235,7 +236,8 @@ export class Worker implements Host {
             turn
           )
         )
-        if (invocation === undefined) yield* this.waitFor(storeFirstCode(this.journal, this.code))
+        const isFirst = yield* this.waitFor(storeCode(this.journal, this.code, this.options.migrations))
+        if (isFirst && invocation === undefined) yield* this.waitFor(compare(this.journal, graph, []))
         yield* this.waitFor(workers.skipMessages)
         this.isOwner = true
         yield* this.waitFor(writeNote(this.journal, limitName(graph.name), String(this.options.payloadLimit)))

@@ -3,7 +3,7 @@ import { Result } from "effect"
 import { identityOf } from "../../core/base/sameValue.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
 import { calledRunOf, isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
-import { type Migrated, migratedCells } from "../encoding/migratedRun.ts"
+import { type Migrated, migratedCells, separateOf } from "../encoding/migratedRun.ts"
 import type { Change, LoadedRun, Message, Part, Step } from "../journal/Journal.ts"
 import { hasToQueue, mayHaveWorked, plannedStart, woken } from "../journal/runStatus.ts"
 import { undoingParts } from "../encoding/overPart.ts"
@@ -78,14 +78,30 @@ export const decide = (
     const standing = { ...woken(loaded, now), notes: loaded.notes && keepsTimes ? JSON.stringify(times) : undefined }
     return { _tag: "Move", change: { next, input, cells: all, taken, standing } }
   }
-  const separateKeys = code.migrations.separateKeys(loaded.version)
+  const { inputVersion, keys = [] } = separateOf(loaded) ?? {}
+  const separateKeys = new Set([...code.migrations.separateKeys(loaded.version), ...keys])
+  const isShared: Migrated["isShared"] = (key, text) => {
+    const again = code.migrations.value(loaded.version, key, text)
+    return again !== undefined && isSameJson(again, text)
+  }
   const movedFrom = isMoved ? loaded.visit.place : undefined
   const hasOtherPayload = !isSameJson(visit.payload, loaded.visit.payload) || !isSameJson(input, loaded.input)
   const resultOf: Migrated["resultOf"] = (stored) => code.migrations.result(stored, loaded.version)
   return {
     _tag: "Execute",
     read,
-    migrated: { input, cells, taken, version: loaded.visit.version, separateKeys, hasOtherPayload, resultOf, movedFrom }
+    migrated: {
+      input,
+      cells,
+      taken,
+      version: loaded.visit.version,
+      separateKeys,
+      isShared,
+      inputVersion,
+      hasOtherPayload,
+      resultOf,
+      movedFrom
+    }
   }
 }
 

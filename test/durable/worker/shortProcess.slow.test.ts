@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { fingerprintName } from "../../../src/durable/journal/names.ts"
+import { fingerprintName, unwokenName } from "../../../src/durable/journal/names.ts"
 import { newRun } from "../journal/journal.ts"
 import { memoryJournal, sqliteJournal } from "../kinds.ts"
 import { postgresJournal, serverOfTests, until } from "../postgres.ts"
@@ -45,5 +45,47 @@ it.live.each([
     yield* journal.awaitEnd(key + 1)
     yield* Scope.close(scope, Exit.void)
     expect((yield* Effect.timeout(Effect.flip(waiting.pipe(Fiber.join)), "20 seconds")).reason).toContain("closed")
+  })
+)
+
+const waiting = Job.wait("Wait", { Go: ({ to }) => to.Done() })
+const [plain, timed] = [
+  Job.implement({ Wait: waiting }),
+  Job.implement({ Wait: waiting.after(1, ({ to }) => to.Done()) })
+]
+
+const processOf = (job: typeof plain, journal: Durable.Journal) =>
+  Layer.provide(Durable.layer(job), Layer.succeed(Durable.Journal, journal))
+
+const park = (id: string) =>
+  Effect.andThen(
+    Durable.start(Job, undefined, { id }),
+    until(Durable.get(Job, id), ({ status }) => status === "waiting")
+  )
+
+const ends = (id: string) =>
+  Effect.map(Effect.timeout(Durable.wait(Job, id), "20 seconds"), ({ _tag }) => expect(_tag).toBe("Done"))
+
+it.live("a deploy that is taken back before it has woken any run leaves none of its own unwoken", () =>
+  Effect.gen(function* () {
+    const journal = yield* Effect.flatten(memoryJournal)
+    yield* Effect.provide(Job.run(undefined), processOf(timed, journal))
+    yield* Effect.provide(park("j"), processOf(plain, { ...journal, wakeWaiting: () => Effect.never }))
+    yield* Effect.provide(ends("j"), processOf(timed, journal))
+  })
+)
+
+it.live("a run that an old process parks beside a new one gets the new timer", () =>
+  Effect.gen(function* () {
+    const open = yield* postgresJournal(() => server().url)
+    const scope = yield* Scope.fork(yield* Effect.scope)
+    const old = yield* Layer.buildWithScope(processOf(plain, yield* Scope.provide(open, scope)), scope)
+    yield* Effect.provide(park("before"), old)
+    const journal = yield* open
+    const present = yield* Layer.build(processOf(timed, journal))
+    yield* until(journal.note(unwokenName("Job")), (text) => text?.includes("[]") === true)
+    yield* Effect.provide(park("beside"), old)
+    yield* Scope.close(scope, Exit.void)
+    yield* Effect.provide(Effect.all([ends("before"), ends("beside")]), present)
   })
 )

@@ -3,6 +3,7 @@
  */
 
 import { Cause, Duration, Effect, Exit, Function } from "effect"
+import { errorLine } from "../../../core/base/errorLine.ts"
 import { isEnded, type RunStatus } from "../../../core/base/status.ts"
 import { OnLeftBehind } from "../../../core/engine/call/Awaiting.ts"
 import { PromiseWatch } from "../../../core/engine/call/overdue.ts"
@@ -58,6 +59,8 @@ import { StoreWrites } from "./StoreWrites.ts"
 /** The part of a change that callers of `write` provide. The run adds the rest. */
 type Happened = Pick<Change, "next" | "standing" | "taken" | "parts" | "settled" | "cells"> & {
   readonly forgotten?: Forgotten | undefined
+  /** Whether the run fails if its store cannot be written, as it does at a transition. */
+  readonly needsStore?: boolean
 }
 
 export class Execution implements RunJournal {
@@ -488,10 +491,14 @@ export class Execution implements RunJournal {
     // Runs of an older version stay as they are until their next transition.
     const changed = next === undefined ? undefined : this.visit.migrated
     const mayBeginAgain = next === undefined && change.standing === undefined && this.status !== "undoing"
+    const refused = (name: string, error: unknown): void => {
+      if (next !== undefined || change.needsStore) throw error
+      if (standing?.status === "waiting" || standing?.status === "paused") host.fork(warnOfDropped(run, name, error))
+    }
     const ofWork =
       mayBeginAgain || change.cells !== undefined
         ? change.cells
-        : cells.takeWritten((name, value) => this.encoder.value(name, value), next !== undefined, seq)
+        : cells.takeWritten((name, value) => this.encoder.value(name, value), refused, next !== undefined, seq)
     const left = next !== undefined && parts.isChosenAside ? writeLeft(key, seq, "aside") : undefined
     const stored = (calls ?? left) === undefined ? ofWork : { ...calls?.cells, ...ofWork, ...left }
     const finished = parts.finished.take()
@@ -550,6 +557,11 @@ const whyResumed = (
   if (seq === 0 && status !== "undoing" && (notes === undefined || !hasBegun)) return undefined
   return inbox.length > 0 ? "message" : "time"
 }
+
+const warnOfDropped = ({ id, state, workflow }: Run, key: string, error: unknown): Effect.Effect<void> =>
+  Effect.logWarning(
+    `Run '${id}' of workflow '${workflow}' waits in state '${state}' without its last changes of store key '${key}', which cannot be stored: ${errorLine(error)}`
+  )
 
 /** States for which this warning was logged. Many runs may wait in one state. */
 const warned = new WeakSet<Node>()

@@ -21,7 +21,7 @@ const shortest = 5_000
 /** The execution that waits. */
 interface Waiter extends IdleOwner {
   readonly address: Address
-  write(change: Pick<Change, "standing" | "taken" | "parts">): Effect.Effect<void>
+  write(change: Pick<Change, "standing" | "taken" | "parts"> & { readonly needsStore?: boolean }): Effect.Effect<void>
 }
 
 export class Parking implements JournalWaits {
@@ -95,7 +95,8 @@ export class Parking implements JournalWaits {
       const standing = this.parkedFor(park)
       if (stop.reason === "paused") return this.pause({ notes: standing.notes })
       this.dropOthers(standing.waitsFor)
-      return this.owner.write({ standing, parts: parts.takeCompleted() })
+      // The next attempt makes the changes of a failed one again. The next call of a poll does not.
+      return this.owner.write({ standing, parts: parts.takeCompleted(), needsStore: park.for === "answer" })
     })
   }
 

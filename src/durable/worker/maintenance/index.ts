@@ -22,7 +22,7 @@ type Job = (worker: Maintained) => Effect.Effect<void>
 /** Wakes runs whose stored waits differ from those in the present code. */
 const waking: Job = (worker) => {
   const { code, journal, options } = worker
-  const woken = Effect.andThen(compare(journal, code.graph, options.migrations), wakeChanged(journal, code))
+  const woken = Effect.andThen(compare(journal, code.graph, options.migrations), wakeChanged(journal, code.graph.name))
   return Effect.map(worker.waitFor(woken), () => worker.wake())
 }
 
@@ -69,7 +69,7 @@ export const prepare = Effect.fnUntraced(function* (worker: Maintained): Effect.
   const { code, journal, options } = worker
   const { graph, migrations } = code
   const isNew = yield* worker.waitFor(compare(journal, graph, options.migrations))
-  yield* worker.waitFor(wakeChanged(journal, code))
+  yield* worker.waitFor(wakeChanged(journal, graph.name))
   yield* givingBack(worker)
   yield* worker.waitFor(unblock(journal, graph.name, migrations.versions, options.maxRecoveries, code.reader))
   if (isNew) yield* warning(worker)

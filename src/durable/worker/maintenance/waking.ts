@@ -1,12 +1,13 @@
 /** Compares the definition and its handlers with those of the last start, and wakes the runs that a change concerns. */
-import { Clock, Effect } from "effect"
+import { Array, Clock, Effect } from "effect"
 import { withReasons } from "../../../core/base/errorLine.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import { heardAtWork } from "../../../core/graph/heardSignals.ts"
 import type { Journal, Waiting } from "../../journal/Journal.ts"
-import { fingerprintName, handlersName, removedSignalsName } from "../../journal/names.ts"
+import { fingerprintName, handlersName, removedSignalsName, unwokenName } from "../../journal/names.ts"
 import { type Code, longestDeploy, noteAdded, unfinishedIn } from "../../versions/addedCompensations.ts"
+import { noteConverted } from "../../versions/deletedMigrations.ts"
 import { changes, type Fingerprint, fingerprint } from "../../versions/fingerprint.ts"
 import type { AnyMigration } from "../../versions/Migration.ts"
 
@@ -99,35 +100,91 @@ export const heardByWorkers = (
     }
   })
 
-/**
- * Wakes the runs that wait in states whose handlers have changed since the last start. The journal has stored what they wait for as the old
- * handlers defined it. Also stores which compensations are new.
- */
-export const wakeChanged = (journal: Journal, code: Code): Effect.Effect<void, JournalUnavailable> =>
-  Effect.gen(function* () {
-    const { graph } = code
-    const { name: workflow, places } = graph
-    const note = handlersName(workflow)
-    const handlers = places.flatMap(({ name, work }) => {
+/** Handlers as a journal keeps them, by state. */
+type Handlers = Readonly<Record<string, string>>
+
+const handlersOf = (code: Code): Handlers =>
+  Object.fromEntries(
+    code.graph.places.flatMap(({ name, work }) => {
       // The schemas of kept values do not affect what a state waits for.
       const { kept: _, ...does } = work ?? { policies: [] }
-      const hears = heardAtWork(graph, name)
+      const hears = heardAtWork(code.graph, name)
       const said = hears.length === 0 ? does : ({ ...does, hears } satisfies Handled & typeof does)
       return work === undefined ? [] : [[name, JSON.stringify({ ...said, ...unfinishedIn(code, name) })] as const]
     })
-    const now: Readonly<Record<string, string>> = Object.fromEntries(handlers)
-    const text = JSON.stringify(now)
-    const kept = yield* journal.note(note)
-    if (kept === text) return
-    yield* noteAdded(journal, code)
-    const before: typeof now = JSON.parse(kept ?? "{}")
-    const changed = Object.keys(before).filter((state) => before[state] !== now[state])
-    if (changed.length > 0) yield* wakeAll(journal, { workflow, signals: [], states: changed })
-    yield* journal.note(note, text)
-  })
-
-/** Stores the first definition and handlers of a workflow before a run can park. The next deploy needs them to see which runs to wake. */
-export const storeFirstCode = (journal: Journal, code: Code): Effect.Effect<void, JournalUnavailable> =>
-  Effect.flatMap(journal.note(handlersName(code.graph.name)), (stored) =>
-    stored === undefined ? Effect.andThen(compare(journal, code.graph, []), wakeChanged(journal, code)) : Effect.void
   )
+
+/** States whose runs have to be woken. `round` rises with each addition, so that a search in progress does not remove that. */
+interface Unwoken {
+  readonly states: ReadonlyArray<string>
+  readonly round: number
+}
+
+const readUnwoken = (text: string | undefined): Unwoken =>
+  text === undefined ? { states: [], round: 0 } : JSON.parse(text)
+
+/** Notes the states in which the handlers `before` may have parked runs otherwise than those of `now` would. */
+const noteChanged = Effect.fnUntraced(function* (
+  journal: Journal,
+  workflow: string,
+  before: Handlers,
+  now: Handlers
+): Effect.fn.Return<void, JournalUnavailable> {
+  const changed = Object.keys(before).filter((state) => before[state] !== now[state])
+  for (let isNoted = changed.length === 0; !isNoted; ) {
+    const kept = yield* journal.note(unwokenName(workflow))
+    const { round, states } = readUnwoken(kept)
+    const next: Unwoken = { states: Array.union(states, changed), round: round + 1 }
+    isNoted = yield* journal.replaceNote(unwokenName(workflow), kept, JSON.stringify(next))
+  }
+})
+
+/** Wakes the runs of the noted states. If this process stops first, the next one does. */
+export const wakeChanged = Effect.fnUntraced(function* (
+  journal: Journal,
+  workflow: string
+): Effect.fn.Return<void, JournalUnavailable> {
+  const kept = yield* journal.note(unwokenName(workflow))
+  const { round, states } = readUnwoken(kept)
+  if (states.length === 0) return
+  yield* wakeAll(journal, { workflow, signals: [], states })
+  yield* journal.replaceNote(unwokenName(workflow), kept, JSON.stringify({ states: [], round } satisfies Unwoken))
+})
+
+/**
+ * Stores the handlers of a process, and what they change, before it executes a run. However soon it stops, the next deploy then sees which
+ * runs to wake. Returns whether they are the first ones of the workflow.
+ */
+export const storeCode = Effect.fnUntraced(function* (
+  journal: Journal,
+  code: Code,
+  migrations: ReadonlyArray<AnyMigration>
+): Effect.fn.Return<boolean, JournalUnavailable> {
+  const { name } = code.graph
+  yield* noteConverted(journal, name, migrations)
+  const now = handlersOf(code)
+  const text = JSON.stringify(now)
+  const kept = yield* journal.note(handlersName(name))
+  if (kept === text) return false
+  yield* noteAdded(journal, code)
+  yield* noteChanged(journal, name, JSON.parse(kept ?? "{}"), now)
+  yield* journal.note(handlersName(name), text)
+  return kept === undefined
+})
+
+/** Wakes the runs that a stopped process may have parked beside a later deploy. A journal that does not answer hardly delays the stop. */
+export const wakeForSuccessor = (journal: Journal, code: Code): Effect.Effect<void> =>
+  Effect.gen(function* () {
+    const { name } = code.graph
+    const own = handlersOf(code)
+    const kept = yield* Effect.timeout(journal.note(handlersName(name)), "1 second")
+    if (kept === undefined || kept === JSON.stringify(own)) return
+    yield* Effect.andThen(noteChanged(journal, name, own, JSON.parse(kept)), wakeChanged(journal, name)).pipe(
+      Effect.timeout("10 seconds"),
+      Effect.tapError(() =>
+        Effect.logWarning(
+          `Workflow '${name}' stopped before it had woken its waiting runs for the new handlers: restart a process that has these`
+        )
+      )
+    )
+  }).pipe(Effect.ignoreCause)

@@ -5,6 +5,7 @@ import type { CompletedStep } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { calledRunOf } from "../../encoding/calleeSteps.ts"
 import type { Step } from "../../journal/Journal.ts"
+import { unconvertedIn } from "../../versions/deletedMigrations.ts"
 import type { Host } from "../Host.ts"
 
 /** Largest number of steps that are read at once. */
@@ -13,12 +14,15 @@ const page = 256
 /** Reads the completed steps of a run that a rollback has to undo, in order of completion. */
 export const stepsToUndo = (host: Host, key: number, run: Run): Effect.Effect<ReadonlyArray<CompletedStep>> => {
   const { journal } = host
-  const { parts } = host.code
-  const read = (part: Step) =>
-    parts.needsVisit(part)
-      ? Effect.map(host.waitFor(journal.visits(key, part.seq, 1)), ([visit]) => parts.read(part, visit, run))
-      : Effect.succeed(parts.read(part, undefined, run))
+  const { graph, parts } = host.code
   return Effect.gen(function* () {
+    const unconverted = yield* host.waitFor(unconvertedIn(journal, graph, host.options.migrations))
+    const read = (part: Step) =>
+      unconverted !== undefined || parts.needsVisit(part)
+        ? Effect.map(host.waitFor(journal.visits(key, part.seq, 1)), ([visit]) =>
+            parts.read(part, visit, run, unconverted?.(part, visit))
+          )
+        : Effect.succeed(parts.read(part, undefined, run))
     const steps: Array<CompletedStep> = []
     for (let last: Step | undefined, rest = true; rest; ) {
       const found: ReadonlyArray<Step> = yield* host.waitFor(journal.toUndo(key, last, page))

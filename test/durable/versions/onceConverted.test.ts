@@ -1,0 +1,207 @@
+/** Each value of a migrated run is converted once, and whole, whatever happens to the run afterwards. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Option, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { z } from "zod"
+import { convert } from "../../../src/core/graph/standard/convert.ts"
+import { textCodec } from "../../../src/durable/encoding/codecs.ts"
+import { checkRuns } from "../../../src/durable/versions/checkRuns.ts"
+import { refit } from "../../../src/durable/versions/refit.ts"
+import { astOf } from "../../../src/operate/deploy/astOf.ts"
+import { storedForm } from "../../../src/operate/deploy/storedForm.ts"
+import { untyped } from "../../support/loose.ts"
+import { memoryJournal } from "../kinds.ts"
+
+const define = (version: number, item: Schema.Codec<unknown>) =>
+  Workflow.define("Cart", { version: untyped<1>(version) })
+    .store({ items: Schema.Array(item) }, { items: [] })
+    .store(untyped<{ coupon: Schema.String }>(version === 1 ? {} : { coupon: Schema.String }))
+    .signal("Coupon", Schema.String)
+    .signal("Add", item)
+    .signal("Go")
+    .state("Charge", Schema.Int, ["Fill"])
+    .state("Fill", Schema.Int, ["Confirm"])
+    .state("Confirm", Schema.Int, ["Done"])
+    .exit("Done")
+    .failure(CompensationFailed)
+    .start("Charge")
+
+const Item = Schema.Struct({ sum: Schema.Int })
+type Item = typeof Item.Type
+const Old = define(1, Item)
+
+type Process = ReturnType<typeof Durable.client<typeof Old>>
+type Act = (Cart: typeof Old) => Effect.Effect<unknown, unknown, Layer.Success<Process>>
+
+const settle = TestClock.adjust("1 second")
+const add =
+  (payload: unknown): Act =>
+  (Cart) =>
+    Durable.signal(Cart, "c", { signal: "Add", payload })
+const go: Act = (Cart) => Durable.signal(Cart, "c", { signal: "Go" })
+const cancel: Act = (Cart) => Durable.cancel(Cart, "c")
+const retry: Act = (Cart) => Durable.retry(Cart, "c")
+
+/** Parks a run of version 1 with one item. Returns processes for its journal, and what their handlers see. */
+const deploy = Effect.fnUntraced(function* (item: Schema.Codec<unknown>, cases: object) {
+  const journal = yield* Effect.flatten(memoryJournal)
+  const seen: Record<string, unknown> = {}
+  const New = define(2, item)
+  const worker = (Cart: typeof Old, migrations: ReadonlyArray<unknown>) =>
+    Durable.layer(
+      Cart.implement({
+        Charge: Cart.task("Charge", ({ input, payload, to }) => {
+          seen.charged = [input, payload]
+          return to.Fill(payload)
+        }).compensate({ Fill: ({ payload }) => Effect.sync(() => Object.assign(seen, { refunded: payload })) }),
+        Fill: Cart.wait("Fill", {
+          Add: ({ signal, stay, store }) => Effect.as(store.append("items", signal), stay()),
+          Coupon: ({ signal, stay, store }) => Effect.as(store.set("coupon", signal), stay()),
+          *Go({ payload, store, to }) {
+            seen.items = yield* store.get("items")
+            return to.Confirm(payload)
+          }
+        }),
+        Confirm: Cart.wait("Confirm", {
+          *Go({ store, to }) {
+            seen.coupon = Option.getOrUndefined(yield* store.getOption("coupon"))
+            return to.Done()
+          }
+        })
+      }),
+      { migrations: untyped<[]>(migrations) }
+    )
+  const within =
+    (Cart: typeof Old, layer: Process) =>
+    (...acts: ReadonlyArray<Act>) =>
+      Effect.forEach(acts, (act) => Effect.andThen(settle, act(Cart))).pipe(
+        Effect.andThen(settle),
+        Effect.provide(Layer.provide(layer, Layer.succeed(Durable.Journal, journal)))
+      )
+  const old = within(Old, worker(Old, []))
+  yield* old((Cart) => Durable.start(Cart, 12, { id: "c" }), add({ sum: 1 }))
+  return {
+    seen,
+    old,
+    present: within(New, worker(New, [{ from: Old.graph, to: New.graph, cases }])),
+    withoutMigration: within(New, worker(New, [])),
+    client: within(New, Durable.client(New)),
+    oldClient: within(Old, Durable.client(Old)),
+    check: checkRuns(journal, [{ graph: New.graph, migrations: [] }])
+  }
+})
+
+const inCents =
+  (state: string) =>
+  ({ payload }: { payload: number }) => ({ _tag: state, payload: payload * 100 })
+
+const toCents = {
+  input: ({ input }: { input: number }) => input * 100,
+  states: { Charge: inCents("Charge"), Fill: inCents("Fill"), Confirm: inCents("Confirm") },
+  cells: { items: ({ value }: { value: Array<Item> }) => value.map(({ sum }) => ({ sum: sum * 100 })) }
+}
+
+it.effect.each([
+  {
+    what: "a further field",
+    item: Schema.Struct({ sum: Schema.Int, off: Schema.optionalKey(Schema.Int) }),
+    added: { sum: 2, off: 1 }
+  },
+  { what: "a wider type", item: Schema.Struct({ sum: Schema.Finite }), added: { sum: 2.5 } }
+])("a run that stays keeps a value with $what, which needs no function", ({ added, item }) =>
+  Effect.gen(function* () {
+    const { present, seen } = yield* deploy(item, {})
+    yield* present(add({ sum: 3 }), add(added), add({ sum: 4 }), go)
+    expect(seen.items).toEqual([{ sum: 1 }, { sum: 3 }, added, { sum: 4 }])
+  })
+)
+
+it.effect.each(
+  (["present", "client", "oldClient"] as const).flatMap((by) => [true, false].map((hasLeft) => ({ by, hasLeft })))
+)("a retry by $by keeps the input and what signals have stored (state left: $hasLeft)", ({ by, hasLeft }) =>
+  Effect.gen(function* () {
+    const processes = yield* deploy(Item, toCents)
+    const { present, seen } = processes
+    yield* present(add({ sum: 250 }), ...(hasLeft ? [go] : []), cancel)
+    yield* processes[by](retry)
+    yield* present(cancel)
+    yield* processes[by](retry)
+    yield* present(add({ sum: 5 }), go)
+    expect(seen).toEqual({ charged: [1200, 1200], refunded: 1200, items: [{ sum: 100 }, { sum: 250 }, { sum: 5 }] })
+  })
+)
+
+it.effect("a new key of the store keeps its value if the old version makes the next transition", () =>
+  Effect.gen(function* () {
+    const { old, present, seen } = yield* deploy(Item, {})
+    yield* present((Cart) => Durable.signal(Cart, "c", { signal: "Coupon", payload: "half" }))
+    yield* old(go)
+    yield* present(go)
+    expect(seen.coupon).toBe("half")
+  })
+)
+
+it.effect("a fork by a client has the input of its run", () =>
+  Effect.gen(function* () {
+    const { client, present, seen } = yield* deploy(Item, toCents)
+    yield* present(go)
+    yield* client((Cart) => Durable.fork(Cart, "c", { from: 0 }))
+    yield* present()
+    expect(seen.charged).toEqual([1200, 1200])
+  })
+)
+
+it.effect("a signal with a renamed field is converted, although the new schema would read it", () =>
+  Effect.gen(function* () {
+    const signals = { Add: ({ payload }: { payload: Item }) => ({ cents: payload.sum * 100 }) }
+    const item = Schema.Struct({ cents: Schema.optionalKey(Schema.Int) })
+    const { oldClient, present, seen } = yield* deploy(item, { signals, cells: { items: () => [] } })
+    yield* oldClient(add({ sum: 2 }))
+    yield* present(add({ cents: 3 }), go)
+    expect(seen.items).toEqual([{ cents: 200 }, { cents: 3 }])
+  })
+)
+
+it.effect("a refund waits for the deleted migration that converts its payload, and the check says so", () =>
+  Effect.gen(function* () {
+    const { check, present, seen, withoutMigration } = yield* deploy(Item, toCents)
+    yield* present(go)
+    expect((yield* check).stranded).toMatchObject([
+      { only: "rollback", problem: expect.stringContaining("restore the migration") }
+    ])
+    yield* withoutMigration(cancel)
+    expect(seen.refunded).toBeUndefined()
+    yield* present((Cart) => Durable.undoAgain(Cart, "c"))
+    expect(seen.refunded).toBe(1200)
+  })
+)
+
+it.effect("a refund needs no migration that has left its payload as it was", () =>
+  Effect.gen(function* () {
+    const { present, seen, withoutMigration } = yield* deploy(Item, {})
+    yield* present(go)
+    yield* withoutMigration(cancel)
+    expect(seen.refunded).toBe(12)
+  })
+)
+
+it.each<[string, unknown, unknown]>([
+  [
+    "a codec of Zod",
+    z.codec(z.number(), z.int(), { decode: (euros) => euros * 100, encode: (cents) => cents / 100 }),
+    1200
+  ],
+  ["JSON in a text", Schema.fromJsonString(Schema.Unknown), { a: 1 }],
+  [
+    "a renamed key",
+    Schema.Struct({ aB: Schema.optionalKey(Schema.Int) }).pipe(Schema.encodeKeys({ aB: "a_b" })),
+    { aB: 1 }
+  ],
+  ["a union", z.union([z.strictObject({ a: z.int() }), z.object({ a: z.int(), b: z.int() })]), { a: 1, b: 2 }]
+])("a migration from a published definition leaves %s as it is", (_, given, value) => {
+  const schema = untyped<Schema.Top>(convert(given))
+  const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
+  expect(codec.decode(refit(published, codec, codec.encode(value)))).toEqual(value)
+})
