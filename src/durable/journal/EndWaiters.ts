@@ -6,7 +6,7 @@ import { Listeners } from "./Listeners.ts"
 export class EndWaiters {
   /** Latches of the waiters, by run key. */
   private readonly waiting = new Listeners<number, Latch.Latch>()
-  private isClosed = false
+  private closings = 0
 
   /** Keys of the runs with waiters. */
   get runs(): ReadonlyArray<number> {
@@ -17,8 +17,11 @@ export class EndWaiters {
   wait<E>(run: number, look: Effect.Effect<boolean, E>): Effect.Effect<void, E | JournalUnavailable> {
     return Effect.suspend(() => {
       const ended = Latch.makeUnsafe()
+      const { closings } = this
       const stop = this.waiting.add(run, ended)
-      const notified = Effect.flatMap(ended.await, () => (this.isClosed ? Effect.fail(closed()) : Effect.void))
+      const notified = Effect.flatMap(ended.await, () =>
+        this.closings > closings ? Effect.fail(closed()) : Effect.void
+      )
       const waiting = Effect.flatMap(look, (hasEnded) => (hasEnded ? Effect.void : notified))
       return Effect.ensuring(waiting, Effect.sync(stop))
     })
@@ -29,9 +32,9 @@ export class EndWaiters {
     for (const ended of this.waiting.of(run) ?? []) ended.openUnsafe()
   }
 
-  /** Fails all waits, because their journal closes. */
+  /** Fails the present waits, because their journal closes. A journal in memory can still be used afterwards. */
   readonly close: Effect.Effect<void> = Effect.sync(() => {
-    this.isClosed = true
+    this.closings++
     for (const run of this.runs) this.notify(run)
   })
 }

@@ -1,12 +1,14 @@
 /** What a process leaves behind that stops soon after its start. */
 import { expect, it } from "@effect/vitest"
-import { Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
+import { Context, Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
 import { fingerprintName, unwokenName } from "../../../src/durable/journal/names.ts"
 import { newRun } from "../journal/journal.ts"
-import { memoryJournal, sqliteJournal } from "../kinds.ts"
-import { postgresJournal, serverOfTests, until } from "../postgres.ts"
+import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
+import { newSchema, openIn, postgresJournal, serverOfTests, until } from "../postgres.ts"
+import { begin } from "../processes.ts"
 
 const server = serverOfTests()
 
@@ -33,6 +35,8 @@ it.live("a deploy wakes the runs of a first process, however slowly that stores 
 )
 
 it.live.each([
+  { name: "memory", kind: Effect.succeed(Effect.map(Layer.build(MemoryJournal.layer), Context.get(Durable.Journal))) },
+  { name: "a storage", kind: storedJournal },
   { name: "SQLite", kind: sqliteJournal },
   { name: "PostgreSQL", kind: postgresJournal(() => server().url) }
 ])("a wait for the end of a run does not outlast its journal in $name", ({ kind }) =>
@@ -87,5 +91,21 @@ it.live("a run that an old process parks beside a new one gets the new timer", (
     yield* Effect.provide(park("beside"), old)
     yield* Scope.close(scope, Exit.void)
     yield* Effect.provide(Effect.all([ends("before"), ends("beside")]), present)
+  })
+)
+
+it.live.each([true, false])("processes that end within a lease replace a frozen one, with `sessions: %s`", (sessions) =>
+  Effect.gen(function* () {
+    const [{ url }, schema] = [server(), newSchema()]
+    const frozen = yield* begin({ url, schema, lease: "2 seconds" })
+    yield* frozen.journal.own(() => {})
+    const { key } = yield* frozen.journal.create(newRun("o"))
+    yield* frozen.kill("SIGSTOP")
+    const call = Effect.gen(function* () {
+      const journal = yield* openIn(url, { schema, sessions })
+      yield* journal.own(() => {})
+      return yield* journal.take({ Order: [1] }, 9000, 9)
+    })
+    expect(yield* until(Effect.scoped(call), ({ length }) => length > 0)).toMatchObject([{ key }])
   })
 )

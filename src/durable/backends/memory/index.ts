@@ -2,11 +2,11 @@
  * Journals in memory. One is for development and tests, and its runs end with the process. The other one is for browsers, and a storage
  * keeps its runs.
  */
-import { Layer } from "effect"
+import { Effect, Layer } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { Journal } from "../../journal/Journal.ts"
 import { openStored } from "./browserStorage.ts"
-import { make } from "./MemoryJournal.ts"
+import { Memory, make } from "./MemoryJournal.ts"
 import type { TextStorage } from "./TextStorage.ts"
 
 export type { TextStorage } from "./TextStorage.ts"
@@ -29,7 +29,16 @@ export type { TextStorage } from "./TextStorage.ts"
  * const live = Durable.layer(greeting).pipe(Layer.provide(MemoryJournal.layer))
  * ```
  */
-export const layer: Layer.Layer<Journal> = Layer.sync(Journal, () => make())
+export const layer: Layer.Layer<Journal> = Layer.effect(
+  Journal,
+  Effect.suspend(() => {
+    const memory = new Memory()
+    return Effect.as(
+      Effect.addFinalizer(() => memory.ends.close),
+      make(memory)
+    )
+  })
+)
 
 /**
  * Journal for a browser. It stores its runs as one item of `localStorage` or `sessionStorage`. After a reload, the runs continue with the

@@ -102,7 +102,7 @@ export class SessionOwner extends Membership {
     )
   }
 
-  /** Frees the runs of the processes that have died before this one joined. A call of `work` may end before `watch` has noticed them. */
+  /** Frees the runs of the processes that have died or frozen before this one joined. A call of `work` may end before `watch` has noticed them. */
   private get buryAbsent(): Effect.Effect<void, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
       const { server, sql } = this
