@@ -598,3 +598,45 @@ it.each<Life>([
   const { violation } = await withStorages((storages) => play({ ...life, acts, stream: true }, storages))
   expect(violation).toBeUndefined()
 })
+
+it.each<[string, Life]>([
+  [
+    "a child is compared with those of all earlier visits that resemble its call",
+    {
+      steps: [
+        {
+          id: "S0",
+          child: {
+            steps: [
+              { id: "S0a", undo: true, receipt: true },
+              {
+                id: "S0b",
+                kind: "forEach",
+                child: { steps: [{ id: "S0ba", undo: true, unfinished: true }, { id: "S0bb" }] },
+                remind: true
+              }
+            ]
+          }
+        }
+      ],
+      runTimeout: 30000,
+      faults: [{ step: "S0b" }],
+      acts: [{ act: "retry" }, { act: "retry" }]
+    }
+  ],
+  [
+    "a payment stays final after a deploy has removed the final state",
+    {
+      steps: [
+        { id: "S0", undo: true },
+        { id: "S1", retry: "long", remind: true }
+      ],
+      faults: [{ step: "S1", times: 99 }],
+      events: [{ act: "deploy", change: "final", of: "S1", step: "S1", on: "answer" }],
+      acts: [{ act: "deploy", change: "remove", of: "S1" }]
+    }
+  ]
+])("%s", async (_, life) => {
+  const { violation } = await withStorages((storages) => play(life, storages))
+  expect(violation).toBeUndefined()
+})

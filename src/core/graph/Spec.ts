@@ -173,7 +173,8 @@ export interface CallOptions extends RunOptions {
 
 /** Earlier callee that may have done the work of a new one, with another input or for another call. */
 export interface OtherCallee {
-  readonly id: string
+  /** Ids that it may have, the latest first. */
+  readonly ids: ReadonlyArray<string>
   /** Whether that includes the step in which it has failed. The next attempt of a call may replace that step, such as with another card. */
   readonly isWhole: boolean
 }

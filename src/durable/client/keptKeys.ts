@@ -45,7 +45,7 @@ export const visitsOfRetry = (
 
 /**
  * Returns the entries with which the new callee `id` repeats the first run of `ids` that had the same input. If there is none, they have
- * the visits of the first of `others`, which block work that may repeat them. What a run has undone is only known at its end, for which
+ * the visits of all `others`, which block work that may repeat them. What a run has undone is only known at its end, for which
  * `awaitEnd` waits.
  */
 export const entriesOfCallee = (
@@ -57,30 +57,37 @@ export const entriesOfCallee = (
 ): Effect.Effect<Entries | undefined, JournalUnavailable> =>
   Effect.gen(function* () {
     const find = (id: string) => client.journal.find(client.graph.name, id)
-    const candidates = [...Array.from(ids, (id) => ({ id, isWhole: true, isSame: true })), ...others]
-    for (const earlier of candidates) {
-      const isSame = "isSame" in earlier
-      let run = yield* find(earlier.id)
-      if (run === undefined || (isSame && !(yield* wasStartedWith(client, run, { input })))) continue
-      // The caller continues after a wait or a crash.
-      if ((yield* find(id)) !== undefined) return undefined
-      while (run !== undefined && !isEnded(run.status)) run = yield* Effect.andThen(awaitEnd(run), find(earlier.id))
-      if (run === undefined) continue
-      const { visits } = yield* readVisits(client, run, 0)
-      if (!isSame) {
-        const last = earlier.isWhole ? undefined : run.visit.seq
-        const rest = visits.filter(({ work }) => work.id !== earlier.id || work.seq !== last)
-        return writeEarlier(
-          id,
-          rest.map((visit) => ({ ...visit, isOther: true }))
-        )
+    const resembling = new Map<string, EarlierVisit>()
+    for (const callee of [{ ids, isWhole: true, isSame: true }, ...others])
+      for (const earlier of callee.ids) {
+        const isSame = "isSame" in callee
+        let run = yield* find(earlier)
+        if (run === undefined || (isSame && !(yield* wasStartedWith(client, run, { input })))) continue
+        // The caller continues after a wait or a crash.
+        if ((yield* find(id)) !== undefined) return undefined
+        while (run !== undefined && !isEnded(run.status)) run = yield* Effect.andThen(awaitEnd(run), find(earlier))
+        if (run === undefined) continue
+        const { visits } = yield* readVisits(client, run, 0)
+        if (isSame) {
+          const [first] = visits
+          const isSameStart = first?.work.seq === 0 && !first.isOther && placeOf(client, first) === client.graph.start
+          return {
+            ...writeEarlier(id, visits),
+            ...(isSameStart && { [metadataCell]: JSON.stringify(repeatingFirst(0)) })
+          }
+        }
+        const last = callee.isWhole ? undefined : run.visit.seq
+        for (const visit of visits)
+          if (visit.work.id !== earlier || visit.work.seq !== last)
+            resembling.set(doubtOf(visit), { ...visit, isOther: true })
+        break
       }
-      const [first] = visits
-      const isSameStart = first?.work.seq === 0 && !first.isOther && placeOf(client, first) === client.graph.start
-      return { ...writeEarlier(id, visits), ...(isSameStart && { [metadataCell]: JSON.stringify(repeatingFirst(0)) }) }
-    }
-    return undefined
+    return resembling.size === 0 ? undefined : writeEarlier(id, [...resembling.values()])
   })
+
+/** Returns a text that is equal for visits which block the same work. Undone visits of a long loop need only one entry. */
+const doubtOf = ({ place, version, work: { id, seq, undone } }: EarlierVisit): string =>
+  JSON.stringify(undone?.includes(pieces.state) ? [place, version, undone] : [id, seq])
 
 /** Returns the entry that lets a run repeat the call whose cancellation has failed it. Only an operator's retry gets so far. */
 export const liftedCancellations = (

@@ -15,12 +15,15 @@ export class Wishes {
   private readonly present: () => Release
   private readonly first: ReadonlyMap<string, Step>
   private readonly latest = new Map<string, Decision>()
+  /** Visits that have worked while their state was final. A later deploy may remove it. */
+  private readonly finalVisits = new Set<string>()
 
   constructor(business: Business, present: () => Release) {
     this.business = business
     this.present = present
     this.first = new Map(allSteps(business.world.life.steps).map((step) => [step.id, step]))
     business.diary.onBegin = ({ path, visit }) => {
+      if (this.step(stepOf(visit))?.final) this.finalVisits.add(visit)
       if (this.first.get(stepOf(visit))?.final) for (const id of this.along(path, visit).ids) this.permanent.add(id)
     }
     business.diary.onDecision = (decision) => {
@@ -87,7 +90,7 @@ export class Wishes {
     if (next === undefined) return this.callerOf(path)?.child?.finalExit === true
     const isRoot = path === order.id
     const place = this.step(next.step.id) ?? stepFrom(this.present().steps, next.step.id)
-    if (!next.step.final && !place?.final) return false
+    if (!next.step.final && !place?.final && !this.finalVisits.has(next.visit)) return false
     if (!isRoot || place?.id !== next.step.id) return true
     const attempt = order.attemptAt(at)
     const halts = order.sent.filter(

@@ -169,13 +169,8 @@ export class Doubts {
   }
 
   /** Returns a call as earlier work may have made it. An item may have had the name of one of the items that the work has noted. */
-  callsLike(work: EarlierWork | undefined, generation: WorkId): ReadonlyArray<WorkId> {
-    if (
-      generation.branch === undefined ||
-      work === undefined ||
-      work === this.owner.earlier?.workOf(this.owner.run.seq)
-    )
-      return [generation]
+  callsLike(work: EarlierWork, generation: WorkId): ReadonlyArray<WorkId> {
+    if (generation.branch === undefined || work === this.owner.earlier?.workOf(this.owner.run.seq)) return [generation]
     const [noted] = Object.keys(work.uses ?? {}).flatMap((use) => readItemUse(use) ?? [])
     return noted === undefined ? [generation] : [generation, { ...generation, branch: noted }]
   }

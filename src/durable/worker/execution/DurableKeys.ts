@@ -165,11 +165,13 @@ export class DurableKeys extends RunKeys {
     doubts.beforeRun(generation)
     if (!isFirstGeneration(generation)) {
       const [id] = doubts.isSameCall(call) ? this.calleesBefore(generation.branch, generation) : []
-      return id === undefined ? [] : [{ id, isWhole: visit.migrated?.hasOtherPayload === true }]
+      return id === undefined ? [] : [{ ids: [id], isWhole: visit.migrated?.hasOtherPayload === true }]
     }
-    const work = earlier?.workOf(this.run.seq) ?? doubts.otherVisits()[0]?.work
-    const ids = doubts.callsLike(work, generation).flatMap((like) => [...(earlier?.calleesOf(work, like) ?? [])])
-    return ids.map((id) => ({ id, isWhole: true }))
+    const repeated = earlier?.workOf(this.run.seq)
+    return (repeated ? [repeated] : doubts.otherVisits().map(({ work }) => work)).map((work) => ({
+      ids: doubts.callsLike(work, generation).flatMap((like) => [...earlier!.calleesOf(work, like)]),
+      isWhole: true
+    }))
   }
 
   /** Uses of the present visit, after those of the visits that it repeats. */
