@@ -1,7 +1,7 @@
 /** A loop calls a child in each round. A retry repeats the loop with another payload, so that no round is known to be the same. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
-import { Workflow } from "sluice"
+import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { until } from "../postgres.ts"
@@ -19,6 +19,7 @@ class Plan extends Workflow.define("Plan")
   .state("Month", Round, ["Month", "Close"])
   .state("Close", Schema.Void, ["Done"])
   .exit("Done")
+  .failure(CompensationFailed)
   .start("Reserve") {}
 
 it.live.each([0, 1, 2])("the charge of month %i blocks its repetition", (paidMonth) => {
