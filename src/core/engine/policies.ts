@@ -12,6 +12,7 @@ import type { Perform, PolicyLayer, Undo, Undos, Visit } from "./model.ts"
 import { invalidResult, tagOf, toEffect, valueFor } from "./result.ts"
 import { inOwnFiber, OwnWork } from "./run/ownFiber.ts"
 import { checkLimit, durationOf } from "./time.ts"
+import { afterFailure } from "./undo/afterFailure.ts"
 import {
   allOrNothing,
   calleesOf,
@@ -289,7 +290,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
       isOver = true
       for (const start of succeeded) generations.closeStart(start)
       if (Exit.isFailure(exit))
-        return Cause.hasInterrupts(exit.cause) ? undefined : undoing(run.discardFailed(all, exit.cause, visit.named))
+        return afterFailure(exit, (cause) => undoing(run.discardFailed(all, cause, visit.named)))
       const kept = exit.value instanceof Started ? exit.value.frame : undefined
       // If the guard keeps another start, the first start was unfinished.
       const lost = kept !== undefined && isOther(kept) ? begun!.frame! : all

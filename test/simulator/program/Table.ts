@@ -29,8 +29,9 @@ export class Table {
   items(release: Release, step: Step, visit: string, isPaid: (part: string) => boolean): ReadonlyArray<Row> {
     const isAgain = this.readers.has(visit)
     this.readers.add(visit)
-    // The manual asks for a `name` if the content of items changes.
-    const rows = (ids: ReadonlyArray<string>) => this.rows(release, ids, step.name === true)
+    // The manual asks for a `name` if the content of items changes. Without a journal, a run has to warn otherwise.
+    const rows = (ids: ReadonlyArray<string>) =>
+      this.rows(release, ids, step.name === true || this.life.noJournal === true)
     if (readsUnpaid(step)) return rows(parts.filter((part) => !isPaid(part)))
     if (step.list === "grows" && isAgain) return rows(["3", ...parts])
     return rows(step.list === "shuffled" && this.reads % 2 ? ["2", "0", "1"] : parts)

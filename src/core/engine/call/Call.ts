@@ -105,6 +105,11 @@ export class Call implements Abortable, Gate, Maker {
   end(services?: Context.Context<never>): { readonly error: unknown } | undefined {
     this.services = services
     this.result = "over"
+    return this.unheard
+  }
+
+  /** Error of an operation that the function has not awaited. */
+  get unheard(): { readonly error: unknown } | undefined {
     const exit = this.operations?.find(({ isUsed }) => !isUsed)?.settle()
     return exit !== undefined && Exit.isFailure(exit) ? { error: Cause.squash(exit.cause) } : undefined
   }

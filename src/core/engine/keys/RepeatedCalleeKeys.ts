@@ -73,7 +73,7 @@ export class RepeatedCalleeKeys extends RunKeys {
     return this.callee.called.itemTexts
   }
 
-  protected override get place(): string {
+  override get place(): string {
     const { present } = this.callee
     return present === undefined ? "" : this.callee.placeOf(present)
   }

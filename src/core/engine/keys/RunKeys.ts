@@ -218,7 +218,7 @@ export class RunKeys implements Keys {
   }
 
   /** Text that tells the present visit from the others that share its `calledVisits`. */
-  protected get place(): string {
+  get place(): string {
     return ""
   }
 

@@ -95,6 +95,8 @@ export class ItemTexts {
 export class ItemNames {
   private readonly texts: ItemTexts | undefined
   private seen: Map<string, number> | undefined = undefined
+  /** Names that objects in memory have got from their content. */
+  contents: Set<string> | undefined = undefined
 
   /** `texts` is `undefined` if the visit has only one attempt. */
   constructor(texts: ItemTexts | undefined) {
@@ -112,7 +114,10 @@ export class ItemNames {
   nameInMemory(label: Item): string {
     const { item, name } = label
     const isContent = name === undefined && this.texts !== undefined && Predicate.isObjectKeyword(item)
-    return isContent ? this.numbered(this.texts.textOfObject(item)) : this.nameOf(label).name
+    if (!isContent) return this.nameOf(label).name
+    const own = this.numbered(this.texts.textOfObject(item))
+    this.contents = (this.contents ?? new Set<string>()).add(own)
+    return own
   }
 
   private numbered(given: string): string {
@@ -120,7 +125,8 @@ export class ItemNames {
     this.seen ??= new Map()
     const before = this.seen.get(text) ?? 0
     this.seen.set(text, before + 1)
-    return before === 0 ? text : `${text}~${before + 1}`
+    // Another item may be called `a~2` itself.
+    return before === 0 ? text : this.numbered(`${text}~${before + 1}`)
   }
 }
 

@@ -6,6 +6,7 @@ import { identityOf } from "../../base/sameValue.ts"
 import type { AnyEffect, ForEachWork } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
 import { failureOf } from "../call/Awaiting.ts"
+import { isAsyncIterable, type Source } from "../call/performing.ts"
 import { giving } from "../contexts.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
 import { ItemNames } from "../keys/itemNames.ts"
@@ -179,22 +180,44 @@ export class Streamed {
 }
 
 /** Reads the items that a function of the user returns. Texts and Effects are iterable, too, but are never meant as items. */
-export const itemsFrom = ({ node, runtime: run }: Visit, given: unknown, branchOf: BranchOf): Branches | Streamed => {
-  if (!Array.isArray(given) && Stream.isStream(given)) return new Streamed(given, branchOf)
+export const itemsFrom = (
+  { node, runtime: run }: Visit,
+  { call, given }: Source,
+  branchOf: BranchOf
+): Branches | Streamed => {
+  if (!Array.isArray(given) && Stream.isStream(given)) return new Streamed(endingCall(given, call), branchOf)
   if (typeof given === "object" && given !== null && !Effect.isEffect(given) && !Predicate.isPromiseLike(given)) {
     if (Array.isArray(given) || given instanceof Set || given instanceof Map) {
       const items = Array.from<unknown>(given)
       return new Listed(items.length, (index) => branchOf(items[index], index))
     }
     if (isAsyncIterable(given)) {
-      return new Streamed(Stream.catch(Stream.fromAsyncIterable(given, failureOf), Stream.fromEffect), branchOf)
+      return new Streamed(
+        endingCall(Stream.catch(Stream.fromAsyncIterable(given, failureOf), Stream.fromEffect), call),
+        branchOf
+      )
     }
     if (Predicate.isIterable(given)) return new Iterated(given, branchOf)
   }
   throw invalidResult(run.workflow, node.name, "`items`", given)
 }
 
-const isAsyncIterable = (given: object): given is AsyncIterable<unknown> => Symbol.asyncIterator in given
+type Items = Stream.Stream<unknown, unknown, unknown>
+
+/** Aborts the call of `items` if its source is closed before its end. An operation that has failed and was not awaited fails the source. */
+const endingCall = (items: Items, call: Source["call"]): Items => {
+  if (call === undefined) return items
+  let hasEnded = false
+  const end = Stream.suspend(() => {
+    const { unheard } = call
+    hasEnded = true
+    return unheard === undefined ? Stream.empty : Stream.fromEffect(failureOf(unheard.error))
+  })
+  return Stream.ensuring(
+    Stream.concat(items, end),
+    Effect.sync(() => hasEnded || call.abort())
+  )
+}
 
 /** Finds an item by its name, or by its identity. It calls the function of the user again, so the items of a stream cannot be found. */
 export const itemAgain = (visit: Visit, { items, name }: ForEachWork, wanted: string, identity?: string): unknown => {

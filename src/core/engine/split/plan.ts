@@ -1,8 +1,8 @@
 /** Makes the work of a split or a forEach: everything about its branches that is the same for all visits. */
-import { type Context, Effect, Function, Predicate } from "effect"
+import { Effect, type Fiber, Function, Predicate } from "effect"
 import { copyOf, itemDepth } from "../../base/copyOf.ts"
 import type { AnyEffect, BranchSignal, BranchWork, ForEachWork, SplitWork } from "../../graph/Spec.ts"
-import { asking, performing } from "../call/performing.ts"
+import { listing, performing } from "../call/performing.ts"
 import { reachOf } from "../call/reach.ts"
 import { giving, ItemVisit } from "../contexts.ts"
 import { checkItem } from "../discouragedForms.ts"
@@ -13,6 +13,7 @@ import { isSurrounding } from "../policies.ts"
 import { allOrNothing, type Choosing, isCall, undoOfBegun, undoOfBranch } from "../undo/compensations.ts"
 import { callForBranch } from "../work/calling.ts"
 import { continuedItems } from "./continuedItems.ts"
+import { EarlierLists } from "./EarlierLists.ts"
 import { FanOut, type Plan } from "./FanOut.ts"
 import { type Branch, type Branches, type BranchKind, itemsFrom, Listed, labelItem, type Streamed } from "./items.ts"
 import { rulesOf } from "./joinRules.ts"
@@ -52,10 +53,8 @@ export const joinNamed = (
   const listens = kinds.some(({ claim }) => claim !== undefined)
   const canPark = listens && kinds.every(({ isStored, policies }) => isStored && policies.length === 0)
   const at = (index: number) => all[index]!
-  return fanOut(
-    { rule, strategy, concurrency, join: choosing(join), compensated, listens, canPark },
-    () => new Listed(all.length, at)
-  )
+  const plan: Plan = { rule, strategy, concurrency, join: choosing(join), compensated, listens, canPark }
+  return fanOut(plan, (visit, parent) => new FanOut(plan, visit, parent, new Listed(all.length, at)).run())
 }
 
 /** The work of a forEach. */
@@ -64,7 +63,7 @@ export const joinItems = (
   { compensation, concurrency, each, items, join, journal, name, policies, strategy }: ForEachWork,
   choosing: Choosing
 ): Perform => {
-  const itemsOf = asking(items)
+  const itemsOf = listing(items)
   const signal = signalOf(each)
   const workOf = isCall(each)
     ? (index: number) => callForBranch(state, index, each)
@@ -85,6 +84,7 @@ export const joinItems = (
   const mayUseKey = !Predicate.isFunction(each) || reachOf(each).sees("run")
   // Such a rule waits for the end of the items.
   const countsAll = strategy._tag === "all" || (strategy._tag === "allSettled" && strategy.within === undefined)
+  const needsAll = countsAll && kind.undo === undefined && reachOf(join).sees("results")
   const continued: Continued = (visit, branches) => {
     const log = visit.runtime.keys.itemLog({
       hasUndo: kind.undo !== undefined,
@@ -96,38 +96,51 @@ export const joinItems = (
     })
     return log && continuedItems(log, branches, kind, countsAll)
   }
-  return fanOut(
-    {
-      rule: rulesOf(state, strategy, Function.identity),
-      strategy,
-      concurrency,
-      join: choosing(join),
-      compensated: kind.undo !== undefined || kind.calls,
-      listens: signal !== undefined,
-      canPark: signal !== undefined && kind.policies.length === 0
-    },
-    (visit, services) => {
-      const { runtime: run } = visit
-      const isDurable = run.journal !== undefined
-      const mayRepeat = visit.node.repeats || isDurable || run.keys.outlastsVisits
-      const names = new ItemNames(mayRepeat ? run.keys.itemTexts : undefined)
-      // The work may change its item, so a durable run names it before that.
-      const namedBy = (label: Label): Named => {
-        if (!isDurable) return new ItemName(names, label)
-        return run.keys.format.storesItems ? names.nameOf(label) : { name: String(label.index) }
-      }
-      return itemsFrom(visit, itemsOf(visit), (item, index) => {
-        const label = labelItem(visit, name, item, index)
-        const branch = { index, named: namedBy(label), label, kind }
-        if (isDurable) checkItem(run, label, branch.named, services)
-        return isDurable && kind.undo !== undefined
-          ? { ...branch, original: { ...label, item: copyOf(item, undefined, itemDepth) } }
-          : branch
-      })
-    },
+  const plan: Plan = {
+    rule: rulesOf(state, strategy, Function.identity),
+    strategy,
+    concurrency,
+    join: choosing(join),
+    compensated: kind.undo !== undefined || kind.calls,
+    listens: signal !== undefined,
+    canPark: signal !== undefined && kind.policies.length === 0
+  }
+  return fanOut(plan, (visit, parent) => {
+    const { runtime: run } = visit
+    const isDurable = run.journal !== undefined
+    const mayRepeat = visit.node.repeats || isDurable || run.keys.outlastsVisits
+    const names = new ItemNames(mayRepeat ? run.keys.itemTexts : undefined)
+    // The work may change its item, so a durable run names it before that.
+    const namedBy = (label: Label): Named => {
+      if (!isDurable) return new ItemName(names, label)
+      return run.keys.format.storesItems ? names.nameOf(label) : { name: String(label.index) }
+    }
+    const source = itemsOf(visit)
+    if (mayRepeat) EarlierLists.checkSource(run, source.given)
+    const counted = mayRepeat && needsAll ? new Set<unknown>() : undefined
+    let count = 0
+    const branches = itemsFrom(visit, source, (item, index) => {
+      count++
+      const label = labelItem(visit, name, item, index)
+      if (label.name !== undefined || !Predicate.isObjectKeyword(item)) counted?.add(label.name ?? item)
+      const branch = { index, named: namedBy(label), label, kind }
+      if (isDurable) checkItem(run, label, branch.named, parent.context)
+      return isDurable && kind.undo !== undefined
+        ? { ...branch, original: { ...label, item: copyOf(item, undefined, itemDepth) } }
+        : branch
+    })
+    const execute = (all: Branches | Streamed) => new FanOut(plan, visit, parent, all).run()
     // An item that only waits for a signal does no work, and so needs no key.
-    signal === undefined ? continued : undefined
-  )
+    if (signal !== undefined) return execute(branches)
+    const all = continued(visit, branches)
+    const joined = all === undefined ? execute(branches) : Effect.flatMap(all, execute)
+    if (!mayRepeat) return joined
+    const mayActTwice = all === undefined && mayUseKey && kind.unfinished === undefined
+    return Effect.onExitPrimitive(joined, (exit) => {
+      const pulled = branches.size === undefined ? count : undefined
+      return EarlierLists.compare(run, { pulled, counted, contents: mayActTwice ? names.contents : undefined }, exit)
+    })
+  })
 }
 
 /** Whether the branches of a state need nothing but their own fibers: none is undone, calls a workflow, or waits for a signal. */
@@ -148,18 +161,8 @@ const signalOf = (work: BranchWork): BranchSignal | undefined =>
 /** Adds the items that an earlier process has begun; `undefined` unless the run is durable. */
 type Continued = (visit: Visit, branches: Branches | Streamed) => Effect.Effect<Branches | Streamed> | undefined
 
-const fanOut = (
-  plan: Plan,
-  branchesOf: (visit: Visit, services: Context.Context<never>) => Branches | Streamed,
-  continued?: Continued
-): Perform => {
-  const fan = (visit: Visit): AnyEffect =>
-    Effect.withFiber((parent) => {
-      const branches = branchesOf(visit, parent.context)
-      const all = continued?.(visit, branches)
-      if (all === undefined) return new FanOut(plan, visit, parent, branches).run()
-      return Effect.flatMap(all, (all) => new FanOut(plan, visit, parent, all).run())
-    })
+const fanOut = (plan: Plan, execute: (visit: Visit, parent: Fiber.Fiber<unknown, unknown>) => AnyEffect): Perform => {
+  const fan = (visit: Visit): AnyEffect => Effect.withFiber((parent) => execute(visit, parent))
   if (plan.compensated || plan.listens) return (visit) => allOrNothing(visit, fan)
   return (visit) => {
     const { stream } = visit.runtime

@@ -2,7 +2,7 @@
  * Compensations of the steps of a state, by name. Each is registered at the moment when a function of the handler chooses the transition. A
  * timeout or an interruption right after that moment therefore finds the compensation.
  */
-import { Cause, Effect, Exit, Function } from "effect"
+import { type Cause, Effect, Exit, Function } from "effect"
 import type { AnyEffect, BranchCall, BranchWork, Callee, Compensation, Policy, Spec, Work } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
 import { covered, isAwaited, type Late, toItsEnd } from "../call/Awaiting.ts"
@@ -14,6 +14,7 @@ import { tagOf, tapEffect, toEffect } from "../result.ts"
 import { runOf } from "../run/Run.ts"
 import { resumedFailure } from "../waits/failuresBefore.ts"
 import { Parked } from "../waits/notes.ts"
+import { afterFailure } from "./afterFailure.ts"
 import { takeCommitted } from "./committed.ts"
 import type { UnfinishedWork } from "./frame.ts"
 
@@ -256,6 +257,6 @@ export const allOrNothing = (visit: Visit, work: (visit: Visit) => AnyEffect): A
         (cause) => run.discardFailed(frame, cause, named)
       )
     return Effect.onExitPrimitive(work(visit.within(frame)), (exit) =>
-      Exit.isSuccess(exit) || Cause.hasInterrupts(exit.cause) ? undefined : run.discardFailed(frame, exit.cause, named)
+      afterFailure(exit, (cause) => run.discardFailed(frame, cause, named))
     )
   })

@@ -23,6 +23,7 @@ import type {
   Undone
 } from "../model.ts"
 import { keyOfUndo } from "../storedNames.ts"
+import { type Fields, fieldsFor, warnOfChange } from "./changedPayload.ts"
 import { compensating } from "./compensating.ts"
 import type { Discarded, Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
@@ -75,6 +76,11 @@ class Completed implements CompletedStep {
   set storedAs(key: StepKey) {
     this.at = key
   }
+}
+
+/** Step of a run in memory whose payload later states can change. */
+class Shared extends Completed {
+  fields: Fields = []
 }
 
 /** Started work that is undone unless it finishes. */
@@ -138,7 +144,10 @@ export class Rollback implements Steps {
   }
 
   complete(undo: Undo, produced: unknown, frame: Frame | undefined, generation?: WorkId, storedAs?: StepKey): void {
-    this.add(new Completed(storedAs ?? this.origin.seq, undo, produced, frame, generation))
+    const at = storedAs ?? this.origin.seq
+    const fields = this.origin.stored === undefined ? fieldsFor(undo, produced) : undefined
+    if (fields === undefined) this.add(new Completed(at, undo, produced, frame, generation))
+    else this.add(Object.assign(new Shared(at, undo, produced, frame, generation), { fields }))
   }
 
   private add(step: Completed): void {
@@ -450,7 +459,9 @@ export class Rollback implements Steps {
         })
       )
     const undone = compensating(undo, step, contextOf, origin, origin.undoLog?.retrying(key, generation?.branch))
-    return origin.hooks?.compensation(step, undone) ?? undone
+    const observed = origin.hooks?.compensation(step, undone) ?? undone
+    const warning = completed instanceof Shared ? warnOfChange(origin, undo, completed.fields) : undefined
+    return warning === undefined ? observed : Effect.andThen(warning, observed)
   }
 
   /** Makes the failed compensations so far the failure of the run, with the reason of the first one. */

@@ -1,8 +1,9 @@
 /** Failures that a durable run has noted before it parked. After the restart, the same work fails again without being executed. */
-import { Cause, Effect, Exit } from "effect"
+import { type Cause, Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { RunJournal, Visit } from "../model.ts"
 import { ofBranch, ofState } from "../storedNames.ts"
+import { afterFailure } from "../undo/afterFailure.ts"
 import type { Frame } from "../undo/frame.ts"
 
 /**
@@ -19,11 +20,12 @@ export const resumedFailure = (
   const name = named === undefined ? ofState(depthOf(frame)) : ofBranch(named.name, "work", 0)
   const before = failedBefore(journal, name)
   if (before !== undefined && named === undefined) run.attempt = Math.max(run.attempt, journal.visit.notes.begun)
-  return Effect.onExitPrimitive(before === undefined ? work() : Effect.failCause(before), (exit) => {
-    if (Exit.isSuccess(exit) || Cause.hasInterrupts(exit.cause)) return undefined
-    const undone = undo(exit.cause)
-    return undone === undefined || before !== undefined ? undone : noting(journal, name, exit.cause, undone)
-  })
+  return Effect.onExitPrimitive(before === undefined ? work() : Effect.failCause(before), (exit) =>
+    afterFailure(exit, (cause) => {
+      const undone = undo(cause)
+      return undone === undefined || before !== undefined ? undone : noting(journal, name, cause, undone)
+    })
+  )
 }
 
 /** Executes an undo. If the run rests meanwhile, its notes have the cause under a name. */

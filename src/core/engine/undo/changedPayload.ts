@@ -1,0 +1,70 @@
+/**
+ * A run in memory passes payloads by reference. If a later state overwrites `payload.receipt`, an earlier compensation refunds that receipt.
+ * A copy would break programs that count on the same object, so the run warns.
+ */
+import { Effect, Result } from "effect"
+import { reachOf } from "../call/reach.ts"
+import type { Run, Undo } from "../model.ts"
+
+type Data = Readonly<Record<string, unknown>>
+
+/** Fields of a payload, and of the objects within it, as they were when its step was completed. */
+export type Fields = ReadonlyArray<{ readonly of: Data; readonly key: string; readonly value: unknown }>
+
+/** Largest number of fields that are noted, the outer ones first. */
+const mostFields = 32
+
+/** Whether each compensation can see its payload. */
+const readers = new WeakMap<Undo, boolean>()
+
+/** Returns the fields that a compensation may read; `undefined` if there are none. */
+export const fieldsFor = (undo: Undo, payload: unknown): Fields | undefined => {
+  if (undo.kind !== "target" || typeof payload !== "object") return undefined
+  if (!readers.has(undo)) readers.set(undo, reachOf(undo.compensation.undo).sees("payload"))
+  return readers.get(undo) ? unlessThrown(() => fieldsOf(payload)) : undefined
+}
+
+const fieldsOf = (payload: unknown): Fields => {
+  const fields: Array<Fields[number]> = []
+  const open = [payload].filter(isData)
+  for (const of of open)
+    for (const key of keysOf(of)) {
+      const value = valueAt(of, key)
+      // An empty field that is filled later has lost nothing.
+      if (value === undefined || value === null) continue
+      if (fields.push({ of, key, value }) === mostFields) return fields
+      if (isData(value)) open.push(value)
+    }
+  return fields
+}
+
+/** Warns if a field has changed; `undefined` if none has. */
+export const warnOfChange = (run: Run, undo: Undo, fields: Fields): Effect.Effect<void> | undefined => {
+  const changed = fields.filter(({ key, of, value }) => unlessThrown(() => !Object.is(valueAt(of, key), value)))
+  if (changed.length === 0) return undefined
+  const names = [...new Set(changed.map(({ key }) => `\`${key}\``))].join(", ")
+  return Effect.logWarning(
+    `Run '${run.id}' of workflow '${run.workflow}' may undo the wrong work: the payload for the compensation of state '${undo.state}' has changed since that step, in ${names}. Do not change a payload: pass on a copy, such as \`{ ...payload, receipt }\``
+  )
+}
+
+/** First keys of large objects. A table that a loop passes on is listed only once. */
+const firstKeys = new WeakMap<Data, ReadonlyArray<string>>()
+
+const keysOf = (data: Data): ReadonlyArray<string> => {
+  if (Array.isArray(data)) return ["length", String(data.length - 1)]
+  const keys = firstKeys.get(data) ?? Object.keys(data)
+  if (keys.length > mostFields) firstKeys.set(data, keys.slice(0, mostFields))
+  return keys
+}
+
+/** A Proxy that throws must not keep a step from being undone. */
+const unlessThrown = <A>(read: () => A): A | undefined => Result.getOrUndefined(Result.try(read))
+
+/** Calls no getter. */
+const valueAt = (of: Data, key: string): unknown => Object.getOwnPropertyDescriptor(of, key)?.value
+
+const isData = (value: unknown): value is Data =>
+  typeof value === "object" &&
+  value !== null &&
+  (Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype)

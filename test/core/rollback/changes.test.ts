@@ -1,0 +1,79 @@
+/** Data that changes between a call and its effect, and failures that come together with an interruption. */
+import { Effect } from "effect"
+import { Join, Workflow } from "sluice"
+import { describe, expect, it } from "vitest"
+import { done, Job, play } from "../../support/job.ts"
+
+describe("a payload that a later state changes", () => {
+  type Paid = { receipt: string; card: { hold: string }; parts: Array<string>; tracking: string | null }
+  class Order extends Workflow.define("Order")
+    .state("Pay", Workflow.type<void>(), ["Ship"])
+    .state("Ship", Workflow.type<Paid>(), ["Cancelled"])
+    .exit("Cancelled", Workflow.type<void>(), { rollback: true })
+    .start("Pay") {}
+
+  it.each<[string | undefined, (paid: Paid) => unknown]>([
+    ["receipt", (paid) => Object.assign(paid, { receipt: "r-2" })],
+    ["hold", (paid) => Object.assign(paid.card, { hold: "h-2" })],
+    ["length", (paid) => paid.parts.push("p-2")],
+    [undefined, (paid) => Object.assign(paid, { tracking: "t-1", note: "new" })]
+  ])("is reported if a value is lost: %s", async (field, change) => {
+    const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
+    const received: Array<Paid> = []
+    const order = Order.implement({
+      Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({
+        Ship: ({ payload }) => void received.push(payload)
+      }),
+      Ship: ({ payload, to }) => {
+        change(payload)
+        return to.Cancelled()
+      }
+    })
+    const { warnings } = await play(order.run())
+    expect(warnings).toEqual(
+      field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
+    )
+    expect(received[0]).toBe(paid)
+  })
+})
+
+describe("the store", () => {
+  it("changes at once before the first await of an async function", async () => {
+    const Work = Job.task("Work", async ({ store, to }) => {
+      let cents = 0
+      while (++cents <= 3) store.update("sum", (sum) => sum + cents)
+      return to.Done(await store.get("sum"))
+    })
+    expect((await play(Job.implement({ Work }).run(0))).result).toBe(6)
+  })
+
+  it("warns of a change that a compensation never executes", async () => {
+    const Work = Job.split("Work", { paid: () => 1, refused: () => Effect.fail("no") })
+      .compensate({ paid: ({ store }) => void store.set("sum", 1) })
+      .join(Join.all, done)
+      .catch(({ to }) => to.Done(0))
+    expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([
+      expect.stringContaining("does nothing there")
+    ])
+  })
+})
+
+it("undoes work before a catch, also if its failure has an interruption beside it", async () => {
+  const lost: Effect.Effect<number, string> = Effect.race(Effect.fail("no"), Effect.interrupt)
+  const undone: Array<string> = []
+  const undo = (what: string) => () => void undone.push(what)
+  const branches = Job.split("Work", { paid: () => 1, lost: () => lost })
+    .compensate({ paid: undo("branch") })
+    .join(Join.all, done)
+  const task = Job.task("Work", ({ to }) => Effect.map(lost, to.Done)).compensate(
+    { Done: undo("task") },
+    { unfinished: undo("unfinished") }
+  )
+  const guarded = Job.task("Work", ({ to }) => to.Done(1))
+    .compensate({ Done: undo("guarded") })
+    .guard((work) => Effect.tap(work, lost))
+  await play(Job.implement({ Work: branches.catch(({ to }) => to.Done(0)) }).run(0))
+  await play(Job.implement({ Work: task.catch(({ to }) => to.Done(0)) }).run(0))
+  await play(Job.implement({ Work: guarded.catch(({ to }) => to.Done(0)) }).run(0))
+  expect(undone).toEqual(["branch", "unfinished", "guarded"])
+})

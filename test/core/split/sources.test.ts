@@ -1,0 +1,133 @@
+/** The function `items`: what it returns in a second attempt, and what it can do with its context. */
+import { Readable } from "node:stream"
+import { Effect } from "effect"
+import { Join, Workflow } from "sluice"
+import { describe, expect, it } from "vitest"
+import { done, Job, play } from "../../support/job.ts"
+
+type Items = Iterable<unknown> | AsyncIterable<unknown>
+
+/** A forEach whose second item fails once. */
+const flaky = (items: () => Items, name?: (context: { readonly index: number }) => string) => {
+  let calls = 0
+  return Job.forEach(
+    "Work",
+    async function* () {
+      yield* items()
+    },
+    ({ run }) => (++calls === 2 ? Effect.fail("busy") : Effect.succeed(run.idempotencyKey)),
+    { name }
+  ).join(Join.all, done)
+}
+
+function* numbers() {
+  yield* [1, 2, 3]
+}
+
+describe("a forEach that is retried", () => {
+  it.each<[string, () => Items]>([
+    ["a generator", numbers],
+    ["an async generator", () => Readable.from(numbers())[Symbol.asyncIterator]()],
+    ["the values of a Set", () => new Set(numbers()).values()],
+    ["a stream of Node", () => Readable.from(numbers())],
+    ["a web stream", () => Readable.toWeb(Readable.from(numbers()))]
+  ])("refuses to read %s twice", async (_, open) => {
+    const reading = (items: () => Items) =>
+      Job.implement({
+        Work: Job.forEach("Work", items, ({ attempt, item }) =>
+          attempt === 1 ? Effect.fail("busy") : Effect.succeed(item)
+        )
+          .join(Join.all, done)
+          .retry({ times: 1 })
+      }).run(0)
+    const source = open()
+    await expect(play(reading(() => source))).rejects.toThrow("State 'Work' of workflow 'Job' cannot be repeated")
+    expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
+  })
+
+  describe.each(["by itself", "by its parent"])("%s", (by) => {
+    class Parent extends Workflow.define("Parent")
+      .state("Call", Workflow.type<void>(), ["Done"])
+      .exit("Done")
+      .start("Call") {}
+    const Call = Parent.task(
+      "Call",
+      Workflow.call(Job, () => 0, { Done: ({ to }) => to.Done() })
+    ).retry({ times: 1 })
+    const warningsOf = async (Work: ReturnType<typeof flaky>) => {
+      const called = Effect.provide(Parent.implement({ Call }).run(), Workflow.layer(Job.implement({ Work })))
+      return (await play(by === "by itself" ? Job.implement({ Work: Work.retry({ times: 1 }) }).run(0) : called))
+        .warnings
+    }
+
+    it("warns of a source that has become empty", async () => {
+      const source = numbers()
+      expect(await warningsOf(flaky(() => source))).toEqual([expect.stringContaining("may have skipped work")])
+    })
+
+    it.each([
+      ["a", "b", "c"],
+      [{ id: 1 }, { id: 2 }, { id: 3 }]
+    ])("warns if a finished item has left the list: %j", async (...rows) => {
+      let reads = 0
+      expect(await warningsOf(flaky(() => rows.slice(reads++)))).toEqual([
+        expect.stringMatching(/may have (lost results|repeated work)/)
+      ])
+    })
+
+    it("warns of rows without a name whose content has changed", async () => {
+      let reads = 0
+      const rows = () => [1, 2, 3].map((id) => ({ id, readAt: reads++ }))
+      expect(await warningsOf(flaky(rows))).toEqual([expect.stringContaining("under a new idempotency key")])
+      expect(await warningsOf(flaky(rows, ({ index }) => `${index}`))).toEqual([])
+      expect(await warningsOf(flaky(() => [1, 2, 3].map((id) => ({ id }))))).toEqual([])
+    })
+  })
+})
+
+it("gives an item its own key, also if its name looks like that of a second equal item", async () => {
+  const Work = Job.forEach(
+    "Work",
+    () => ["a", "a", "a~2", "b~2", "b", "b"],
+    ({ run }) => run.idempotencyKey
+  ).join(Join.all, ({ results, to }) => to.Done(new Set(results).size))
+  expect((await play(Job.implement({ Work }).run(0))).result).toBe(6)
+})
+
+describe("an async generator of items", () => {
+  const counting = (key: "sum" | "unset") =>
+    Job.implement({
+      Work: Job.forEach(
+        "Work",
+        async function* ({ store }) {
+          if (key === "sum") store.update(key, (sum) => sum + 1)
+          else store.get(key)
+          yield await store.update("sum", (sum) => sum + 10)
+        },
+        ({ item }) => item
+      ).join(Join.all, done)
+    }).run(0)
+
+  it("changes the store with or without await", async () => {
+    expect((await play(counting("sum"))).result).toEqual([11])
+    await expect(play(counting("unset"))).rejects.toMatchObject({ cause: { _tag: "StoreKeyMissing" } })
+  })
+
+  it.each([true, false])("is aborted only if it is closed before its end: %s", async (hangs) => {
+    let signal: AbortSignal | undefined
+    const Work = Job.forEach(
+      "Work",
+      async function* ({ abortSignal }) {
+        signal = abortSignal
+        yield 1
+        if (hangs) await new Promise(() => {})
+      },
+      () => new Promise<void>((resolve) => setImmediate(resolve))
+    ).join(
+      Join.atLeast(() => (hangs ? 1 : "100%")),
+      done
+    )
+    await play(Job.implement({ Work }).run(0))
+    expect(signal?.aborted).toBe(hangs)
+  })
+})
