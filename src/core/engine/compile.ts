@@ -21,6 +21,7 @@ import {
   withShared
 } from "./policies.ts"
 import { Checks } from "./schemaChecks.ts"
+import { reportingUnjoined } from "./signals/unjoined.ts"
 import { isPlain, joinItems, joinNamed } from "./split/plan.ts"
 import {
   computedTimer,
@@ -226,7 +227,7 @@ const compileHandler = (graph: Graph, state: string, spec: Spec, shared: SharedP
   const policySignals = new Set(heard?.signals.keys())
   if (heard !== undefined) {
     const around = isBare ? repeatable(once) : withShared(withPolicies(repeatable(once), own), others, work)
-    const perform = listening(around, heard)
+    const perform = reportingUnjoined(work, listening(around, heard))
     return {
       perform,
       watched: perform,
@@ -237,7 +238,7 @@ const compileHandler = (graph: Graph, state: string, spec: Spec, shared: SharedP
     }
   }
   if (!isBare) {
-    const watched = withShared(withPolicies(repeatable(once), own), others, work)
+    const watched = reportingUnjoined(work, withShared(withPolicies(repeatable(once), own), others, work))
     return { perform: watched, watched, layers, undos: undefined, policySignals }
   }
   // The state loop registers the compensations of a task or a route without policies.

@@ -3,17 +3,35 @@ import { Effect } from "effect"
 import { visible } from "../../core/base/visible.ts"
 import { count } from "../../core/base/words.ts"
 import { warnOfLeftOver } from "../../core/engine/signals/leftOver.ts"
+import { mayLoseSignals, warnOfUnjoined } from "../../core/engine/signals/unjoined.ts"
+import { isDone } from "../encoding/keptItems.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
+import { formerId } from "../journal/starts.ts"
 import type { Host } from "./Host.ts"
 
 /** Logs the signals of a run whose end is written. The last ones may not have come to this process, so it reads the journal. */
-export const reportLeftOver = (host: Host, { id, key, workflow }: LoadedRun): Effect.Effect<void> => {
+export const reportLeftOver = (host: Host, run: LoadedRun): Effect.Effect<void> => {
+  const { id, key, workflow } = run
   const { graph, machine } = host.code
   if (graph.signals.length === 0) return Effect.void
   return Effect.flatMap(host.waitFor(host.journal.inbox([key])), (inbox) => {
     // The sender of a request gets `NotWaiting`.
     const signals = inbox.filter(({ kind, name }) => kind === "signal" && !machine.answered.has(name))
-    return warnOfLeftOver(workflow, id, signals) ?? Effect.void
+    return Effect.andThen(warnOfLeftOver(workflow, id, signals) ?? Effect.void, reportUnjoined(host, run))
+  })
+}
+
+const reportUnjoined = (host: Host, { id, key, workflow }: LoadedRun): Effect.Effect<void> => {
+  const { specs } = host.code.machine
+  if (![...specs.values()].some(({ work }) => mayLoseSignals(work))) return Effect.void
+  const find = (id: string) => host.waitFor(host.journal.find(workflow, id, true))
+  return Effect.gen(function* () {
+    const present = yield* find(id)
+    const ended = present?.key === key ? present : yield* find(formerId(id, key))
+    if (ended === undefined) return
+    const { place: state } = ended.visit
+    const branches = ended.parts.filter(isDone).map(({ name }) => name)
+    yield* warnOfUnjoined({ id, state, workflow }, specs.get(state)?.work, branches) ?? Effect.void
   })
 }
 

@@ -5,6 +5,7 @@ import { type Cause, Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Machine } from "../model.ts"
 import { leftOverOf, warnOfLeftOver } from "../signals/leftOver.ts"
+import { unjoinedOf } from "../signals/unjoined.ts"
 import { isFound, listed } from "../signals/signalDelivery.ts"
 import { warnOfEffectsInMemory } from "./durableCaller.ts"
 import { bounded, undoable } from "./lifetime.ts"
@@ -46,7 +47,13 @@ const startBare = (run: Run, payload: unknown): AnyEffect => {
     run,
     Effect.suspend(() => advance(run, node, entered))
   )
-  return found ? listed(run, all, () => warnOfLeftOver(run.workflow, run.id, leftOverOf(run))) : all
+  return found ? listed(run, all, () => warningsOf(run)) : all
+}
+
+/** Logs the signals that an ended run has not used; `undefined` if there are none. */
+const warningsOf = (run: Run): Effect.Effect<void> | undefined => {
+  const [unjoined, left] = [run.signalsIfAny && unjoinedOf(run), warnOfLeftOver(run.workflow, run.id, leftOverOf(run))]
+  return unjoined && left ? Effect.andThen(unjoined, left) : (unjoined ?? left)
 }
 
 /** Executes the work of the present state, and returns its transition. */

@@ -14,6 +14,7 @@ import type { Perform, Visit } from "../model.ts"
 import { invalidResult, isUsable, valueFor } from "../result.ts"
 import { contextOfRun, inOwnFiber } from "../run/ownFiber.ts"
 import { dieOf } from "../time.ts"
+import { noteJoin } from "../signals/unjoined.ts"
 import { BranchEvents } from "./BranchEvents.ts"
 import { BranchWork, beginPlain } from "./branchWork.ts"
 import { Fibers, type Supervisor } from "./Fibers.ts"
@@ -318,6 +319,7 @@ export class FanOut implements Supervisor<Task> {
     this.deadline?.end()
     if (fatal.reasons.length > 0) return Effect.failCause(fatal)
     if (this.decision === "fail") return Effect.failCause(tally.rule.failure(tally))
+    if (plan.listens) noteJoin(visit.runtime)
     const results = tally.rule.results(tally, this.branches)
     const joined = withResults(plan.join, visit, { results }, results)
     if (isExit(joined)) return joined

@@ -232,6 +232,10 @@ export class VisitParts implements PartJournal {
     return keys.length === 0 ? undefined : this.undo(keys, Cause.interrupt())
   }
 
+  get earlierBranches(): Iterable<string> {
+    return this.earlier.keys()
+  }
+
   earlierValueOf(branch: Named): Option.Option<unknown> {
     const part = this.earlier.size === 0 ? undefined : this.earlier.get(branch.name)
     return part === undefined ? Option.none() : Option.some(this.host.code.parts.valueOf(part))

@@ -1,0 +1,57 @@
+/** Signals that branches have taken in a state which ends without its join. Unless a branch has a compensation, no code sees them. */
+import { Array, Effect, Predicate } from "effect"
+import { visible } from "../../base/visible.ts"
+import { count } from "../../base/words.ts"
+import type { BranchWork, Work } from "../../graph/Spec.ts"
+import type { Run } from "../model.ts"
+import type { Around } from "../policies.ts"
+import { Parked } from "../waits/notes.ts"
+import { attribute } from "../watch/attributeNames.ts"
+
+/** Number of the last visit of each run that needs no warning any more. */
+const settled = new WeakMap<Run, number>()
+
+export const noteJoin = (run: Run): void => void settled.set(run, run.keys.seq)
+
+/** Returns the signal that a branch without a compensation waits for, if any. */
+const signalOf = (work: Work | undefined, branch: string): ReadonlyArray<string> => {
+  if (work?._tag === "forEach") return work.compensation === undefined ? awaitedBy(work.each) : []
+  return work?._tag === "split" && !Object.hasOwn(work.compensations, branch) ? awaitedBy(work.branches[branch]) : []
+}
+
+const awaitedBy = (branch: BranchWork | undefined): ReadonlyArray<string> =>
+  Predicate.isTagged(branch, "signal") && typeof branch !== "function" ? [branch.signal] : []
+
+export const mayLoseSignals = (work: Work): boolean =>
+  (work._tag === "split" ? Object.keys(work.branches) : [""]).some((branch) => signalOf(work, branch).length > 0)
+
+/** Logs the signals of completed branches, without their payloads; `undefined` if there are none. */
+export const warnOfUnjoined = (
+  { id, state, workflow }: Pick<Run, "id" | "state" | "workflow">,
+  work: Work | undefined,
+  branches: Iterable<string>
+): Effect.Effect<void> | undefined => {
+  const signals = [...new Set(branches)].flatMap((branch) => signalOf(work, branch))
+  if (signals.length === 0) return undefined
+  const names = Array.dedupe(signals.map((name) => `'${visible(name)}'`)).join(", ")
+  const warning = `State '${state}' of run '${visible(id)}' (workflow '${workflow}') has ended without its join, and has not used ${count(signals.length, "signal")} that its branches had taken: ${names}. Check what the senders still expect, or give the branches a compensation`
+  return Effect.annotateLogs(Effect.logWarning(warning), { [attribute.workflow]: workflow, [attribute.runId]: id })
+}
+
+/** The same for the present visit of a run, at its end. */
+export const unjoinedOf = (run: Run): Effect.Effect<void> | undefined => {
+  const branches = [...run.signals.ofBranches.keys(), ...(run.journal?.parts.earlierBranches ?? [])]
+  if (branches.length === 0 || settled.get(run) === run.keys.seq) return undefined
+  settled.set(run, run.keys.seq)
+  return warnOfUnjoined(run, run.machine.specs.get(run.state)?.work, branches)
+}
+
+/** Surrounds the policies of a state, which may choose its transition in place of the join. */
+export const reportingUnjoined = (work: Work, perform: Around): Around =>
+  mayLoseSignals(work)
+    ? (visit) =>
+        Effect.tap(
+          perform(visit),
+          (result) => (result instanceof Parked ? undefined : unjoinedOf(visit.runtime)) ?? Effect.void
+        )
+    : perform

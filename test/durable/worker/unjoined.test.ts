@@ -1,0 +1,59 @@
+/** An order is paid, and its state ends before the approval. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Logger, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+
+class Order extends Workflow.define("Order")
+  .signal("Paid", Schema.Int)
+  .signal("Approved")
+  .failure(Schema.Unknown)
+  .state("Await", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Await") {}
+
+const split = Order.split("Await", { paid: Workflow.signal("Paid"), approved: Workflow.signal("Approved") })
+const both = split.join(Join.all, ({ to }) => to.Done())
+const refunds: Array<number> = []
+
+const orders: Record<string, Workflow.Workflow<typeof Order, unknown, never>> = {
+  timer: Order.implement({ Await: both.after("1 hour", ({ to }) => to.Done()) }),
+  catch: Order.implement({ Await: both.timeout("1 hour").catch(({ to }) => to.Done()) }),
+  failure: Order.implement({ Await: both.timeout("1 hour") }),
+  cancellation: Order.implement({ Await: both }),
+  items: Order.implement({
+    Await: Order.forEach("Await", () => [1, 2], Workflow.signal("Paid"))
+      .join(Join.all, ({ to }) => to.Done())
+      .after("1 hour", ({ to }) => to.Done())
+  }),
+  join: Order.implement({
+    Await: split.join(Join.allSettled({ within: "1 hour" }), ({ to }) => to.Done()).timeout("1 day")
+  }),
+  compensation: Order.implement({
+    Await: split
+      .compensate({ paid: ({ value }) => Effect.sync(() => void refunds.push(value)) })
+      .join(Join.all, ({ to }) => to.Done())
+      .after("1 hour", ({ to }) => to.Done())
+  })
+}
+
+describe.each([true, false])("durable: %s", (isDurable) => {
+  it.effect.each(Object.entries(orders))("warns unless code has seen the signal: %s", ([end, order]) => {
+    const lines: Array<string> = []
+    const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+    const live = isDurable ? Layer.provide(Durable.layer(order), MemoryJournal.layer) : Workflow.layer(order)
+    return Effect.gen(function* () {
+      const run = yield* Effect.forkChild(Order.run(undefined, { id: "o" }))
+      yield* TestClock.adjust("1 minute")
+      yield* Order.signal("o", "Paid", 5)
+      yield* TestClock.adjust("2 hours")
+      if (end === "cancellation") yield* isDurable ? Durable.cancel(Order, "o") : Fiber.interrupt(run)
+      yield* TestClock.adjust("1 minute")
+      const warnings = lines.filter((line) => line.includes("1 signal that its branches had taken: 'Paid'"))
+      expect(warnings).toHaveLength(end === "join" || end === "compensation" ? 0 : 1)
+      expect(refunds.splice(0)).toEqual(end === "compensation" ? [5] : [])
+    }).pipe(Effect.provide(Layer.provideMerge(live, logger)))
+  })
+})
