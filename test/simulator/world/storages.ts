@@ -1,8 +1,7 @@
 /** Where the runs of a life are kept. A database is opened for the first life that needs it, and serves all later ones. */
 import { join } from "node:path"
-import { setTimeout } from "node:timers/promises"
 import { PgClient } from "@effect/sql-pg"
-import { Context, Effect, Layer, Redacted, Scope } from "effect"
+import { Clock, Context, Effect, Layer, Redacted, Scope } from "effect"
 import { SqlClient } from "effect/sql"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
@@ -57,12 +56,9 @@ const postgres = Effect.gen(function* () {
   const journals = (yield* Effect.forEach(slots, open)).map(Context.get(Durable.Journal))
   // Workers would call this function when a notification arrives, and virtual time does not wait for that.
   const look = sql<{ is_left: boolean }>`select sluice.sluice_look() as is_left`
-  const settle = Effect.repeat(
-    Effect.andThen(
-      Effect.promise(() => setTimeout(10)),
-      look
-    ),
-    { while: ([row]) => row!.is_left, times: 500 }
+  // `repeat` sleeps, and virtual time stands during a query.
+  const settle = Effect.repeat(Effect.delay(look, 10), { while: ([row]) => row!.is_left, times: 500 }).pipe(
+    Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
   )
   return { journals, database: { sql, isExclusive: false, settle: Effect.asVoid(Effect.orDie(settle)) } }
 })
