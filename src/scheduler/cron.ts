@@ -52,8 +52,17 @@ export const cronTimetable = ({
   }
   const times: Cron.Cron = Cron.parseUnsafe(days, zone.value, options)
   const date = (millis: number) => DateTime.makeZonedUnsafe(millis, { timeZone: zone.value })
+  const offsetAt = (millis: number) => DateTime.zonedOffset(date(millis))
+  /** Returns the next tick that was moved out of a gap just before an instant. Effect only searches later local times. */
+  const movedAfter = (millis: number): number | undefined => {
+    const former = offsetAt(millis - longestGap)
+    const gap = offsetAt(millis) - former
+    const tick = gap > 0 ? nextOf(Cron.parseUnsafe(days, DateTime.zoneMakeOffset(former)), millis) : undefined
+    return tick !== undefined && tick - gap < millis && offsetAt(tick - gap) === former ? tick : undefined
+  }
   const after = (millis: number): number | undefined => {
-    const next = nextOf(times, millis)
+    const regular = nextOf(times, millis)
+    const next = regular === undefined ? undefined : Math.min(regular, movedAfter(millis) ?? regular)
     if (next === undefined || !isLastDay) return next
     const day = date(next)
     const isLast = DateTime.getPart(DateTime.add(day, { days: 1 }), "day") === 1
@@ -73,6 +82,9 @@ const isOffset = (text: string, millis: number): boolean =>
   /^(GMT)?[+-]\d\d:?[0-5]\d$/.test(text) && millis >= -12 * hour && millis <= 14 * hour
 
 const hour = 3_600_000
+
+/** Longest time by which clocks go forward for daylight saving. */
+const longestGap = 2 * hour
 
 const explainParseError = ({ input, message }: Cron.CronParseError, text: string): string =>
   input === undefined || input === text ? message : `${message}, not '${input}'`

@@ -31,6 +31,20 @@ const localDates = (ticks: ReadonlyArray<DateTime.DateTime>) => new Set(ticks.ma
 const onDays = (ticks: ReadonlyArray<DateTime.DateTime>, ...days: ReadonlyArray<string>) =>
   ticks.map(DateTime.formatIso).filter((time) => days.includes(time.slice(0, 10)))
 
+describe("a cron text in Berlin, on the night the clocks go forward", () => {
+  it.effect.each([
+    ["30 2 * * *", "01:10", ["01:30"]],
+    ["30 2 * * *", "01:40", []],
+    ["0,20,40 2 * * *", "00:00", ["01:00", "01:20", "01:40"]],
+    ["0,30 2,3 * * *", "00:00", ["01:00", "01:30"]],
+    ["0 3 * * *", "00:00", ["01:00"]]
+  ] as const)("%s has each moved tick once, from %s UTC", ([text, from, times]) =>
+    Effect.map(daysInBerlin(Scheduler.cron(text, "Europe/Berlin"), 1, `2026-03-29T${from}:00Z`), ({ ticks }) =>
+      expect(onDays(ticks, "2026-03-29").map((time) => time.slice(11, 16))).toEqual(times)
+    )
+  )
+})
+
 describe("a cron text in Berlin, on the night the clocks go back", () => {
   it.effect.each([
     { onDstOverlap: undefined, ticks: ["23:30", "00:00", "00:30", "02:00", "02:30"] },
