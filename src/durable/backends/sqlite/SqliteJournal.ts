@@ -19,6 +19,7 @@ import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { areAlike, type Codecs, codecProblems, encoded } from "../../journal/encodedJournal.ts"
 import { Journal } from "../../journal/Journal.ts"
 import type { SqliteOptions } from "../journalOptions.ts"
+import { outlasting } from "../outlasting.ts"
 import { transactionIn } from "./ClientConnection.ts"
 import { attempt } from "./connection.ts"
 import { Database } from "./Database.ts"
@@ -102,7 +103,7 @@ const make = (
     const join = <A>(write: (rules: Rules) => A, otherwise: Effect.Effect<A, JournalUnavailable>) =>
       Effect.withFiber<A, JournalUnavailable>((fiber) => {
         const transaction = transactionIn(fiber.context, filename)
-        if (transaction === undefined) return otherwise
+        if (transaction === undefined) return outlasting(otherwise, notifyOwners)
         transaction.afterCommit(turns.held === undefined ? ring : notifyOwners)
         return attempt(filename, () => write(transaction.rules))
       })
