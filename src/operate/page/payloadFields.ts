@@ -13,7 +13,8 @@ import { type Html, html, typed } from "./html.ts"
 interface Field {
   readonly property: string | undefined
   readonly kind: "text" | "secret" | "number" | "yes or no" | "choice" | "JSON"
-  readonly choices: ReadonlyArray<string>
+  /** Literals that the field accepts, beside the values of its kind. */
+  readonly choices: ReadonlyArray<SchemaAST.LiteralValue>
   /** Meaning of an empty field; `undefined` if the field must not be empty. */
   readonly empty: "no key" | "null" | undefined
 }
@@ -66,7 +67,7 @@ const jsonOf = (schema: Schema.Codec<unknown, unknown>): SchemaAST.AST =>
 const fieldOf = (property: string | undefined, ast: SchemaAST.AST, isSecret: boolean): Field => {
   const all = membersOf(ast)
   const members = all.filter((member) => !SchemaAST.isNull(member))
-  const choices = members.filter(SchemaAST.isLiteral).map(({ literal }) => String(literal))
+  const choices = members.filter(SchemaAST.isLiteral).map(({ literal }) => literal)
   const others = members.filter((member) => !SchemaAST.isLiteral(member))
   const is = (guard: (ast: SchemaAST.AST) => boolean) => others.length === 1 && others.every(guard)
   const kind = (): Field["kind"] => {
@@ -107,7 +108,7 @@ const partOf = ({ property }: Field, payload: unknown): unknown => {
 
 const isHidden = (part: unknown): boolean => part !== undefined && JSON.stringify(part).includes(hidden)
 
-/** Reads a payload from a form, or returns its problems. If the field of a hidden value is empty, the value from `present` stays. */
+/** Reads a payload from a form, or returns its problems. An unchanged field keeps its value from `present`, even a hidden one. */
 export const readPayload = (
   given: PayloadReceiver,
   form: URLSearchParams,
@@ -117,7 +118,7 @@ export const readPayload = (
   const values = fields.flatMap((field) => {
     const before = partOf(field, present?.stored)
     const text = linesOf(form.get(nameOf(field)) ?? "", before)
-    const isUnchanged = text === "" && isHidden(partOf(field, present?.shown))
+    const isUnchanged = before !== undefined && text === textOf(field, partOf(field, present?.shown))
     const read = isUnchanged ? [before] : valueOf(field, text)
     return read.map((value) => [field, value] as const)
   })
@@ -156,12 +157,13 @@ const linesOf = (text: string, before: unknown): string => {
 /** Returns the value for the text in a field, if there is one. An invalid text stays a text, so that the schema can say what it expects. */
 const valueOf = ({ choices, empty, kind }: Field, text: string): ReadonlyArray<unknown> => {
   if (text === "" && empty !== undefined) return empty === "null" ? [null] : []
+  const chosen = choices.find((choice) => linesOf(text, choice) === String(choice))
+  if (chosen !== undefined) return [chosen]
   switch (kind) {
     case "text":
     case "secret":
-      return [text]
     case "choice":
-      return [choices.find((choice) => linesOf(text, choice) === choice) ?? text]
+      return [text]
     case "yes or no":
       return [text === "yes"]
     case "number":
@@ -183,7 +185,7 @@ export const filledWith = (given: PayloadReceiver, present: Present | undefined)
 
 const textOf = ({ kind }: Field, part: unknown): string => {
   if (part === undefined || part === null || isHidden(part)) return ""
-  if (kind === "yes or no") return part === true ? "yes" : "no"
+  if (kind === "yes or no" && typeof part === "boolean") return part ? "yes" : "no"
   return kind === "JSON" ? JSON.stringify(part, null, 2) : String(part)
 }
 
@@ -219,9 +221,9 @@ const drawField = ({ choices, empty, kind }: Field, attributes: Html, text: stri
     case "number":
       return html`<input ${attributes} value="${typed(text)}" inputmode="decimal" autocomplete="off">`
     case "yes or no":
-      return options(["no", "yes"])
+      return options(["no", "yes", ...choices.map(String)])
     case "choice":
-      return options(choices)
+      return options(choices.map(String))
   }
 }
 

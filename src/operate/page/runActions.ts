@@ -1,7 +1,9 @@
 /** Actions on a run from its page: forms that first say what will happen, and their results. */
 import { Effect, Result } from "effect"
 import type { NotWaiting, RunIdInUse } from "../../core/base/Errors.ts"
+import { hash } from "../../core/base/hash.ts"
 import { isEnded } from "../../core/base/status.ts"
+import { makeRunId } from "../../core/engine/keys/runId.ts"
 import type { GraphPlace } from "../../core/graph/Graph.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { CompletedStep, Run } from "../../durable/client/DurableRun.ts"
@@ -46,13 +48,19 @@ export const act = (
     case "resolve":
       return done(Durable.resolve(workflow, id, value("why")))
     case "fork": {
-      const options = { from: Number(value("from")), id: value("id") || undefined }
-      return Effect.map(Durable.fork(workflow, id, options), (id) => Result.succeed({ id }))
+      const options = { from: Number(value("from")), id: value("id") || value("once") || undefined }
+      return Durable.fork(workflow, id, options).pipe(
+        Effect.catchTag("RunIdInUse", (error) => (value("id") ? Effect.fail(error) : Effect.succeed(error.runId))),
+        Effect.map((id) => Result.succeed({ id }))
+      )
     }
     default:
       return Effect.succeed(Result.succeed({ id }))
   }
 }
+
+/** Draws the id of a form. A double click or a reload sends the form again, which must not repeat its action. */
+const drawOnce = (): Html => html`<input type="hidden" name="once" value="${makeRunId()}">`
 
 const sendSignal = (
   workflow: Served,
@@ -60,8 +68,10 @@ const sendSignal = (
   form: URLSearchParams
 ): Asking<Result.Result<Done, Filled>, NotDone> => {
   const signal = workflow.graph.signals.find(({ name }) => name === form.get("signal"))
+  // After the Back button, the same form may have another payload.
+  const once = form.has("once") ? `${form.get("once")}/${hash(String(form))}` : undefined
   return withPayload(signal, id, form, (name, payload) =>
-    Effect.map(unlessEnded(workflow, id, Durable.signal(workflow, id, { signal: name, payload })), (reply) =>
+    Effect.map(unlessEnded(workflow, id, Durable.signal(workflow, id, { signal: name, payload, id: once })), (reply) =>
       // A reply without a payload only confirms that the run has accepted the signal.
       signal?.reply === undefined || reply === undefined ? { id } : { id, reply: maskedWriter(signal.reply)(reply) }
     )
@@ -141,7 +151,7 @@ export const drawForms = (
 ${signals.map((signal, index) => {
   const isOpen = refused === undefined ? index === 0 : refusedSignal === signal.name
   return html`<details name="signal" id="signal-${index}"${isOpen && html` open`}><summary>Send ${signal.name}</summary>
-<form method="post"><input type="hidden" name="signal" value="${typed(signal.name)}">
+<form method="post"><input type="hidden" name="signal" value="${typed(signal.name)}">${drawOnce()}
 ${drawFields(signal, isOpen ? refused : undefined)}
 <button class="primary" name="do" value="signal">Send ${signal.name}</button></form></details>`
 })}
@@ -217,7 +227,7 @@ export const forkForm = (seq: number): Html =>
     "Fork",
     html`<p>A new run starts from step ${seq}, with the payload and the store of that time. This run does not change.</p>
 <p class="warning"><b>The work from this step on is done again, under new idempotency keys.</b> External services take it for new work: a payment that this run has made is made a second time.</p>
-<input type="hidden" name="from" value="${seq}">
+<input type="hidden" name="from" value="${seq}">${drawOnce()}
 <label for="fork-${seq}-id">Id of the new run <span class="soft">optional</span></label><input id="fork-${seq}-id" name="id" autocomplete="off">`,
     { id: `fork-${seq}` }
   )

@@ -43,11 +43,19 @@ const update = async () => {
   document.title = latest.title
 }
 
+/** Each load gives the forms new ids, which is no change. */
+const withoutIds = (part) => {
+  const copy = part.cloneNode(true)
+  for (const field of copy.querySelectorAll("[name=once]")) field.remove()
+  return copy
+}
+
 const show = () => {
   for (const [id, last] of parts) {
     const part = document.getElementById(id)
     const next = latest.getElementById(id)
-    if (latest === document || part === null || next === null || next.isEqualNode(last) || isBusy(part)) continue
+    if (latest === document || part === null || next === null || isBusy(part)) continue
+    if (withoutIds(next).isEqualNode(withoutIds(last))) continue
     parts.set(id, next)
     replace(part, next)
   }
