@@ -119,6 +119,11 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
     const visits = new Map<number, EarlierVisit>()
     const doubted = new Set<EarlierVisit>()
     const handlerOf = (state: string): GraphWork | undefined => JSON.parse(handlers.get(state) ?? "null") ?? undefined
+    // Only `resolve` gives this status to a run in a state. Without a rollback, nothing has stored which steps the run had.
+    const isUndoneByHand =
+      run.status === "undone" &&
+      handlerOf(placeOf(client, present)) !== undefined &&
+      (last?.from ?? present.seq) === present.seq
     const isLost = deletedStates(client, all).some((state) => mayRepeatWork(handlerOf(state)))
     let doubt = isLost ? "some of its visits were deleted" : undefined
     for (const [index, visit] of all.entries()) {
@@ -131,6 +136,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
       const compensated = compensatedOf(handler)
       let undone = last?.undone?.[seq]
       if (seq < present.seq && journal.over === undefined) undone = [...(undone ?? []), ...compensated]
+      else if (seq < present.seq && isUndoneByHand) undone = compensatedOf(handler, placeOf(client, all[index + 1]!))
       else if (seq < present.seq && last !== undefined && last.undone === undefined && last.from <= seq) {
         // An earlier release has rolled the run back. Only the compensations of the code say what it has undone.
         undone = compensatedOf(handler, placeOf(client, all[index + 1]!))

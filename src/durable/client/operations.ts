@@ -16,7 +16,7 @@ import { overOf } from "../encoding/overPart.ts"
 import { behindEntry, lastVisitTo } from "../encoding/signalsBehind.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
 import type { Change, LoadedRun, Message, Part, StatusRecord, Step } from "../journal/Journal.ts"
-import { plannedStart, unblocked, undecidedOf } from "../journal/runStatus.ts"
+import { notesOfRetry, unblocked, undecidedOf } from "../journal/runStatus.ts"
 import { hasGivenUpId } from "../journal/starts.ts"
 import { readGeneration } from "../versions/completedParts.ts"
 import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
@@ -25,6 +25,7 @@ import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
 import { Door } from "./Door.ts"
 import { forAnotherRun, forSameRun, keysOfSignals } from "./earlierStore.ts"
+import { describeDetached, refuseIfReplaced } from "./formerCallees.ts"
 import { liftedCancellations, visitsOfRetry } from "./keptKeys.ts"
 import {
   addedStepsOf,
@@ -136,11 +137,8 @@ const retryHere = (
     const undecided = undecidedOf(run)
     if (entry === undefined) {
       if (run.status === "blocked" && undecided === undefined) return { standing: unblocked(run, now) }
-      // With these notes, a run of a queue takes no slot before its date.
-      if (plannedStart(run) !== undefined) return { standing: going(now, { notes: run.notes }) }
-      const notes = run.notes && JSON.stringify({ ...readNotes(run.notes), undecided: undefined, endedAt: run.since })
       const cells = undecided?.key === undefined ? liftedCancellations(client, run) : asUnwritten(run, undecided.key)
-      return { cells, standing: going(now, { notes }) }
+      return { cells, standing: going(now, { notes: notesOfRetry(run) }) }
     }
     const { payload, state: place } = entry
     const { codecs, graph, migrations } = client
@@ -320,6 +318,7 @@ export const fork = (
     const copied = { workflow, version, input, compensationTimeout, tags, queue, priority, place, payload, cells: all }
     const origin = originOf(newId)
     const own = { id: newId, origin, startedAt: now, deadline: undefined, caller: undefined, trace: undefined }
+    const skipped = yield* describeSkipped(client, run, from, `its fork '${newId}'`)
     const door = new Door()
     door.checkId(newId)
     const { isNew } = yield* door.pass(
@@ -327,10 +326,23 @@ export const fork = (
       () => client.create({ ...copied, ...own }, now)
     )
     if (!isNew) yield* new RunIdInUse({ workflow, runId: newId })
+    if (skipped !== undefined) yield* Effect.logWarning(skipped)
     if (run.status === "failed" && (yield* isOwing(client, run)))
       yield* Effect.logWarning(
         `Run '${id}' of workflow '${workflow}' still has steps to undo, which its fork '${newId}' does not undo. Use \`undoAgain\` or \`resolve\` for '${id}'`
       )
+  })
+
+/** Returns a warning if a run continues after an undone step. An order would be shipped although its charge was refunded. */
+const describeSkipped = ({ graph, journal }: Client, run: LoadedRun, target: number | string, subject: string) =>
+  Effect.gen(function* () {
+    const first = firstUndone(run)
+    if (first === run.visit.seq || graph.places.some(({ name, rollback }) => rollback && name === target))
+      return undefined
+    if ((typeof target === "number" ? target : yield* lastVisitTo(journal, run, target)) <= first) return undefined
+    const [undone] = yield* journal.visits(run.key, first, 1)
+    if (undone === undefined || undone.place === target) return undefined
+    return `Run '${run.id}' of workflow '${run.workflow}' has undone its step in state '${undone.place}', and ${subject} continues after that step without repeating it. If that work is needed, do it by hand`
   })
 
 /** Reads an earlier visit of a run and the store of that time, in the present version of the run. */
@@ -396,10 +408,19 @@ const revise = (
       const needs = "a signal has started another run with its id. Use `fork` to continue from one of its steps"
       return yield* new RunNotReady({ workflow: run.workflow, runId: id, status: run.status, needs })
     }
+    const isRetry = changed?.standing.status === "running" && isEnded(run.status)
+    if (isRetry) yield* refuseIfReplaced(client.journal, run)
+    const warnings = [
+      isRetry && (yield* describeDetached(client.journal, run)),
+      changed?.next && (yield* describeSkipped(client, run, changed.to ?? changed.next.place, "it"))
+    ]
     const behind = changed?.next && (yield* entriesBehind(client, run, action, changed.to ?? changed.next.place))
     const cells = { ...changed?.cells, ...behind, ...cellOf(action, yield* Operator, now) }
     const change = changed && { ...Struct.omit(changed, ["to"]), ...longer, cells, run: run.key, seq: run.visit.seq }
-    if (change !== undefined && (yield* client.journal.revise(change, from))) return client.wake(now)
+    if (change !== undefined && (yield* client.journal.revise(change, from))) {
+      for (const warning of warnings) if (warning) yield* Effect.logWarning(warning)
+      return client.wake(now)
+    }
     const { status, workflow } = yield* client.find(id, true)
     const noMigration = `the code has no migration from version ${run.version}`
     return yield* new RunNotReady({

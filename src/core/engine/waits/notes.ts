@@ -100,6 +100,8 @@ export interface NotesData {
   readonly isCancelled?: true | undefined
   /** Present if a callee was cancelled, and has ended as `failed` because of a compensation. */
   readonly wasCancelled?: true | undefined
+  /** Present if a callee was terminated only because its caller was. That caller may continue it, or undo it. */
+  readonly endedWithCaller?: true | undefined
   /** Present if an operator has ordered the rollback by `undoAgain`. */
   readonly isOrdered?: true | undefined
   /** Present if the run was being undone when it was blocked, with the reason of the rollback. */

@@ -293,10 +293,13 @@ export class Execution implements RunJournal {
     const reason = this.host.code.codecs.cause.encode(exit.cause)
     const wasCancelled = this.stop.isToEnd && isCallee(this.loaded) && exit.cause.reasons.some(isCompensationFailed)
     const { notesOfEnd } = this.visit
-    const notes = wasCancelled
-      ? JSON.stringify({ ...readNotes(notesOfEnd), wasCancelled } satisfies NotesData)
-      : notesOfEnd
-    const ended = this.write({ standing: this.standing(status, { reason, notes }), taken: this.inbox.commands })
+    const isTerminated = status === "cancelled" && stopped === "terminated"
+    const endedWithCaller = isTerminated && !this.inbox.isEndedByOperator
+    const how = wasCancelled ? { wasCancelled } : endedWithCaller && { endedWithCaller }
+    const notes = how ? JSON.stringify({ ...readNotes(notesOfEnd), ...how } satisfies NotesData) : notesOfEnd
+    // No rollback has written these steps, and one may follow a retry.
+    const parts = isTerminated ? this.parts.writeCompleted() : undefined
+    const ended = this.write({ standing: this.standing(status, { reason, notes }), taken: this.inbox.commands, parts })
     return status === "failed" ? Effect.andThen(ended, reportFailed(this.run, exit.cause)) : ended
   }
 

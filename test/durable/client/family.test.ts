@@ -1,0 +1,196 @@
+/** An operator steers a parent and its children, one after the other. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { Handler, ServiceOf } from "sluice/types"
+import { passing } from "../../support/processes.ts"
+import { Bank } from "../Bank.ts"
+import { type DurableHost, durableHosts, serve } from "../hosts.ts"
+
+const define = <const Name extends string>(name: Name) =>
+  Workflow.define(name)
+    .failure(Schema.Unknown)
+    .state("Pay", Schema.Void, ["Ship"])
+    .state("Ship", Schema.Void, ["Done"])
+    .exit("Done")
+
+class Order extends define("Order").start("Pay") {}
+class Agent extends define("Agent").start("Pay") {}
+class Parcel extends define("Parcel").start("Pay") {}
+
+type Ship = Handler<typeof Order, "Ship", "Done", unknown, ServiceOf<typeof Parcel> | ServiceOf<typeof Agent>>
+type Operation = Effect.Effect<unknown, unknown, ServiceOf<typeof Order> | ServiceOf<typeof Parcel>>
+
+const nothing = () => undefined
+const call = Order.task("Ship", Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() }))
+const each = Order.forEach("Ship", () => ["a"], Workflow.call(Parcel, nothing))
+const all = each.join(Join.all, ({ to }) => to.Done())
+const indirect = Order.task("Ship", Workflow.call(Agent, nothing, { Done: ({ to }) => to.Done() }))
+const calls: ReadonlyArray<readonly [what: string, once: Ship, twice: Ship]> = [
+  ["a child", call, call.retry({ times: 1 })],
+  ["an item", all, all.retry({ times: 1 })],
+  ["a grandchild", indirect, indirect.retry({ times: 1 })]
+]
+
+/** Starts the order "o", and begins a scenario after a minute. A parcel pays, and after an hour fails if the bank is down. */
+const play = (
+  host: DurableHost,
+  Ship: Ship,
+  scenario: (bank: Bank, logs: ReadonlyArray<string>, keys: ReadonlyArray<string>) => Generator<Operation, void, never>,
+  rollback = true
+) =>
+  Effect.gen(function* () {
+    const bank = new Bank()
+    const logs: Array<string> = []
+    const keys: Array<string> = []
+    const parcel = Parcel.implement(
+      {
+        Pay: Parcel.task("Pay", (context) => {
+          keys.push(context.run.idempotencyKey)
+          return Effect.as(bank.pay("postage", context), context.to.Ship.after("1 hour"))
+        }).compensate({ Ship: bank.refund }),
+        Ship: ({ to }) => (bank.isDown ? Effect.fail("down") : Effect.succeed(to.Done()))
+      },
+      { rollback: () => rollback }
+    )
+    const agent = Agent.implement({
+      Pay: ({ to }) => to.Ship(),
+      Ship: Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() })
+    })
+    const Pay = Order.task("Pay", (context) => Effect.as(bank.pay("goods", context), context.to.Ship())).compensate({
+      Ship: bank.refund
+    })
+    const children = Layer.provideMerge(Durable.layer(agent), Durable.layer(parcel))
+    const journal = yield* serve(host, Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), children))
+    const logger = Logger.layer([Logger.make(({ message }) => logs.push(String(message)))])
+    yield* Durable.start(Order, undefined, { id: "o" }).pipe(
+      Effect.andThen(Effect.sleep("1 minute")),
+      Effect.andThen(Effect.gen(() => scenario(bank, logs, keys))),
+      Effect.provide(Layer.provide(Layer.mergeAll(Durable.client(Order), Durable.client(Parcel), logger), journal))
+    )
+  }).pipe(passing)
+
+const ended = Effect.exit(Durable.wait(Order, "o"))
+const terminated = Effect.andThen(Durable.cancel(Order, "o", { compensate: false }), ended)
+const retried = Effect.andThen(Durable.retry(Order, "o"), ended)
+const firstParcel = Effect.map(Durable.list(Parcel), (runs) => runs.at(-1)!.id)
+const isRefused = Effect.gen(function* () {
+  const { message } = yield* Effect.flip(Durable.retry(Parcel, yield* firstParcel))
+  assert.include(message, "run 'o' of workflow 'Order' has repeated")
+})
+
+describe.each(durableHosts)("an order that was cancelled without compensation, in %s", (host) => {
+  it.effect.each(calls)("continues %s after a retry", ([, Ship]) =>
+    play(host, Ship, function* (bank) {
+      bank.isDown = false
+      yield* terminated
+      yield* retried
+      bank.check("goods", "postage")
+      assert.deepStrictEqual(
+        (yield* Durable.list(Parcel)).map(({ status }) => status),
+        ["done"]
+      )
+    })
+  )
+
+  it.effect.each(calls)("undoes %s in a later rollback", ([, Ship]) =>
+    play(host, Ship, function* (bank) {
+      yield* terminated
+      yield* Durable.retry(Order, "o", { visit: 1 })
+      yield* ended
+      bank.check()
+    })
+  )
+
+  it.effect("does not continue a child that the operator has cancelled", () =>
+    play(host, call, function* () {
+      yield* Durable.pause(Order, "o")
+      yield* Durable.cancel(Parcel, yield* firstParcel, { compensate: false })
+      yield* terminated
+      yield* retried
+      assert.include((yield* Durable.get(Order, "o")).reason, "RunCancelled")
+    })
+  )
+})
+
+describe.each(calls)("the retry of %s", (_, Ship, twice) => {
+  it.effect.each<readonly [string, Operation]>([
+    ["no option", Durable.retry(Order, "o")],
+    ["`visit`", Durable.retry(Order, "o", { visit: 0 })],
+    ["`from`", Durable.retry(Order, "o", { from: { Ship: undefined } })]
+  ])("is refused after that of the order with %s", ([, retry]) =>
+    play("one process", Ship, function* (bank) {
+      yield* ended
+      bank.isDown = false
+      yield* retry
+      yield* ended
+      yield* isRefused
+    })
+  )
+
+  it.effect("is refused during and after a further attempt", () =>
+    play("one process", twice, function* () {
+      yield* Effect.delay(isRefused, "1 hour")
+      yield* ended
+      yield* isRefused
+    })
+  )
+
+  it.effect("warns before that of the order, which then pays once", () =>
+    play("one process", Ship, function* (bank, logs) {
+      yield* ended
+      bank.isDown = false
+      yield* Durable.retry(Parcel, yield* firstParcel)
+      assert.include(logs.join(), "continues without its parent")
+      yield* retried
+      bank.check("goods", "postage")
+    })
+  )
+})
+
+it.effect.each<readonly [string, Operation, boolean]>([
+  ["`from` after it", Durable.retry(Order, "o", { from: { Ship: undefined } }), true],
+  ["`visit` after it", Durable.retry(Order, "o", { visit: 1 }), true],
+  ["a fork after it", Durable.fork(Order, "o", { from: 1 }), true],
+  ["`from` with it", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
+  ["a plain retry", Durable.retry(Order, "o"), false]
+])("a warning names an undone step only if it is skipped: %s", ([, operation, warns]) =>
+  play("one process", call, function* (_, logs) {
+    yield* ended
+    yield* operation
+    assert.strictEqual(logs.join().includes("has undone its step in state 'Pay'"), warns)
+  })
+)
+
+it.effect("a step of a child that a person has undone gets a new key", () =>
+  play(
+    "one process",
+    call,
+    function* (bank, _, [workKey]) {
+      yield* ended
+      yield* bank.refund({ run: { workKey: workKey!, idempotencyKey: "by hand" } })
+      yield* Durable.resolve(Parcel, yield* firstParcel, "Refunded by hand")
+      yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+      bank.isDown = false
+      yield* retried
+      bank.check("goods", "postage")
+    },
+    false
+  )
+)
+
+it.effect("a success during a cancellation without compensation is undone by a later rollback", () => {
+  const bank = new Bank()
+  const Ship = Order.task("Ship", (context) =>
+    bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
+  ).compensate({ Done: bank.refund }, { uninterruptible: true })
+  bank.isDown = false
+  return play("one process", Ship, function* () {
+    yield* terminated
+    bank.check("van")
+    bank.isDown = true
+    yield* retried
+    bank.check()
+  })
+})
