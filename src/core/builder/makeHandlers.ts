@@ -293,6 +293,8 @@ class HandlerImpl {
     cases: Readonly<Record<string, AnyFunction>>,
     { unfinished, ...options }: AnyUndoOptions = {}
   ): HandlerImpl {
+    const { definition, state } = this[HandlerTypes]
+    checkNamed(definition, state, cases, "target")
     return this.with({
       _tag: "compensate",
       cases: compensations(cases, options),
@@ -373,6 +375,7 @@ const makeSplit = (definition: unknown, state: string, work: UnjoinedSplit): obj
     return makeSplit(definition, state, { ...work, policies: { ...work.policies, ...around } })
   },
   compensate: (cases: Readonly<Record<string, AnyFunction>>, options?: AnyUndoOptions) => {
+    checkNamed(definition, state, cases, "branch")
     for (const name of Object.keys(cases)) {
       if (Object.hasOwn(work.compensations, name)) throw compensatedTwice(definition, state, `branch '${name}'`)
     }
@@ -426,6 +429,12 @@ const policiesOfBranch = (definition: unknown, state: string, what: string, poli
 }
 
 // The second compensation would replace the first.
+/** A function, as a forEach takes it, would be a record without any compensation. */
+const checkNamed = (definition: unknown, state: string, cases: object, by: "target" | "branch"): void => {
+  if (typeof cases === "function" && Object.keys(cases).length === 0)
+    throw refused(definition, state, `\`.compensate\` takes functions by ${by}: write \`{ <${by}>: undo }\``)
+}
+
 const compensatedTwice = (definition: unknown, state: string, what: string) =>
   refused(definition, state, `there are two compensations for ${what}: remove one`)
 
