@@ -181,6 +181,22 @@ const lives: Record<string, Life> = {
     ],
     faults: [{ step: "S1b", how: "after" }]
   },
+  "a child with another payload warns of the reminder of a step that was undone": {
+    steps: [
+      {
+        id: "S1",
+        child: {
+          steps: [
+            { id: "S1a", undo: true, receipt: true },
+            { id: "S1b", undo: true, unfinished: true, retry: "long", remind: true }
+          ]
+        },
+        retry: "long"
+      }
+    ],
+    noJournal: true,
+    faults: [{ step: "S1b", times: 99 }]
+  },
   "a child with another payload warns in a run without a journal": {
     steps: [{ id: "S1", child: { steps: [{ id: "S1a", undo: true, receipt: true }, { id: "S1b" }] }, retry: "long" }],
     noJournal: true,

@@ -95,6 +95,9 @@ export const useKinds = {
 /** Beginnings of the uses that have the fingerprints of items, by what names an item. Its name follows. */
 export const itemUses = { name: "named.", value: "value.", content: "item." } as const
 
+/** Name of the use with the largest number of items that an attempt of a forEach has had. */
+export const itemCount = "count"
+
 /** Beginning of the use that shows how a function `name` has named an item. The name and the fields that it has read follow, as JSON. */
 export const samplePrefix = "sample "
 

@@ -1,5 +1,5 @@
 /** Data that changes between a call and its effect, and failures that come together with an interruption. */
-import { Effect } from "effect"
+import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { describe, expect, it } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
@@ -34,6 +34,42 @@ describe("a payload that a later state changes", () => {
       field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
     )
     expect(received[0]).toBe(paid)
+  })
+
+  it.each<[number, (context: { readonly payload: Paid }) => string]>([
+    [0, ({ payload }) => payload.receipt],
+    [0, ({ payload: { receipt } }) => receipt],
+    [0, (context) => context.payload.receipt],
+    [1, ({ payload }) => payload.card.hold],
+    [1, ({ payload: { card } }) => card.hold],
+    [1, ({ payload: paid }) => paid.card.hold],
+    [1, (context) => ({ ...context }).payload.card.hold]
+  ])("has %i warnings for the compensation %s", async (count, undo) => {
+    const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
+    const order = Order.implement({
+      Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({ Ship: undo }),
+      Ship: ({ to }) => {
+        paid.card.hold = "h-2"
+        return to.Cancelled()
+      }
+    })
+    expect((await play(order.run())).warnings).toHaveLength(count)
+  })
+
+  it("is also reported for a branch, as its changed value is", async () => {
+    const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
+    const label = { id: "l-1" }
+    const order = Order.implement({
+      Pay: ({ to }) => to.Ship(paid),
+      Ship: Order.split("Ship", { label: () => label })
+        .compensate({ label: ({ payload, value }) => Effect.succeed(payload.receipt + value.id) })
+        .join(Join.all, ({ to }) => {
+          paid.receipt = "r-2"
+          label.id = "l-2"
+          return to.Cancelled()
+        })
+    })
+    expect((await play(order.run())).warnings).toEqual([expect.stringContaining("in `id`, `receipt`")])
   })
 })
 
@@ -76,4 +112,31 @@ it("undoes work before a catch, also if its failure has an interruption beside i
   await play(Job.implement({ Work: task.catch(({ to }) => to.Done(0)) }).run(0))
   await play(Job.implement({ Work: guarded.catch(({ to }) => to.Done(0)) }).run(0))
   expect(undone).toEqual(["branch", "unfinished", "guarded"])
+})
+
+it.each([true, false])("warns of a repeated child whose step was only partly undone: %s", async (paysOut) => {
+  class Sale extends Workflow.define("Sale")
+    .failure(Schema.Unknown)
+    .state("Reserve", Schema.Void, ["Pay"])
+    .state("Pay", Schema.String, ["Ship"])
+    .state("Ship", Schema.Void, ["Sold"])
+    .exit("Sold")
+    .start("Reserve") {}
+  let shipments = 0
+  const sale = Sale.implement({
+    Reserve: Sale.task("Reserve", ({ run, to }) => to.Pay(run.idempotencyKey)).compensate({ Pay: () => Effect.void }),
+    Pay: Sale.split("Pay", {
+      charge: ({ run }) => run.idempotencyKey,
+      payout: ({ run }) => paysOut && run.idempotencyKey
+    })
+      .compensate({ charge: () => Effect.void })
+      .join(Join.all, ({ to }) => to.Ship()),
+    Ship: ({ to }) => (++shipments === 1 ? Effect.fail("busy") : Effect.succeed(to.Sold()))
+  })
+  const Work = Job.task(
+    "Work",
+    Workflow.call(Sale, () => undefined, { Sold: ({ to }) => to.Done(0) })
+  ).retry({ times: 1 })
+  const { warnings } = await play(Effect.provide(Job.implement({ Work }).run(0), Workflow.layer(sale)))
+  expect(warnings).toEqual(paysOut ? [expect.stringContaining("has another payload")] : [])
 })

@@ -1,6 +1,6 @@
 /** The function `items`: what it returns in a second attempt, and what it can do with its context. */
 import { Readable } from "node:stream"
-import { Effect } from "effect"
+import { Effect, Stream } from "effect"
 import { Join, Workflow } from "sluice"
 import { describe, expect, it } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
@@ -45,6 +45,38 @@ describe("a forEach that is retried", () => {
     expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
   })
 
+  it("continues with a used source if it needs none of the earlier items", async () => {
+    const [rows, mirrors] = [numbers(), [1, 2].values()]
+    const commit = ({ attempt, to }: Workflow.Context<typeof Job, "Work">) =>
+      attempt === 1 ? Effect.fail("busy") : Effect.succeed(to.Done(attempt))
+    const all = Job.forEach(
+      "Work",
+      () => rows,
+      () => 1
+    ).join(Join.all, commit)
+    const any = Job.forEach(
+      "Work",
+      () => mirrors,
+      () => 1
+    ).join(Join.any, commit)
+    expect(await play(Job.implement({ Work: all.retry({ times: 1 }) }).run(0))).toEqual({ result: 2, warnings: [] })
+    expect(await play(Job.implement({ Work: any.retry({ times: 1 }) }).run(0))).toEqual({ result: 2, warnings: [] })
+  })
+
+  it.each([
+    ["up", 1],
+    ["down", 0]
+  ])("warns only if an item without a key has not failed: '%s' leaves", async (gone, count) => {
+    const Work = Job.forEach(
+      "Work",
+      ({ attempt }) => ["up", "down"].filter((host) => attempt === 1 || host !== gone),
+      ({ attempt, item }) => (attempt === 1 && item === "down" ? Effect.fail("busy") : Effect.succeed(item))
+    )
+      .join(Join.allSettled({ failures: 0 }), done)
+      .retry({ times: 1 })
+    expect((await play(Job.implement({ Work }).run(0))).warnings).toHaveLength(count)
+  })
+
   describe.each(["by itself", "by its parent"])("%s", (by) => {
     class Parent extends Workflow.define("Parent")
       .state("Call", Workflow.type<void>(), ["Done"])
@@ -73,6 +105,32 @@ describe("a forEach that is retried", () => {
       expect(await warningsOf(flaky(() => rows.slice(reads++)))).toEqual([
         expect.stringMatching(/may have (lost results|repeated work)/)
       ])
+    })
+
+    it("warns if an item gets the key of an equal one that has left the list", async () => {
+      let [reads, calls] = [0, 0]
+      const Work = Job.forEach(
+        "Work",
+        () => ["a", "b", "a"].slice(reads++),
+        ({ run }) => (++calls === 2 ? Effect.fail("busy") : Effect.succeed(run.idempotencyKey))
+      ).join(Join.all, done)
+      expect(await warningsOf(Work)).toEqual([expect.stringContaining("the idempotency key of another one")])
+    })
+
+    it("keeps the keys of equal items, also if the first one does not read its key again", async () => {
+      const keys: Array<string> = []
+      let calls = 0
+      const Work = Job.forEach(
+        "Work",
+        () => [50, 50],
+        ({ index, run }) => {
+          if (++calls === 2) return Effect.fail("busy")
+          keys[index] ??= run.idempotencyKey
+          return Effect.succeed("paid")
+        }
+      ).join(Join.all, done)
+      expect(await warningsOf(Work)).toEqual([])
+      expect(new Set(keys).size).toBe(2)
     })
 
     it("warns of rows without a name whose content has changed", async () => {
@@ -130,4 +188,16 @@ describe("an async generator of items", () => {
     await play(Job.implement({ Work }).run(0))
     expect(signal?.aborted).toBe(hangs)
   })
+})
+
+it("executes only the operations of the store that a Stream of items reaches", async () => {
+  const Work = Job.forEach(
+    "Work",
+    ({ store }) => {
+      const countBad = store.update("sum", (sum) => sum + 1)
+      return Stream.tap(Stream.make(1, 2), (row) => (row < 0 ? countBad : Effect.void))
+    },
+    ({ item }) => item
+  ).join(Join.all, ({ store, to }) => Effect.map(store.get("sum"), to.Done))
+  expect((await play(Job.implement({ Work }).run(0))).result).toBe(0)
 })

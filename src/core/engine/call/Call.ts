@@ -110,6 +110,8 @@ export class Call implements Abortable, Gate, Maker {
 
   /** Error of an operation that the function has not awaited. */
   get unheard(): { readonly error: unknown } | undefined {
+    // An Effect or a Stream executes only the operations that it needs.
+    if (this.result === "effect") return undefined
     const exit = this.operations?.find(({ isUsed }) => !isUsed)?.settle()
     return exit !== undefined && Exit.isFailure(exit) ? { error: Cause.squash(exit.cause) } : undefined
   }

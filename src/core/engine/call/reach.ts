@@ -41,3 +41,18 @@ const partsRead = (source: string): ReadonlyArray<string> | undefined => {
   )
   return parts.every((part) => part !== undefined) ? parts : undefined
 }
+
+/** Returns the fields that a function reads of a part of its context, as in `payload.receipt`; `undefined` if it may read any. */
+export const fieldsRead = (f: AnyFunction, part: string): ReadonlyArray<string> | undefined => {
+  const { sees } = reachOf(f)
+  if (!sees(part)) return []
+  // No source has this name, so the function passes its context on.
+  if (sees("*")) return undefined
+  const source = Function.prototype.toString.call(f)
+  const head = byName.exec(source)?.[0] ?? ""
+  const [, pattern] = new RegExp(`\\b${part}\\s*:\\s*(.*)`, "s").exec(head) ?? []
+  if (pattern !== undefined) return pattern.startsWith("{") ? (pattern.match(/[\w$]+/g) ?? []) : undefined
+  const uses = source.slice(head.length).matchAll(new RegExp(`\\b${part}\\b(?:\\.(\\w+)(?![\\p{L}\\w$(]))?`, "gu"))
+  const fields = Array.from(uses, ([, field]) => field)
+  return fields.every((field) => field !== undefined) ? [...new Set(fields)] : undefined
+}

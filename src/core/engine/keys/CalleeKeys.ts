@@ -9,6 +9,7 @@ import { fingerprintOf } from "../../base/sameValue.ts"
 import { factKinds, factPrefix } from "../storedNames.ts"
 import { Generations, originOf, type WorkId } from "./idempotencyKeys.ts"
 import { ItemTexts, type Naming } from "./itemNames.ts"
+import { pieceOf } from "./keyUses.ts"
 import type { EarlierItem } from "./MissingItems.ts"
 
 /** Visit of a callee, as the keys of its work have it. */
@@ -25,6 +26,9 @@ export interface MatchedVisit {
 export interface KeptWork extends Pick<MatchedVisit, "origin" | "seq"> {
   readonly generation: WorkId
 }
+
+/** Work of a state, of one of its branches, or of the function for a signal or a time. */
+export type Piece = Pick<WorkId, "branch" | "call">
 
 /** Fact about the callees of one origin: the number of a visit, an input, the holder of the key of a wait, an ended generation, or an item. */
 type Fact =
@@ -71,6 +75,8 @@ export class CalledVisits {
   private readonly texts = new WeakMap<object, string>()
   /** Items that have begun, by place and name. */
   private readonly items = new Map<string, Map<string, EarlierItem>>()
+  /** Pieces of work that have used a key in this process, by the generations of their visit. */
+  private readonly pieces = new Map<Generations, Map<string, WorkId>>()
   private itemCount = 0
   readonly store: FactStore
   /** Texts that have named the items of these callees in this process. */
@@ -126,7 +132,7 @@ export class CalledVisits {
   }
 
   /**
-   * Notes the input of a callee. Returns the states of the visits, by number, that earlier callees have not undone. Those with another
+   * Notes the input of a callee. Returns the states of the visits, by number, that earlier callees have not wholly undone. Those with another
    * input count only if the call `isRepeated`.
    */
   begin(origin: string, input: unknown, isRepeated: boolean): Map<number, string> {
@@ -137,7 +143,24 @@ export class CalledVisits {
     const fact = [factKinds.input, origin, fingerprint] as const
     const visits = isRepeated || this.facts.has(JSON.stringify(fact)) ? [...(this.states.get(origin) ?? [])] : []
     this.noteFirst(fact, 1)
-    return new Map(visits.filter(([seq]) => !this.generationsOf(origin, seq).hasUndoneWork))
+    return new Map(visits.filter(([seq]) => this.remains(origin, seq)))
+  }
+
+  /** Whether work of a visit may remain. In a visit that was partly undone, only `piece` counts, if it is given. */
+  remains(origin: string, seq: number, piece?: Piece): boolean {
+    const generations = this.generationsOf(origin, seq)
+    if (!generations.hasUndoneWork) return true
+    const pieces = this.pieces.get(generations)
+    const used = piece === undefined ? [...(pieces?.values() ?? [])] : [pieces?.get(pieceOf(piece))]
+    return used.some((work) => work !== undefined && generations.remains(work))
+  }
+
+  notePiece({ generations }: MatchedVisit, { branch, call }: Piece): void {
+    const work =
+      call === undefined
+        ? generations.now(branch, undefined)
+        : { state: 1, call, number: generations.numberOfCall(call) }
+    this.pieces.set(generations, (this.pieces.get(generations) ?? new Map()).set(pieceOf(work), asData(work)))
   }
 
   hasVisit(origin: string, work: string): boolean {
@@ -288,15 +311,22 @@ export class CalleeKeys {
   }
 
   /** Called before a visit uses a key, or lets a callee use one. Work that needs no key is never in doubt. */
-  beforeKey(visit: CalleeVisit | undefined): void {
+  beforeKey(visit: CalleeVisit | undefined, piece: Piece, outlastsUndo: boolean): void {
     if (!this.hasUsedKey) this.site.beforeKey()
     this.hasUsedKey = true
     if (visit === undefined) return
     const kept = this.find(visit)
-    if (visit.doubted === undefined) return
-    this.doubt(visit.state, "has another payload or input than in an earlier call, where its work was not undone")
-    this.called.noteVisit(kept, visit.doubted)
-    visit.doubted = undefined
+    const { called } = this
+    const { doubted } = visit
+    const isInDoubt =
+      doubted !== undefined &&
+      [...this.remaining!].some(([seq, state]) => state === visit.state && called.remains(kept.origin, seq, piece))
+    if (isInDoubt) {
+      this.doubt(visit.state, "has another payload or input than in an earlier call, where its work was not undone")
+      visit.doubted = undefined
+    }
+    if (doubted !== undefined) called.noteVisit(kept, doubted)
+    if (outlastsUndo) called.notePiece(kept, piece)
   }
 
   /** Returns a text that the visit has in each call. Unlike `find`, this notes nothing. */

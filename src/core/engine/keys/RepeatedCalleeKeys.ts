@@ -91,12 +91,14 @@ export class RepeatedCalleeKeys extends RunKeys {
   }
 
   /** Returns what the present visit, or one of its items, calls before it acts. It throws if the run is blocked. */
-  private actingOf(named: Named | undefined): () => void {
+  private actingOf(named: Named | undefined, call?: string): () => void {
     const { callee, items } = this
     const { present } = callee
+    // Whether the work may remain when other work of its visit is undone. No later callee has the same signal.
+    const outlastsUndo = call === undefined ? !this.run.node.hasCompensation(named) : !isCallOfSignal(call)
     return () => {
       callee.acts()
-      callee.beforeKey(present)
+      callee.beforeKey(present, { branch: named, call }, outlastsUndo)
       const reason = items && named && items.doubts.get(named.name)
       if (reason !== undefined) callee.doubt(present!.state, reason)
     }
@@ -114,7 +116,7 @@ export class RepeatedCalleeKeys extends RunKeys {
 
   override keyFor(use: KeyUse, named: Named | undefined, frame: Frame | undefined): () => string {
     const read = this.readerOf(use, named, frame)
-    const acts = this.actingOf(named)
+    const acts = this.actingOf(named, frame?.call?.name)
     return () => {
       acts()
       this.callee.onRead?.()

@@ -157,6 +157,13 @@ export class Generations {
     return this.isOver(nameOf(branch), number)
   }
 
+  /** Whether nothing has undone a generation, nor the state to which its branch belongs. */
+  remains(generation: WorkId): boolean {
+    const { call, number, state } = generation
+    if (call !== undefined) return !this.isOver(`/${call}`, number)
+    return !this.hasEnded(generation) && !this.isOver("", state)
+  }
+
   /** Ends a generation. Returns false if it was over before. */
   end({ branch, call, number }: WorkId): boolean {
     const name = call === undefined ? nameOf(branch) : `/${call}`

@@ -22,14 +22,22 @@ import type { Run } from "./Run.ts"
 /** Number of transitions without a wait after which a run yields to other fibers, as Effect's own run loop does. */
 const transitionsBeforeYield = 2048
 
+/** A Promise without I/O lets no timer fire. So a run counts on after a wait. */
+const untilNextYield = ({ seq }: Run): number => transitionsBeforeYield - 1 - (seq % transitionsBeforeYield)
+
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 
 /** Executes a run from a place to an exit, and returns the last transition. */
-export const advance = (run: Run, start: Node, entered: Transition): AnyEffect => {
+export const advance = (
+  run: Run,
+  start: Node,
+  entered: Transition,
+  mostTransitions: number = untilNextYield(run)
+): AnyEffect => {
   const isFollowed = run.hooks !== undefined || run.undoLog !== undefined
   let node = start
   let transition = entered
-  let untilYield = transitionsBeforeYield
+  let untilYield = mostTransitions
   try {
     while (node.edges !== undefined) {
       if (untilYield-- === 0) return yieldFirst(run, node, transition)
@@ -235,7 +243,7 @@ const delay = (run: Run, target: Node, { _tag, after = Duration.zero, payload }:
 const yieldFirst = (run: Run, node: Node, transition: Transition): AnyEffect =>
   withRunScope(
     run,
-    Effect.flatMap(Effect.yieldNow, () => advance(run, node, transition))
+    Effect.flatMap(Effect.yieldNow, () => advance(run, node, transition, transitionsBeforeYield))
   )
 
 /** Fails with a cause, and adds the position in the run. For a run that waits, `withRunScope` adds the position to all failures. */

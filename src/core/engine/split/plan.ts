@@ -1,5 +1,5 @@
 /** Makes the work of a split or a forEach: everything about its branches that is the same for all visits. */
-import { Effect, type Fiber, Function, Predicate } from "effect"
+import { Effect, Exit, type Fiber, Function, Predicate } from "effect"
 import { copyOf, itemDepth } from "../../base/copyOf.ts"
 import type { AnyEffect, BranchSignal, BranchWork, ForEachWork, SplitWork } from "../../graph/Spec.ts"
 import { listing, performing } from "../call/performing.ts"
@@ -7,16 +7,16 @@ import { reachOf } from "../call/reach.ts"
 import { giving, ItemVisit } from "../contexts.ts"
 import { checkItem } from "../discouragedForms.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
-import { ItemName, ItemNames } from "../keys/itemNames.ts"
+import { ItemName, ItemNames, namingOf } from "../keys/itemNames.ts"
 import type { Label, Perform, Visit } from "../model.ts"
 import { isSurrounding } from "../policies.ts"
 import { allOrNothing, type Choosing, isCall, undoOfBegun, undoOfBranch } from "../undo/compensations.ts"
 import { callForBranch } from "../work/calling.ts"
 import { continuedItems } from "./continuedItems.ts"
-import { EarlierLists } from "./EarlierLists.ts"
 import { FanOut, type Plan } from "./FanOut.ts"
 import { type Branch, type Branches, type BranchKind, itemsFrom, Listed, labelItem, type Streamed } from "./items.ts"
 import { rulesOf } from "./joinRules.ts"
+import { ListReading, type Needs } from "./ListReading.ts"
 
 /** The work of a split. */
 export const joinNamed = (
@@ -84,9 +84,17 @@ export const joinItems = (
   const mayUseKey = !Predicate.isFunction(each) || reachOf(each).sees("run")
   // Such a rule waits for the end of the items.
   const countsAll = strategy._tag === "all" || (strategy._tag === "allSettled" && strategy.within === undefined)
-  const needsAll = countsAll && kind.undo === undefined && reachOf(join).sees("results")
-  const continued: Continued = (visit, branches) => {
-    const log = visit.runtime.keys.itemLog({
+  const readsResults = reachOf(join).sees("results")
+  const settlesAll = countsAll || (strategy._tag === "fewFailed" && strategy.within === undefined)
+  const needs: Needs = {
+    mayUseKey,
+    needsAll: settlesAll && kind.undo === undefined && readsResults,
+    takesAny: strategy._tag === "any" || (strategy._tag === "atLeast" && Predicate.isNumber(strategy.successes)),
+    needsFinished: readsResults || kind.undo !== undefined || kind.calls
+  }
+  const logOf = (visit: Visit) =>
+    visit.runtime.keys.itemLog({
+      needsAll: needs.needsAll,
       hasUndo: kind.undo !== undefined,
       hasUnfinished: kind.unfinished !== undefined,
       calls: kind.calls,
@@ -94,8 +102,6 @@ export const joinItems = (
       nameOf: name && ((item, index) => labelItem(visit, name, item, index).name),
       showsItems: strategy._tag !== "all"
     })
-    return log && continuedItems(log, branches, kind, countsAll)
-  }
   const plan: Plan = {
     rule: rulesOf(state, strategy, Function.identity),
     strategy,
@@ -116,29 +122,36 @@ export const joinItems = (
       return run.keys.format.storesItems ? names.nameOf(label) : { name: String(label.index) }
     }
     const source = itemsOf(visit)
-    if (mayRepeat) EarlierLists.checkSource(run, source.given)
-    const counted = mayRepeat && needsAll ? new Set<unknown>() : undefined
-    let count = 0
+    // A compensation of the state undoes the items, too.
+    const own = visit.node.compensates ? { ...needs, needsFinished: true } : needs
+    const reading = mayRepeat ? new ListReading(run, own, source.given) : undefined
+    const isNamedInOrder = mayRepeat && mayUseKey && signal === undefined && !isDurable
     const branches = itemsFrom(visit, source, (item, index) => {
-      count++
       const label = labelItem(visit, name, item, index)
-      if (label.name !== undefined || !Predicate.isObjectKeyword(item)) counted?.add(label.name ?? item)
+      reading?.add(label, index)
       const branch = { index, named: namedBy(label), label, kind }
+      // Equal names are numbered. The order in which items read their keys may differ in the next attempt.
+      if (isNamedInOrder && namingOf(label) !== "content") void branch.named.name
       if (isDurable) checkItem(run, label, branch.named, parent.context)
       return isDurable && kind.undo !== undefined
         ? { ...branch, original: { ...label, item: copyOf(item, undefined, itemDepth) } }
         : branch
     })
-    const execute = (all: Branches | Streamed) => new FanOut(plan, visit, parent, all).run()
+    let fan: FanOut | undefined
+    const execute = (all: Branches | Streamed) => {
+      fan = new FanOut(plan, visit, parent, all)
+      return fan.run()
+    }
     // An item that only waits for a signal does no work, and so needs no key.
     if (signal !== undefined) return execute(branches)
-    const all = continued(visit, branches)
+    const log = logOf(visit)
+    const all = log && continuedItems(log, branches, kind, countsAll)
     const joined = all === undefined ? execute(branches) : Effect.flatMap(all, execute)
-    if (!mayRepeat) return joined
+    if (reading === undefined) return joined
     const mayActTwice = all === undefined && mayUseKey && kind.unfinished === undefined
     return Effect.onExitPrimitive(joined, (exit) => {
-      const pulled = branches.size === undefined ? count : undefined
-      return EarlierLists.compare(run, { pulled, counted, contents: mayActTwice ? names.contents : undefined }, exit)
+      const contents = mayActTwice ? names.contents : undefined
+      return reading.end({ hasJoined: Exit.isSuccess(exit), branches, fan, log, contents })
     })
   })
 }
@@ -157,9 +170,6 @@ const bodyOf = (state: string, name: string | number, branch: BranchWork): Perfo
 
 const signalOf = (work: BranchWork): BranchSignal | undefined =>
   typeof work !== "function" && work._tag === "signal" ? work : undefined
-
-/** Adds the items that an earlier process has begun; `undefined` unless the run is durable. */
-type Continued = (visit: Visit, branches: Branches | Streamed) => Effect.Effect<Branches | Streamed> | undefined
 
 const fanOut = (plan: Plan, execute: (visit: Visit, parent: Fiber.Fiber<unknown, unknown>) => AnyEffect): Perform => {
   const fan = (visit: Visit): AnyEffect => Effect.withFiber((parent) => execute(visit, parent))

@@ -3,8 +3,8 @@
  * A copy would break programs that count on the same object, so the run warns.
  */
 import { Effect, Result } from "effect"
-import { reachOf } from "../call/reach.ts"
-import type { Run, Undo } from "../model.ts"
+import { fieldsRead } from "../call/reach.ts"
+import type { CompletedBranch, Run, Undo } from "../model.ts"
 
 type Data = Readonly<Record<string, unknown>>
 
@@ -14,21 +14,32 @@ export type Fields = ReadonlyArray<{ readonly of: Data; readonly key: string; re
 /** Largest number of fields that are noted, the outer ones first. */
 const mostFields = 32
 
-/** Whether each compensation can see its payload. */
-const readers = new WeakMap<Undo, boolean>()
+/** Names of the fields that a compensation reads; `undefined` if it may read any. */
+type Read = ReadonlyArray<string> | undefined
+
+const readers = new WeakMap<Undo, { readonly payload: Read; readonly value: Read }>()
 
 /** Returns the fields that a compensation may read; `undefined` if there are none. */
-export const fieldsFor = (undo: Undo, payload: unknown): Fields | undefined => {
-  if (undo.kind !== "target" || typeof payload !== "object") return undefined
-  if (!readers.has(undo)) readers.set(undo, reachOf(undo.compensation.undo).sees("payload"))
-  return readers.get(undo) ? unlessThrown(() => fieldsOf(payload)) : undefined
+export const fieldsFor = (undo: Undo, produced: unknown): Fields | undefined => {
+  if ((undo.kind !== "target" && undo.kind !== "branch") || typeof produced !== "object") return undefined
+  const { undo: f } = undo.compensation
+  if (!readers.has(undo)) readers.set(undo, { payload: fieldsRead(f, "payload"), value: fieldsRead(f, "value") })
+  const read = readers.get(undo)!
+  const fields = unlessThrown(() => {
+    if (undo.kind === "target") return fieldsOf(produced, read.payload)
+    // The step of a branch has this form.
+    const { payload, value } = produced as CompletedBranch
+    // Branches share their payload, and each may change its own part. So only the fields count that the compensation names.
+    return [...fieldsOf(value, read.value), ...fieldsOf(payload, read.payload ?? []).filter(({ of }) => of === payload)]
+  })
+  return fields?.length ? fields : undefined
 }
 
-const fieldsOf = (payload: unknown): Fields => {
+const fieldsOf = (whole: unknown, read: Read): Fields => {
   const fields: Array<Fields[number]> = []
-  const open = [payload].filter(isData)
+  const open = [whole].filter(isData)
   for (const of of open)
-    for (const key of keysOf(of)) {
+    for (const key of (of === whole ? read : undefined) ?? keysOf(of)) {
       const value = valueAt(of, key)
       // An empty field that is filled later has lost nothing.
       if (value === undefined || value === null) continue
@@ -44,7 +55,7 @@ export const warnOfChange = (run: Run, undo: Undo, fields: Fields): Effect.Effec
   if (changed.length === 0) return undefined
   const names = [...new Set(changed.map(({ key }) => `\`${key}\``))].join(", ")
   return Effect.logWarning(
-    `Run '${run.id}' of workflow '${run.workflow}' may undo the wrong work: the payload for the compensation of state '${undo.state}' has changed since that step, in ${names}. Do not change a payload: pass on a copy, such as \`{ ...payload, receipt }\``
+    `Run '${run.id}' of workflow '${run.workflow}' may undo the wrong work: the data for the compensation of state '${undo.state}' has changed since that step, in ${names}. Do not change a payload or a result: pass on a copy, such as \`{ ...payload, receipt }\``
   )
 }
 

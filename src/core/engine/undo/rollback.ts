@@ -27,6 +27,7 @@ import { type Fields, fieldsFor, warnOfChange } from "./changedPayload.ts"
 import { compensating } from "./compensating.ts"
 import type { Discarded, Frame } from "./frame.ts"
 import { isDiscarded } from "./frame.ts"
+import { StepIndex } from "./StepIndex.ts"
 import { failingOnRead, unlessUnreadable } from "./unreadable.ts"
 
 /** Run with completed steps. */
@@ -118,6 +119,9 @@ interface Undoing {
   readonly steps: Array<ListedStep>
 }
 
+/** Largest number of steps that a frame searches without an index. */
+const fewSteps = 64
+
 const noFrames: ReadonlyArray<Discarded> = []
 
 /** Completed steps of a run, and the steps whose compensation has failed. */
@@ -125,6 +129,7 @@ export class Rollback implements Steps {
   private readonly origin: Origin
   private last: ListedStep | undefined
   size = 0
+  private index: StepIndex<ListedStep> | undefined = undefined
   /** Whether the run ever had work that is undone unless it finishes. */
   private hasBegun = false
   private readonly failures: Array<CompensationFailed["failures"][number]> = []
@@ -158,6 +163,8 @@ export class Rollback implements Steps {
     step.before = this.last
     this.last = step
     this.size++
+    if (this.index !== undefined && this.index.seq !== this.origin.seq) this.index = undefined
+    this.index?.add(step)
   }
 
   /** Returns the steps after the first `count`, the last one at the end. */
@@ -172,6 +179,7 @@ export class Rollback implements Steps {
     const steps = this.after(count)
     if (steps.length > 0) this.last = steps[0]!.before
     this.size -= steps.length
+    this.index = undefined
     return this.hasBegun ? steps.filter((step) => !isFinished(step)) : steps
   }
 
@@ -192,6 +200,7 @@ export class Rollback implements Steps {
     // The caller that finishes work has its step from `begin`.
     const begun = step as Started
     begun.isFinished = true
+    this.index?.forget(begun)
     this.origin.undoLog?.steps?.drop(step, "over")
     // A finished step with others after it stays in the list until the others are gone.
     for (; isFinished(this.last); this.size--) this.last = this.last?.before
@@ -243,6 +252,7 @@ export class Rollback implements Steps {
       }
     this.last = undefined
     this.size = 0
+    this.index = undefined
   }
 
   /** Removes all steps, and returns those that are to be undone. */
@@ -252,6 +262,14 @@ export class Rollback implements Steps {
 
   /** Removes and returns the steps that were completed within a frame, except the steps of the inner frame `kept`. */
   takeWithin(frame: Frame, kept?: Frame): Array<ListedStep> {
+    const index = this.indexFor(frame)
+    if (index !== undefined) {
+      const found = this.within(frame, kept)
+      for (const step of found) this.last = index.remove(step, this.last)
+      this.size -= found.length
+      for (; this.size > frame.from && isFinished(this.last); this.size--) this.last = this.last?.before
+      return found
+    }
     const taken: Array<ListedStep> = []
     for (const step of this.takeAfter(frame.from)) {
       if (isDiscarded(step.frame, frame, kept, step.generation?.branch)) taken.push(step)
@@ -262,7 +280,17 @@ export class Rollback implements Steps {
 
   /** Whether `takeWithin` would return any step. */
   holds(frame: Frame, kept?: Frame): boolean {
-    return this.after(frame.from).some(
+    return this.within(frame, kept).length > 0
+  }
+
+  private indexFor({ from }: Frame): StepIndex<ListedStep> | undefined {
+    if (this.size - from <= fewSteps) return undefined
+    if (this.index?.from !== from) this.index = new StepIndex(this.origin.seq, from, this.after(from))
+    return this.index
+  }
+
+  private within(frame: Frame, kept: Frame | undefined): Array<ListedStep> {
+    return (this.indexFor(frame)?.within(frame) ?? this.after(frame.from)).filter(
       (step) => !isFinished(step) && isDiscarded(step.frame, frame, kept, step.generation?.branch)
     )
   }

@@ -20,7 +20,7 @@ import {
 import { itemUse, readItemUse, usesIn } from "../../../core/engine/keys/keyUses.ts"
 import { describeMissing, type EarlierItem, MissingItems } from "../../../core/engine/keys/MissingItems.ts"
 import type { ItemList, ItemLog, Label } from "../../../core/engine/model.ts"
-import { useEntry } from "../../../core/engine/storedNames.ts"
+import { itemCount, useEntry } from "../../../core/engine/storedNames.ts"
 import { hasItem, type KeptItem, nameOfBranch, readItem, storedItems } from "../../encoding/keptItems.ts"
 import { readData } from "../../encoding/withoutSchema.ts"
 import type { LoadedRun, Part } from "../../journal/Journal.ts"
@@ -46,8 +46,12 @@ export class BegunItems implements ItemLog {
   private readonly begun: Map<string, Part | undefined>
   /** Numbers of the items that the metadata has, by their naming. */
   private readonly noted = { name: 0, value: 0, content: 0 }
-  /** Whether earlier items have begun again before the list has had them. */
-  private hasTaken = false
+  /** Earlier items that have begun again before the list has had them. */
+  private readonly taken = new Set<string>()
+  /** Items among the metadata of the visit that this attempt has not had. */
+  private readonly unseen = new Set<string>()
+  /** Number of the items of this attempt so far. */
+  private count = 0
 
   constructor(owner: ItemsOwner, list: ItemList) {
     const { doubts, earlier, run } = owner
@@ -71,6 +75,7 @@ export class BegunItems implements ItemLog {
       const item = readItemUse(use)
       if (item === undefined) continue
       this.noted[item.naming]++
+      this.unseen.add(item.name)
       // With `unfinished`, all work that was not undone has a part.
       this.missing.add(item.name, list.hasUnfinished ? undefined : noted(item, fingerprint))
     }
@@ -96,7 +101,23 @@ export class BegunItems implements ItemLog {
 
   see({ named: { name } }: NamedItem): void {
     this.missing.see(name)
+    if (!this.taken.has(name)) this.include(name)
+  }
+
+  private include(name: string): void {
+    const { metadata, seq } = this.owner.run
     this.begun.delete(name)
+    this.unseen.delete(name)
+    if (++this.count > this.largestCount && this.list.needsAll) metadata.set(useEntry(seq, itemCount), this.count)
+  }
+
+  private get largestCount(): number {
+    const { metadata, seq } = this.owner.run
+    return metadata.get(useEntry(seq, itemCount)) ?? 0
+  }
+
+  get lacksEarlier(): boolean {
+    return this.count < this.largestCount || (this.unseen.size > 0 && !this.isMigrated)
   }
 
   awaitsEarlier(item: NamedItem): boolean {
@@ -118,7 +139,7 @@ export class BegunItems implements ItemLog {
     if (repeated !== undefined) {
       const reason = `state '${run.state}' ${describeMissing(repeated, named.name)}. Or check what has taken effect, and continue with \`from\``
       // The missing item would be undone, or be complete beside the new one.
-      if (this.hasTaken || ((this.list.hasUndo || this.list.calls) && this.begun.size > 0)) doubts.block(reason)
+      if (this.taken.size > 0 || ((this.list.hasUndo || this.list.calls) && this.begun.size > 0)) doubts.block(reason)
       visit.doubtedItems = (visit.doubtedItems ?? new Map<string, string>()).set(named.name, reason)
       this.begun.clear()
       return false
@@ -154,10 +175,10 @@ export class BegunItems implements ItemLog {
       )
     })
     for (const item of items) {
-      this.begun.delete(item.named.name)
+      this.include(item.named.name)
+      this.taken.add(item.named.name)
       if (this.list.calls) visit.callingItems = (visit.callingItems ?? new Map()).set(item.named.name, item)
     }
-    this.hasTaken ||= items.length > 0
     return items.sort((one, other) => one.label.index - other.label.index)
   }
 

@@ -1,0 +1,41 @@
+/** Runs with many items or many steps. */
+import { Effect, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import { expect, it } from "vitest"
+import { Job, play } from "../../support/job.ts"
+
+it("undoes the losers among many items, and then the others, each once and the last first", async () => {
+  const items = Array.from({ length: 600 }, (_, item) => item)
+  const fails = (item: number) => item % 5 < 2
+  const undone: Array<number> = []
+  const Work = Job.forEach(
+    "Work",
+    () => items,
+    ({ item }) => (fails(item) ? Effect.fail("no") : Effect.succeed(item)),
+    { concurrency: 1 }
+  )
+    .compensate(({ item }) => void undone.push(item), { unfinished: true })
+    .join(Join.allSettled, ({ to }) => Effect.map(Effect.fail("no"), to.Done))
+    .retry({ times: 1 })
+  await expect(play(Job.implement({ Work }).run(0))).rejects.toBe("no")
+  const once = [...items.filter((item) => !fails(item)), ...items.filter(fails)].reverse()
+  expect(undone).toEqual([...once, ...once])
+})
+
+it.each([1, 3])("lets the event loop turn in a loop that awaits no I/O in one of %i steps", async (period) => {
+  class Loop extends Workflow.define("Loop")
+    .state("Count", Schema.Int, ["Count", "Done"])
+    .exit("Done", Schema.Boolean)
+    .start("Count") {}
+  let hasTurned = false
+  setImmediate(() => {
+    hasTurned = true
+  })
+  const loop = Loop.implement({
+    Count: ({ payload, to }) => {
+      const next = payload < 5000 ? to.Count(payload + 1) : to.Done(hasTurned)
+      return payload % period === 0 ? Promise.resolve(next) : next
+    }
+  })
+  expect((await play(loop.run(0))).result).toBe(true)
+})

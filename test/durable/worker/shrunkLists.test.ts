@@ -1,0 +1,46 @@
+/** A forEach over the unpaid rows restarts, and the journal has no results for the rows that are paid. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+
+class Payout extends Workflow.define("Payout")
+  .failure(Schema.String)
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid", Schema.Int)
+  .start("Pay") {}
+
+const lists = [
+  ["a", "c"],
+  ["b", "c", "d"],
+  ["c", "b", "a"],
+  ["a", "b", "c", "d"]
+]
+const cases = lists.flatMap((later, at) => ["park", "stream", "stop"].map((how) => ({ later, how, hasLost: at < 2 })))
+
+it.effect.each(cases)("$how, then $later: warns $hasLost", ({ hasLost, how, later }) => {
+  const warnings: Array<string> = []
+  let rows = ["a", "b", "c"]
+  const payout = Payout.implement({
+    Pay: Payout.forEach(
+      "Pay",
+      (): Iterable<string> => (how === "stream" ? rows.values() : rows),
+      ({ item, run }) => {
+        if (item !== "c" || rows === later) return Effect.succeed(run.idempotencyKey)
+        return how === "stop" ? Effect.never : Effect.fail("busy")
+      }
+    )
+      .join(Join.all, ({ results, to }) => to.Paid(results.length))
+      .retry({ times: 1, delay: "1 minute" })
+  })
+  const worker = () => Effect.provide(Durable.layer(payout, { shutdownTimeout: 0 }))
+  const logger = Logger.make(({ message }) => void warnings.push(String(message)))
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
+    rows = later
+    yield* TestClock.adjust("1 minute").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+    expect(warnings.some((text) => text.includes("may have lost results"))).toBe(hasLost)
+  }).pipe(Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([logger]))))
+})
