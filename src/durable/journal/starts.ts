@@ -5,7 +5,8 @@
  * - The change that ends a run passes on those that it has not taken. The first one starts the next run, and loses its `start`. So a
  *   workflow that ignores the signal does not loop.
  * - A cancellation is also meant for the signals before it, which start nothing any more.
- * - The id of any signal counts for all stored runs that have had the id of its run. With a `start`, it is found by its address.
+ * - The id of any signal counts for all stored runs that have had the id of its run. A database finds it by an address, which the
+ *   signal gets at the latest when its run gives up the id.
  */
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
@@ -27,10 +28,6 @@ export const hasGivenUpId = ({ id, key, origin }: Identity): boolean =>
 /** Whether a revision would continue a run beside the one that has its id now. It may still be undone. */
 export const revives = (run: Identity, { standing }: Change): boolean =>
   standing?.status === "running" && hasGivenUpId(run)
-
-/** Returns the id of a signal among all runs that have had one id. */
-export const addressOf = ({ id, workflow }: NewRun, signal: string, messageId: string): string =>
-  JSON.stringify([workflow, id, signal, messageId])
 
 /** Returns the run that a signal starts when it is passed on. */
 export const startingAt = (run: NewRun, ended: number): NewRun => {

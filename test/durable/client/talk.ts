@@ -104,6 +104,26 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
     )
   )
 
+  it.live("starts no run with a signal that a former run has got without `start`", () =>
+    Effect.flatMap(processes, ({ worker }) =>
+      Effect.gen(function* () {
+        // The second run knows the id `m2` of two signals.
+        for (const n of [1, 2]) {
+          yield* Durable.signal(Talk, "t", {
+            signal: "Open",
+            payload: undefined,
+            id: `m${2 * n - 2}`,
+            start: { input: "" }
+          })
+          yield* Durable.signal(Talk, "t", { signal: "Say", payload: n, id: `m${n}` })
+          yield* Durable.wait(Talk, "t")
+        }
+        yield* Effect.forEach([3, 1, 2, 4], (n) => say(n))
+        expect(yield* heard).toEqual([1, 2, 3, 4])
+      }).pipe(Effect.provide(worker))
+    )
+  )
+
   it.live("starts anew right after `cancel`, and refuses to retry the former run", () =>
     Effect.flatMap(processes, ({ worker }) =>
       Effect.gen(function* () {

@@ -709,6 +709,15 @@ CREATE FUNCTION sluice.sluice_succeed(ended bigint, given jsonb) RETURNS bigint
           former := concat(former, '~', ended);
         end loop;
         update sluice_run set id = former where n = ended;
+        -- A locked message is being deleted.
+        with signal as materialized (
+          select n, encode(sha256(convert_to(to_json(array[given->>'workflow', given->>'id', name, id])::text, 'UTF8')), 'base64') as address from sluice_message
+          where run = ended and address is null and kind in ('signal', 'ask') and not starts_with(id, 'sluice-made:')
+          for update skip locked
+        )
+        update sluice_message as message set address = signal.address from signal
+          where message.n = signal.n and message.run = ended
+            and not exists (select from sluice_message as other where other.address = signal.address offset 0);
       end if;
       select key into created from sluice_create(null, jsonb_build_array(given)) where is_new;
       insert into sluice_batch (run, n, next, seq, open, entries)
@@ -1223,11 +1232,11 @@ ALTER TABLE sluice.sluice_todo ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
 --
 INSERT INTO public.booked VALUES ('Put')
 --
-INSERT INTO public.sluice_once VALUES ('o-Put/oxwsp79q', 'o-Put/oxwsp79q/1', 'Last', '"Put"', NULL, '{}')
+INSERT INTO public.sluice_once VALUES ('o-Put/zo75o50p', 'o-Put/zo75o50p/1', 'Last', '"Put"', NULL, '{}')
 --
-INSERT INTO sluice.sluice_append VALUES (26, 'lines', 3, 1504, '4c7cb177-3228-4edb-98bd-a9327e2ba143', '["two                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                         "]')
+INSERT INTO sluice.sluice_append VALUES (26, 'lines', 3, 1504, 'c176f65f-e583-4a25-b5fe-f76f04d7ba0c', '["two                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                         "]')
 --
-INSERT INTO sluice.sluice_append VALUES (26, 'lines', 5, 3007, '2757b648-69c7-498c-a510-d99156f7e241', '["three.                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                      "]')
+INSERT INTO sluice.sluice_append VALUES (26, 'lines', 5, 3007, '7c14bc35-0cf2-4844-a3e1-5972d2517c67', '["three.                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                      "]')
 --
 INSERT INTO sluice.sluice_batch VALUES (26, 0, 2, 1, '[]', '[[0,"Token","one"],[0,true]]')
 --
@@ -1247,19 +1256,9 @@ INSERT INTO sluice.sluice_cell VALUES (12, 'steps', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (13, 'steps', -1, '0')
 --
+INSERT INTO sluice.sluice_cell VALUES (12, 'steps', 0, '1')
+--
 INSERT INTO sluice.sluice_cell VALUES (14, 'steps', -1, '0')
---
-INSERT INTO sluice.sluice_cell VALUES (15, 'steps', -1, '0')
---
-INSERT INTO sluice.sluice_cell VALUES (14, 'steps', 0, '1')
---
-INSERT INTO sluice.sluice_cell VALUES (16, 'steps', -1, '0')
---
-INSERT INTO sluice.sluice_cell VALUES (15, 'steps', 0, '1')
---
-INSERT INTO sluice.sluice_cell VALUES (17, 'steps', -1, '0')
---
-INSERT INTO sluice.sluice_cell VALUES (16, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (8, 'steps', 0, '1')
 --
@@ -1269,23 +1268,29 @@ INSERT INTO sluice.sluice_cell VALUES (10, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (11, 'steps', 0, '1')
 --
-INSERT INTO sluice.sluice_cell VALUES (12, 'steps', 0, '1')
---
 INSERT INTO sluice.sluice_cell VALUES (13, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (15, 'steps', -1, '0')
+--
+INSERT INTO sluice.sluice_cell VALUES (14, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (8, '', 1, '{"keys/use/1/value.map":2664224924683980}')
+--
+INSERT INTO sluice.sluice_cell VALUES (13, '', 1, '{"keys/use/1/value.Chad":3487363873875547}')
+--
+INSERT INTO sluice.sluice_cell VALUES (16, 'steps', -1, '0')
+--
+INSERT INTO sluice.sluice_cell VALUES (15, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (17, 'steps', -1, '0')
+--
+INSERT INTO sluice.sluice_cell VALUES (16, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (15, '', 1, '{"keys/unused":1}')
 --
 INSERT INTO sluice.sluice_cell VALUES (17, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (16, '', 1, '{"keys/unused":1}')
---
-INSERT INTO sluice.sluice_cell VALUES (8, '', 1, '{"keys/use/1/value.map":2664224924683980}')
---
-INSERT INTO sluice.sluice_cell VALUES (13, '', 1, '{"keys/use/1/value.Chad":3487363873875547}')
---
-INSERT INTO sluice.sluice_cell VALUES (20, 'asked', -1, '0')
---
-INSERT INTO sluice.sluice_cell VALUES (20, 'reminded', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (21, 'asked', -1, '0')
 --
@@ -1295,6 +1300,10 @@ INSERT INTO sluice.sluice_cell VALUES (22, 'asked', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (22, 'reminded', -1, '0')
 --
+INSERT INTO sluice.sluice_cell VALUES (23, 'asked', -1, '0')
+--
+INSERT INTO sluice.sluice_cell VALUES (23, 'reminded', -1, '0')
+--
 INSERT INTO sluice.sluice_cell VALUES (24, 'asked', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (24, 'reminded', -1, '0')
@@ -1303,17 +1312,17 @@ INSERT INTO sluice.sluice_cell VALUES (25, 'asked', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (25, 'reminded', -1, '0')
 --
-INSERT INTO sluice.sluice_cell VALUES (20, '', 1, '{"store/first/asked":1,"store/last/asked":1}')
---
-INSERT INTO sluice.sluice_cell VALUES (20, 'asked', 1, '5')
---
 INSERT INTO sluice.sluice_cell VALUES (21, '', 1, '{"store/first/asked":1,"store/last/asked":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (21, 'asked', 1, '7')
+INSERT INTO sluice.sluice_cell VALUES (21, 'asked', 1, '5')
+--
+INSERT INTO sluice.sluice_cell VALUES (22, '', 1, '{"store/first/asked":1,"store/last/asked":1}')
+--
+INSERT INTO sluice.sluice_cell VALUES (22, 'asked', 1, '7')
 --
 INSERT INTO sluice.sluice_cell VALUES (26, 'lines', -1, '[]')
 --
-INSERT INTO sluice.sluice_cell VALUES (22, 'moving signals', 1, '{"seq":1,"signals":[],"branches":[5]}')
+INSERT INTO sluice.sluice_cell VALUES (23, 'moving signals', 1, '{"seq":1,"signals":[],"branches":[5]}')
 --
 INSERT INTO sluice.sluice_cell VALUES (26, 'moving signals', 0, '{"seq":0,"signals":[{"n":6}]}')
 --
@@ -1323,43 +1332,45 @@ INSERT INTO sluice.sluice_cell VALUES (26, 'moving signals', 2, '{"seq":2,"signa
 --
 INSERT INTO sluice.sluice_cell VALUES (26, 'moving signals', 4, '{"seq":4,"signals":[{"n":8}]}')
 --
-INSERT INTO sluice.sluice_cell VALUES (20, 'event Progress', 1, '50')
+INSERT INTO sluice.sluice_cell VALUES (21, 'event Progress', 1, '50')
 --
 INSERT INTO sluice.sluice_cell VALUES (24, 'reminded', 1, '1')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 1, 'mail-1', 'signal', 'Approval', '{"by":"Ada"}', 1798379009849, false, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 1, 'mail-1', 'signal', 'Approval', '{"by":"Ada"}', 1798380383514, false, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 12, 'mail-1', 'ask', 'Question', '"when?"', 1798379010570, true, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 12, 'mail-1', 'ask', 'Question', '"when?"', 1798380384552, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 20, 'ask-1', 'ask', 'Ask', '5', 1798379011519, true, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 21, 'ask-1', 'ask', 'Ask', '5', 1798380385663, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 21, 'ask-1', 'ask', 'Ask', '7', 1798379011562, true, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 22, 'ask-1', 'ask', 'Ask', '7', 1798380385740, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 22, 'sluice-made:fb1cadb9-efd6-463c-8d7c-5032388657fc', 'signal', 'Signed', '"Ada"', 1798379011603, true, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 23, 'sluice-made:2146ea43-3b7f-48bd-8679-04b2982b94a1', 'signal', 'Signed', '"Ada"', 1798380385800, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (9, 26, 'again.', 'signal', 'Say', '"again."', 1798379011680, false, '{"workflow":"Chat","version":1,"id":"c","origin":"c/5zfyu1vv","input":"null","tags":{},"priority":3,"cells":{"lines":"[]"},"place":"Listen","payload":"null","started_at":1798379011681,"status":"running","since":1798379011681,"wake_at":1798379011681}', 'TapqtbX_GsgM8w0H45_IPItcgb1eUl-lNVtxs1x3LYg')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (9, 26, 'again.', 'signal', 'Say', '"again."', 1798380385883, false, '{"workflow":"Chat","version":1,"id":"c","origin":"c/qxt1cubf","input":"null","tags":{},"priority":3,"cells":{"lines":"[]"},"place":"Listen","payload":"null","started_at":1798380385883,"status":"running","since":1798380385883,"wake_at":1798380385883}', 'TapqtbX/GsgM8w0H45/IPItcgb1eUl+lNVtxs1x3LYg=')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (6, 26, 'one', 'signal', 'Say', '"one"', 1798379011636, true, NULL, 'TppRuHfixwdPnwFjvT7fpLx6BitsGmA4t7B6goIHl50')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (6, 26, 'one', 'signal', 'Say', '"one"', 1798380385815, true, NULL, 'TppRuHfixwdPnwFjvT7fpLx6BitsGmA4t7B6goIHl50=')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (7, 26, 'two', 'signal', 'Say', '"two"', 1798379011663, true, NULL, '23fgz-wp2jBWBM0z31dd8LrS0CaqawaVr5KZQldNwSM')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (7, 26, 'two', 'signal', 'Say', '"two"', 1798380385846, true, NULL, '23fgz+wp2jBWBM0z31dd8LrS0CaqawaVr5KZQldNwSM=')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (8, 26, 'three.', 'signal', 'Say', '"three."', 1798379011671, true, NULL, 'RE79QIJ_IEg7455tuLHMFwBccL8OeMzuLocB5_Na9K8')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (8, 26, 'three.', 'signal', 'Say', '"three."', 1798380385876, true, NULL, 'RE79QIJ/IEg7455tuLHMFwBccL8OeMzuLocB5/Na9K8=')
 --
-INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-27 13:43:29.142493+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-27 14:06:22.36702+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-27 13:43:29.142493+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-27 14:06:22.36702+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-27 13:43:29.142493+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-27 14:06:22.36702+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-27 13:43:29.142493+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-27 14:06:22.36702+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-27 13:43:29.142493+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-27 14:06:22.36702+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (6, '2026-12-27 13:43:29.142493+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (6, '2026-12-27 14:06:22.36702+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (7, '2026-12-27 13:43:29.142493+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (7, '2026-12-27 14:06:22.36702+00', 'sluice')
 --
 INSERT INTO sluice.sluice_note VALUES ('oldest format that may write', '7')
+--
+INSERT INTO sluice.sluice_note VALUES ('added compensations of Chat', '{"all":[],"markedSince":-1}')
 --
 INSERT INTO sluice.sluice_note VALUES ('added compensations of Ship', '{"all":[],"markedSince":-1}')
 --
@@ -1367,53 +1378,51 @@ INSERT INTO sluice.sluice_note VALUES ('added compensations of Trip', '{"all":[]
 --
 INSERT INTO sluice.sluice_note VALUES ('added compensations of Approval', '{"all":[],"markedSince":-1}')
 --
-INSERT INTO sluice.sluice_note VALUES ('added compensations of Order', '{"all":[],"markedSince":-1}')
---
 INSERT INTO sluice.sluice_note VALUES ('added compensations of Visa', '{"all":[],"markedSince":-1}')
 --
-INSERT INTO sluice.sluice_note VALUES ('handlers of Ship', '{"Pick":"{\"kind\":\"wait\",\"signals\":[\"Picked\"],\"policies\":[]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('added compensations of Chat', '{"all":[],"markedSince":-1}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Order', '{"Choose":"{\"kind\":\"task\",\"policies\":[]}","Charge":"{\"kind\":\"task\",\"policies\":[]}","Approve":"{\"kind\":\"wait\",\"signals\":[\"Approval\"],\"policies\":[{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}},{\"kind\":\"catch\"}]}","Call":"{\"kind\":\"call\",\"callee\":\"Ship\",\"policies\":[]}","Book":"{\"kind\":\"split\",\"branches\":[\"flight\",\"hotel\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[\"flight\"],\"policies\":[]}","Sleep":"{\"kind\":\"wait\",\"signals\":[],\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1728000000},\"policies\":[]}","Put":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Last":"{\"kind\":\"task\",\"policies\":[]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Trip', '{"Plan":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Pay\",\"Decline\",\"Fail\"],\"unfinished\":false}]}","Pack":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Retry":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Later":"{\"kind\":\"task\",\"policies\":[]}","Poll":"{\"kind\":\"poll\",\"failures\":0,\"policies\":[{\"kind\":\"catch\"}]}","Ask":"{\"kind\":\"wait\",\"signals\":[\"Question\"],\"policies\":[]}","Visas":"{\"kind\":\"forEach\",\"callee\":\"Visa\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":false,\"policies\":[]}","Pay":"{\"kind\":\"task\",\"policies\":[]}","Decline":"{\"kind\":\"task\",\"policies\":[]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Arrive":"{\"kind\":\"task\",\"policies\":[]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Approval', '{"Plan":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Work":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Try":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000}},{\"kind\":\"catch\"}],\"hears\":[\"Ask\"]}","Sign":"{\"kind\":\"forEach\",\"signals\":[\"Signed\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[],\"hears\":[\"Signed\",\"Ask\"]}","Late":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1000}}],\"hears\":[\"Ask\"]}","Queue":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Check":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Visa', '{"Apply":"{\"kind\":\"task\",\"policies\":[]}"}')
+INSERT INTO sluice.sluice_note VALUES ('added compensations of Order', '{"all":[],"markedSince":-1}')
 --
 INSERT INTO sluice.sluice_note VALUES ('handlers of Chat', '{"Listen":"{\"kind\":\"wait\",\"signals\":[\"Say\"],\"policies\":[]}","Answer":"{\"kind\":\"task\",\"policies\":[]}","Closing":"{\"kind\":\"wait\",\"signals\":[\"Close\"],\"policies\":[]}"}')
 --
+INSERT INTO sluice.sluice_note VALUES ('handlers of Ship', '{"Pick":"{\"kind\":\"wait\",\"signals\":[\"Picked\"],\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Approval', '{"Plan":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Work":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Try":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000}},{\"kind\":\"catch\"}],\"hears\":[\"Ask\"]}","Sign":"{\"kind\":\"forEach\",\"signals\":[\"Signed\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[],\"hears\":[\"Signed\",\"Ask\"]}","Late":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1000}}],\"hears\":[\"Ask\"]}","Queue":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Check":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Trip', '{"Plan":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Pay\",\"Decline\",\"Fail\"],\"unfinished\":false}]}","Pack":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Retry":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Later":"{\"kind\":\"task\",\"policies\":[]}","Poll":"{\"kind\":\"poll\",\"failures\":0,\"policies\":[{\"kind\":\"catch\"}]}","Ask":"{\"kind\":\"wait\",\"signals\":[\"Question\"],\"policies\":[]}","Visas":"{\"kind\":\"forEach\",\"callee\":\"Visa\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":false,\"policies\":[]}","Pay":"{\"kind\":\"task\",\"policies\":[]}","Decline":"{\"kind\":\"task\",\"policies\":[]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Arrive":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Visa', '{"Apply":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Order', '{"Choose":"{\"kind\":\"task\",\"policies\":[]}","Charge":"{\"kind\":\"task\",\"policies\":[]}","Approve":"{\"kind\":\"wait\",\"signals\":[\"Approval\"],\"policies\":[{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}},{\"kind\":\"catch\"}]}","Call":"{\"kind\":\"call\",\"callee\":\"Ship\",\"policies\":[]}","Book":"{\"kind\":\"split\",\"branches\":[\"flight\",\"hotel\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[\"flight\"],\"policies\":[]}","Sleep":"{\"kind\":\"wait\",\"signals\":[],\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1728000000},\"policies\":[]}","Put":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Last":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Trip', '{"name":"Trip","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive","Ask","Decline","Fail","Later","Pack","Pay","Poll","Retry","Visas"],"redacted":false},"Pack":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Retry":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Later":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Poll":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Ask":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Visas":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Pay":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Decline":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Fail":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Arrive":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Home"],"redacted":false},"Home":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"with":{"type":"string"},"steps":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"required":["steps","with"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Question":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false,"reply":{"redacted":false}}},"cells":{"steps":{"schema":{"definitions":{},"schema":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
 --
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Order', '{"name":"Order","version":1,"start":"Choose","places":{"Choose":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"how":{"type":"string"},"customer":{"type":"string"}},"required":["customer","how"],"additionalProperties":true}},"targets":["Approve","Book","Call","Charge","Put","Sleep"],"redacted":false},"Charge":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Approve":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge","Done"],"redacted":false},"Call":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Book":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false,"kept":{"flight":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Sleep":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge"],"redacted":false},"Put":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Last"],"redacted":false},"Last":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Approval":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"}},"required":["by"],"additionalProperties":true}},"redacted":false}},"cells":{},"tags":{"customer":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
---
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Ship', '{"name":"Ship","version":1,"start":"Pick","places":{"Pick":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Shipped"],"redacted":false},"Shipped":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Picked":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{},"tags":{},"failure":null}')
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Chat', '{"name":"Chat","version":1,"start":"Listen","places":{"Listen":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Answer"],"redacted":false},"Answer":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Closing","Listen"],"redacted":false},"Closing":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Say":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false},"Close":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{"lines":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"string"}}},"redacted":false}},"streamed":{"Token":{"redacted":false}},"tags":{},"failure":null}')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Trip', '1048576')
 --
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Approval', '{"name":"Approval","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Work","Try","Sign","Late","Queue"]},"team":{"type":"string"}},"required":["team","way"],"additionalProperties":true}},"targets":["Late","Queue","Sign","Try","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Try":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Sign":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":"Signed"}}},"Late":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Queue":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Check":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Approved"],"redacted":false},"Approved":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"},"asked":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991},"reminded":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["asked","by","reminded"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Ask":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false,"reply":{"redacted":false}},"Signed":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}},"cells":{"asked":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false},"reminded":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Progress":{"redacted":false}},"tags":{"team":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Ship', '{"name":"Ship","version":1,"start":"Pick","places":{"Pick":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Shipped"],"redacted":false},"Shipped":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Picked":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{},"tags":{},"failure":null}')
+--
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Visa', '{"name":"Visa","version":1,"start":"Apply","places":{"Apply":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Granted"],"redacted":false},"Granted":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":null}')
 --
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Approval', '{"name":"Approval","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Work","Try","Sign","Late","Queue"]},"team":{"type":"string"}},"required":["team","way"],"additionalProperties":true}},"targets":["Late","Queue","Sign","Try","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Try":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Sign":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":"Signed"}}},"Late":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Queue":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Check":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Approved"],"redacted":false},"Approved":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"},"asked":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991},"reminded":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["asked","by","reminded"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Ask":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false,"reply":{"redacted":false}},"Signed":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}},"cells":{"asked":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false},"reminded":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Progress":{"redacted":false}},"tags":{"team":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Chat', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Ship', '1048576')
 --
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Order', '1048576')
---
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Visa', '1048576')
---
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Approval', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('limits of Order', '{"tags":["customer"],"concurrency":1}')
 --
 INSERT INTO sluice.sluice_note VALUES ('limits of Approval', '{"tags":["team"],"concurrency":4}')
 --
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Chat', '{"name":"Chat","version":1,"start":"Listen","places":{"Listen":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Answer"],"redacted":false},"Answer":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Closing","Listen"],"redacted":false},"Closing":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Say":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false},"Close":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{"lines":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"string"}}},"redacted":false}},"streamed":{"Token":{"redacted":false}},"tags":{},"failure":null}')
---
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Chat', '1048576')
---
 INSERT INTO sluice.sluice_note VALUES ('queues of Approval', 'present')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Order', '{"name":"Order","version":1,"start":"Choose","places":{"Choose":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"how":{"type":"string"},"customer":{"type":"string"}},"required":["customer","how"],"additionalProperties":true}},"targets":["Approve","Book","Call","Charge","Put","Sleep"],"redacted":false},"Charge":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Approve":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge","Done"],"redacted":false},"Call":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Book":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false,"kept":{"flight":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Sleep":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge"],"redacted":false},"Put":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Last"],"redacted":false},"Last":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Approval":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"}},"required":["by"],"additionalProperties":true}},"redacted":false}},"cells":{},"tags":{"customer":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Approval', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Order', '1048576')
 --
 INSERT INTO sluice.sluice_note VALUES ('queues of Order', 'present')
 --
@@ -1423,13 +1432,13 @@ INSERT INTO sluice.sluice_part VALUES (15, 0, 0, 'Plan', 'target', 'Decline', '"
 --
 INSERT INTO sluice.sluice_part VALUES (8, 1, 0, 'Pack', 'item', 'map', '{"index":0,"item":"map","value":"\"map\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, 0, 'Visas', 'run', 't-Visas/62k44qra/1/1.Chad', '"Visa"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, 0, 'Visas', 'run', 't-Visas/0pvbrz6p/1/1.Chad', '"Visa"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, -1, 'Visas', 'called', 't-Visas/62k44qra/1/1.Chad', '{"index":0,"item":"Chad"}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, -1, 'Visas', 'called', 't-Visas/0pvbrz6p/1/1.Chad', '{"index":0,"item":"Chad"}', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Visas', 'run', 't-Visas/62k44qra/1/1.Mali', '"Visa"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Visas', 'run', 't-Visas/0pvbrz6p/1/1.Mali', '"Visa"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (13, 1, -2, 'Visas', 'called', 't-Visas/62k44qra/1/1.Mali', '{"index":1,"item":"Mali"}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (13, 1, -2, 'Visas', 'called', 't-Visas/0pvbrz6p/1/1.Mali', '{"index":1,"item":"Mali"}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (15, 1, 0, 'Decline', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"declined\"}]","lives":{}}', false, NULL)
 --
@@ -1437,181 +1446,181 @@ INSERT INTO sluice.sluice_part VALUES (16, 1, 0, 'Fail', 'over', '', '{"parts":[
 --
 INSERT INTO sluice.sluice_part VALUES (12, 2139095040, 2, 'Ask', 'reply', '2', '"when? is unknown"', false, '1')
 --
-INSERT INTO sluice.sluice_part VALUES (3, 1, 0, 'Call', 'run', 'o-Call/1si1hrve/1/1', '"Ship"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (3, 1, 0, 'Call', 'run', 'o-Call/r5p2x87x/1/1', '"Ship"', true, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (4, 1, 0, 'Book', 'branch', 'flight', '"LH 1"', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (20, 2139095040, 3, 'Work', 'reply', '3', '5', false, '1')
+INSERT INTO sluice.sluice_part VALUES (21, 2139095040, 3, 'Work', 'reply', '3', '5', false, '1')
 --
-INSERT INTO sluice.sluice_part VALUES (21, 2139095040, 4, 'Try', 'reply', '4', '7', false, '1')
+INSERT INTO sluice.sluice_part VALUES (22, 2139095040, 4, 'Try', 'reply', '4', '7', false, '1')
 --
-INSERT INTO sluice.sluice_part VALUES (22, 1, 0, 'Sign', 'item', 'Ada', '{"index":0,"item":"Ada","value":"\"Ada\""}', false, NULL)
+INSERT INTO sluice.sluice_part VALUES (23, 1, 0, 'Sign', 'item', 'Ada', '{"index":0,"item":"Ada","value":"\"Ada\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (1, 45, 100, '2026-12-27 13:43:19.684644+00', 2, false, '2026-12-27 13:43:34.639595+00')
+INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (1, 48, 100, '2026-12-27 14:06:10.828483+00', 2, false, '2026-12-27 14:06:28.819845+00')
 --
-INSERT INTO sluice.sluice_receipt VALUES (1, 68, 'd6487e76-4a67-499c-935a-ac4b8dc6a9bd')
+INSERT INTO sluice.sluice_receipt VALUES (1, 73, '2de031ce-b039-48fe-b8e8-9626295140fe')
 --
-INSERT INTO sluice.sluice_receipt VALUES (1, 69, 'd6487e76-4a67-499c-935a-ac4b8dc6a9bd')
+INSERT INTO sluice.sluice_receipt VALUES (1, 74, '2de031ce-b039-48fe-b8e8-9626295140fe')
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Trip', 't-Pay', 1, '"Pay"', 1798379010159, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798379010159, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 1', 't-Pay/5ljcy555', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Trip', 't-Ask', 1, '"Ask"', 1798380383800, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380384781, NULL, '{Question}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":2,"hasStayed":true}}', NULL, NULL, 1, 'Ask', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 33', 't-Ask/inghw9rz', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Visa', 't-Visas/62k44qra/1/1.Chad', 1, '"Chad"', 1798379010736, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798379010736, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/62k44qra/1/1.Chad', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Trip', 't-Pay', 1, '"Pay"', 1798380384049, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798380384049, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 8', 't-Pay/cmluxdzi', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Visa', 't-Visas/62k44qra/1/1.Mali', 1, '"Mali"', 1798379010736, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798379010736, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/62k44qra/1/1.Mali', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Trip', 't-Pack', 1, '"Pack"', 1798380383580, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798380383580, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 9', 't-Pack/edv0jebu', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Trip', 't-Decline', 1, '"Decline"', 1798379010225, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798379010536, NULL, '{}', NULL, '[{"_tag":"Fail","error":"declined"}]', 1, 1, NULL, 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 10', 't-Decline/x52plvnc', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Trip', 't-Retry', 1, '"Retry"', 1798380383617, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380384300, 1800108384299, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800108384299},"tries":{"1":{"count":1,"since":1798380384299,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Retry', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 10', 't-Retry/h1reb26r', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Trip', 't-Pack', 1, '"Pack"', 1798379009881, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798379009881, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 13', 't-Pack/92ett5aq', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Trip', 't-Later', 1, '"Later"', 1798380383748, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380384301, 1800108384301, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800108384301},"tries":{}}', NULL, NULL, 2, 'Arrive', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 11', 't-Later/yovw8ivt', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Trip', 't-Retry', 1, '"Retry"', 1798379009918, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798379010635, 1800107010628, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800107010628},"tries":{"1":{"count":1,"since":1798379010627,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Retry', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 14', 't-Retry/31v0kt6j', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Trip', 't-Poll', 1, '"Poll"', 1798380383775, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380384319, 1800108384302, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"-1":1800108384302},"tries":{"0":{"count":1,"since":1798380384302,"failed":0}}}', NULL, NULL, 1, 'Poll', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 12', 't-Poll/gxhrapdk', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Trip', 't-Later', 1, '"Later"', 1798379009950, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798379010636, 1800107010636, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800107010636},"tries":{}}', NULL, NULL, 2, 'Arrive', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 15', 't-Later/u2qfhf84', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Trip', 't-Visas', 1, '"Visas"', 1798380383902, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798380383902, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 13', 't-Visas/0pvbrz6p', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Trip', 't-Poll', 1, '"Poll"', 1798379010029, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798379010637, 1800107010637, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"-1":1800107010637},"tries":{"0":{"count":1,"since":1798379010637,"failed":0}}}', NULL, NULL, 1, 'Poll', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 16', 't-Poll/a40vfp98', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Trip', 't-Fail', 1, '"Fail"', 1798380384356, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798380384969, NULL, '{}', NULL, '[{"_tag":"Fail","error":"no money"}]', NULL, 1, 'Fail', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 36', 't-Fail/2uhqpe1r', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Trip', 't-Visas', 1, '"Visas"', 1798379010143, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798379010143, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 18', 't-Visas/62k44qra', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Order', 'o-Charge', 1, '{"how":"Charge","customer":"Charge"}', 1798380383273, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', true, false, 3, NULL, 'running', 1798380384484, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 26', 'o-Charge/nmxpxby4', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Trip', 't-Arrive', 1, '"Arrive"', 1798379010407, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'done', 1798379010684, NULL, '{}', NULL, NULL, NULL, 2, 'Home', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 19', 't-Arrive/g1edyt1a', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Order', 'o-Book', 1, '{"how":"Book","customer":"Book"}', 1798380383448, NULL, NULL, NULL, '{"customer": "\"Book\""}', '["\"Book\""]', true, false, 3, NULL, 'running', 1798380384484, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 29', 'o-Book/0l5f8pkq', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Order', 'o-Charge', 1, '{"how":"Charge","customer":"Charge"}', 1798379009726, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', true, false, 3, NULL, 'running', 1798379010760, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 28', 'o-Charge/97t2h6s7', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Order', 'o-Put', 1, '{"how":"Put","customer":"Put"}', 1798380383495, NULL, NULL, NULL, '{"customer": "\"Put\""}', '["\"Put\""]', true, false, 3, NULL, 'running', 1798380384484, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 31', 'o-Put/zo75o50p', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Order', 'o-Book', 1, '{"how":"Book","customer":"Book"}', 1798379009823, NULL, NULL, NULL, '{"customer": "\"Book\""}', '["\"Book\""]', true, false, 3, NULL, 'running', 1798379010760, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 31', 'o-Book/8nggc4gr', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Order', 'o-Approve', 1, '{"how":"Approve","customer":"Approve"}', 1798380383408, NULL, NULL, NULL, '{"customer": "\"Approve\""}', '["\"Approve\""]', true, false, 3, NULL, 'waiting', 1798380384812, 1800972384812, '{Approval}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"1":1800972384812},"tries":{},"layers":{"timeout 2592000000":1}}', NULL, NULL, 1, 'Approve', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 34', 'o-Approve/71ha6sj7', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Order', 'o-Put', 1, '{"how":"Put","customer":"Put"}', 1798379009835, NULL, NULL, NULL, '{"customer": "\"Put\""}', '["\"Put\""]', true, false, 3, NULL, 'running', 1798379010760, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 33', 'o-Put/oxwsp79q', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Order', 'o-Sleep', 1, '{"how":"Sleep","customer":"Sleep"}', 1798380383473, NULL, NULL, NULL, '{"customer": "\"Sleep\""}', '["\"Sleep\""]', true, false, 3, NULL, 'waiting', 1798380384828, 1800108384827, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1800108384827},"tries":{},"durations":["wait"],"timers":[{"name":"wait","limit":"1728000000"}]}', NULL, NULL, 1, 'Sleep', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 35', 'o-Sleep/4qmuba0c', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Trip', 't-Fail', 1, '"Fail"', 1798379010243, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798379010831, NULL, '{}', NULL, '[{"_tag":"Fail","error":"no money"}]', NULL, 1, 'Fail', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 34', 't-Fail/973mtq7z', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Order', 'o-Call', 1, '{"how":"Call","customer":"Call"}', 1798380383424, NULL, NULL, NULL, '{"customer": "\"Call\""}', '["\"Call\""]', true, false, 3, NULL, 'waiting', 1798380385016, NULL, '{o-Call/r5p2x87x/1/1}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Call', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 38', 'o-Call/r5p2x87x', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Order', 'o-Approve', 1, '{"how":"Approve","customer":"Approve"}', 1798379009790, NULL, NULL, NULL, '{"customer": "\"Approve\""}', '["\"Approve\""]', true, false, 3, NULL, 'waiting', 1798379010857, 1800971010857, '{Approval}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"1":1800971010857},"tries":{},"layers":{"timeout 2592000000":1}}', NULL, NULL, 1, 'Approve', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 36', 'o-Approve/bad5hfy6', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (26, 'Chat', 'c', 1, 'null', 1798380385815, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380386056, NULL, '{Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 6, 'Closing', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 60', 'c/o23hu4w2', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Order', 'o-Sleep', 1, '{"how":"Sleep","customer":"Sleep"}', 1798379009827, NULL, NULL, NULL, '{"customer": "\"Sleep\""}', '["\"Sleep\""]', true, false, 3, NULL, 'waiting', 1798379010865, 1800107010865, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1800107010865},"tries":{},"durations":["wait"],"timers":[{"name":"wait","limit":"1728000000"}]}', NULL, NULL, 1, 'Sleep', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 37', 'o-Sleep/3lpgid69', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Order', 'o-second', 1, '{"how":"Charge","customer":"Charge"}', 1798380383499, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', false, false, 3, NULL, 'queued', 1798380384484, NULL, '{}', NULL, NULL, NULL, 0, 'Choose', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 22', 'o-second/mbri7s90', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Order', 'o-Call', 1, '{"how":"Call","customer":"Call"}', 1798379009810, NULL, NULL, NULL, '{"customer": "\"Call\""}', '["\"Call\""]', true, false, 3, NULL, 'waiting', 1798379010993, NULL, '{o-Call/1si1hrve/1/1}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Call', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 41', 'o-Call/1si1hrve', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Trip', 't-Decline', 1, '"Decline"', 1798380384218, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798380384526, NULL, '{}', NULL, '[{"_tag":"Fail","error":"declined"}]', 1, 1, NULL, 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 23', 't-Decline/9n6chkg2', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (26, 'Chat', 'c', 1, 'null', 1798379011637, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798379011759, NULL, '{Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 6, 'Closing', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 61', 'c/6y2ph7mm', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Trip', 't-Arrive', 1, '"Arrive"', 1798380384453, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'done', 1798380384750, NULL, '{}', NULL, NULL, NULL, 2, 'Home', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 32', 't-Arrive/a6wsqqxx', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Trip', 't-Ask', 1, '"Ask"', 1798379010116, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798379010764, NULL, '{Question}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":2,"hasStayed":true}}', NULL, NULL, 1, 'Ask', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 27', 't-Ask/pjf98dnz', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Ship', 'o-Call/r5p2x87x/1/1', 1, '"Call"', 1798380384916, NULL, NULL, 3, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380384980, NULL, '{Picked}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 0, 'Pick', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 37', 'o-Call/r5p2x87x/1/1', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Approval', 'a-Queue', 1, '{"way":"Queue","team":"blue"}', 1798379010988, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', false, false, 3, NULL, 'queued', 1798379011031, NULL, '{}', NULL, NULL, NULL, 0, 'Plan', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 45', 'a-Queue/bil7kp4n', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Approval', 'a-Queue', 1, '{"way":"Queue","team":"blue"}', 1798380385113, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', false, false, 3, NULL, 'queued', 1798380385156, NULL, '{}', NULL, NULL, NULL, 0, 'Plan', 0, NULL, 'a-Queue/20ob2j8u', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Approval', 'a-Try', 1, '{"way":"Try","team":"blue"}', 1798379010840, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798379011600, 1799243011011, '{Ask}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800107011040},"tries":{"1":{"count":1,"since":1798379011040,"failed":0}},"heard":{"since":1798379011011,"times":{"864000000":{"at":1799243011011,"calls":0}}},"durations":["864000000"],"timers":[{"limit":"864000000","name":"864000000"}],"layers":{"retry":1}}', NULL, NULL, 1, 'Try', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 52', 'a-Try/jy0fajdv', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Approval', 'a-Sign', 1, '{"way":"Sign","team":"blue"}', 1798380385063, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798380385916, NULL, '{Signed,Ask}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Sign', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 53', 'a-Sign/1zlvcnyh', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Approval', 'a-Sign', 1, '{"way":"Sign","team":"blue"}', 1798379010903, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798379011675, NULL, '{Signed,Ask}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Sign', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 54', 'a-Sign/785mz3i3', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Visa', 't-Visas/0pvbrz6p/1/1.Chad', 1, '"Chad"', 1798380384540, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798380384540, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/0pvbrz6p/1/1.Chad', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Approval', 'a-Work', 1, '{"way":"Work","team":"blue"}', 1798379010812, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798379010847, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{}}', NULL, 1, 1, NULL, 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 62', 'a-Work/wpsw6o42', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Visa', 't-Visas/0pvbrz6p/1/1.Mali', 1, '"Mali"', 1798380384542, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798380384542, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/0pvbrz6p/1/1.Mali', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Order', 'o-second', 1, '{"how":"Charge","customer":"Charge"}', 1798379009842, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', false, false, 3, NULL, 'queued', 1798379010760, NULL, '{}', NULL, NULL, NULL, 0, 'Choose', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 26', 'o-second/xz0ridj0', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Approval', 'a-Try', 1, '{"way":"Try","team":"blue"}', 1798380385023, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798380385787, 1799244385156, '{Ask}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800108385180},"tries":{"1":{"count":1,"since":1798380385180,"failed":0}},"heard":{"since":1798380385156,"times":{"864000000":{"at":1799244385156,"calls":0}}},"durations":["864000000"],"timers":[{"limit":"864000000","name":"864000000"}],"layers":{"retry":1}}', NULL, NULL, 1, 'Try', 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 51', 'a-Try/1o9cwqgu', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Ship', 'o-Call/1si1hrve/1/1', 1, '"Call"', 1798379010927, NULL, NULL, 3, '{}', NULL, false, false, 3, NULL, 'waiting', 1798379010987, NULL, '{Picked}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 0, 'Pick', 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 40', 'o-Call/1si1hrve/1/1', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Approval', 'a-Work', 1, '{"way":"Work","team":"blue"}', 1798380384942, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798380385041, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{}}', NULL, 1, 1, NULL, 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 61', 'a-Work/evdzsrnd', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Approval', 'a-Late', 1, '{"way":"Late","team":"blue"}', 1798379010964, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798379011012, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"heard":{"since":1798379011050,"times":{"1000":{"at":1800107012063,"calls":1}}},"durations":["1000"],"timers":[{"name":"1000","limit":"1000"}]}', NULL, 1, 1, NULL, 0, '77efdf9a-30ee-4c1a-8220-183e1eae777c 64', 'a-Late/oqbgsmle', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Approval', 'a-Late', 1, '{"way":"Late","team":"blue"}', 1798380385084, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798380385156, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"heard":{"since":1798380385207,"times":{"1000":{"at":1800108386229,"calls":1}}},"durations":["1000"],"timers":[{"name":"1000","limit":"1000"}]}', NULL, 1, 1, NULL, 0, 'd8cd8e7f-a5ae-46cc-884f-d722f8473f4d 63', 'a-Late/4hq47qvq', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798379009726, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798380383273, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 0, 'Choose', '{"how":"Approve","customer":"Approve"}', 1798379009790, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 0, 'Choose', '{"how":"Approve","customer":"Approve"}', 1798380383408, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 0, 'Choose', '{"how":"Call","customer":"Call"}', 1798379009810, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 0, 'Choose', '{"how":"Call","customer":"Call"}', 1798380383424, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 0, 'Choose', '{"how":"Book","customer":"Book"}', 1798379009823, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 0, 'Choose', '{"how":"Book","customer":"Book"}', 1798380383448, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 0, 'Choose', '{"how":"Sleep","customer":"Sleep"}', 1798379009827, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 0, 'Choose', '{"how":"Sleep","customer":"Sleep"}', 1798380383473, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 0, 'Choose', '{"how":"Put","customer":"Put"}', 1798379009835, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 0, 'Choose', '{"how":"Put","customer":"Put"}', 1798380383495, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (7, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798379009842, 1)
+INSERT INTO sluice.sluice_step VALUES (7, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798380383499, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"Pack"', 1798379009881, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"Pack"', 1798380383580, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Retry"', 1798379009918, 1)
+INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Retry"', 1798380383617, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Later"', 1798379009950, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Later"', 1798380383748, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Poll"', 1798379010029, 1)
+INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Poll"', 1798380383775, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Ask"', 1798379010116, 1)
+INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Ask"', 1798380383800, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Visas"', 1798379010143, 1)
+INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Visas"', 1798380383902, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 0, 'Plan', '"Pay"', 1798379010159, 1)
+INSERT INTO sluice.sluice_step VALUES (12, 1, 'Ask', '"Ask"', 1798380383890, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Decline"', 1798379010225, 1)
+INSERT INTO sluice.sluice_step VALUES (14, 0, 'Plan', '"Pay"', 1798380384049, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 1, 'Pay', '"Pay"', 1798379010215, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 1, 'Pack', '"Pack"', 1798380383976, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (16, 0, 'Plan', '"Fail"', 1798379010243, 1)
+INSERT INTO sluice.sluice_step VALUES (9, 1, 'Retry', '"Retry"', 1798380383977, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 1, 'Decline', '"Decline"', 1798379010239, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 1, 'Later', '"Later"', 1798380383977, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 0, 'Plan', '"Arrive"', 1798379010407, 1)
+INSERT INTO sluice.sluice_step VALUES (11, 1, 'Poll', '"Poll"', 1798380383978, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (16, 1, 'Fail', '"Fail"', 1798379010404, 1)
+INSERT INTO sluice.sluice_step VALUES (13, 1, 'Visas', '"Visas"', 1798380384048, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 1, 'Pack', '"Pack"', 1798379010482, 1)
+INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Decline"', 1798380384218, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 1, 'Retry', '"Retry"', 1798379010487, 1)
+INSERT INTO sluice.sluice_step VALUES (14, 1, 'Pay', '"Pay"', 1798380384213, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 1, 'Later', '"Later"', 1798379010488, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 2, 'Arrive', '"Later"', 1798380384301, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 1, 'Poll', '"Poll"', 1798379010489, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 0, 'Plan', '"Fail"', 1798380384356, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (12, 1, 'Ask', '"Ask"', 1798379010489, 1)
+INSERT INTO sluice.sluice_step VALUES (15, 1, 'Decline', '"Decline"', 1798380384356, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (13, 1, 'Visas', '"Visas"', 1798379010490, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 0, 'Plan', '"Arrive"', 1798380384453, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 1, 'Arrive', '"Arrive"', 1798379010570, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 1, 'Fail', '"Fail"', 1798380384452, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 2, 'Arrive', '"Later"', 1798379010636, 1)
+INSERT INTO sluice.sluice_step VALUES (18, 0, 'Apply', '"Chad"', 1798380384540, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 2, 'Home', '{"with":"Arrive","steps":1}', 1798379010684, 1)
+INSERT INTO sluice.sluice_step VALUES (19, 0, 'Apply', '"Mali"', 1798380384542, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (18, 0, 'Apply', '"Chad"', 1798379010736, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 1, 'Arrive', '"Arrive"', 1798380384552, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (19, 0, 'Apply', '"Mali"', 1798379010736, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 1, 'Charge', '"Charge"', 1798380384698, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 0, 'Plan', '{"way":"Work","team":"blue"}', 1798379010812, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 1, 'Approve', '"Approve"', 1798380384709, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 1, 'Charge', '"Charge"', 1798379010817, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 1, 'Call', '"Call"', 1798380384709, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 1, 'Approve', '"Approve"', 1798379010818, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 1, 'Book', '"Book"', 1798380384710, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 1, 'Call', '"Call"', 1798379010818, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 1, 'Sleep', '"Sleep"', 1798380384710, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 1, 'Book', '"Book"', 1798379010818, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 1, 'Put', '"Put"', 1798380384715, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 1, 'Sleep', '"Sleep"', 1798379010823, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 2, 'Home', '{"with":"Arrive","steps":1}', 1798380384750, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 1, 'Put', '"Put"', 1798379010823, 1)
+INSERT INTO sluice.sluice_step VALUES (20, 0, 'Pick', '"Call"', 1798380384916, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '{"way":"Try","team":"blue"}', 1798379010840, 1)
+INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '{"way":"Work","team":"blue"}', 1798380384942, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '{"way":"Sign","team":"blue"}', 1798379010903, 1)
+INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '{"way":"Try","team":"blue"}', 1798380385023, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 1, 'Work', 'null', 1798379010951, 1)
+INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '{"way":"Sign","team":"blue"}', 1798380385063, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (23, 0, 'Pick', '"Call"', 1798379010927, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '{"way":"Late","team":"blue"}', 1798380385084, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '{"way":"Late","team":"blue"}', 1798379010964, 1)
+INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '{"way":"Queue","team":"blue"}', 1798380385113, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '{"way":"Queue","team":"blue"}', 1798379010988, 1)
+INSERT INTO sluice.sluice_step VALUES (21, 1, 'Work', 'null', 1798380385149, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (21, 1, 'Try', 'null', 1798379011011, 1)
+INSERT INTO sluice.sluice_step VALUES (22, 1, 'Try', 'null', 1798380385156, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 1, 'Sign', 'null', 1798379011049, 1)
+INSERT INTO sluice.sluice_step VALUES (23, 1, 'Sign', 'null', 1798380385207, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 1, 'Late', 'null', 1798379011050, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 1, 'Late', 'null', 1798380385207, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 0, 'Listen', 'null', 1798379011637, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 0, 'Listen', 'null', 1798380385815, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 1, 'Answer', '"one"', 1798379011698, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 1, 'Answer', '"one"', 1798380385930, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 2, 'Listen', 'null', 1798379011718, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 2, 'Listen', 'null', 1798380385985, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 3, 'Answer', '"two"', 1798379011732, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 3, 'Answer', '"two"', 1798380386001, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 4, 'Listen', 'null', 1798379011740, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 4, 'Listen', 'null', 1798380386016, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 5, 'Answer', '"three."', 1798379011747, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 5, 'Answer', '"three."', 1798380386032, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 6, 'Closing', 'null', 1798379011753, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 6, 'Closing', 'null', 1798380386044, 1)
 --
 INSERT INTO sluice.sluice_tag VALUES ('customer', '"Charge"', 1)
 --
@@ -1627,11 +1636,11 @@ INSERT INTO sluice.sluice_tag VALUES ('customer', '"Put"', 6)
 --
 INSERT INTO sluice.sluice_tag VALUES ('customer', '"Charge"', 7)
 --
-INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 20)
---
 INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 21)
 --
 INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 22)
+--
+INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 23)
 --
 INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 24)
 --
@@ -1643,7 +1652,7 @@ SELECT pg_catalog.setval('sluice.sluice_process_n_seq', 1, true)
 --
 SELECT pg_catalog.setval('sluice.sluice_run_n_seq', 26, true)
 --
-SELECT pg_catalog.setval('sluice.sluice_server', 8116465217419370150, true)
+SELECT pg_catalog.setval('sluice.sluice_server', 5067193638106676165, true)
 --
 SELECT pg_catalog.setval('sluice.sluice_todo_n_seq', 1, false)
 --

@@ -4,7 +4,12 @@
  * A run gives up its id under the lock `for update`, so no message to it is uncommitted then. If a run ends beside an open transaction of a
  * sender, its signals wait in `sluice_todo` until that transaction has ended.
  */
+import { madeIdPrefix } from "../../journal/messageIds.ts"
 import { functionSettings as settings } from "./settings.ts"
+
+/** Returns the expression for the column `address`. It is a hash, as two ids together may be too long for an index. */
+export const addressOf = (workflow: string, run: string, signal: string, id: string): string =>
+  `encode(sha256(convert_to(to_json(array[${workflow}, ${run}, ${signal}, ${id}])::text, 'UTF8')), 'base64')`
 
 const mayGiveUpId = "status in ('done', 'undone', 'cancelled') and caller is null and origin is distinct from id"
 
@@ -30,6 +35,15 @@ const succeed = `create or replace function sluice_succeed(ended bigint, given j
           former := concat(former, '~', ended);
         end loop;
         update sluice_run set id = former where n = ended;
+        -- A locked message is being deleted.
+        with signal as materialized (
+          select n, ${addressOf("given->>'workflow'", "given->>'id'", "name", "id")} as address from sluice_message
+          where run = ended and address is null and kind in ('signal', 'ask') and not starts_with(id, '${madeIdPrefix}')
+          for update skip locked
+        )
+        update sluice_message as message set address = signal.address from signal
+          where message.n = signal.n and message.run = ended
+            and not exists (select from sluice_message as other where other.address = signal.address offset 0);
       end if;
       select key into created from sluice_create(null, jsonb_build_array(given)) where is_new;
       insert into sluice_batch (run, n, next, seq, open, entries)

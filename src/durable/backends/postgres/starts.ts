@@ -14,5 +14,5 @@ export const storedStart = (run: NewRun): string => {
   return JSON.stringify(fromNewRun(run, false))
 }
 
-/** Returns the column `address`. Two ids together may be too long for an index. */
-export const storedAddress = (address: string): string => createHash("sha256").update(address).digest("base64url")
+/** Returns the column `address` from that of SQLite. The server computes the same by `addressOf`. */
+export const storedAddress = (address: string): string => createHash("sha256").update(address).digest("base64")
