@@ -183,6 +183,9 @@ export const convertedName = (workflow: string): string => `converted states of 
 /** Name of the note with the states whose waiting runs have yet to be woken, because other handlers have parked them. */
 export const unwokenName = (workflow: string): string => `unwoken states of ${workflow}`
 
+/** Name of the note with the handlers that may still execute a workflow since its last deploy. */
+export const rivalsName = (workflow: string): string => `rival handlers of ${workflow}`
+
 /** Name of the note with the searches for runs that wait for signals of older versions. */
 export const removedSignalsName = (workflow: string): string => `removed signals of ${workflow}`
 

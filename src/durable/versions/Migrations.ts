@@ -17,7 +17,7 @@ import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.t
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell, onceEvents } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
-import { readsWhole, refit, writeAfter } from "./refit.ts"
+import { readsWhole, refit, writeConverted } from "./refit.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */
 export interface MigratedUndo {
@@ -327,7 +327,7 @@ class VersionStep {
     const context = { payload: old.decode(payload), to: this.to }
     // The types of the migration allow only a transition as a result.
     const given = convert(context as never) as { readonly _tag: string; readonly payload: unknown }
-    return { place: given._tag, payload: writeAfter(old)(this.next.payload(given._tag), given.payload) }
+    return { place: given._tag, payload: writeConverted(old, this.next.payload(given._tag), payload, given.payload) }
   }
 
   signal(name: string, text: string): string {

@@ -1,10 +1,18 @@
 /** Converts the stored text of one schema to that of another. */
-import { Equal, Predicate, Result } from "effect"
-import { throughJson } from "../../core/graph/losses.ts"
+import { Predicate, Result } from "effect"
 import { asKnown, asNew, type ValueCodec, type Write } from "../encoding/codecs.ts"
+import { hasStandIn } from "./standIns.ts"
 
 /** Only the first rules of a schema are asked. Others may be those that the old value has passed: a published schema does not have them. */
-export const writeAfter = (old: ValueCodec): Write => (old.hasRules() ? asKnown : asNew)
+const writeAfter = (old: ValueCodec): Write => (old.hasRules() ? asKnown : asNew)
+
+/** Writes the value that the function of a migration has made of a text. */
+export const writeConverted = (from: ValueCodec, to: ValueCodec, text: string, value: unknown): string => {
+  const written = writeAfter(from)(to, value)
+  const doubted = doubtedOf(changesOf(text, written), from, to, text)
+  refuseRecoded(doubted, to, written, value)
+  return written
+}
 
 export const refit = (
   from: ValueCodec,
@@ -13,12 +21,11 @@ export const refit = (
   convert?: (value: unknown) => unknown
 ): string => {
   const value = from.decode(text)
-  const write = writeAfter(from)
-  if (convert !== undefined) return write(to, convert(value))
+  if (convert !== undefined) return writeConverted(from, to, text, convert(value))
   // A class encodes only its own instances, but decodes all data of the same shape.
-  const written = Result.getOrUndefined(Result.try(() => write(to, value)))
+  const written = Result.getOrUndefined(Result.try(() => writeAfter(from)(to, value)))
   if (written === text) return text
-  if (written !== undefined && !(isStoredForm(from, text, value) && readsWhole(() => to, text))) return written
+  if (written !== undefined && !keepsText(from, to, text, written)) return written
   const read = from.hasRules() ? to.decode(text) : to.admit(text)
   // The new text has the defaults, which would otherwise be computed at each reading.
   return Result.getOrElse(
@@ -28,14 +35,82 @@ export const refit = (
 }
 
 /**
- * Whether a schema may only describe a text, as a published one does. That has a rule in place of each codec of the program, so its value
- * would be encoded twice. Its unions may also choose a member with fewer fields.
+ * Whether the old schema only describes a text, as a published one does. It lacks the codecs of the program, and its unions may choose a
+ * member with fewer fields. Throws if the text has two meanings.
  */
-const isStoredForm = (codec: ValueCodec, text: string, value: unknown): boolean => {
-  if (codec.isStandard) return false
-  const isUnconverted = codec.hasRules() && Equal.equals(Result.getOrUndefined(throughJson(value)), JSON.parse(text))
-  return isUnconverted || !readsWhole(() => codec, text)
+const keepsText = (from: ValueCodec, to: ValueCodec, text: string, written: string): boolean => {
+  if (from.isStandard) return false
+  const changes = changesOf(text, written)
+  const doubted = doubtedOf(changes, from, to, text)
+  if (doubted.length === 0)
+    return changes.every(isDropped) && !readsWhole(() => from, text) && readsWhole(() => to, text)
+  const read = Result.try(() => to.decode(text))
+  if (Result.isFailure(read)) return false
+  const ofOneType = doubted.filter(({ before, path }) => typeof partAt(read.success, path) === typeof before)
+  refuseRecoded(ofOneType, to, written, from.decode(text))
+  if (doubted.every(isDropped) && !readsWhole(() => to, text)) return false
+  // Another part has a new codec, which must not read the old text.
+  if (
+    changes.some((change) => !isDropped(change) && !hasStandIn(from.ast, change.path)) &&
+    doubted.length < changes.length
+  )
+    throw unknownForm(doubted[0]!)
+  return true
 }
+
+/** A text, number or boolean within a stored value, and what a migration would store in its place. */
+interface Change {
+  readonly path: ReadonlyArray<string>
+  readonly before: unknown
+  readonly now: unknown
+}
+
+const changesOf = (text: string, written: string): ReadonlyArray<Change> => {
+  const within = (before: unknown, now: unknown, path: ReadonlyArray<string>): ReadonlyArray<Change> => {
+    if (!Predicate.isObjectKeyword(before)) return before === now ? [] : [{ path, before, now }]
+    const parts = Object.entries(before)
+    if (parts.length === 0 && now === undefined) return [{ path, before, now }]
+    return parts.flatMap(([key, part]) => within(part, partAt(now, [key]), [...path, key]))
+  }
+  return within(JSON.parse(text), JSON.parse(written), [])
+}
+
+const isDropped = ({ now }: Change): boolean => now === undefined
+
+/** Returns the changes of parts that may have had a codec which the old schema lacks. A published Standard Schema has no sign of one. */
+const doubtedOf = (
+  changes: ReadonlyArray<Change>,
+  from: ValueCodec,
+  to: ValueCodec,
+  text: string
+): ReadonlyArray<Change> => {
+  if (from.isStandard || changes.length === 0) return []
+  if (to.isStandard) {
+    const value = from.decode(text)
+    if (changes.every(({ before, path }) => (partAt(value, path) ?? before) === before)) return changes
+  }
+  return changes.filter(({ path }) => hasStandIn(from.ast, path))
+}
+
+const partAt = (value: unknown, path: ReadonlyArray<string>): unknown =>
+  path.reduce((part, key) => (Predicate.hasProperty(part, key) ? part[key] : undefined), value)
+
+/** Throws if a stored part is taken for a decoded one, and encoded to another of its type. That is right only if the codec is new. */
+const refuseRecoded = (changes: ReadonlyArray<Change>, to: ValueCodec, written: string, given: unknown): void => {
+  const ofOneType = changes.filter(({ before, now }) => typeof before === typeof now)
+  if (ofOneType.length === 0) return
+  const value = to.decode(written)
+  // A schema that only tidies a value, as by trimming it, reads what it has written unchanged.
+  const recoded = ofOneType.find(
+    ({ before, now, path }) => partAt(given, path) === before && partAt(value, path) !== now
+  )
+  if (recoded !== undefined) throw unknownForm(recoded)
+}
+
+const unknownForm = ({ path }: Change): Error =>
+  new Error(
+    `The new schema has a codec for ${path.length === 0 ? "a value" : `'${path.join(".")}'`}, and the old definition does not show whether the stored value is encoded already. Give \`Durable.migrate\` a copy of the old definition that has its codecs, in the schema library of the new one`
+  )
 
 /** Whether a codec exists, and reads a text without ignoring one of its fields. */
 export const readsWhole = (codec: () => ValueCodec, text: string): boolean =>

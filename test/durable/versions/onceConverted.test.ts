@@ -1,6 +1,6 @@
 /** Each value of a migrated run is converted once, and whole, whatever happens to the run afterwards. */
 import { expect, it } from "@effect/vitest"
-import { Effect, Layer, Option, Schema } from "effect"
+import { Effect, Layer, Option, Schema, SchemaTransformation } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -188,11 +188,6 @@ it.effect("a refund needs no migration that has left its payload as it was", () 
 )
 
 it.each<[string, unknown, unknown]>([
-  [
-    "a codec of Zod",
-    z.codec(z.number(), z.int(), { decode: (euros) => euros * 100, encode: (cents) => cents / 100 }),
-    1200
-  ],
   ["JSON in a text", Schema.fromJsonString(Schema.Unknown), { a: 1 }],
   [
     "a renamed key",
@@ -204,4 +199,36 @@ it.each<[string, unknown, unknown]>([
   const schema = untyped<Schema.Top>(convert(given))
   const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
   expect(codec.decode(refit(published, codec, codec.encode(value)))).toEqual(value)
+})
+
+const scaling = { decode: (euros: number) => euros * 100, encode: (cents: number) => cents / 100 }
+const Cents = Schema.Finite.pipe(Schema.decodeTo(Schema.Finite, SchemaTransformation.transform(scaling)))
+const Ruled = Schema.Finite.check(Schema.makeFilter((sum) => sum !== 0))
+const publish = (schema: Schema.Top) => Schema.make<Schema.Top>(storedForm(astOf(schema)))
+
+it.each<[string, Schema.Top]>([
+  ["a rule of Effect", Schema.Struct({ sum: Schema.Int, tax: Schema.Int })],
+  ["a rule of the program", Schema.Struct({ sum: Ruled, tax: Ruled })],
+  [
+    "a published rule beside it",
+    Schema.Struct({ sum: Schema.Int, tax: Schema.Int.check(Schema.makeFilter(() => true)) })
+  ]
+])("a value keeps its meaning if it gets a codec, and had %s", (_, old) => {
+  const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
+  expect(codec.decode(refit(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({ sum: 1200, tax: 1 })
+})
+
+it.each<[string, unknown]>([
+  ["Effect", Schema.Struct({ sum: Cents, at: Schema.Date })],
+  ["Zod", z.object({ sum: z.codec(z.number(), z.int(), scaling) })],
+  ["Zod without a rule", z.object({ sum: z.codec(z.number(), z.number(), scaling) })]
+])("a published value that a codec of %s may have encoded is not encoded again", (_, given) => {
+  const schema = untyped<Schema.Top>(convert(given))
+  const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
+  const text = codec.encode({ sum: 1200, at })
+  const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
+  expect(() => refit(old, codec, text)).toThrow("has a codec for 'sum'")
+  expect(() => refit(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
+  expect(refit(old, codec, text, times(100))).toBe(text)
+  expect(refit(codec, codec, text, times(1))).toBe(text)
 })

@@ -1,11 +1,13 @@
 /** Jobs that a worker does beside its runs. Each may take long, so runs continue meanwhile. */
 import { Effect, Fiber, type Scope } from "effect"
+import { sleepTowards } from "../../../core/engine/time.ts"
 import type { Host } from "../Host.ts"
 import { countsUpTo, lastFound, report } from "./foundRuns.ts"
 import { warnOfOlder } from "./olderVersions.ts"
 import { type OldVisits, purge } from "./retention.ts"
+import { attendEvery } from "./rivals.ts"
 import { unblock } from "./unblocking.ts"
-import { compare, wakeChanged } from "./waking.ts"
+import { compare, succeedRivals, wakeChanged } from "./waking.ts"
 
 /** A worker, as far as its jobs need it. */
 interface Maintained extends Pick<Host, "journal" | "code" | "options" | "waitFor" | "intake" | "now"> {
@@ -25,6 +27,16 @@ const waking: Job = (worker) => {
   const woken = Effect.andThen(compare(journal, code.graph, options.migrations), wakeChanged(journal, code.graph.name))
   return Effect.map(worker.waitFor(woken), () => worker.wake())
 }
+
+const succeeding: Job = Effect.fnUntraced(function* (worker) {
+  const { code, journal } = worker
+  while (true) {
+    yield* sleepTowards(Number.POSITIVE_INFINITY, attendEvery)
+    if (!(yield* worker.waitFor(succeedRivals(journal, code)))) continue
+    yield* worker.waitFor(wakeChanged(journal, code.graph.name))
+    worker.wake()
+  }
+})
 
 const unblocking = (found: Fiber.Fiber<number | undefined>): Job =>
   Effect.fnUntraced(function* (worker) {
@@ -57,7 +69,7 @@ export const maintenanceOf = Effect.fnUntraced(function* (
   return Effect.gen(function* () {
     for (const job of [waking, unblocking(found), givingBack])
       yield* Effect.forkScoped(job(worker), { startImmediately: true })
-    for (const job of [warning, retention, trimming]) yield* Effect.forkScoped(job(worker))
+    for (const job of [warning, retention, trimming, succeeding]) yield* Effect.forkScoped(job(worker))
   })
 })
 
@@ -69,6 +81,7 @@ export const prepare = Effect.fnUntraced(function* (worker: Maintained): Effect.
   const { code, journal, options } = worker
   const { graph, migrations } = code
   const isNew = yield* worker.waitFor(compare(journal, graph, options.migrations))
+  yield* worker.waitFor(succeedRivals(journal, code))
   yield* worker.waitFor(wakeChanged(journal, graph.name))
   yield* givingBack(worker)
   yield* worker.waitFor(unblock(journal, graph.name, migrations.versions, options.maxRecoveries, code.reader))

@@ -10,6 +10,7 @@ import { type Code, longestDeploy, noteAdded, unfinishedIn } from "../../version
 import { noteConverted } from "../../versions/deletedMigrations.ts"
 import { changes, type Fingerprint, fingerprint } from "../../versions/fingerprint.ts"
 import type { AnyMigration } from "../../versions/Migration.ts"
+import { attend, forgetRivals, noteRivals } from "./rivals.ts"
 
 /** Number of runs that one transaction reads. */
 const page = 1000
@@ -166,6 +167,7 @@ export const storeCode = Effect.fnUntraced(function* (
   const text = JSON.stringify(now)
   const kept = yield* journal.note(handlersName(name))
   if (kept === text) return false
+  if (kept !== undefined) yield* noteRivals(journal, name, kept, text)
   yield* noteAdded(journal, code)
   yield* noteChanged(journal, name, JSON.parse(kept ?? "{}"), now)
   yield* journal.note(handlersName(name), text)
@@ -188,3 +190,23 @@ export const wakeForSuccessor = (journal: Journal, code: Code): Effect.Effect<vo
       )
     )
   }).pipe(Effect.ignoreCause)
+
+/**
+ * Notes the states in which other handlers may have parked runs, once no process has these any more. They may have been the last to start,
+ * so the own ones are stored again. Returns whether any were gone.
+ */
+export const succeedRivals = Effect.fnUntraced(function* (
+  journal: Journal,
+  code: Code
+): Effect.fn.Return<boolean, JournalUnavailable> {
+  const { name } = code.graph
+  const own = handlersOf(code)
+  const text = JSON.stringify(own)
+  const gone = yield* attend(journal, name, text)
+  if (gone.length === 0) return false
+  for (const other of gone) yield* noteChanged(journal, name, JSON.parse(other), own)
+  if (gone.includes((yield* journal.note(handlersName(name))) ?? ""))
+    yield* Effect.andThen(noteAdded(journal, code), journal.note(handlersName(name), text))
+  yield* forgetRivals(journal, name, gone)
+  return true
+})
