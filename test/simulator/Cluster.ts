@@ -16,6 +16,7 @@ interface Member {
   readonly process: Process
   readonly scope: Scope.Closeable
   readonly Order: Definition
+  readonly release: Release
   /** Absent while the process starts or stops, and if it only calls `Durable.work`. */
   services?: Context.Context<never> | undefined
 }
@@ -91,8 +92,8 @@ export class Cluster {
       yield* Effect.yieldNow
       const worker =
         (local && !transaction) || world.life.noJournal ? this.workers.find(({ services }) => services) : undefined
-      const { Order, process, services } = worker ?? this.client!
-      const calling = Effect.suspend(() => operation(Order, this.release))
+      const { Order, process, release, services } = worker ?? this.client!
+      const calling = Effect.suspend(() => operation(Order, release))
       const joined =
         transaction &&
         this.network.transaction((journal) => Effect.provide(calling, this.clientOf(Order, journal)), transaction)
@@ -123,7 +124,7 @@ export class Cluster {
         job ? Layer.merge(layer, billing(program, job).layer) : layer,
         this.network.connect(process)
       )
-      const worker: Member = { process, scope: Scope.makeUnsafe(), Order }
+      const worker: Member = { process, scope: Scope.makeUnsafe(), Order, release: this.release }
       this.workers[slot] = worker
       const staying = Effect.map(Layer.buildWithScope(all, worker.scope), (services) => {
         if (this.workers[slot] === worker && process.isAlive) worker.services = services
@@ -136,6 +137,7 @@ export class Cluster {
       const client = {
         process: this.client?.process ?? new Process(clientSlot),
         scope: Scope.makeUnsafe(),
+        release: this.release,
         Order: defineOrder(world, this.release)
       }
       const services = yield* Effect.orDie(

@@ -129,6 +129,7 @@ export class Operator {
         looped: [],
         fee: 0,
         rows: business.table.all(release),
+        ...(release.unit && { price: release.unit }),
         ...(release.field && { currency: "EUR" })
       }
       return Effect.map(business.api.start(Order, input, options), () => {
@@ -152,8 +153,12 @@ export class Operator {
         const { attempt, runId } = order
         // A deploy removes the signal of a wait together with the wait.
         if (signal.startsWith("Ok") && cluster.release.steps.every(({ id }) => signal !== `Ok${id}`)) return
-        const answer = yield* cluster.call(`signal ${payload} to ${order.id}`, manner, (Order) =>
-          business.api.signal(Order, runId, { signal, payload, id: payload })
+        const answer = yield* cluster.call(`signal ${payload} to ${order.id}`, manner, (Order, { iban }) =>
+          business.api.signal(Order, runId, {
+            signal,
+            payload: signal === "Move" ? { [iban ? "iban" : "account"]: payload } : payload,
+            id: payload
+          })
         )
         order.sent.push({ signal, payload, answer, at: world.now, attempt })
       })

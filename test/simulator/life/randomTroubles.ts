@@ -18,6 +18,9 @@ const changes: Record<Change, (step: Step, life: Life) => unknown> = {
   remove: (step, { steps }) => steps.includes(step) && !step.back && !step.skip,
   field: () => true,
   rowField: () => true,
+  unit: () => true,
+  stamp: () => true,
+  iban: () => true,
   undo: ({ child, undo }) => !undo && !child,
   unfinished: ({ undo, unfinished }) => undo && !unfinished,
   name: ({ kind, name }) => kind === "forEach" && !name,
@@ -92,6 +95,14 @@ const fault = (dice: Dice, life: Life): Fault => {
   }
 }
 
+/** A new schema shows only if signals come around its deploy. */
+const withSignals = (dice: Dice, deploy: Event): ReadonlyArray<Event> => {
+  const { after = 0, change, down = 1000, hard: _, of: __, ...moment } = deploy
+  const act = change === "iban" ? "move" : change === "unit" || change === "stamp" ? "tip" : undefined
+  if (act === undefined || !dice.allows(`act=${act}`)) return [deploy]
+  return [deploy, ...[300, down + 2000].map((later): Event => ({ ...moment, act, after: after + later }))]
+}
+
 export const randomTroubles = (dice: Dice, life: Life): Required<Pick<Life, "faults" | "events" | "acts">> => {
   // A last step that keeps failing lets all others be undone, and gives the operator something to retry.
   const last: ReadonlyArray<Fault> =
@@ -103,7 +114,7 @@ export const randomTroubles = (dice: Dice, life: Life): Required<Pick<Life, "fau
   const among = [...laterActs, ...(mayOwe ? (["undoAgain", "undoAgain", "undoAgain", "resolve"] as const) : [])]
   return {
     faults,
-    events: dice.some(1, 5, () => event(dice, life)),
+    events: dice.some(1, 5, () => event(dice, life)).flatMap((one) => withSignals(dice, one)),
     acts: dice.some(last.length, 3, () => ({ ...act(dice, life, among), ...dice.features<Act>({ stillDown: [0.2] }) }))
   }
 }

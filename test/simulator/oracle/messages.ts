@@ -5,6 +5,7 @@ import type { Release } from "../program/releases.ts"
 import { deadlineOf } from "../program/route.ts"
 import type { Run } from "../program/untyped.ts"
 import { endedStatuses } from "../world/Network.ts"
+import { judgeCoins } from "./conversions.ts"
 import type { Order } from "./Order.ts"
 
 /** The payload of a signal is hidden if a deploy has removed its schema. */
@@ -59,5 +60,6 @@ export const judgeMessages = (business: Business, release: Release, order: Order
   if (run.status === "cancelled" && !order.attempts.some(({ mayBeCancelled }) => mayBeCancelled))
     world.violate("cancelled without a cancellation", id)
   judgeTips(business, order, run)
+  judgeCoins(world, release, run)
   judgeApprovals(business, release, order, run)
 }

@@ -1,6 +1,7 @@
 /** One release in one process: what all its functions have in common. */
 import { Effect, Exit } from "effect"
 import type { Step } from "../life/Life.ts"
+import { judgePrices } from "../oracle/conversions.ts"
 import type { Bank, Request } from "../world/Bank.ts"
 import type { Books } from "../world/Books.ts"
 import type { Process, World } from "../world/World.ts"
@@ -84,6 +85,7 @@ export class Program {
     const { diary, world } = this.business
     const visit = visitIn(context, step)
     if (!this.counts(step, context)) return visit
+    judgePrices(world, this.release, context)
     diary.begin({ visit, path: context.payload.path, at: world.now })
     world.step = step.id
     world.onMoment("begin", step.id, this.process)

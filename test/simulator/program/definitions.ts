@@ -9,9 +9,9 @@ import type { Release } from "./releases.ts"
 import { nameOf, targetsOf } from "./route.ts"
 import { type Builder, type Definition, Workflow } from "./untyped.ts"
 
-type Fields = Pick<Release, "field" | "rowField">
+type Fields = Pick<Release, "field" | "rowField" | "unit" | "stamp" | "iban">
 
-const withSchema = ({ field, rowField }: Fields) => {
+const withSchema = ({ field, iban, rowField, stamp, unit }: Fields) => {
   const { BigInt, Date, Int, String: text, optional } = Schema
   const row = Schema.Struct({
     id: text,
@@ -22,17 +22,25 @@ const withSchema = ({ field, rowField }: Fields) => {
     ...(rowField && { bic: text })
   })
   const fields = { path: text, looped: Schema.Array(text), rows: Schema.Array(row), fee: Int, receipt: optional(text) }
-  const payload = Schema.Struct({ ...fields, ...(field && { currency: text }) })
-  return { text, texts: Schema.Array(text), payload, value: Schema.Struct({ receipt: text, fee: Int }) }
+  const payload = Schema.Struct({ ...fields, ...(field && { currency: text }), ...(unit && { price: optional(Int) }) })
+  const coins = Schema.Array(
+    Schema.Struct({ tip: text, worth: Int, isStamped: Schema.Boolean, ...(stamp && { stamp: optional(text) }) })
+  )
+  const move = iban ? Schema.Struct({ iban: optional(text) }) : Schema.Struct({ account: text })
+  return { coins, move, text, texts: Schema.Array(text), payload, value: Schema.Struct({ receipt: text, fee: Int }) }
 }
 
-const withZod = ({ field, rowField }: Fields) => {
+const withZod = ({ field, iban, rowField, stamp, unit }: Fields) => {
   const text = z.string()
   const columns = { id: text, account: text, cents: z.coerce.bigint(), since: z.coerce.date(), note: text.optional() }
   const row = z.object({ ...columns, ...(rowField && { bic: text }) })
   const fields = { path: text, looped: z.array(text), rows: z.array(row), fee: z.int(), receipt: text.optional() }
-  const payload = z.object({ ...fields, ...(field && { currency: text }) })
-  return { text, texts: z.array(text), payload, value: z.object({ receipt: text, fee: z.int() }) }
+  const payload = z.object({ ...fields, ...(field && { currency: text }), ...(unit && { price: z.int().optional() }) })
+  const coins = z.array(
+    z.object({ tip: text, worth: z.int(), isStamped: z.boolean(), ...(stamp && { stamp: text.optional() }) })
+  )
+  const move = iban ? z.object({ iban: text.optional() }) : z.object({ account: text })
+  return { coins, move, text, texts: z.array(text), payload, value: z.object({ receipt: text, fee: z.int() }) }
 }
 
 export const schemasOf = ({ zod }: Life, fields: Fields = {}) => (zod ? withZod(fields) : withSchema(fields))
@@ -66,11 +74,11 @@ const finish = (
 export const firstLine = "-".repeat(1024)
 
 export const defineOrder = ({ life, suffix }: World, release: Release): Definition => {
-  const { text, texts } = schemasOf(life)
+  const { coins, move, text, texts } = schemasOf(life, release)
   let builder = Workflow.define(`Order${suffix}`, { version: release.version })
-    .store({ account: text, tips: texts }, { account: "first", tips: [] })
+    .store({ account: text, tips: texts, coins }, { account: "first", tips: [], coins: [] })
     .signal("Tip", text, ...(life.tipReply ? [{ reply: text }] : []))
-    .signal("Move", text, { reply: text })
+    .signal("Move", move, { reply: text })
     .signal("Halt", text, { reply: text })
   if (life.appends) builder = builder.store({ lines: texts }, { lines: [firstLine] })
   if (life.stream) builder = builder.event("Said", text, { keep: "all" })

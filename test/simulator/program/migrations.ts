@@ -5,12 +5,14 @@ import { defineOrder } from "./definitions.ts"
 import type { Program } from "./Program.ts"
 import type { Release } from "./releases.ts"
 import { nameOf, stepFrom, targetsOf } from "./route.ts"
-import { type Context, type Definition, Durable, type Payload } from "./untyped.ts"
+import { type Coin, type Context, type Definition, Durable, type Move, type Payload } from "./untyped.ts"
 
 const casesOf = ({ business, process, release }: Program, old: Release, next: Release) => {
-  const isConverted = next.field !== old.field || next.rowField !== old.rowField
+  const isScaled = next.unit !== old.unit
+  const isConverted = isScaled || next.field !== old.field || next.rowField !== old.rowField
   const convert = (payload: Payload) => ({
     ...payload,
+    ...(isScaled && { price: 10 * (payload.price ?? 1) }),
     ...(next.field && { currency: "EUR" }),
     ...(next.rowField && { rows: payload.rows.map((row) => ({ ...row, bic: "B" })) })
   })
@@ -30,7 +32,17 @@ const casesOf = ({ business, process, release }: Program, old: Release, next: Re
     if (isGone || targetsOf(old.steps, step).some((target) => !targetsOf(next.steps, place!).includes(target)))
       undo![name] = refund
   }
-  return { states, undo, undoBranches, ...(isConverted && { input: ({ input }: Context) => convert(input) }) }
+  const coins = ({ value }: { value: ReadonlyArray<Coin> }) =>
+    value.map((coin) => ({ ...coin, worth: 10 * coin.worth }))
+  const Move = ({ payload }: { payload: Move }) => ({ iban: payload.account })
+  return {
+    states,
+    undo,
+    undoBranches,
+    ...(isScaled && { cells: { coins } }),
+    ...(next.iban !== old.iban && { signals: { Move } }),
+    ...(isConverted && { input: ({ input }: Context) => convert(input) })
+  }
 }
 
 export const migrationsTo = (program: Program, release: Release, definition: Definition): ReadonlyArray<unknown> => {

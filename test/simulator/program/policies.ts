@@ -6,7 +6,7 @@ import { joinPays } from "./branches.ts"
 import { type Program, retries, visitIn } from "./Program.ts"
 import { targetsOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
-import { type Context, Durable, type Handler } from "./untyped.ts"
+import { type Context, Durable, type Handler, type Move } from "./untyped.ts"
 
 type Work = Effect.Effect<unknown, unknown>
 
@@ -90,9 +90,15 @@ export const sharedSignals = (program: Program) => {
     Tip: program.function({}, function* ({ payload, run, signal, stay, store }) {
       yield program.pay({ id: `${payload.path}/tip:/${signal}`, key: run.idempotencyKey, account: "tips" })
       yield store.update("tips", (tips) => [...tips, signal])
+      const { stamp = false, unit = 1 } = program.release
+      yield store.append("coins", { tip: signal, worth: unit, isStamped: stamp, ...(stamp && { stamp: "stamp" }) })
       return world.life.tipReply ? stay("ok") : stay()
     }),
-    Move: ({ signal, stay, store }: Context) => Effect.as(store.set("account", signal), stay("ok")),
+    Move: ({ signal, stay, store }: Omit<Context, "signal"> & { readonly signal: Move }) => {
+      const account = program.release.iban ? signal.iban : signal.account
+      if (account === undefined) world.violate("signal not converted", JSON.stringify(signal))
+      return Effect.as(store.set("account", account ?? ""), stay("ok"))
+    },
     Halt: (context: Context) => {
       diary.heard.set(context.signal, world.now)
       return refuse(context).reply("ok")

@@ -7,6 +7,12 @@ export interface Release {
   /** Whether payloads, and rows, have a further field. */
   readonly field?: true
   readonly rowField?: true
+  /** What a price of 1 in the first release is now: in the input, in payloads and in the store. */
+  readonly unit?: number
+  /** Whether coins in the store have a further, optional field. */
+  readonly stamp?: true
+  /** Whether the field of the signal `Move` has another name, and is optional. */
+  readonly iban?: true
   /** Last release with another version. */
   readonly before?: Release
 }
@@ -33,6 +39,10 @@ export const nextRelease = (release: Release, change: Change | undefined, id = "
       return ofRoot && steps.length > 1 && !ofRoot.back && !ofRoot.skip
         ? versioned({ ...release, steps: steps.filter((step) => step !== ofRoot) })
         : release
+    case "unit":
+      return versioned({ ...release, unit: 10 * (release.unit ?? 1) })
+    case "stamp":
+    case "iban":
     case "field":
     case "rowField":
       return versioned({ ...release, [change]: true })

@@ -18,6 +18,20 @@ export interface Payload {
   /** A whole number, or the schema refuses the payload. */
   readonly fee: number
   readonly receipt?: string
+  readonly price?: number
+}
+
+/** What a tip leaves in the store. */
+export interface Coin {
+  readonly tip: string
+  readonly worth: number
+  readonly isStamped: boolean
+  readonly stamp?: string
+}
+
+export interface Move {
+  readonly account?: string
+  readonly iban?: string
 }
 
 interface Transition {
@@ -45,6 +59,7 @@ export interface Context {
   readonly store: {
     get(key: "account" | "lines"): Effect.Effect<unknown>
     append(key: "lines", line: string): Effect.Effect<void>
+    append(key: "coins", coin: Coin): Effect.Effect<void>
     set(key: "account", value: string): Effect.Effect<void>
     update(key: "tips" | "lines", change: (list: ReadonlyArray<string>) => ReadonlyArray<string>): Effect.Effect<void>
   }
@@ -86,6 +101,7 @@ export interface Run {
   readonly id: string
   readonly status: DurableApi.RunStatus
   readonly state: string | undefined
+  readonly version: number
   readonly seq: number
   readonly payload?: Payload
   readonly input?: Payload
@@ -94,7 +110,11 @@ export interface Run {
   readonly queuedFor?: string
   readonly waitsFor: ReadonlyArray<string>
   readonly wakeAt: DateTime.Utc | undefined
-  readonly store: { readonly tips?: ReadonlyArray<string>; readonly lines?: ReadonlyArray<string> }
+  readonly store: {
+    readonly coins?: ReadonlyArray<Coin>
+    readonly tips?: ReadonlyArray<string>
+    readonly lines?: ReadonlyArray<string>
+  }
   readonly leftOver?: ReadonlyArray<{ readonly signal: string; readonly payload: unknown }>
   readonly setAside?: ReadonlyArray<{ readonly signal: string; readonly payload: unknown }>
 }

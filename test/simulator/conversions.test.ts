@@ -1,0 +1,49 @@
+/** Lives in which a deploy changes what stored values mean. */
+import { expect, it } from "vitest"
+import type { Change, Life } from "./life/Life.ts"
+import { play } from "./play.ts"
+import { withStorages } from "./world/storages.ts"
+
+const deploy = (change: Change) => ({ act: "deploy", change, step: "S0" }) as const
+
+const staying = (change: Change): Life => ({
+  steps: [
+    { id: "S0", undo: true },
+    { id: "S1", kind: "wait" }
+  ],
+  events: [
+    { act: "tip", step: "S0", after: 500 },
+    { ...deploy(change), after: 1000 },
+    { act: "move", step: "S0", after: 1500 },
+    { act: "tip", step: "S0", after: 4000 },
+    { act: "cancel", step: "S0", after: 5000 }
+  ],
+  acts: [{ act: "retry" }]
+})
+
+it.each<[string, Life]>([
+  ["prices", staying("unit")],
+  ["a further field in the store", staying("stamp")],
+  ["a renamed field of a signal", staying("iban")],
+  [
+    "the result of `once` after a crash",
+    {
+      database: "SQLite",
+      steps: [{ id: "S0", kind: "once" }, { id: "S1" }],
+      events: [{ ...deploy("unit"), hard: true, on: "write" }]
+    }
+  ],
+  [
+    "the result of `once` in a retry",
+    {
+      database: "SQLite",
+      steps: [{ id: "S0", undo: true }, { id: "S1", kind: "once" }, { id: "S2" }],
+      faults: [{ step: "S2", times: 99 }],
+      acts: [deploy("unit"), deploy("unit"), { act: "retry" }]
+    }
+  ]
+])("a migration converts %s once", async (_, life) => {
+  const { trace, violation } = await withStorages((storages) => play(life, storages))
+  expect(violation).toBeUndefined()
+  expect(trace.at(-1)).toContain("o-1 is done")
+})
