@@ -4,7 +4,6 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import type { Change, LoadedRun, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell } from "../journal/names.ts"
-import type { StoredResult } from "./onceResult.ts"
 import { type SeparateStore, storeChange } from "./runStore.ts"
 
 /** Changes of a migration to the input, the store and the inbox. */
@@ -18,8 +17,6 @@ export interface Migrated extends Pick<Change, "input" | "cells" | "taken"> {
   readonly inputVersion: SeparateStore["inputVersion"]
   /** Whether the migration has changed the payload or the input, from which work takes its items and the inputs of its calls. */
   readonly hasOtherPayload: boolean
-  /** Converts a result of `once` that a process with the old version may have written. */
-  readonly resultOf: (stored: StoredResult) => StoredResult
   /** State from which the migration has moved the run to another one, and whose work may have the keys of the visit. */
   readonly movedFrom: string | undefined
 }

@@ -12,7 +12,7 @@ import { asAccepted, isAccepted, readSignal } from "../encoding/acceptedSignals.
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
 import { hasValue, readItem, textOf } from "../encoding/keptItems.ts"
 import { type InVisit, separateOf } from "../encoding/migratedRun.ts"
-import type { Changes, StoredResult } from "../encoding/onceResult.ts"
+import { type Changes, inVersion, type StoredResult, versionOf } from "../encoding/onceResult.ts"
 import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell, onceEvents } from "../journal/names.ts"
@@ -127,29 +127,39 @@ export class Migrations {
     return false
   }
 
-  /** Converts a result of `once` in a run of an older version, unless it fits the present one. A row does not contain its version. */
-  result(stored: StoredResult, version: number): StoredResult {
-    const { "": reply, [onceEvents]: events, ...changes }: Changes = JSON.parse(stored.cells)
-    const values = Record.filter(changes, Predicate.isString)
+  /** Converts a result of `once`. One without a version is taken as it is if it fits, and otherwise has the version of its visit. */
+  result(stored: StoredResult, ofVisit: number = this.versions[0]!): StoredResult {
+    const version = versionOf(stored) ?? ofVisit
+    if (!this.steps.has(version)) return stored
+    const { "": _, [onceEvents]: __, ...changes }: Changes = JSON.parse(stored.cells)
     const read = Result.try(() => {
       if (stored.target !== "") this.codecs.payload(stored.target).decode(stored.payload)
-      for (const [name, text] of Object.entries(values)) this.codecs.cell(name).decode(text)
+      for (const [name, text] of Object.entries(changes)) if (text !== null) this.codecs.cell(name).decode(text)
     })
-    if (Result.isSuccess(read)) return stored
+    const fits = Result.isSuccess(read)
+    if (fits && versionOf(stored) === undefined) return stored
     const convert = (): StoredResult => {
-      const visit = { seq: 0, at: 0, place: stored.target, payload: stored.payload, version }
-      const { payload, place } = stored.target === "" ? visit : this.visit(visit)
-      const converted = this.from(version).reduce((values, step) => step.cells(values), values)
-      const removed = Record.filter(changes, Predicate.isNull)
-      return {
-        ...stored,
-        target: place,
-        payload,
-        cells: JSON.stringify({ ...removed, ...converted, "": reply, [onceEvents]: events })
-      }
+      const visit = { seq: 0, at: 0, place: stored.target, payload: stored.payload.trimEnd(), version }
+      const { payload, place } = stored.target === "" ? visit : this.visit(visit, fits ? "inPlace" : "withRuns")
+      const cells = this.changes(stored.cells, version)
+      return inVersion({ ...stored, target: place, payload, cells }, this.versions[0]!)
     }
     // No migration converts the payload of an exit.
     return Result.getOrElse(Result.try(convert), () => stored)
+  }
+
+  /** Converts the `cells` of a result of `once` from a version to the present one. Throws as `run` does. */
+  changes(text: string, version: number): string {
+    if (!this.steps.has(version)) return text
+    const { "": reply, [onceEvents]: events, ...changes }: Changes = JSON.parse(text)
+    const values = Record.filter(changes, Predicate.isString)
+    const converted = this.from(version).reduce((values, step) => step.cells(values), values)
+    return JSON.stringify({
+      ...Record.filter(changes, Predicate.isNull),
+      ...converted,
+      "": reply,
+      [onceEvents]: events
+    })
   }
 
   /** Returns the definition of an older version, if a migration leads from it. */

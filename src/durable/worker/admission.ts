@@ -86,7 +86,6 @@ export const decide = (
   }
   const movedFrom = isMoved ? loaded.visit.place : undefined
   const hasOtherPayload = !isSameJson(visit.payload, loaded.visit.payload) || !isSameJson(input, loaded.input)
-  const resultOf: Migrated["resultOf"] = (stored) => code.migrations.result(stored, loaded.version)
   return {
     _tag: "Execute",
     read,
@@ -99,7 +98,6 @@ export const decide = (
       isShared,
       inputVersion,
       hasOtherPayload,
-      resultOf,
       movedFrom
     }
   }

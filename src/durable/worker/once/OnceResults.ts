@@ -2,7 +2,7 @@
  * Results of `Durable.once` in the journal. The entry `onceCell` has those of one visit, and is written with its transition. A retry
  * that repeats the visit finds them there, when their rows are deleted. A result that the entry lacks keeps its row.
  */
-import { Option, Record } from "effect"
+import { Option, Record, Result } from "effect"
 import { type Draft, putValue, type Update, valueIn } from "../../../core/graph/storeChanges.ts"
 import type { Codecs } from "../../encoding/codecs.ts"
 import { isRecordedSoFar, type NotedResult, type ResultsOfVisit } from "../../encoding/onceRecords.ts"
@@ -10,7 +10,8 @@ import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { DraftBesideWork } from "../../encoding/unwrittenChanges.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { metadataCell, onceCell, recordedTimes, recordedVisit } from "../../journal/names.ts"
-import type { Changes, StoredResult } from "../../encoding/onceResult.ts"
+import { type Changes, inVersion, type StoredResult, versionOf } from "../../encoding/onceResult.ts"
+import type { Migrations } from "../../versions/Migrations.ts"
 import type { Finality } from "../undo/Finality.ts"
 
 /** Changes of the store by work whose transaction may not have been committed. They count only if its row exists. */
@@ -20,6 +21,7 @@ interface Expected {
   readonly ofRow: string
   /** The same with the changes of later functions. */
   readonly cells: string
+  readonly version?: number | undefined
 }
 
 /** Keys of the last rows that no retry needs, of any visit: one of the work, and one of the functions beside it. */
@@ -42,6 +44,12 @@ const updated = (texts: Changes, updates: Updates, codecs: Codecs): Changes =>
     return Option.getOrNull(Option.map(update(Option.map(Option.fromNullishOr(text), decode)), encode))
   })
 
+/** Unlike a row, the journal has a field for the version. */
+const forJournal = ({ stored, ...rest }: NotedResult): NotedResult =>
+  stored === undefined
+    ? rest
+    : { ...rest, stored: { ...stored, payload: stored.payload.trimEnd() }, version: versionOf(stored) }
+
 /** Number of functions whose changes a visit remembers for work that has not restarted yet. */
 const mostMissed = 1000
 
@@ -53,6 +61,7 @@ interface ExecutedRun {
   readonly loaded: LoadedRun
   readonly cells: StoreBuffer
   readonly finality: Finality
+  readonly parts: { readonly migrations: Migrations }
 }
 
 let isUsed = false
@@ -92,8 +101,16 @@ export class OnceResults {
     const { expected, results = {} } = entry.seq === run.seq ? entry : {}
     this.run = run
     this.seq = run.seq
-    this.results = new Map(Object.entries(results))
-    this.expected = expected
+    this.results = new Map(Object.entries(results).map(([key, noted]) => [key, this.converted(noted)]))
+    this.expected =
+      expected?.version === undefined
+        ? expected
+        : {
+            key: expected.key,
+            ofRow: this.changesFrom(expected.version, expected.ofRow),
+            cells: this.changesFrom(expected.version, expected.cells),
+            version: Math.max(expected.version, ...run.parts.migrations.versions)
+          }
     this.replaceable = previous?.replaceable ?? entry.replaceable ?? {}
   }
 
@@ -103,13 +120,31 @@ export class OnceResults {
     return known.get(run)!
   }
 
+  /** Returns a result in the present version. */
+  converted(noted: NotedResult): NotedResult {
+    const { before, stored, version } = noted
+    if (stored === undefined || version === undefined) return noted
+    return {
+      ...noted,
+      stored: this.run.parts.migrations.result(inVersion(stored, version)),
+      before: before && JSON.parse(this.changesFrom(version, JSON.stringify(before)))
+    }
+  }
+
+  private changesFrom(version: number, text: string): string {
+    return Result.getOrElse(
+      Result.try(() => this.run.parts.migrations.changes(text, version)),
+      () => text
+    )
+  }
+
   get(key: string): NotedResult | undefined {
     return this.results.get(key)
   }
 
   /** Notes the result of the work before its commit. */
   expect(key: string, { cells }: StoredResult): void {
-    this.expected = { key, ofRow: cells, cells }
+    this.expected = { key, ofRow: cells, cells, version: this.run.parts.migrations.versions[0] }
   }
 
   /** Returns the result of the work after its commit, with the changes that functions have made since `expect`. */
@@ -192,7 +227,7 @@ export class OnceResults {
   private get text(): string {
     return JSON.stringify({
       seq: this.seq,
-      results: Object.fromEntries(this.results),
+      results: Record.map(Object.fromEntries(this.results), forJournal),
       expected: this.expected,
       replaceable: this.replaceable
     } satisfies Entry)

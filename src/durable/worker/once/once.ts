@@ -21,7 +21,14 @@ import type { AnyStore } from "../../../core/types/Store.ts"
 import type { Fine } from "../../../core/types/Value.ts"
 import { codecsOf, type Write } from "../../encoding/codecs.ts"
 import type { NotedResult } from "../../encoding/onceRecords.ts"
-import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../../encoding/onceResult.ts"
+import {
+  type Changes,
+  inVersion,
+  type OnceResult,
+  readResult,
+  type StoredResult,
+  writeResult
+} from "../../encoding/onceResult.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { keptNameOf } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
@@ -318,7 +325,7 @@ export const once = <Context extends object, Out = Unchecked>(
         return { names, ...(yield* replaying(noted.stored, noted.before)) }
       if (rows[0] !== undefined) {
         const { run: _, visit: __, ...written } = rows[0]
-        const stored = journal?.visit.migrated?.resultOf(written) ?? written
+        const stored = journal?.parts.migrations.result(written, journal.visit.migrated?.version) ?? written
         const latest = ofWork?.upToDate(key, stored, codecs) ?? stored
         return { names, ...(yield* replaying(latest, undefined)) }
       }
@@ -330,7 +337,7 @@ export const once = <Context extends object, Out = Unchecked>(
         )
       const values = yield* valuesOf(store)
       const written = Object.keys(machine.graph.cells).filter((name) => isChanged(codecs, name, before, values))
-      const stored = writeResult(
+      const result = writeResult(
         chosen,
         { ...textsOf(values, written), ...events?.entry },
         codecs,
@@ -338,6 +345,7 @@ export const once = <Context extends object, Out = Unchecked>(
         yield* Clock.currentTimeMillis,
         write
       )
+      const stored = inVersion(result, machine.graph.version)
       ofWork?.expect(key, stored)
       const rowsOfResult = yield* writing(sql, row, kept, stored)
       pending = { row, chosen }
@@ -350,6 +358,7 @@ export const once = <Context extends object, Out = Unchecked>(
         const source = journal.address.journal as Journal
         const reading = earlierResult(source, running.workflow, earlier, key, turn !== undefined)
         noted = yield* whenAvailable(source, running.workflow, reading)
+        if (typeof noted === "object") noted = results.converted(noted)
       }
       // In memory, the function may change the objects that it reads, and then set them.
       const before = copyOf(new Map(yield* valuesOf(store)))

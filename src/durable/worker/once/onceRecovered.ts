@@ -107,7 +107,7 @@ export const recoverCommitted = (owner: RecoveredRun): Effect.Effect<void> | und
     )
     const steps = suspects.flatMap(({ generation, undos, unfinished }): CompletedStep | [] => {
       const written = rows.find(({ visit }) => visit === run.keys.keyAt(run.seq, generation))
-      const row = written && (owner.visit.migrated?.resultOf(written) ?? written)
+      const row = written && parts.migrations.result(written, owner.visit.migrated?.version)
       if (row === undefined || !run.node.edges!.has(row.target)) return []
       // The restarted work registers the same step. A second one for its target would undo the work twice.
       if (unfinished !== undefined) return { undo: unfinished, produced: wholeWork, frame: undefined, generation }

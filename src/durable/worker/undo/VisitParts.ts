@@ -91,6 +91,11 @@ export class VisitParts implements PartJournal {
     this.undoProgress = new UndoProgress(host, owner.run, parts, () => this.newKey())
   }
 
+  /** Migrations for work that was completed in an older version. */
+  get migrations(): Host["code"]["migrations"] {
+    return this.host.code.migrations
+  }
+
   /**
    * Recovers the parts that earlier processes have left. It may call functions of the user, and their context needs the parts of the run.
    * So the owner calls it after it has set them.
