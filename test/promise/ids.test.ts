@@ -58,3 +58,25 @@ describe("an id", () => {
     expect(await tickets.list()).toHaveLength(1)
   })
 })
+
+class Till extends Workflow.define("Till")
+  .signal("Payment", z.int())
+  .state("Count", z.int(), ["Count", "Counted"])
+  .exit("Counted", z.int())
+  .start("Count") {}
+
+it("signals with an empty id are no repetitions of each other", async () => {
+  const till = Till.implement({
+    Count: Till.wait("Count", {
+      Payment: ({ payload, signal, to }) => (signal === 0 ? to.Counted(payload) : to.Count(payload + signal))
+    })
+  })
+  await using tills = await open(till, { journal })
+  const id = await tills.start(0)
+  const handler = tills.handler({ api: "/api", endpoints: ["signals"] })
+  const headers = { "content-type": "application/json", "idempotency-key": "" }
+  for (const payload of [1, 2]) await tills.signal(id, { signal: "Payment", payload, id: "" })
+  await handler(new Request(`http://localhost/api/${id}/signals/Payment`, { method: "POST", headers, body: "4" }))
+  await tills.signal(id, { signal: "Payment", payload: 0 })
+  expect((await tills.wait(id)).payload).toBe(7)
+})

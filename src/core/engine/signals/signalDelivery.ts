@@ -63,7 +63,7 @@ export const deliver = (run: Run, name: string, payload: unknown, id?: string): 
     // Typed code cannot pass an undeclared name.
     if (signal === undefined) throw new WorkflowDefinitionError({ workflow, problems: [`'${name}' is not a signal`] })
     const { deliveries } = run.signals.mailbox
-    const key = id === undefined ? undefined : JSON.stringify([name, id])
+    const key = id === undefined || id === "" ? undefined : JSON.stringify([name, id])
     const known = key === undefined ? undefined : deliveries.get(key)
     if (known !== undefined) return known
     const sent = { name, payload: ownValue(signal.payload, payload), at: clock.currentTimeMillisUnsafe() }
