@@ -44,3 +44,50 @@ it.effect.each(cases)("$how, then $later: warns $hasLost", ({ hasLost, how, late
     expect(warnings.some((text) => text.includes("may have lost results"))).toBe(hasLost)
   }).pipe(Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([logger]))))
 })
+
+class Batch extends Workflow.define("Batch")
+  .failure(Schema.Unknown)
+  .store({ paid: Schema.Int }, { paid: 0 })
+  .state("Lock", Schema.Void, ["Pay"])
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid", Schema.Int)
+  .start("Lock") {}
+
+it.effect.each([
+  { how: "stop", reads: "store", paid: 1 },
+  { how: "rollback", reads: "results", paid: 1 },
+  { how: "attempt", reads: "store", paid: 2 }
+])("warns after a $how only if its $reads lacks a row", ({ how, paid, reads }) => {
+  const warnings: Array<string> = []
+  const unpaid = new Set(["a", "b"])
+  let calls = 0
+  const rows = Batch.forEach(
+    "Pay",
+    () => unpaid,
+    function* ({ item, store }) {
+      if (++calls === 2) yield* how === "stop" ? Effect.never : Effect.fail("busy")
+      unpaid.delete(item)
+      yield* store.update("paid", (paid) => paid + 1)
+    },
+    { concurrency: 1 }
+  )
+  const Pay =
+    reads === "store"
+      ? rows.join(Join.all, ({ store, to }) => Effect.map(store.get("paid"), to.Paid)).retry({ times: 1 })
+      : rows.join(Join.all, ({ results, to }) => to.Paid(results.length))
+  const Lock = Batch.task("Lock", ({ to }) => to.Pay()).compensate({ Pay: () => Effect.void })
+  const worker = () => Effect.provide(Durable.layer(Batch.implement({ Lock, Pay }), { shutdownTimeout: 0 }))
+  const logger = Logger.make(({ message }) => void warnings.push(String(message)))
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Batch, undefined).pipe(
+      Effect.tap((id) => (how === "stop" ? TestClock.adjust("10 seconds") : Effect.ignore(Durable.wait(Batch, id)))),
+      worker()
+    )
+    const { payload } = yield* Effect.gen(function* () {
+      if (how === "rollback") yield* Durable.retry(Batch, id)
+      return yield* Durable.wait(Batch, id)
+    }).pipe(worker())
+    expect(payload).toBe(paid)
+    expect(warnings.some((text) => text.includes("may have lost"))).toBe(paid < 2)
+  }).pipe(Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([logger]))))
+})

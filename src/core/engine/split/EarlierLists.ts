@@ -18,6 +18,8 @@ export interface Reading {
   readonly counted: ReadonlySet<unknown> | undefined
   /** Whether the journal knows of further items. */
   readonly lacksStored: boolean
+  /** Whether a restart loses what the items have changed in the store. */
+  readonly needsChanges: boolean
 }
 
 /** Lists by the `itemTexts` of a visit, which its repeated children in memory share, and by the place within these. */
@@ -58,7 +60,11 @@ export class EarlierLists {
 
   /** Notes the end of an attempt. Returns a warning if its items do not fit the earlier ones. */
   static compare(run: Run, reading: Reading): Effect.Effect<void> | undefined {
-    if ((reading.pulled ?? reading.contents ?? reading.counted ?? reading.counts) === undefined) return undefined
+    if (
+      (reading.pulled ?? reading.contents ?? reading.counted ?? reading.counts) === undefined &&
+      !reading.needsChanges
+    )
+      return undefined
     const earlier = EarlierLists.of(run)
     if (earlier.hasWarned) return undefined
     const problem = earlier.addCounts(run.state, reading) ?? earlier.add(run.state, reading)
@@ -80,7 +86,7 @@ export class EarlierLists {
 
   private add(
     state: string,
-    { contents = new Set(), counted, counts, hasJoined, lacksStored, pulled }: Reading
+    { contents = new Set(), counted, counts, hasJoined, lacksStored, needsChanges, pulled }: Reading
   ): string | undefined {
     if (pulled === 0 && this.hasPulled && hasJoined)
       return `may have skipped work: state '${state}' had items in an earlier attempt, and continues without any. ${openAgain}`
@@ -90,7 +96,10 @@ export class EarlierLists {
     const [hasNew, lacksEarlier] = [this.contents.size > before, this.contents.size > contents.size]
     if (hasNew && lacksEarlier)
       return `may have repeated work under a new idempotency key: state '${state}' has items with other content than in an earlier attempt. ${nameThem}`
-    if (counted === undefined) return undefined
+    if (counted === undefined)
+      return needsChanges && lacksStored && hasJoined && this.isFirst
+        ? `may have lost changes of the store: state '${state}' had items before its restart that have left its list. Store each item with its changes by \`.journal\` before the join`
+        : undefined
     for (const name of counted) this.counted.add(name)
     // The journal also counts the items that have failed without using a key.
     const hasShrunk = lacksStored && (this.isFirst || counts !== undefined)

@@ -10,6 +10,8 @@ export interface Needs {
   readonly mayUseKey: boolean
   /** Whether the join reads the results of all items, and no failure undoes them. */
   readonly needsAll: boolean
+  /** Whether the items change the store, and a crash loses these changes. */
+  readonly needsChanges: boolean
   /** Whether the rule takes any items that succeed, and fails without them. */
   readonly takesAny: boolean
   /** Whether an attempt needs the finished items of an earlier one again: for their results, or because they were undone. */
@@ -61,6 +63,7 @@ export class ListReading {
       contents,
       counts: needs.mayUseKey ? this.counts : undefined,
       counted,
+      needsChanges: needs.needsChanges && log !== undefined,
       lacksStored: log?.lacksEarlier === true
     })
   }

@@ -86,15 +86,17 @@ export const joinItems = (
   const countsAll = strategy._tag === "all" || (strategy._tag === "allSettled" && strategy.within === undefined)
   const readsResults = reachOf(join).sees("results")
   const settlesAll = countsAll || (strategy._tag === "fewFailed" && strategy.within === undefined)
+  const changesStore = Predicate.isFunction(each) && /\bstore\.(?:set|update|modify|append)\(/.test(String(each))
   const needs: Needs = {
     mayUseKey,
     needsAll: settlesAll && kind.undo === undefined && readsResults,
+    needsChanges: settlesAll && kind.undo === undefined && changesStore && !kind.isStored,
     takesAny: strategy._tag === "any" || (strategy._tag === "atLeast" && Predicate.isNumber(strategy.successes)),
     needsFinished: readsResults || kind.undo !== undefined || kind.calls
   }
   const logOf = (visit: Visit) =>
     visit.runtime.keys.itemLog({
-      needsAll: needs.needsAll,
+      needsAll: needs.needsAll || needs.needsChanges,
       hasUndo: kind.undo !== undefined,
       hasUnfinished: kind.unfinished !== undefined,
       calls: kind.calls,

@@ -52,6 +52,8 @@ export class BegunItems implements ItemLog {
   private readonly unseen = new Set<string>()
   /** Number of the items of this attempt so far. */
   private count = 0
+  /** Number of the items of the visit that this one repeats. */
+  private readonly repeatedCount: number
 
   constructor(owner: ItemsOwner, list: ItemList) {
     const { doubts, earlier, run } = owner
@@ -60,6 +62,7 @@ export class BegunItems implements ItemLog {
     this.begun = begunBefore(owner)
     const repeated = earlier?.workOf(run.seq)
     const [before, own] = [earlier?.usesAt(run.seq) ?? [], usesIn(run.metadata, run.seq)]
+    this.repeatedCount = before.findLast(([use]) => use === itemCount)?.[1] ?? 0
     const outdated = list.nameOf === undefined ? [] : outdatedNames(list.nameOf, [...before, ...own])
     const noted = ({ name, naming }: Named & { readonly naming: Naming }, fingerprint: number): EarlierItem => ({
       naming: outdated.includes(name) ? "other" : naming,
@@ -117,7 +120,7 @@ export class BegunItems implements ItemLog {
   }
 
   get lacksEarlier(): boolean {
-    return this.count < this.largestCount || (this.unseen.size > 0 && !this.isMigrated)
+    return this.count < Math.max(this.largestCount, this.repeatedCount) || (this.unseen.size > 0 && !this.isMigrated)
   }
 
   awaitsEarlier(item: NamedItem): boolean {
