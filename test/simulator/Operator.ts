@@ -98,6 +98,8 @@ export class Operator {
         return this.cancel(order, act)
       case "cancelChild":
         return this.cancelChild(order)
+      case "suspend":
+        return this.suspend(order)
       case "pause":
         return Effect.andThen(steer("pause"), Effect.delay(this.resume(order), "20 seconds"))
       case "undoAgain":
@@ -197,6 +199,24 @@ export class Operator {
         if (answer === "accepted" || answer === "unknown") attempt.mayBeCancelled = true
       }
     )
+  }
+
+  /** Cancels a run without compensation, and retries it as soon as it has ended. */
+  private suspend(order: Order): Effect.Effect<void> {
+    const { auditor, cluster } = this.parts
+    const { attempt, id, runId } = order
+    return Effect.gen({ self: this }, function* () {
+      attempt.mayBeCancelled = true
+      const answer = yield* cluster.call(`terminate ${id}`, {}, (Order) =>
+        Durable.cancel(Order, runId, { compensate: false })
+      )
+      if (answer !== "accepted" && answer !== "unknown") return
+      for (let looks = 0; looks < 50 && order.attempt === attempt; looks++) {
+        const report = yield* Effect.delay(auditor.report(order), "3 seconds")
+        if (report?.run.status === "cancelled") yield* this.repeat(order, report, { act: "retry" })
+        else if (report === undefined || endedStatuses.has(report.run.status)) return
+      }
+    })
   }
 
   private cancelChild(order: Order): Effect.Effect<void> {

@@ -107,6 +107,7 @@ export type Change =
 export interface Act {
   readonly act:
     | ("kill" | "stop" | "deploy" | "cutOff" | "outage")
+    | "suspend"
     | ("start" | "tip" | "move" | "halt")
     | ("cancel" | "cancelChild" | "pause" | "retry" | "retryFrom" | "retryVisit" | "fork" | "undoAgain" | "resolve")
   /** Number of the order, from 0. */

@@ -33,7 +33,7 @@ const changes: Record<Change, (step: Step, life: Life) => unknown> = {
 
 const eventActs: ReadonlyArray<Act["act"]> = [
   ...(["kill", "kill", "kill", "kill", "stop", "deploy", "deploy", "deploy", "cutOff", "outage"] as const),
-  ...(["start", "tip", "tip", "move", "halt", "cancel", "cancel", "cancelChild", "pause"] as const)
+  ...(["start", "tip", "tip", "move", "halt", "cancel", "cancel", "cancelChild", "pause", "suspend"] as const)
 ]
 
 const laterActs: ReadonlyArray<Act["act"]> = [
