@@ -50,7 +50,8 @@ import {
   slotOf,
   slotsOf
 } from "./onceRows.ts"
-import { isChanged, restore } from "./onceStore.ts"
+import { isChanged, restore, restoredOnFailure } from "./onceStore.ts"
+import { warnOfSecond } from "./onceTwice.ts"
 import { undoOnce } from "./onceUndo.ts"
 
 /** Parts of a task's context that `once` reads. */
@@ -200,7 +201,8 @@ export const once = <Context extends object, Out = Unchecked>(
       ignoreRejection(result)
       throw new Error(`${step} gives \`Durable.once\` a function that returns a Promise, but ${notInTransaction}`)
     })
-    if ("workKey" in run) return undoOnce({ run, store }, calling) as never
+    const checkSecond = () => warnOfSecond(running, { context, key: run.idempotencyKey, work })
+    if ("workKey" in run) return Effect.tap(undoOnce({ run, store }, calling), checkSecond) as never
     const { key } = run
     const { machine, seq } = running
     // The id alone is not unique: another workflow may have a run with it, and a deleted run may have had it.
@@ -375,10 +377,15 @@ export const once = <Context extends object, Out = Unchecked>(
               )
       )
       // If the first statement fails, the table may be missing. The function was not called then.
-      const found = yield* done.pipe(
+      const transaction = done.pipe(
         Effect.catch((error) => (hasRead ? Effect.fail(error) : Effect.andThen(onceTable, done))),
         Effect.tapError(() => Effect.sync(() => hasRead && noted === undefined && results?.note(key, {})))
       )
+      const restoring = { run: running, step, before, codecs, mayHaveCommitted: () => pending !== undefined }
+      // The function of a signal or a time has a store of its own, whose changes are dropped with its failure.
+      const found = yield* innerStoreOf(store) === running.store
+        ? restoredOnFailure(transaction, restoring)
+        : transaction
       // Only a run with a journal has earlier work.
       if (found === undefined) return yield* blockForDecision(journal!, { key, isBeside })
       const { chosen, moved, names, ...result } = found
@@ -393,6 +400,7 @@ export const once = <Context extends object, Out = Unchecked>(
       if (moved !== undefined && repeater === running)
         deleteLater(sql, { ...moved, need: needOf(running, moved.key, isOnlyRecord(moved.key)) })
       keep(chosen)
+      yield* checkSecond()
       if (events !== undefined) yield* events.emitAll(stored)
       return chosen
     })

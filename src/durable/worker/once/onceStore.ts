@@ -1,6 +1,7 @@
 /** Changes that a function of `once` makes to the store of its run. They take effect only with its transaction. */
-import { Effect } from "effect"
+import { Effect, Exit } from "effect"
 import { identityOf } from "../../../core/base/sameValue.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
 import { valuesOf } from "../../../core/graph/Store.ts"
 import type { AnyStore } from "../../../core/types/Store.ts"
 import type { Codecs } from "../../encoding/codecs.ts"
@@ -24,4 +25,48 @@ export const restore = (store: AnyStore, before: Values, codecs: Codecs): Effect
     const values = yield* valuesOf(store)
     for (const name of values.keys()) if (!before.has(name)) yield* store.remove(name)
     for (const [name, value] of before) if (isChanged(codecs, name, before, values)) yield* store.set(name, value)
+  })
+
+/** Open transactions of the work of each run. A guard may start the work several times. */
+const open = new WeakMap<Run, Set<{ isAlone: boolean }>>()
+
+interface Restoring {
+  readonly run: Run
+  readonly step: string
+  /** Values without the changes of the transaction. In a durable run, they get the changes of the functions beside the work. */
+  readonly before: Values
+  readonly codecs: Codecs
+  readonly mayHaveCommitted: () => boolean
+}
+
+/**
+ * Takes back the changes to the store if the transaction of a run's work fails or is interrupted. If a failed one has committed after all,
+ * the next attempt finds the changes in its row.
+ */
+export const restoredOnFailure = <A, E, R>(
+  transaction: Effect.Effect<A, E, R>,
+  { before, codecs, mayHaveCommitted, run, step }: Restoring
+): Effect.Effect<A, E, R> =>
+  Effect.suspend(() => {
+    const all = open.get(run) ?? new Set()
+    const queue = run.journal === undefined ? run.signals.queue : undefined
+    const own = { isAlone: all.size === 0 }
+    for (const other of all) other.isAlone = false
+    open.set(run, all.add(own))
+    const stopWatching = queue?.watch(() => {
+      own.isAlone &&= !queue.isListening
+    })
+    const warning = Effect.flatMap(valuesOf(run.store), (now) =>
+      [...before.keys(), ...now.keys()].some((name) => isChanged(codecs, name, before, now))
+        ? Effect.logWarning(
+            `${step} has rolled back the SQL of \`Durable.once\`, but keeps the changes of the store, as other work may have made them. If that function changes the store, move this to the next state`
+          )
+        : Effect.void
+    )
+    return Effect.onExit(transaction, (exit) => {
+      all.delete(own)
+      stopWatching?.()
+      if (Exit.isSuccess(exit) || (Exit.hasInterrupts(exit) && mayHaveCommitted())) return Effect.void
+      return own.isAlone && !queue?.open.length ? restore(run.store, before, codecs) : warning
+    })
   })

@@ -5,6 +5,7 @@
 import { Effect } from "effect"
 import { SqlClient } from "effect/sql"
 import { copyOf } from "../../../core/base/copyOf.ts"
+import { innerStoreOf } from "../../../core/engine/call/callStore.ts"
 import { invalidResult, isUsable } from "../../../core/engine/result.ts"
 import { runOf } from "../../../core/engine/run/Run.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
@@ -25,7 +26,8 @@ export const undoOnce = (
 ): AnyEffect =>
   Effect.gen(function* () {
     const sql = yield* SqlClient.SqlClient
-    const { machine, state, workflow } = runOf({ store })
+    const running = runOf({ store })
+    const { machine, state, workflow } = running
     const codecs = codecsOf(machine.graph)
     const key = run.idempotencyKey
     const name = yield* rowNameOf(sql, keptNameOf(key))
@@ -54,7 +56,10 @@ export const undoOnce = (
         )
     })
     const [found] = yield* Effect.catch(reading, () => Effect.andThen(onceTable, reading))
-    const row = found ?? (yield* written)
+    // After a timeout, the next attempt makes the changes again, or finds them in the row. Those of other work must stay.
+    const isAlone = innerStoreOf(store) === running.store && !running.signals.queue.isListening
+    const row =
+      found ?? (yield* isAlone ? Effect.onInterrupt(written, () => restore(running.store, before, codecs)) : written)
     const changes: Changes = JSON.parse(row?.cells ?? "{}")
     for (const [cell, text] of Object.entries(changes))
       yield* text === null ? store.remove(cell) : store.set(cell, codecs.cell(cell).decode(text))
