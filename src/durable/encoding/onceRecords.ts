@@ -10,8 +10,6 @@ import type { Changes, StoredResult } from "./onceResult.ts"
 export interface NotedResult {
   /** Absent if the function has written nothing: it has failed, or an operator has said so. */
   readonly stored?: StoredResult
-  /** Version of the definition that the result belongs to. Releases up to e4a4cf55 do not write it. */
-  readonly version?: number | undefined
   /** Values that the changed keys of the store had before the function. */
   readonly before?: Changes | undefined
   /** Whether the function is the work of its state, and not one for a time. */

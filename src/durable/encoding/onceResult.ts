@@ -19,24 +19,11 @@ export interface StoredResult {
   readonly later: number | null
   /** Changed values of the store, as JSON: each as a text, or `null` for a removed value. The reply has an empty name, as no key has. */
   readonly cells: string
+  /** Version of the definition that the result belongs to. Releases up to e4a4cf55 do not write it. */
+  readonly version?: number | undefined
 }
 
 export type Changes = Readonly<Record<string, string | null>>
-
-/**
- * Adds the version of the definition to a result. The table belongs to the program, and earlier releases read it, too. So the version is
- * white space behind the payload: a line of binary digits, with a tab for 1.
- */
-export const inVersion = (stored: StoredResult, version: number): StoredResult => ({
-  ...stored,
-  payload: `${stored.payload.trimEnd()}\n${version.toString(2).replaceAll("0", " ").replaceAll("1", "\t")}`
-})
-
-/** `undefined` for a result of a release up to e4a4cf55. */
-export const versionOf = ({ payload }: StoredResult): number | undefined => {
-  const digits = /\n([ \t]+)$/.exec(payload)?.[1]
-  return digits === undefined ? undefined : Number.parseInt(digits.replaceAll(" ", "0").replaceAll("\t", "1"), 2)
-}
 
 /** `answered` is the name of the signal, if the function gives a reply to one. */
 export const writeResult = (
@@ -75,7 +62,7 @@ export const readResult = (
   const reply = answered === undefined || typeof text !== "string" ? undefined : read(codecs.reply(answered), text)
   const after = later === null ? undefined : DateTime.makeUnsafe(later)
   if (target === "") return { result: new StayResult(answered === undefined ? after : reply), changes }
-  const decoded = read(codecs.payload(target), payload.trimEnd())
+  const decoded = read(codecs.payload(target), payload)
   const transition = answered === undefined ? to[target]!(decoded) : { _tag: target, payload: decoded, reply }
   return { result: after === undefined ? transition : { ...transition, after }, changes }
 }

@@ -145,6 +145,9 @@ export const pieces = { state: "", branches: "branches", times: "times" } as con
 export const onceRow = (origin: string, isBeside: boolean, seq: number | undefined): string =>
   `${origin}${isBeside ? " beside" : ""}${seq === undefined ? "" : ` ${seq}`}`
 
+/** Name of the version of the definition among the `cells` of a row. The table belongs to the program, so Sluice may not add a column. */
+export const onceVersion = "version of the result"
+
 /** Name to which the row for a key moves if another step takes its place while it is needed. */
 export const keptNameOf = (key: string): string => `${key} kept`
 

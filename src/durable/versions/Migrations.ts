@@ -12,7 +12,7 @@ import { asAccepted, isAccepted, readSignal } from "../encoding/acceptedSignals.
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
 import { hasValue, readItem, textOf } from "../encoding/keptItems.ts"
 import { type InVisit, separateOf } from "../encoding/migratedRun.ts"
-import { type Changes, inVersion, type StoredResult, versionOf } from "../encoding/onceResult.ts"
+import type { Changes, StoredResult } from "../encoding/onceResult.ts"
 import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.ts"
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell, onceEvents } from "../journal/names.ts"
@@ -129,7 +129,7 @@ export class Migrations {
 
   /** Converts a result of `once`. One without a version is taken as it is if it fits, and otherwise has the version of its visit. */
   result(stored: StoredResult, ofVisit: number = this.versions[0]!): StoredResult {
-    const version = versionOf(stored) ?? ofVisit
+    const version = stored.version ?? ofVisit
     if (!this.steps.has(version)) return stored
     const { "": _, [onceEvents]: __, ...changes }: Changes = JSON.parse(stored.cells)
     const read = Result.try(() => {
@@ -137,12 +137,12 @@ export class Migrations {
       for (const [name, text] of Object.entries(changes)) if (text !== null) this.codecs.cell(name).decode(text)
     })
     const fits = Result.isSuccess(read)
-    if (fits && versionOf(stored) === undefined) return stored
+    if (fits && stored.version === undefined) return stored
     const convert = (): StoredResult => {
-      const visit = { seq: 0, at: 0, place: stored.target, payload: stored.payload.trimEnd(), version }
+      const visit = { seq: 0, at: 0, place: stored.target, payload: stored.payload, version }
       const { payload, place } = stored.target === "" ? visit : this.visit(visit, fits ? "inPlace" : "withRuns")
       const cells = this.changes(stored.cells, version)
-      return inVersion({ ...stored, target: place, payload, cells }, this.versions[0]!)
+      return { ...stored, target: place, payload, cells, version: this.versions[0] }
     }
     // No migration converts the payload of an exit.
     return Result.getOrElse(Result.try(convert), () => stored)

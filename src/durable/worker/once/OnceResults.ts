@@ -10,7 +10,7 @@ import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { DraftBesideWork } from "../../encoding/unwrittenChanges.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { metadataCell, onceCell, recordedTimes, recordedVisit } from "../../journal/names.ts"
-import { type Changes, inVersion, type StoredResult, versionOf } from "../../encoding/onceResult.ts"
+import type { Changes, StoredResult } from "../../encoding/onceResult.ts"
 import type { Migrations } from "../../versions/Migrations.ts"
 import type { Finality } from "../undo/Finality.ts"
 
@@ -43,12 +43,6 @@ const updated = (texts: Changes, updates: Updates, codecs: Codecs): Changes =>
     const { decode, encode } = codecs.cell(name)
     return Option.getOrNull(Option.map(update(Option.map(Option.fromNullishOr(text), decode)), encode))
   })
-
-/** Unlike a row, the journal has a field for the version. */
-const forJournal = ({ stored, ...rest }: NotedResult): NotedResult =>
-  stored === undefined
-    ? rest
-    : { ...rest, stored: { ...stored, payload: stored.payload.trimEnd() }, version: versionOf(stored) }
 
 /** Number of functions whose changes a visit remembers for work that has not restarted yet. */
 const mostMissed = 1000
@@ -122,12 +116,12 @@ export class OnceResults {
 
   /** Returns a result in the present version. */
   converted(noted: NotedResult): NotedResult {
-    const { before, stored, version } = noted
-    if (stored === undefined || version === undefined) return noted
+    const { before, stored } = noted
+    if (stored?.version === undefined) return noted
     return {
       ...noted,
-      stored: this.run.parts.migrations.result(inVersion(stored, version)),
-      before: before && JSON.parse(this.changesFrom(version, JSON.stringify(before)))
+      stored: this.run.parts.migrations.result(stored),
+      before: before && JSON.parse(this.changesFrom(stored.version, JSON.stringify(before)))
     }
   }
 
@@ -227,7 +221,7 @@ export class OnceResults {
   private get text(): string {
     return JSON.stringify({
       seq: this.seq,
-      results: Record.map(Object.fromEntries(this.results), forJournal),
+      results: Object.fromEntries(this.results),
       expected: this.expected,
       replaceable: this.replaceable
     } satisfies Entry)

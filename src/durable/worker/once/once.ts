@@ -21,14 +21,7 @@ import type { AnyStore } from "../../../core/types/Store.ts"
 import type { Fine } from "../../../core/types/Value.ts"
 import { codecsOf, type Write } from "../../encoding/codecs.ts"
 import type { NotedResult } from "../../encoding/onceRecords.ts"
-import {
-  type Changes,
-  inVersion,
-  type OnceResult,
-  readResult,
-  type StoredResult,
-  writeResult
-} from "../../encoding/onceResult.ts"
+import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../../encoding/onceResult.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { keptNameOf } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
@@ -347,7 +340,7 @@ export const once = <Context extends object, Out = Unchecked>(
         yield* Clock.currentTimeMillis,
         write
       )
-      const stored = inVersion(result, machine.graph.version)
+      const stored: StoredResult = { ...result, version: machine.graph.version }
       ofWork?.expect(key, stored)
       const rowsOfResult = yield* writing(sql, row, kept, stored)
       pending = { row, chosen }

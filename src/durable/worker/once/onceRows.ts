@@ -3,7 +3,7 @@
  */
 import { Array, Clock, Effect } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
-import { hashedOnceRow, onceRow } from "../../journal/names.ts"
+import { hashedOnceRow, onceRow, onceVersion } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
 import type { StoredResult } from "../../encoding/onceResult.ts"
 
@@ -65,7 +65,20 @@ export const readRows = (
   sql: SqlClient.SqlClient,
   names: ReadonlyArray<string>
 ): Effect.Effect<ReadonlyArray<Row>, SqlError.SqlError> =>
-  sql<Row>`select run, visit, target, payload, later, cells from sluice_once where run in ${sql.in(names)}`
+  Effect.map(
+    sql<Row>`select run, visit, target, payload, later, cells from sluice_once where run in ${sql.in(names)}`,
+    Array.map(fromColumns)
+  )
+
+const fromColumns = (row: Row): Row => {
+  const { [onceVersion]: version, ...cells } = JSON.parse(row.cells)
+  return { ...row, version, cells: JSON.stringify(cells) }
+}
+
+const toColumns = ({ version, ...row }: Row): Omit<Row, "version"> => ({
+  ...row,
+  cells: JSON.stringify({ ...JSON.parse(row.cells), [onceVersion]: version })
+})
 
 /** Writes a row in place of the one that was read under its name. Fails if another transaction has written a row there since. */
 export const replaceRow = (
@@ -75,7 +88,7 @@ export const replaceRow = (
 ): Effect.Effect<unknown, SqlError.SqlError> =>
   Effect.gen(function* () {
     if (former !== undefined) yield* sql`delete from sluice_once where run = ${row.run} and visit = ${former.visit}`
-    yield* sql`insert into sluice_once ${sql.insert({ ...row })}`
+    yield* sql`insert into sluice_once ${sql.insert(toColumns(row))}`
   })
 
 /** Rows for a key that this process has written or read. */
