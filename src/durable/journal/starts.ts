@@ -4,6 +4,7 @@
  * - An ended run gives up its id for the run that such a signal starts. The new run continues the numbers of its stream.
  * - The change that ends a run passes on those that it has not taken. The first one starts the next run, and loses its `start`. So a
  *   workflow that ignores the signal does not loop.
+ * - A signal whose handler has used its idempotency key stays with its run.
  * - A cancellation is also meant for the signals before it, which start nothing any more.
  * - The id of any signal counts for all stored runs that have had the id of its run. A database finds it by an address, which the
  *   signal gets at the latest when its run gives up the id.

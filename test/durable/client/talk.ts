@@ -124,6 +124,34 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
     )
   )
 
+  it.live("leaves a signal over whose handler has used its key, and has failed", () =>
+    Effect.gen(function* () {
+      const journal = Layer.effect(Durable.Journal, yield* make)
+      const keys = new Set<string>()
+      const Listen = Talk.wait("Listen", {
+        Say: function* ({ run, signal, to }) {
+          if (signal === 1) {
+            keys.add(run.idempotencyKey)
+            return yield* Effect.fail("no answer")
+          }
+          return to.Heard(signal)
+        },
+        Ask: ({ stay }) => stay(""),
+        Open: ({ stay }) => stay(),
+        Knock: ({ stay }) => stay()
+      })
+      const worker = Durable.layer(Talk.implement({ Listen: Listen.catch(({ to }) => to.Heard(0)) }))
+      const sending = Effect.all([Durable.start(Talk, "", { id: "t" }), say(1), say(2)])
+      yield* Effect.provide(sending, Layer.provide(Durable.client(Talk), journal))
+      yield* Effect.gen(function* () {
+        expect(yield* heard).toEqual([0, 2])
+        expect(keys.size).toBe(1)
+        const [, former] = yield* Durable.list(Talk)
+        expect((yield* Durable.get(Talk, former!.id)).leftOver).toMatchObject([{ signal: "Say", payload: 1 }])
+      }).pipe(Effect.provide(Layer.provide(worker, journal)))
+    })
+  )
+
   it.live("starts anew right after `cancel`, and refuses to retry the former run", () =>
     Effect.flatMap(processes, ({ worker }) =>
       Effect.gen(function* () {

@@ -11,7 +11,6 @@ import { inCall, StayResult, signalled, timed } from "../contexts.ts"
 import type { Run, Visit } from "../model.ts"
 import type { Around } from "../policies.ts"
 import type { Time, Turn } from "../signals/SignalQueue.ts"
-import { usedRequest } from "../storedNames.ts"
 import { checkLimit, instantOf } from "../time.ts"
 import type { Frame } from "../undo/frame.ts"
 
@@ -95,9 +94,9 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
     if (values instanceof Revocable) values.end()
     call.ended(exit)
     turn.isCalling = false
-    if (!isFinal && isAnswered && turn.hasReadKey) {
-      if (journal === undefined) signal.noteUsed?.()
-      else run.metadata.set(usedRequest(signal.number), 1)
+    if (!isFinal && signal !== undefined && turn.hasReadKey) {
+      signal.noteUsed?.()
+      journal?.inbox.noteUsedKey(signal)
     }
     if (!isFinal) return void signals.queue.notify()
     signals.reply(turn)

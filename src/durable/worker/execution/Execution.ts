@@ -507,12 +507,14 @@ export class Execution implements RunJournal {
     const finished = parts.finished.take()
     const isOver = next !== undefined || (standing !== undefined && standing.status !== "running")
     const failed = isOver ? parts.undoProgress.takeFailed("all") : undefined
+    const taken = joined(joined(change.taken, changed?.taken), calls?.taken)
     const written = {
       run: key,
       seq,
       next,
       standing,
-      taken: joined(joined(change.taken, changed?.taken), calls?.taken),
+      taken,
+      used: this.inbox.usedBeside(taken),
       parts: joined(joined(change.parts, failed?.parts), calls?.parts),
       settled: joined(joined(change.settled, failed?.settled), finished),
       input: changed?.input,

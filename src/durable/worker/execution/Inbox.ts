@@ -75,6 +75,8 @@ export class Inbox implements JournalInbox {
   /** Time until which the run has all signals that were sent, in milliseconds since the epoch. */
   private readAt: number
   private settled: Settled | undefined
+  /** Numbers of the untaken signals whose handlers have used their idempotency keys. */
+  private used: Set<number> | undefined
   /** Keys of the store whose changes by a function and by the work cannot be merged. */
   readonly conflicts: Array<string> = []
 
@@ -235,6 +237,19 @@ export class Inbox implements JournalInbox {
     parts.finished.release(
       (step) => call.generation !== undefined && isSameGeneration(step.generation, call.generation)
     )
+  }
+
+  noteUsedKey({ name, number }: Received): void {
+    if (this.host.code.machine.answered.has(name)) this.owner.cells.metadata.set(usedRequest(number), 1)
+    else this.used = (this.used ?? new Set<number>()).add(number)
+  }
+
+  /** Returns `used` for a change that takes some messages. */
+  usedBeside(taken: Change["taken"]): Change["used"] {
+    const { used } = this
+    if (used === undefined) return undefined
+    for (const n of taken ?? []) used.delete(n)
+    return used.size === 0 ? undefined : [...used]
   }
 
   /** Returns what is settled, for the next write. */
