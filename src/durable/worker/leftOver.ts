@@ -2,22 +2,24 @@
 import { Effect } from "effect"
 import { visible } from "../../core/base/visible.ts"
 import { count } from "../../core/base/words.ts"
+import type { Run } from "../../core/engine/model.ts"
 import { warnOfLeftOver } from "../../core/engine/signals/leftOver.ts"
-import { mayLoseSignals, warnOfUnjoined } from "../../core/engine/signals/unjoined.ts"
+import { isSettled, mayLoseSignals, warnOfUnjoined } from "../../core/engine/signals/unjoined.ts"
 import { isDone } from "../encoding/keptItems.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
 import { formerId } from "../journal/starts.ts"
 import type { Host } from "./Host.ts"
 
 /** Logs the signals of a run whose end is written. The last ones may not have come to this process, so it reads the journal. */
-export const reportLeftOver = (host: Host, run: LoadedRun): Effect.Effect<void> => {
+export const reportLeftOver = (host: Host, run: LoadedRun, executed?: Run): Effect.Effect<void> => {
   const { id, key, workflow } = run
   const { graph, machine } = host.code
   if (graph.signals.length === 0) return Effect.void
   return Effect.flatMap(host.waitFor(host.journal.inbox([key])), (inbox) => {
     // The sender of a request gets `NotWaiting`.
     const signals = inbox.filter(({ kind, name }) => kind === "signal" && !machine.answered.has(name))
-    return Effect.andThen(warnOfLeftOver(workflow, id, signals) ?? Effect.void, reportUnjoined(host, run))
+    const unjoined = executed !== undefined && isSettled(executed) ? Effect.void : reportUnjoined(host, run)
+    return Effect.andThen(warnOfLeftOver(workflow, id, signals) ?? Effect.void, unjoined)
   })
 }
 

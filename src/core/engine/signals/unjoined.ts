@@ -13,6 +13,9 @@ const settled = new WeakMap<Run, number>()
 
 export const noteJoin = (run: Run): void => void settled.set(run, run.keys.seq)
 
+/** Whether the join of the present visit has got its signals, or a warning has named them. */
+export const isSettled = (run: Run): boolean => settled.get(run) === run.keys.seq
+
 /** Returns the signal that a branch without a compensation waits for, if any. */
 const signalOf = (work: Work | undefined, branch: string): ReadonlyArray<string> => {
   if (work?._tag === "forEach") return work.compensation === undefined ? awaitedBy(work.each) : []
@@ -41,7 +44,7 @@ export const warnOfUnjoined = (
 /** The same for the present visit of a run, at its end. */
 export const unjoinedOf = (run: Run): Effect.Effect<void> | undefined => {
   const branches = [...run.signals.ofBranches.keys(), ...(run.journal?.parts.earlierBranches ?? [])]
-  if (branches.length === 0 || settled.get(run) === run.keys.seq) return undefined
+  if (branches.length === 0 || isSettled(run)) return undefined
   settled.set(run, run.keys.seq)
   return warnOfUnjoined(run, run.machine.specs.get(run.state)?.work, branches)
 }

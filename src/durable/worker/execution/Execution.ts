@@ -307,7 +307,7 @@ export class Execution implements RunJournal {
   private reportEnd(): Effect.Effect<void> {
     const { host, loaded, run } = this
     const hadEnded = loaded.status === "undoing" && run.node.edges === undefined && loaded.reason !== undefined
-    return this.isOver && !hadEnded ? reportLeftOver(host, loaded) : Effect.void
+    return this.isOver && !hadEnded ? reportLeftOver(host, loaded, run) : Effect.void
   }
 
   /** Time at which the parked run is due again. If messages have arrived here meanwhile, it may be due at once. */
