@@ -50,6 +50,9 @@ export const workersFor = (journal: Journal, workflow: string): ReadonlyArray<Wo
 /** Returns the first of them, if there is one. */
 export const workerOf = (journal: Journal, workflow: string): Worker | undefined => workersFor(journal, workflow)[0]
 
+/** Returns the number of executions that have begun in this process. */
+export const executionsIn = (journal: Journal): number => workersOf.get(journal)?.executions ?? 0
+
 export class Worker implements Host {
   readonly journal: Journal
   readonly code: WorkflowCode
@@ -61,6 +64,8 @@ export class Worker implements Host {
   readonly intake: Intake
   readonly transfers: Transfers
   readonly active: ActiveRuns = new ActiveRuns()
+  /** Number of each execution among those of the group. */
+  private readonly numbers = new WeakMap<Execution, number>()
   readonly eventWriter: EventWriter = new EventWriter()
   readonly leftFunctions: LeftFunctions | undefined
   private readonly lost: LostRuns = new LostRuns(this)
@@ -258,11 +263,29 @@ export class Worker implements Host {
     return workersFor(this.journal, this.code.graph.name).flatMap(({ code }) => code.migrations.versions)
   }
 
-  /** Delivers a message that this process has sent, after those that its run was sent before. */
-  deliverOwn(sent: Message): Effect.Effect<void> {
-    const deliver = Effect.sync(() => this.deliver(sent) || this.wake())
+  /** Delivers a message that this process has sent, after those that its run was sent before. `executions` is as for `mayBeTaken`. */
+  deliverOwn(sent: Message, executions: number): Effect.Effect<void> {
+    const deliver = Effect.suspend(() => {
+      if (this.mayBeTaken(sent, executions)) {
+        const reading = this.workers.readMessages(sent.n)
+        return Effect.catch(reading, () => Effect.sync(() => void this.fork(this.waitFor(reading))))
+      }
+      if (!this.deliver(sent)) this.wake()
+      return Effect.void
+    })
     const before = this.active.all.has(sent.run) && isSignal(sent) ? this.workers.deliverBefore(sent) : undefined
-    return Effect.uninterruptible(Effect.asVoid(before === undefined ? deliver : Effect.andThen(before, deliver)))
+    return Effect.uninterruptible(before === undefined ? deliver : Effect.andThen(before, deliver))
+  }
+
+  /**
+   * Whether a message has to be read again. While the answer of the journal was on its way, the run may have taken the message, parked, and
+   * begun another execution, which would take it a second time. `executions` is their number when the journal was asked.
+   */
+  mayBeTaken(message: Message, executions: number): boolean {
+    const run = this.active.all.get(message.run)
+    return (
+      run !== undefined && this.numbers.get(run)! > executions && !run.loaded.inbox.some(({ n }) => n === message.n)
+    )
   }
 
   /** Delivers a message that is in the journal to its run. Returns `false` if the run does not execute here: it may be due then. */
@@ -328,6 +351,7 @@ export class Worker implements Host {
   execute(read: ReadableRun, migrated: Migrated | undefined): void {
     const { caller, id, key, queue } = read.run
     const owned = new Execution(this, read, migrated)
+    this.numbers.set(owned, ++this.workers.executions)
     this.active.add(owned)
     const over = (): void => {
       this.clear(key)

@@ -13,11 +13,14 @@ interface Member {
   /** Whether the journal notifies the worker of changes by other processes. */
   readonly isOwner: boolean
   deliver(message: Message): boolean
+  mayBeTaken(message: Message, executions: number): boolean
 }
 
 export class WorkerGroup<Worker extends Member> {
   readonly all = new Set<Worker>()
   readonly suspects = new PoisonRuns()
+  /** Number of executions that have begun. */
+  executions = 0
   /**
    * Number up to which all messages are known. A message that this process sends counts only if it is the next one. Before others, there
    * may be unread ones from other processes.
@@ -71,13 +74,18 @@ export class WorkerGroup<Worker extends Member> {
   /** Delivers messages to the runs of this process, from the `n`th message on. Default: all that were not read yet. */
   readMessages(n: number = this.lastMessage + 1): Effect.Effect<void, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
-      const read = this.lastMessage
+      const { executions, lastMessage: read } = this
       const last = yield* this.journal.lastMessage
       const messages = yield* this.journal.messagesSince(n - 1)
       const workers = [...this.all]
-      const others = messages.filter((message) => !workers.some((worker) => worker.deliver(message)))
+      const isDoubtful = (message: Message) => workers.some((worker) => worker.mayBeTaken(message, executions))
+      const doubtful = messages.find(isDoubtful)
+      const others = messages.filter(
+        (message) => !isDoubtful(message) && !workers.some((worker) => worker.deliver(message))
+      )
       // A search is a transfer, after which these messages may be read again. So each of them starts only one.
       if (others.some(({ n }) => n > read)) this.wakeAll()
+      if (doubtful !== undefined) yield* this.readMessages(doubtful.n)
       this.lastMessage = Math.max(this.lastMessage, last, messages.at(-1)?.n ?? 0)
     })
   }

@@ -112,11 +112,24 @@ export abstract class Membership {
       this.isWanted = true
       yield* Effect.addFinalizer(() => this.leave)
       yield* this.keep
+      yield* Effect.ignore(this.catchUp)
       yield* Effect.forkScoped(Effect.schedule(this.server.look, Schedule.spaced(this.server.lookEvery)))
     }).pipe(Effect.provideService(Clock.Clock, Clock.Clock.defaultValue()))
   }
 
+  /** Executes the tasks that are too many for one search. A call of `work` would end before their signals have woken a run. */
+  private get catchUp(): Effect.Effect<void, JournalUnavailable> {
+    return Effect.flatMap(ask<{ count: number }>(this.server, this.sql.fullLooks), ([looks]) =>
+      Effect.replicateEffect(ask(this.server, this.sql.look), looks!.count, { discard: true })
+    )
+  }
+
   protected abstract get keep(): Effect.Effect<void, JournalUnavailable, Scope.Scope>
+
+  /** Notes that the workers have read a message. */
+  read(n: number): void {
+    this.late.delete(n)
+  }
 
   /** Notes the workflows whose runs this process takes. */
   serve: (served: Served) => void = Function.constVoid

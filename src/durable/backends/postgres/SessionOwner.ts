@@ -39,6 +39,12 @@ const longestPause = 400
 /** Largest number of remembered messages whose notification came after that of a later message. */
 const mostLate = 100
 
+/** Adds a message. A full set forgets the one that was added first, which the workers have read by then. */
+const remember = (messages: Set<number>, n: number): void => {
+  const [first] = messages.add(n)
+  if (messages.size > mostLate) messages.delete(first!)
+}
+
 /** Row of another process on the server. */
 interface Peer {
   readonly n: number
@@ -82,8 +88,10 @@ export class SessionOwner extends Membership {
   private readonly over = Latch.makeUnsafe()
   /** Number of notifications about tasks since this process started to execute them. */
   private todos = 0
-  /** Highest message number in a notification so far. */
+  /** Highest message number in a notification or a read so far. A read may come first. */
   private lastMessage = 0
+  /** The messages that the workers have read last. */
+  private readonly known = new Set<number>()
   /** Time of the last check of another process. */
   private watchedAt: number | undefined
   private hasWarned = false
@@ -228,6 +236,12 @@ export class SessionOwner extends Membership {
     this.todos = 0
   }).pipe(Effect.provideService(Clock.Clock, Clock.Clock.defaultValue()))
 
+  override read(n: number): void {
+    super.read(n)
+    this.lastMessage = Math.max(this.lastMessage, n)
+    remember(this.known, n)
+  }
+
   private hear(payload: string): void {
     const [sender, message, owner] = payload.split(" ")
     // Another connection handles this notification: see `hearEnds`.
@@ -242,12 +256,10 @@ export class SessionOwner extends Membership {
       return
     }
     const n = Number(message ?? this.lastMessage)
-    const isLate = n < this.lastMessage
+    const isLate = n < this.lastMessage && !this.known.has(n)
     this.lastMessage = Math.max(this.lastMessage, n)
     if (sender === String(this.n) || (owner && owner !== String(this.n))) return
-    if (isLate) this.late.add(n)
-    // By then, the workers have read the first of these messages.
-    if (this.late.size > mostLate) this.late.delete(Math.min(...this.late))
+    if (isLate) remember(this.late, n)
     this.company.openUnsafe()
     this.listener.changed()
   }
