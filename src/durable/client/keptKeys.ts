@@ -70,7 +70,7 @@ export const entriesOfCallee = (
         const { visits } = yield* readVisits(client, run, 0)
         if (isSame) {
           const [first] = visits
-          const isSameStart = first?.work.seq === 0 && !first.isOther && placeOf(client, first) === client.graph.start
+          const isSameStart = first !== undefined && (yield* isStartOf(client, run, first))
           return {
             ...writeEarlier(id, visits),
             ...(isSameStart && { [metadataCell]: JSON.stringify(repeatingFirst(0)) })
@@ -83,6 +83,15 @@ export const entriesOfCallee = (
         break
       }
     return resembling.size === 0 ? undefined : writeEarlier(id, [...resembling.values()])
+  })
+
+/** Whether a visit is the first one of a run, or has repeated that one after a rollback. */
+const isStartOf = (client: Starter, { key }: LoadedRun, visit: EarlierVisit) =>
+  Effect.gen(function* () {
+    if (visit.isOther || placeOf(client, visit) !== client.graph.start) return false
+    if (visit.work.seq === 0) return true
+    const [start] = yield* client.journal.visits(key, 0, 1)
+    return start?.seq === 0 && start.payload === visit.payload
   })
 
 /** Returns a text that is equal for visits which block the same work. Undone visits of a long loop need only one entry. */
@@ -219,14 +228,14 @@ const deletedStates = (client: Starter, visits: ReadonlyArray<Visit>): ReadonlyA
 }
 
 /** Whether a state may call a partner other than in the function for a signal, which no retry repeats. */
-const mayRepeatWork = (handler: GraphWork | undefined): boolean =>
+export const mayRepeatWork = (handler: GraphWork | undefined): boolean =>
   handler === undefined ||
   (handler.kind !== "route" && handler.kind !== "wait") ||
   handler.limit !== undefined ||
   handler.policies.some(({ kind }) => kind === "after" || kind === "catch")
 
 /** Returns the present name of the state of a visit. */
-const placeOf = ({ migrations }: Starter, visit: Pick<Visit, "place" | "payload" | "version">): string =>
+export const placeOf = ({ migrations }: Starter, visit: Pick<Visit, "place" | "payload" | "version">): string =>
   Result.getOrElse(
     Result.try(() => migrations.visit({ ...visit, seq: 0, at: 0 }).place),
     () => visit.place

@@ -35,6 +35,7 @@ import {
   refuseIfUnfinished,
   withoutIdleCalls
 } from "./owedSteps.ts"
+import { describeRepeated, describeShared } from "./repeatedWork.ts"
 
 type Failure = JournalUnavailable | RunNotFound
 
@@ -318,7 +319,12 @@ export const fork = (
     const copied = { workflow, version, input, compensationTimeout, tags, queue, priority, place, payload, cells: all }
     const origin = originOf(newId)
     const own = { id: newId, origin, startedAt: now, deadline: undefined, caller: undefined, trace: undefined }
-    const skipped = yield* describeSkipped(client, run, from, `its fork '${newId}'`)
+    const warnings = [
+      yield* describeSkipped(client, run, from, `its fork '${newId}'`),
+      run.status === "failed" && (yield* isOwing(client, run))
+        ? `Run '${id}' of workflow '${workflow}' still has steps to undo, which its fork '${newId}' does not undo. Use \`undoAgain\` or \`resolve\` for '${id}'`
+        : yield* describeShared(client.journal, run, from, newId)
+    ]
     const door = new Door()
     door.checkId(newId)
     const { isNew } = yield* door.pass(
@@ -326,11 +332,7 @@ export const fork = (
       () => client.create({ ...copied, ...own }, now)
     )
     if (!isNew) yield* new RunIdInUse({ workflow, runId: newId })
-    if (skipped !== undefined) yield* Effect.logWarning(skipped)
-    if (run.status === "failed" && (yield* isOwing(client, run)))
-      yield* Effect.logWarning(
-        `Run '${id}' of workflow '${workflow}' still has steps to undo, which its fork '${newId}' does not undo. Use \`undoAgain\` or \`resolve\` for '${id}'`
-      )
+    for (const warning of warnings) if (warning) yield* Effect.logWarning(warning)
   })
 
 /** Returns a warning if a run continues after an undone step. An order would be shipped although its charge was refunded. */
@@ -410,9 +412,12 @@ const revise = (
     }
     const isRetry = changed?.standing.status === "running" && isEnded(run.status)
     if (isRetry) yield* refuseIfReplaced(client.journal, run)
+    const target = changed?.to ?? changed?.next?.place
+    const isChosen = target !== undefined && (action === "rewind" || typeof target === "string")
     const warnings = [
       isRetry && (yield* describeDetached(client.journal, run)),
-      changed?.next && (yield* describeSkipped(client, run, changed.to ?? changed.next.place, "it"))
+      isChosen && (yield* describeSkipped(client, run, target, "it")),
+      isChosen && (yield* describeRepeated(client, run, target))
     ]
     const behind = changed?.next && (yield* entriesBehind(client, run, action, changed.to ?? changed.next.place))
     const cells = { ...changed?.cells, ...behind, ...cellOf(action, yield* Operator, now) }

@@ -1,6 +1,6 @@
 /** `sluice runs`: shows and manages durable runs. Before a deploy, it finds the runs that new code could not continue. */
 
-import { Array, Config, Console, Effect, Option, Record, Redacted, Result, Stream } from "effect"
+import { Array, Config, Console, Effect, Logger, Option, Record, Redacted, Result, Stream } from "effect"
 import { Argument, Command, Flag } from "effect/cli"
 import type { RunNotFound } from "../../core/base/Errors.ts"
 import { errorLine, firstOf, messageOf } from "../../core/base/errorLine.ts"
@@ -285,7 +285,9 @@ const fork = Command.make(
   Effect.fnUntraced(function* ({ by, from, id, place, run, workflow }) {
     const { client } = yield* locate(yield* place.open, place, run, workflow)
     const forkId = Option.getOrElse(id, makeRunId)
-    yield* refusing(Effect.provideService(operations.fork(client, run, from, forkId), Operator, by))
+    const forking = Effect.provideService(operations.fork(client, run, from, forkId), Operator, by)
+    // A script reads the id from the output.
+    yield* refusing(Effect.provideService(forking, Logger.LogToStderr, true))
     yield* Console.log(visible(forkId))
   }, userErrors)
 ).pipe(Command.withDescription("Starts a new run from an earlier step of another run, and writes its id"))

@@ -213,6 +213,7 @@ const drawRetry = (state: GraphPlace, filled: Filled): Html =>
 <form method="post"><input type="hidden" name="state" value="${typed(state.name)}">
 ${drawFields(state, filled)}
 <p class="soft">Hidden values stay as they are unless you enter others.</p>
+<p class="warning"><b>The work of this state may be done again, under new idempotency keys. Earlier steps that were undone stay undone.</b> A payment that was refunded is not made again.</p>
 <button class="primary" name="do" value="retry">Retry with this</button></form></details>`
 
 const drawSteps = (steps: ReadonlyArray<CompletedStep>): Html =>

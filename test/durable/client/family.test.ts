@@ -163,6 +163,41 @@ it.effect.each<readonly [string, Operation, boolean]>([
   })
 )
 
+it.effect.each(calls)("an order is done after the retry of %s, and then its own", ([, Ship]) =>
+  play("one process", Ship, function* (bank) {
+    yield* ended
+    bank.isDown = false
+    yield* Durable.retry(Parcel, yield* firstParcel)
+    yield* Durable.retry(Order, "o")
+    yield* Effect.sleep("3 hours")
+    assert.strictEqual((yield* Durable.get(Order, "o")).status, "done")
+    bank.check("goods", "postage")
+  })
+)
+
+const fromPay = Durable.retry(Order, "o", { from: { Pay: undefined } })
+
+it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
+  ["`from` after a rollback", ended, fromPay, "'Ship'"],
+  ["`from` without a rollback", terminated, fromPay, "'Pay', 'Ship'"],
+  ["`visit`", terminated, Durable.retry(Order, "o", { visit: 1 }), "'Ship'"],
+  ["a plain retry", ended, retried, undefined],
+  ["`from` after all work", ended, Durable.retry(Order, "o", { from: { Done: undefined } }), undefined]
+])("a warning names the work that may take effect twice: %s", ([, before, operation, states]) =>
+  play("one process", call, function* (_, logs) {
+    yield* before
+    yield* operation
+    assert.strictEqual(/may have work in (.*) that was not undone/.exec(logs.join())?.[1], states)
+  })
+)
+
+it.effect.each([0, 1])("a fork from step %i warns only of earlier steps that the first run can undo", (from) =>
+  play("one process", call, function* (_, logs) {
+    yield* Durable.fork(Order, "o", { from })
+    assert.strictEqual(logs.join().includes("keeps its step in state 'Pay'"), from === 1)
+  })
+)
+
 it.effect("a step of a child that a person has undone gets a new key", () =>
   play(
     "one process",

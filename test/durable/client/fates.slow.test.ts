@@ -69,14 +69,19 @@ describe.each([
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
 ])("in %s", (kind, journal) => {
-  /** Executes a test in a process with a new journal. `warnings` has the log lines of that process. */
+  /** Executes a test in a process with a new journal. `warnings` has the warnings of that process, except those of `retry` itself. */
   const inProcess = <A, E, R, Failure>(
     layer: Layer.Layer<A, E, Journal>,
     test: (warnings: ReadonlyArray<string>) => Effect.Effect<void, Failure, R>
   ) =>
     Effect.gen(function* () {
       const warnings: Array<string> = []
-      const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+      const logger = Logger.make(
+        ({ logLevel, message }) =>
+          logLevel === "Warn" &&
+          !/may repeat that work|has undone its step/.test(String(message)) &&
+          warnings.push(String(message))
+      )
       const below = Layer.merge(Layer.effect(Durable.Journal, yield* journal), Logger.layer([logger]))
       yield* Effect.provide(test(warnings), Layer.provideMerge(layer, below))
     }).pipe(Effect.scoped)

@@ -1,0 +1,51 @@
+/** Warnings about work that still has its effect when an operator chooses the step from which a run, or its fork, continues. */
+import { Effect } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import type { GraphWork } from "../../core/graph/Graph.ts"
+import type { Entries } from "../encoding/metadata.ts"
+import { overOf } from "../encoding/overPart.ts"
+import { lastVisitTo } from "../encoding/signalsBehind.ts"
+import type { Journal, LoadedRun, Visit } from "../journal/Journal.ts"
+import { handlersName, pieces } from "../journal/names.ts"
+import { undecidedOf } from "../journal/runStatus.ts"
+import { mayRepeatWork, placeOf } from "./keptKeys.ts"
+import { stepsOf } from "./owedSteps.ts"
+import type { Starter } from "./repeatedStart.ts"
+
+/** Returns a warning if a run goes back before work that was not undone: to a visit, or to its last one in a state. */
+export const describeRepeated = Effect.fnUntraced(function* (
+  client: Starter,
+  run: LoadedRun,
+  target: number | string
+): Effect.fn.Return<string | undefined, JournalUnavailable> {
+  const { journal } = client
+  const { id, key, visit: present, workflow } = run
+  const from = typeof target === "number" ? target : yield* lastVisitTo(journal, run, target)
+  if (from > present.seq) return undefined
+  const handlers: Entries = JSON.parse((yield* journal.note(handlersName(workflow))) ?? "{}")
+  const undone = overOf(run)?.undone
+  const mayRemain = (visit: Visit): boolean => {
+    const work: GraphWork | null = JSON.parse(handlers[placeOf(client, visit)] ?? "null")
+    if (work === null || !mayRepeatWork(work)) return false
+    if (visit.seq < present.seq) return !undone?.[visit.seq]?.includes(pieces.state)
+    // The reason of an undecided run has asked the operator to check this work.
+    return undecidedOf(run) === undefined
+  }
+  const visits = yield* journal.visits(key, from, present.seq + 1 - from)
+  const states = new Set(visits.filter(mayRemain).map(({ place }) => `'${place}'`))
+  if (states.size === 0) return undefined
+  return `Run '${id}' of workflow '${workflow}' may have work in ${[...states].join(", ")} that was not undone, and may repeat that work under new idempotency keys. Check that nothing takes effect twice. Only \`retry\` without \`from\` and \`visit\` keeps the keys`
+})
+
+/** Returns a warning if a fork begins after steps that only the first run can undo. */
+export const describeShared = (
+  journal: Journal,
+  run: LoadedRun,
+  from: number,
+  forkId: string
+): Effect.Effect<string | undefined, JournalUnavailable> =>
+  Effect.map(stepsOf(journal, run), (steps) => {
+    const step = steps.find(({ seq }) => seq < from)
+    if (step === undefined || run.status === "done") return undefined
+    return `Run '${run.id}' of workflow '${run.workflow}' keeps its step in state '${step.state}'. Its rollback undoes that step also if its fork '${forkId}' needs it, and the rollback of the fork does not. To end '${run.id}' without a rollback, cancel it with \`{ compensate: false }\``
+  })
