@@ -139,6 +139,11 @@ export const inMemory = "memory"
 /** Names for several pieces of a visit at once, in `earlierCell`. The work of the state includes that of its branches. */
 export const pieces = { state: "", branches: "branches", times: "times" } as const
 
+// Messages
+
+/** Name of a message by which a caller, and no operator, ends a run. */
+export const byCaller = "caller"
+
 // Rows of `Durable.once` in the table `sluice_once`
 
 /** Name of the row of a run's work, or of the handlers beside that work. While a retry repeats visits, each visit `seq` has its own rows. */

@@ -4,6 +4,7 @@ import { Effect, Layer, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler, ServiceOf } from "sluice/types"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../support/processes.ts"
 import { Bank } from "../Bank.ts"
 import { type DurableHost, durableHosts, serve } from "../hosts.ts"
@@ -32,6 +33,9 @@ const calls: ReadonlyArray<readonly [what: string, once: Ship, twice: Ship]> = [
   ["an item", all, all.retry({ times: 1 })],
   ["a grandchild", indirect, indirect.retry({ times: 1 })]
 ]
+
+const toItsEnd = <E, R>(scenario: Effect.Effect<void, E, R>) =>
+  Effect.map(passing(Effect.as(scenario, true)), (hasEnded) => assert.isTrue(hasEnded, "The scenario hangs"))
 
 /** Starts the order "o", and begins a scenario after a minute. A parcel pays, and after an hour fails if the bank is down. */
 const play = (
@@ -69,7 +73,7 @@ const play = (
       Effect.andThen(Effect.gen(() => scenario(bank, logs, keys))),
       Effect.provide(Layer.provide(Layer.mergeAll(Durable.client(Order), Durable.client(Parcel), logger), journal))
     )
-  }).pipe(passing)
+  }).pipe(toItsEnd)
 
 const ended = Effect.exit(Durable.wait(Order, "o"))
 const terminated = Effect.andThen(Durable.cancel(Order, "o", { compensate: false }), ended)
@@ -228,4 +232,30 @@ it.effect("a success during a cancellation without compensation is undone by a l
     yield* retried
     bank.check()
   })
+})
+
+it.effect("a child that no code could read when its parent was cancelled continues with that parent", () => {
+  const memory = new Memory()
+  const inProcess = (stamp: string | number, effect: Effect.Effect<unknown, unknown, ServiceOf<typeof Order>>) => {
+    class Letter extends Workflow.define("Letter")
+      .state("Pay", Schema.Void, ["Ship"])
+      .state("Ship", Schema.Literal(stamp), ["Done"])
+      .exit("Done")
+      .start("Pay") {}
+    const letter = Letter.implement({ Pay: ({ to }) => to.Ship.after("1 hour", stamp), Ship: ({ to }) => to.Done() })
+    const order = Order.implement({
+      Pay: ({ to }) => to.Ship(),
+      Ship: Workflow.call(Letter, nothing, { Done: ({ to }) => to.Done() })
+    })
+    const workers = Layer.provide(Durable.layer(order), Durable.layer(letter))
+    return Effect.provide(
+      Effect.andThen(effect, Effect.delay(Durable.get(Order, "o"), "2 minutes")),
+      Layer.provide(workers, Layer.succeed(Durable.Journal, make(memory)))
+    )
+  }
+  return Effect.gen(function* () {
+    yield* inProcess(1, Durable.start(Order, undefined, { id: "o" }))
+    yield* inProcess("one", Effect.delay(terminated, "2 hours"))
+    assert.strictEqual((yield* inProcess(1, retried)).status, "done")
+  }).pipe(toItsEnd)
 })

@@ -3,6 +3,7 @@ import { Cause, Effect } from "effect"
 import { CompensationFailed } from "../../../core/base/Errors.ts"
 import { type NotesData, readNotes } from "../../../core/engine/waits/notes.ts"
 import type { LoadedRun, StatusRecord } from "../../journal/Journal.ts"
+import { byCaller } from "../../journal/names.ts"
 import { statusRecord } from "../execution/nextStatus.ts"
 import type { Host } from "../Host.ts"
 
@@ -10,11 +11,17 @@ import type { Host } from "../Host.ts"
 export const rollbackOf = ({ notes, reason, status }: LoadedRun): NotesData["undoing"] =>
   status === "undoing" ? { reason } : readNotes(notes).undoing
 
+/** Returns the notes with which a callee can continue with its caller, unless an operator has ended this very run. */
+const notesOfEnd = ({ inbox, notes }: LoadedRun): string | undefined =>
+  inbox.some(({ kind, name }) => (kind === "cancel" || kind === "terminate") && name !== byCaller)
+    ? undefined
+    : JSON.stringify({ ...readNotes(notes), endedWithCaller: true } satisfies NotesData)
+
 /** Returns the last status of a terminated run that the present code cannot read. */
 export const statusOfUnread = (host: Host, run: LoadedRun, since: number): Effect.Effect<StatusRecord> => {
   const { id: runId, key, visit, workflow } = run
   const rollback = rollbackOf(run)
-  if (rollback === undefined) return Effect.succeed(statusRecord("cancelled", since))
+  if (rollback === undefined) return Effect.succeed(statusRecord("cancelled", since, { notes: notesOfEnd(run) }))
   const { decode, encode } = host.code.codecs.cause
   const why =
     rollback.reason === undefined ? { cause: Cause.empty, exit: visit.place } : { cause: decode(rollback.reason) }
