@@ -83,11 +83,11 @@ export const keepUp = <A, E>(
 /** A test clock that waits for everything that can go on, however busy the machine is. */
 export const patientClock = TestClock.layer({ warningDelay: "1 hour" })
 
-/** What comes of an Effect within two months, or `undefined`. */
-export const passing = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A | undefined, E, R> =>
+/** What comes of an Effect within two months. It dies otherwise, so that no test passes by hanging before its assertions. */
+export const passing = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
   Effect.gen(function* () {
     // What begins by sleeping, the clock waits for until it can go on no more.
     const fiber = yield* Effect.forkChild(Effect.delay(Effect.scoped(effect), 1))
     yield* TestClock.adjust("60 days")
-    return yield* fiber.pollUnsafe() ?? Effect.undefined
+    return yield* fiber.pollUnsafe() ?? Effect.die(new Error("The scenario has not ended within two months"))
   }).pipe(Effect.provide(patientClock))
