@@ -282,6 +282,8 @@ export class Worker implements Host {
    * begun another execution, which would take it a second time. `executions` is their number when the journal was asked.
    */
   mayBeTaken(message: Message, executions: number): boolean {
+    // Further work could begin during the second read.
+    if (message.kind === "cancel" || message.kind === "terminate") return false
     const run = this.active.all.get(message.run)
     return (
       run !== undefined && this.numbers.get(run)! > executions && !run.loaded.inbox.some(({ n }) => n === message.n)
