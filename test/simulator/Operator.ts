@@ -9,6 +9,7 @@ import type { Order } from "./oracle/Order.ts"
 import type { Business } from "./program/Program.ts"
 import { dateOf, deadlineOf, plannedStart } from "./program/route.ts"
 import { Durable } from "./program/untyped.ts"
+import type { Payment } from "./world/Bank.ts"
 import { endedStatuses, type Network } from "./world/Network.ts"
 
 interface Parts {
@@ -98,6 +99,10 @@ export class Operator {
         return this.cancel(order, act)
       case "cancelChild":
         return this.cancelChild(order)
+      case "retryChild":
+      case "undoChild":
+      case "resolveChild":
+        return this.mendChild(order, act)
       case "suspend":
         return this.suspend(order)
       case "pause":
@@ -230,6 +235,33 @@ export class Operator {
     })
   }
 
+  /** Acts on a failed child of a failed order. After the retry of the child comes that of the order. */
+  private mendChild(order: Order, { act, down = 0 }: Act): Effect.Effect<void> {
+    const { auditor, business, money } = this.parts
+    return Effect.gen({ self: this }, function* () {
+      const report = yield* auditor.report(order)
+      const child = report?.children.find(({ run }) => run.status === "failed")
+      if (report?.run.status !== "failed" || child === undefined) return
+      const { definition, run } = child
+      const call =
+        act === "retryChild"
+          ? Durable.retry(definition, run.id, {})
+          : act === "undoChild"
+            ? Durable.undoAgain(definition, run.id)
+            : Durable.resolve(definition, run.id, "Refunded by hand")
+      const named = money.named(order, report).filter(({ id }) => id.startsWith(`${run.input?.path}/`))
+      const isAccepted = yield* auditor.ask(definition, Effect.isSuccess(call))
+      business.world.log(`${act} ${run.id}: ${isAccepted ? "accepted" : "refused"}`)
+      if (isAccepted && act === "resolveChild") this.refundByHand(order, named)
+      if (isAccepted && act === "retryChild") yield* Effect.delay(this.repeat(order, report, { act: "retry" }), down)
+    })
+  }
+
+  private refundByHand(order: Order, payments: ReadonlyArray<Payment>): void {
+    for (const { key } of payments)
+      this.parts.business.bank.reverse({ of: order.id, payment: key, key: "by hand", isSure: false })
+  }
+
   /** Notes the compensations that a deploy has brought for runs that still go forward. */
   private readonly deployed = Effect.gen({ self: this }, function* () {
     const { auditor, cluster, money, orders } = this.parts
@@ -243,13 +275,11 @@ export class Operator {
 
   /** Refunds by hand what a run has failed to undo, and tells the run. */
   private resolve(order: Order, report: Report): Effect.Effect<unknown> {
-    const { business, cluster, money } = this.parts
+    const { cluster, money } = this.parts
     return Effect.map(
       cluster.call(`resolve ${order.id}`, {}, (Order) => Durable.resolve(Order, order.runId, "Refunded by hand")),
       (answer) => {
-        if (answer !== "accepted" && answer !== "unknown") return
-        for (const { key } of money.named(order, report))
-          business.bank.reverse({ of: order.id, payment: key, key: "by hand", isSure: false })
+        if (answer === "accepted" || answer === "unknown") this.refundByHand(order, money.named(order, report))
       }
     )
   }

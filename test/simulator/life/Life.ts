@@ -107,7 +107,7 @@ export type Change =
 export interface Act {
   readonly act:
     | ("kill" | "stop" | "deploy" | "cutOff" | "outage")
-    | "suspend"
+    | ("suspend" | "retryChild" | "undoChild" | "resolveChild")
     | ("start" | "tip" | "move" | "halt")
     | ("cancel" | "cancelChild" | "pause" | "retry" | "retryFrom" | "retryVisit" | "fork" | "undoAgain" | "resolve")
   /** Number of the order, from 0. */
@@ -118,7 +118,7 @@ export interface Act {
   readonly transaction?: "commit" | "rollback"
   /** Time after which a signal is sent again with its id, in milliseconds. */
   readonly again?: number
-  /** Time for which a process or the journal is away, in milliseconds. */
+  /** Time for which a process or the journal is away, or from the retry of a child to that of its parent, in milliseconds. */
   readonly down?: number
   readonly change?: Change
   /** Step that a deploy changes. */
@@ -161,6 +161,8 @@ export interface Life {
   readonly database?: "SQLite" | "PostgreSQL"
   /** Time that a write takes each way, in milliseconds. The answer to a read takes a fifth of it. */
   readonly lag?: number
+  /** Number of reads of workers among which one gets its answer so late that a run can park and wake meanwhile. */
+  readonly slowReads?: number
   readonly twoWorkers?: true
   /** `timeout` of the calls of `Durable.work` that execute the runs, in milliseconds. */
   readonly work?: number

@@ -3,7 +3,7 @@ import { Struct } from "effect"
 import { Dice } from "./Dice.ts"
 import type { Job, Life } from "./Life.ts"
 import { randomSteps } from "./randomSteps.ts"
-import { randomTroubles } from "./randomTroubles.ts"
+import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
 
 export const journals = ["none", "memory", "SQLite", "PostgreSQL"] as const
 type Journal = (typeof journals)[number]
@@ -74,5 +74,9 @@ export const generate = (seed: number, { journal = journalOf(seed), without = []
   }
   return journal === "none"
     ? withoutJournal(whole)
-    : { ...whole, ...dice.features<Life>({ letters: [0.25, "alone", "inTransactions"] }) }
+    : {
+        ...whole,
+        ...dice.features<Life>({ letters: [0.25, "alone", "inTransactions"], slowReads: [life.work ? 0 : 0.2, 3, 7] }),
+        acts: [...actsOnChildren(dice, whole), ...(whole.acts ?? [])]
+      }
 }

@@ -61,7 +61,7 @@ const act = (dice: Dice, life: Life, among: ReadonlyArray<Act["act"]>): Act => {
     ...dice.features<Act>({
       order: [life.orders ? 0.6 : 0, 1, (life.orders ?? 1) - 1],
       local: [0.4],
-      down: [0.4 * is("kill", "stop", "deploy", "outage"), 10_000, 100_000],
+      down: [0.4 * is("kill", "stop", "deploy", "outage", "retryChild"), 10_000, 100_000],
       hard: [0.5 * is("deploy")],
       again: [0.5 * is("tip", "move", "halt"), 1, 5000, 40_000],
       transaction: [life.database ? 0.9 * is("tip", "cancel") : 0, "commit", "commit", "rollback"]
@@ -102,6 +102,15 @@ const withSignals = (dice: Dice, deploy: Event): ReadonlyArray<Event> => {
   if (act === undefined || !dice.allows(`act=${act}`)) return [deploy]
   return [deploy, ...[300, down + 2000].map((later): Event => ({ ...moment, act, after: after + later }))]
 }
+
+/** An operator may turn to a failed child first. The limit of an order does not hold for a child that continues alone. */
+export const actsOnChildren = (dice: Dice, life: Life): ReadonlyArray<Act> =>
+  !life.limit && allSteps(life.steps).some(({ child }) => child && !child.inMemory) && dice.has("childActs", 0.8)
+    ? dice.some(1, 2, () => ({
+        ...act(dice, life, ["retryChild", "retryChild", "undoChild", "resolveChild"]),
+        ...dice.features<Act>({ stillDown: [0.2] })
+      }))
+    : []
 
 export const randomTroubles = (dice: Dice, life: Life): Required<Pick<Life, "faults" | "events" | "acts">> => {
   // A last step that keeps failing lets all others be undone, and gives the operator something to retry.

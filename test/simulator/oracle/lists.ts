@@ -6,7 +6,7 @@ import type { Release } from "../program/releases.ts"
 import type { Run } from "../program/untyped.ts"
 import type { Order } from "./Order.ts"
 
-export const judgeList = ({ diary, world }: Business, release: Release, order: Order, run: Run): void => {
+export const judgeList = ({ books, diary, world }: Business, release: Release, order: Order, run: Run): void => {
   if (!world.life.appends || run.state === undefined) return
   const [first, ...lines] = run.store.lines ?? []
   if (first !== firstLine) world.violate("list has lost its beginning", order.id)
@@ -15,6 +15,7 @@ export const judgeList = ({ diary, world }: Business, release: Release, order: O
     const { seen = [], visit } = diary.lines.get(line) ?? {}
     if (!visit?.startsWith(`${order.id}/`)) world.violate("list has a foreign line", line)
     if (lines.indexOf(line) < index) world.violate("line appended twice", line)
+    if (books.unbooked.has(line)) world.violate("line stays, and its SQL does not", line)
     // A crash may drop the other lines of the same visit.
     const own = seen.findIndex((other) => visitOf(other) === visit)
     if (seen.some((other, at) => at < own && other !== lines[at]))

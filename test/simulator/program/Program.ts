@@ -44,6 +44,12 @@ const emitting = (body: Body): Body =>
     return result
   }
 
+export const asEffect = Effect.fnUntraced(function* <A>(code: Generator<Operation, A, string>) {
+  let at = code.next()
+  while (!at.done) at = code.next(String(yield* "request" in at.value ? at.value.request : at.value))
+  return at.value
+})
+
 export class Program {
   readonly business: Business
   readonly release: Release
@@ -58,13 +64,7 @@ export class Program {
   /** Makes a function in the style of a step. */
   function({ async }: Pick<Step, "async">, given: Body): (context: Context) => unknown {
     const body = emitting(given)
-    if (async === undefined)
-      return Effect.fnUntraced(function* (context: Context) {
-        const code = body(context)
-        let at = code.next()
-        while (!at.done) at = code.next(String(yield* "request" in at.value ? at.value.request : at.value))
-        return at.value
-      })
+    if (async === undefined) return (context) => Effect.suspend(() => asEffect(body(context)))
     return async (context) => {
       const code = body(context)
       const signal = async === "aborts" ? context.abortSignal : undefined

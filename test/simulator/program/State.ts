@@ -44,7 +44,7 @@ export class State {
     return payload.path.includes("/") ? "child" : ((yield store.get("account")) as string)
   }
 
-  /** Adds a line to the list of the order. Each call has another one. */
+  /** Adds a line to the list of the order. Each call returns another one. */
   *addLine(context: Context) {
     const { diary, world } = this.program.business
     const { payload, store } = context
@@ -55,6 +55,7 @@ export class State {
     yield appends === "append" ? store.append("lines", line) : store.update("lines", (lines) => [...lines, line])
     const seen: string = yield store.get("lines")
     diary.lines.set(line, { visit, seen: seen.split(",").slice(1) })
+    return line
   }
 
   /** Returns the input of the child for a part. */

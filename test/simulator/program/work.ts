@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import { enter } from "../world/Books.ts"
 import { branches } from "./branches.ts"
 import { begins, describeResult, say } from "./events.ts"
-import { undoOf, visitIn } from "./Program.ts"
+import { asEffect, undoOf, visitIn } from "./Program.ts"
 import { deadlineOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
 import { type Context, Durable, type Handler, Workflow } from "./untyped.ts"
@@ -88,8 +88,11 @@ const once = (state: State): Handler => {
   const debit = Effect.fnUntraced(function* (context: Context) {
     const id = `${program.begin(step, context)}/x`
     yield* say(context, begins)
+    const line = yield* asEffect(state.addLine(context))
+    if (line !== undefined && step.guard !== "hedge") program.business.books.unbooked.add(line)
     yield* program.business.bank.hesitate(id, "pay")
     yield* enter({
+      line,
       debit: { id, key: context.run.idempotencyKey, account: "books", undo },
       at: program.business.world.now
     })

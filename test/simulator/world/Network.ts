@@ -27,6 +27,7 @@ export class Network {
   private readonly turn = Semaphore.makeUnsafe(1)
   private readonly oneTransaction = Semaphore.makeUnsafe(1)
   private readonly ending = Latch.makeUnsafe()
+  private reads = 0
   private outage = { from: 0, to: Number.NEGATIVE_INFINITY }
 
   constructor(world: World, storage: Storage) {
@@ -162,9 +163,21 @@ export class Network {
     // After a failed read, `Durable.once` pauses in real time, for which virtual time does not wait. So its read hangs instead.
     const hanging = () => Fiber.join(this.world.fork(Effect.retry(this.reach(process), Schedule.spaced(500))))
     const reached = Effect.catchIf(this.reach(process), () => process!.isBooking, hanging)
-    const lag = () =>
-      this.world.life.lag && process?.isBooking === false ? Effect.sleep(this.world.life.lag / 5) : Effect.void
-    return Effect.andThen(reached, Effect.tap(this.query(call), lag))
+    return Effect.andThen(
+      reached,
+      Effect.tap(this.query(call), () => this.answer(process))
+    )
+  }
+
+  /** Takes the time in which the answer to a read travels. */
+  private answer(process: Process | undefined): Effect.Effect<void> {
+    const { lag, slowReads } = this.world.life
+    if (process === undefined || process.isBooking) return Effect.void
+    if (slowReads && process.slot !== clientSlot && this.reads < 20 * slowReads && ++this.reads % slowReads === 0) {
+      this.world.log("the answer to a read is slow")
+      return Effect.sleep(8000)
+    }
+    return lag ? Effect.sleep(lag / 5) : Effect.void
   }
 
   private write(process: Process | undefined, name: string, argument: unknown, call: Effect.Effect<unknown, unknown>) {
