@@ -171,11 +171,12 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
         uses: usesOf(seq, metadata, left.how === "moved" && undone ? ended : []),
         before: earlier?.workOf(seq)
       }
+      const isComplete = seq < present.seq && left.how === undefined
       const own = {
         place,
         payload,
         version,
-        work: shortened({ ...work, ...(lives && { lives, compensated }) }, handler)
+        work: shortened({ ...work, ...(lives && { lives, compensated, isComplete }) }, handler)
       }
       visits.set(seq, own)
       if (doubtedVisit(seq) in metadata) doubted.add(own)

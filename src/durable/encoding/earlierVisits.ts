@@ -27,6 +27,8 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   readonly seq: number
   /** Generations that had ended within the visit. */
   readonly lives?: EndedGenerations | undefined
+  /** Whether work has chosen the transition after that; only if generations have ended. */
+  readonly isComplete?: boolean
   /** Pieces that were undone after the visit. */
   readonly undone?: ReadonlyArray<string> | undefined
   /** Pieces that have a compensation; only if generations have ended. */

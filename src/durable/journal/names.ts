@@ -92,6 +92,9 @@ export const noMoreRepeats = "keys/closed"
 /** Name of the number of the last visit that has waited for signals, and in which no signal had the key of the visit. */
 export const unclaimedWait = "keys/unclaimed"
 
+/** Name of the mark of the last visit that code with compensations of branches has completed. */
+export const compensatedVisit = "undo/branches"
+
 /** Name of the number of the last visit that the run has left without losing a result of `Durable.once`. */
 export const recordedVisit = "keys/recorded"
 

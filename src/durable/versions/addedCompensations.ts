@@ -1,6 +1,7 @@
 /** Compensations that deploys have added to a workflow. Work that was completed before such a deploy has no step in the journal. */
 import { Array, Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { fingerprintOf } from "../../core/base/sameValue.ts"
 import type { Machine } from "../../core/engine/model.ts"
 import type { Graph, GraphPolicy, GraphWork } from "../../core/graph/Graph.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
@@ -34,6 +35,16 @@ export const unfinishedIn = ({ machine }: Code, state: string): WithUnfinished =
   return all.length === 0
     ? {}
     : { unfinishedBranches: all.flatMap(([name, { unfinished }]) => (unfinished ? [name] : [])) }
+}
+
+/**
+ * Returns a number that shows which branches had a compensation in a visit; `undefined` if none had. Without it, a visit in which no
+ * branch has succeeded looks like one that older code has executed during a deploy.
+ */
+export const markOfCompensated = ({ places }: Graph, state: string, seq: number): number | undefined => {
+  const compensated = places.find(({ name }) => name === state)?.work?.compensated
+  const names = compensated === true ? [""] : compensated || []
+  return names.length === 0 ? undefined : fingerprintOf([seq, names.toSorted()])
 }
 
 export interface Added extends Compensated {

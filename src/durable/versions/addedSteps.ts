@@ -14,9 +14,15 @@ import { readLeft } from "../encoding/leftVisit.ts"
 import { metadataIn } from "../encoding/metadata.ts"
 import { lostText, unknownWork } from "../encoding/withoutSchema.ts"
 import type { Journal, LoadedRun, Over, Part, PartKey, Step, Visit } from "../journal/Journal.ts"
-import { pieces } from "../journal/names.ts"
+import { compensatedVisit, pieces } from "../journal/names.ts"
 import { mayHaveWorked } from "../journal/runStatus.ts"
-import { type Added, type AddedCompensations, addedFor } from "./addedCompensations.ts"
+import {
+  type Added,
+  type AddedCompensations,
+  addedFor,
+  longestDeploy,
+  markOfCompensated
+} from "./addedCompensations.ts"
 import { readGeneration, writeGeneration } from "./completedParts.ts"
 import type { Migrations, Way } from "./Migrations.ts"
 
@@ -86,10 +92,13 @@ export const addedSteps = (
       const target = next && placeOf(migrations, next, "inPlace")
       const own = all.filter((one) => one.state === state && (one.kind !== "target" || one.name === target))
       if (own.length === 0) continue
-      const left = next && readLeft(key, seq, yield* journal.cellsAt(key, next.seq)).how
+      const cells = next && (yield* journal.cellsAt(key, next.seq))
+      const left = cells && readLeft(key, seq, cells).how
       const generations = new Generations(overs.get(seq)?.lives)
       const written = steps[seq] ?? []
       if (next !== undefined && left === undefined && !isRolledBackIn(seq)) completed.add(seq)
+      const isByOtherCode =
+        completed.has(seq) && metadataIn(cells!)[compensatedVisit] !== markOfCompensated(reading.graph, state, seq)
       for (const [number, added] of own.entries()) {
         const { aside, at, kind, name } = added
         const mayBeAside = left === "aside" || (aside !== undefined && visit.at <= compensations.markedSince)
@@ -134,6 +143,8 @@ export const addedSteps = (
         const life = writeGeneration(generations.now({ name }, undefined))
         const hasSucceeded = unstored?.isAll && (unstored.until === at || visit.at <= unstored.until)
         if (hasSucceeded && isByWork) parts.push({ ...step, n: ofUnstored + number, value: lostText, life })
+        else if (isByOtherCode && (unstored?.until ?? at) >= at && visit.at <= at + longestDeploy)
+          parts.push(unknown(added, seq, ofUnstored + number))
         else ask(ofUnstored + number, unstored?.until)
       }
     }

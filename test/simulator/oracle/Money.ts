@@ -1,7 +1,7 @@
 /** The laws of money. A payment that stays, or is made twice, needs a run that names it, or the decision of an operator. */
 import type { Report, Statement } from "../Auditor.ts"
 import { allSteps, type Step } from "../life/Life.ts"
-import { type Frame, framesOf, orderOf } from "../program/businessIds.ts"
+import { type Frame, framesOf, orderOf, stepOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import type { Release } from "../program/releases.ts"
 import { dateOf, plannedStart } from "../program/route.ts"
@@ -133,7 +133,11 @@ export class Money {
     if (frames[0]!.step === "tip") return
     if (world.life.startAt && at < plannedStart) world.violate("paid before the start", id)
     for (const { visit } of frames) {
-      const step = diary.decisions.findLast(({ next }) => next?.visit === visit)?.next?.step
+      const decision = diary.decisions.findLast(({ next }) => next?.visit === visit)
+      const step = decision?.next?.step
+      // A retry goes back to the step that has chosen the date. If that is gone, its migration leads on without one.
+      if (decision && decision.at < order.attempt.since && this.wishes.step(stepOf(decision.visit)) === undefined)
+        continue
       if (step?.date && at < dateOf(step)) world.violate("paid before its date", id)
     }
     const began = diary.beginnings.find(({ visit }) => visit === frames[0]!.visit)?.at ?? 0

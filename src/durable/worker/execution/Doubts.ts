@@ -155,7 +155,7 @@ export class Doubts {
   remains(work: EarlierWork, piece: WorkId): boolean {
     const { earlier, run } = this.owner
     if (!earlier!.keeps(work, piece)) return false
-    if (piece.call !== undefined) return true
+    if (piece.call !== undefined || (work.isComplete && !work.undone?.length)) return true
     const spec = run.machine.specs.get(run.state)!
     const has = (kind: "branch" | "unfinished", branch?: Named) =>
       findUndo(run.state, spec, kind, branch?.name) !== undefined

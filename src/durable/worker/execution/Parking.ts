@@ -91,12 +91,14 @@ export class Parking implements JournalWaits {
 
   park(park: Park): Effect.Effect<void> {
     return Effect.suspend(() => {
-      const { parts, stop } = this.owner
+      const { inbox, parts, stop } = this.owner
       const standing = this.parkedFor(park)
       if (stop.reason === "paused") return this.pause({ notes: standing.notes })
       this.dropOthers(standing.waitsFor)
+      // A callee that continues after a retry has ended before. That message would wake the run again at once.
+      const taken = park.run === undefined ? undefined : inbox.obeyed(new Set([park.run]), false)
       // The next attempt makes the changes of a failed one again. The next call of a poll does not.
-      return this.owner.write({ standing, parts: parts.takeCompleted(), needsStore: park.for === "answer" })
+      return this.owner.write({ standing, taken, parts: parts.takeCompleted(), needsStore: park.for === "answer" })
     })
   }
 

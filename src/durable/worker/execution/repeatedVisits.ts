@@ -1,4 +1,4 @@
-/** Notes with each transition which earlier visit the next one repeats, and what a later retry has to know of the visit that ends. */
+/** Notes with each transition which earlier visit the next one repeats, and what a later retry or rollback has to know of the visit that ends. */
 import { Result } from "effect"
 import { useName } from "../../../core/engine/keys/keyUses.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
@@ -7,8 +7,9 @@ import { type Entries, markOfLeft, metadataIn } from "../../encoding/metadata.ts
 import { type EarlierVisit, type EarlierVisits, readEarlier } from "../../encoding/earlierVisits.ts"
 import { storedIdentityOf } from "../../encoding/storedIdentity.ts"
 import type { Change, LoadedRun } from "../../journal/Journal.ts"
-import { metadataCell, newWork, putBackSignal, unclaimedWait } from "../../journal/names.ts"
+import { compensatedVisit, metadataCell, newWork, putBackSignal, unclaimedWait } from "../../journal/names.ts"
 import { undecidedOf } from "../../journal/runStatus.ts"
+import { markOfCompensated } from "../../versions/addedCompensations.ts"
 import type { WorkflowCode } from "../WorkflowCode.ts"
 
 type Next = NonNullable<Change["next"]>
@@ -24,6 +25,8 @@ export const noteRepeats = (
   if (next === undefined) return
   forgetUses(run, earlier)
   if (isUnclaimedWait(code, run)) run.metadata.set(unclaimedWait, run.seq)
+  const mark = run.node.compensates ? markOfCompensated(code.graph, run.state, run.seq) : undefined
+  if (mark !== undefined) run.metadata.set(compensatedVisit, mark)
   const { hasStayed, signal } = run.signalsIfAny?.waitNotes.firstCall ?? {}
   if (signal !== undefined && !hasStayed && !taken?.includes(signal)) run.metadata.set(putBackSignal(run.seq), signal)
   if (earlier !== undefined) repeatSame(code, earlier, run.seq + 1, next)

@@ -1,0 +1,43 @@
+/** Shrunk lives with child workflows that have shown a fault. */
+import { expect, it } from "vitest"
+import type { Life } from "./life/Life.ts"
+import { play } from "./play.ts"
+import { withStorages } from "./world/storages.ts"
+
+const lives: Record<string, Life> = {
+  "a rollback names the items that old code has paid during the deploy of their compensation": {
+    steps: [
+      {
+        id: "S0",
+        kind: "forEach",
+        child: { steps: [{ id: "S0a", kind: "forEach", back: "S0a", concurrency: 2, source: "loaded" }] },
+        concurrency: 1
+      },
+      { id: "S1", date: true },
+      { id: "S2", kind: "split", child: { steps: [{ id: "S2a", kind: "poll" }] }, timeout: "attempt", concurrency: 2 }
+    ],
+    twoWorkers: true,
+    limit: 1,
+    events: [{ act: "deploy", change: "undo", of: "S0a", step: "S0a" }]
+  },
+  "work that has succeeded after an undone attempt is not repeated under a new key": {
+    steps: [
+      { id: "S0", undo: true, receipt: true },
+      { id: "S3", child: { steps: [{ id: "S3a", undo: true, unfinished: true }] } }
+    ],
+    faults: [{ step: "S3" }],
+    acts: [{ act: "retryChild" }]
+  },
+  "the earlier end of a child that continues does not wake its parent again and again": {
+    steps: [
+      { id: "S0", child: { steps: [{ id: "S0a" }] } },
+      { id: "S3", child: { steps: [{ id: "S3b" }] } }
+    ],
+    events: [{ act: "suspend", step: "S3b" }]
+  }
+}
+
+it.each(Object.entries(lives))("%s", async (_, life) => {
+  const { violation } = await withStorages((storages) => play(life, storages))
+  expect(violation).toBeUndefined()
+})
