@@ -253,7 +253,9 @@ export class Operator {
       const isAccepted = yield* auditor.ask(definition, Effect.isSuccess(call))
       business.world.log(`${act} ${run.id}: ${isAccepted ? "accepted" : "refused"}`)
       if (isAccepted && act === "resolveChild") this.refundByHand(order, named)
-      if (isAccepted && act === "retryChild") yield* Effect.delay(this.repeat(order, report, { act: "retry" }), down)
+      if (!isAccepted || act !== "retryChild") return
+      order.attempt.alone = [...(order.attempt.alone ?? []), run.id]
+      yield* Effect.delay(this.repeat(order, report, { act: "retry" }), down)
     })
   }
 

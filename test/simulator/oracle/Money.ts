@@ -90,7 +90,12 @@ export class Money {
     }
     for (const payment of own) {
       if (!this.isOwed(order, payment)) continue
-      if (!isDone && !this.isNamed(report, payment)) world.violate("rolled back, and a payment stays", payment.id)
+      const isAlone = report.children.some(
+        ({ run, toUndo }) =>
+          order.attempt.alone?.includes(run.id) && payment.id.startsWith(`${run.input?.path}/`) && toUndo.length > 0
+      )
+      if (!isDone && !isAlone && !this.isNamed(report, payment))
+        world.violate("rolled back, and a payment stays", payment.id)
       // A migration lets a run pass a removed step, with the branches and children that the step had completed.
       const isRemoved = this.wishes.step(framesOf(payment.id)[0]!.step) === undefined
       const isStep = ({ kind, state }: StepToUndo) =>

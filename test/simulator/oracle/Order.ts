@@ -18,6 +18,8 @@ export interface Attempt {
   cancelledAt?: number
   /** Whether a cancellation of the run or of a child was sent that may have arrived. */
   mayBeCancelled?: true
+  /** Ids of the children that an operator has retried after the failure of the run. They answer for their own payments. */
+  alone?: ReadonlyArray<string>
 }
 
 export class Order {
