@@ -254,7 +254,7 @@ export class Operator {
       business.world.log(`${act} ${run.id}: ${isAccepted ? "accepted" : "refused"}`)
       if (isAccepted && act === "resolveChild") this.refundByHand(order, named)
       if (!isAccepted || act !== "retryChild") return
-      order.attempt.alone = [...(order.attempt.alone ?? []), run.id]
+      order.alone.push(run.id)
       yield* Effect.delay(this.repeat(order, report, { act: "retry" }), down)
     })
   }

@@ -92,7 +92,7 @@ export class Money {
       if (!this.isOwed(order, payment)) continue
       const isAlone = report.children.some(
         ({ run, toUndo }) =>
-          order.attempt.alone?.includes(run.id) && payment.id.startsWith(`${run.input?.path}/`) && toUndo.length > 0
+          order.alone.includes(run.id) && payment.id.startsWith(`${run.input?.path}/`) && toUndo.length > 0
       )
       if (!isDone && !isAlone && !this.isNamed(report, payment))
         world.violate("rolled back, and a payment stays", payment.id)

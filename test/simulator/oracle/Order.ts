@@ -18,8 +18,6 @@ export interface Attempt {
   cancelledAt?: number
   /** Whether a cancellation of the run or of a child was sent that may have arrived. */
   mayBeCancelled?: true
-  /** Ids of the children that an operator has retried after the failure of the run. They answer for their own payments. */
-  alone?: ReadonlyArray<string>
 }
 
 export class Order {
@@ -28,6 +26,8 @@ export class Order {
   runId: string
   readonly sent: Array<Sent> = []
   readonly attempts: Array<Attempt> = [{ since: 0 }]
+  /** Ids of the children that an operator has retried after the failure of the run. They answer for their own payments. */
+  readonly alone: Array<string> = []
   /** Whether its first start has been answered. */
   isStarted = false
   /** Whether an operator has chosen the place of the run. The program's decisions are no path then. */

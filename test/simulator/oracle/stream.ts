@@ -35,7 +35,10 @@ export const judgeStream = (world: World, run: Run, { entries, states }: StreamR
   if (keepVisits) return
 
   const targets = kept.flatMap(({ target }) => target ?? [])
-  if (!isWithin(targets, states.slice(1))) world.violate("events kept without their transition", String(targets))
+  // The result of a `once` may become a transition only after a deploy has renamed its target.
+  const idOf = (state: string) => state.replaceAll("_", "")
+  if (!isWithin(targets.map(idOf), states.slice(1).map(idOf)))
+    world.violate("events kept without their transition", String(targets))
   if ([...acts, ...events].some(({ act }) => moving.includes(act))) return
 
   // The functions for a refusal, and for the outcome of a child, emit nothing.
