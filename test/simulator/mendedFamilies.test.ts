@@ -5,6 +5,45 @@ import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 const lives: Record<string, Life> = {
+  "the reminder of a child in memory is not sent again after the retry of its call has parked": {
+    steps: [
+      {
+        id: "S0",
+        retry: "long",
+        child: {
+          steps: [
+            { id: "S0a", undo: true, receipt: true },
+            { id: "S0b", kind: "poll", undo: true, remind: true },
+            { id: "S0c" }
+          ],
+          inMemory: true
+        }
+      }
+    ],
+    faults: [{ step: "S0c" }]
+  },
+  "the losers of a join in a child in memory are not paid again for another payload": {
+    steps: [
+      {
+        id: "S0",
+        child: {
+          steps: [
+            {
+              id: "S0a",
+              child: {
+                steps: [
+                  { id: "S0aa", undo: true, receipt: true },
+                  { id: "S0ab", kind: "split", undo: true, join: "any" }
+                ],
+                inMemory: true
+              }
+            }
+          ]
+        }
+      }
+    ],
+    acts: [{ act: "retry" }]
+  },
   "a rollback names the items that old code has paid during the deploy of their compensation": {
     steps: [
       {
@@ -38,6 +77,7 @@ const lives: Record<string, Life> = {
 }
 
 it.each(Object.entries(lives))("%s", async (_, life) => {
-  const { violation } = await withStorages((storages) => play(life, storages))
+  const { payments, violation } = await withStorages((storages) => play(life, storages))
   expect(violation).toBeUndefined()
+  expect(payments).toBeGreaterThan(0)
 })

@@ -98,11 +98,20 @@ const hasCompensations = ({ policies, work }: Spec): boolean =>
     .with({ _tag: P.union("task", "route", "wait", "poll", "call") }, () => false)
     .exhaustive()
 
-const hasCompensation = ({ policies, work }: Spec, branch: string | undefined): boolean => {
-  if (branch === undefined) return policies.some(({ _tag }) => _tag === "compensate")
-  if (work._tag === "split") return Object.hasOwn(work.compensations, branch)
-  return work._tag === "forEach" && work.compensation !== undefined
+const compensationOf = ({ work }: Spec, branch: string): { readonly unfinished?: unknown } | undefined => {
+  if (work._tag === "split") return Object.hasOwn(work.compensations, branch) ? work.compensations[branch] : undefined
+  return work._tag === "forEach" ? work.compensation : undefined
 }
+
+const hasCompensation = (spec: Spec, branch: string | undefined): boolean =>
+  branch === undefined
+    ? spec.policies.some(({ _tag }) => _tag === "compensate")
+    : compensationOf(spec, branch) !== undefined
+
+const isUndoneWithOthers = (spec: Spec, branch: string | undefined): boolean =>
+  branch === undefined || ("strategy" in spec.work && spec.work.strategy._tag === "all")
+    ? hasCompensation(spec, branch)
+    : compensationOf(spec, branch)?.unfinished !== undefined
 
 /** Policies of a state and of its branches. */
 const allPolicies = ({ policies, work }: Spec): ReadonlyArray<Policy> => {
@@ -167,6 +176,7 @@ const makeNode = (
     callees: work === undefined ? [] : calleesOf(work),
     starts: (branch) => (spec === undefined ? "oneKey" : startsOf(spec, branch?.name)),
     hasCompensation: (branch) => spec !== undefined && hasCompensation(spec, branch?.name),
+    isUndoneWithOthers: (branch) => spec !== undefined && isUndoneWithOthers(spec, branch?.name),
     keepsTimeout,
     needsNoFiber:
       keepsTimeout &&

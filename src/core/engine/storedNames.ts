@@ -119,6 +119,8 @@ export const factKinds = {
   holder: "holder",
   /** Mark that a generation has ended. */
   ended: "ended",
+  /** Mark that work has used its key, and may remain when other work of its visit is undone. */
+  piece: "piece",
   /** Fingerprint of an item of a forEach of the child. */
   item: "item"
 } as const

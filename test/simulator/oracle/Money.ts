@@ -94,8 +94,8 @@ export class Money {
         ({ run, toUndo }) =>
           order.alone.includes(run.id) && payment.id.startsWith(`${run.input?.path}/`) && toUndo.length > 0
       )
-      if (!isDone && !isAlone && !this.isNamed(report, payment))
-        world.violate("rolled back, and a payment stays", payment.id)
+      if (isAlone) continue
+      if (!isDone && !this.isNamed(report, payment)) world.violate("rolled back, and a payment stays", payment.id)
       // A migration lets a run pass a removed step, with the branches and children that the step had completed.
       const isRemoved = this.wishes.step(framesOf(payment.id)[0]!.step) === undefined
       const isStep = ({ kind, state }: StepToUndo) =>

@@ -30,12 +30,12 @@ export interface KeptWork extends Pick<MatchedVisit, "origin" | "seq"> {
 /** Work of a state, of one of its branches, or of the function for a signal or a time. */
 export type Piece = Pick<WorkId, "branch" | "call">
 
-/** Fact about the callees of one origin: the number of a visit, an input, the holder of the key of a wait, an ended generation, or an item. */
+/** Fact about the callees of one origin: the number of a visit, an input, the holder of the key of a wait, an ended or used generation, or an item. */
 type Fact =
   | readonly [kind: typeof factKinds.visit, origin: string, work: string]
   | readonly [kind: typeof factKinds.input, origin: string, fingerprint: number]
   | readonly [kind: typeof factKinds.holder, origin: string, seq: number, generation: number]
-  | readonly [kind: typeof factKinds.ended, origin: string, seq: number, generation: WorkId]
+  | readonly [kind: typeof factKinds.ended | typeof factKinds.piece, origin: string, seq: number, generation: WorkId]
   | readonly [kind: typeof factKinds.item, place: string, naming: Naming, name: string]
 
 /** Where a run keeps the facts beyond its process. */
@@ -75,7 +75,7 @@ export class CalledVisits {
   private readonly texts = new WeakMap<object, string>()
   /** Items that have begun, by place and name. */
   private readonly items = new Map<string, Map<string, EarlierItem>>()
-  /** Pieces of work that have used a key in this process, by the generations of their visit. */
+  /** Pieces of work that have used a key, by the generations of their visit. */
   private readonly pieces = new Map<Generations, Map<string, WorkId>>()
   private itemCount = 0
   readonly store: FactStore
@@ -155,12 +155,14 @@ export class CalledVisits {
     return used.some((work) => work !== undefined && generations.remains(work))
   }
 
-  notePiece({ generations }: MatchedVisit, { branch, call }: Piece): void {
+  notePiece({ generations, origin, seq }: MatchedVisit, { branch, call }: Piece): void {
     const work =
       call === undefined
         ? generations.now(branch, undefined)
         : { state: 1, call, number: generations.numberOfCall(call) }
-    this.pieces.set(generations, (this.pieces.get(generations) ?? new Map()).set(pieceOf(work), asData(work)))
+    const fact = [factKinds.piece, origin, seq, asData(work)] as const
+    if ((this.pieces.get(generations)?.size ?? 0) < mostItems) this.noteFirst(fact, 1)
+    else this.learn(fact, 1)
   }
 
   hasVisit(origin: string, work: string): boolean {
@@ -217,6 +219,10 @@ export class CalledVisits {
       this.states.set(origin, states.set(value, fact[2].replace(/(\/\w+)?\/\d+$/, "")))
     }
     if (fact[0] === factKinds.ended) this.generationsOf(origin, fact[2]).end(fact[3])
+    if (fact[0] === factKinds.piece) {
+      const generations = this.generationsOf(origin, fact[2])
+      this.pieces.set(generations, (this.pieces.get(generations) ?? new Map()).set(pieceOf(fact[3]), fact[3]))
+    }
     if (fact[0] === factKinds.item) {
       const [, place, naming, name] = fact
       this.items.set(place, (this.items.get(place) ?? new Map()).set(name, { naming, fingerprint: value }))

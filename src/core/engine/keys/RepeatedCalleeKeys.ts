@@ -95,7 +95,8 @@ export class RepeatedCalleeKeys extends RunKeys {
     const { callee, items } = this
     const { present } = callee
     // Whether the work may remain when other work of its visit is undone. No later callee has the same signal.
-    const outlastsUndo = call === undefined ? !this.run.node.hasCompensation(named) : !isCallOfSignal(call)
+    const { compensates, isUndoneWithOthers } = this.run.node
+    const outlastsUndo = compensates && (call === undefined ? !isUndoneWithOthers(named) : !isCallOfSignal(call))
     return () => {
       callee.acts()
       callee.beforeKey(present, { branch: named, call }, outlastsUndo)

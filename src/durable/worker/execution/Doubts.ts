@@ -150,22 +150,19 @@ export class Doubts {
 
   /**
    * Whether a piece of earlier work may have taken effect, and was not undone. The journal does not name the work that never began. So if it
-   * shows that a compensation was called, that has undone all the work which it covers. Only `Join.all` leaves no failed branch behind.
+   * shows that a compensation was called, that has undone all the work which it covers.
    */
   remains(work: EarlierWork, piece: WorkId): boolean {
     const { earlier, run } = this.owner
     if (!earlier!.keeps(work, piece)) return false
     if (piece.call !== undefined || (work.isComplete && !work.undone?.length)) return true
     const spec = run.machine.specs.get(run.state)!
-    const has = (kind: "branch" | "unfinished", branch?: Named) =>
-      findUndo(run.state, spec, kind, branch?.name) !== undefined
+    const hasUnfinished = (branch?: Named) => findUndo(run.state, spec, "unfinished", branch?.name) !== undefined
     const ended = Object.keys(work.lives ?? {})
-    if (ended.includes(pieces.state) && has("unfinished")) return false
+    if (ended.includes(pieces.state) && hasUnfinished()) return false
     if (piece.branch === undefined) return true
-    const areAllCovered =
-      ("strategy" in spec.work && spec.work.strategy._tag === "all") || has("unfinished", piece.branch)
-    if (areAllCovered && work.undone?.some(isOfBranch) && has("branch", piece.branch)) return false
-    return !(ended.some(isOfBranch) && has("unfinished", piece.branch))
+    if (work.undone?.some(isOfBranch) && run.node.isUndoneWithOthers(piece.branch)) return false
+    return !(ended.some(isOfBranch) && hasUnfinished(piece.branch))
   }
 
   /** Returns a call as earlier work may have made it. An item may have had the name of one of the items that the work has noted. */
