@@ -1,0 +1,52 @@
+import { setTimeout } from "node:timers/promises"
+import { Effect, Latch } from "effect"
+import { Rejected, Workflow } from "sluice"
+import * as MemoryJournal from "sluice/durable/memory"
+import { open } from "sluice/promise"
+import { expect, it } from "vitest"
+import { z } from "zod"
+
+class Sale extends Workflow.define("Sale")
+  .state("Tell", z.void(), ["Told"])
+  .exit("Told", z.string())
+  .failure(Rejected)
+  .start("Tell") {}
+class Mail extends Workflow.define("Mail").state("Send", z.void(), ["Sent"]).exit("Sent").start("Send") {}
+
+const journal = MemoryJournal.layer
+
+/** Opens runs of which one is in a step. It calls `last` a while after `close`. */
+const inLastStep = async (last: () => Promise<string>) => {
+  const [begun, closed] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+  const sale = Sale.implement({
+    async Tell({ to }) {
+      begun.openUnsafe()
+      await Effect.runPromise(closed.await)
+      await setTimeout(50)
+      return to.Told(await last())
+    }
+  })
+  const sales = await open(sale, { journal, shutdownTimeout: "1 minute" })
+  const outcome = sales.wait(await sales.start(undefined))
+  await Effect.runPromise(begun.await)
+  const close = () => {
+    closed.openUnsafe()
+    return sales.close()
+  }
+  return { close, outcome }
+}
+
+it.each([true, false])("lets the last step call runs that are closed together with it, first: %s", async (isFirst) => {
+  const mails = await open(Mail.implement({ Send: ({ to }) => to.Sent() }), { journal })
+  const sales = await inLastStep(() => mails.start(undefined, { id: "m" }))
+  await Promise.all((isFirst ? [mails, sales] : [sales, mails]).map((runs) => runs.close()))
+  expect(await sales.outcome).toEqual({ _tag: "Told", payload: "m" })
+  await expect(mails.get("m")).rejects.toThrow("are closed")
+})
+
+it("lets the last step close other runs", async () => {
+  const mails = await open.client(Mail, { journal })
+  const sales = await inLastStep(() => mails.close().then(() => "closed"))
+  await sales.close()
+  expect(await sales.outcome).toEqual({ _tag: "Told", payload: "closed" })
+})
