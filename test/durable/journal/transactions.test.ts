@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { assert, it } from "@effect/vitest"
-import { Effect, Layer, Schema } from "effect"
+import { Effect, Layer, Logger, Schema } from "effect"
 import { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -131,4 +131,23 @@ it.live("the SQL of a state is written once, however often its visit begins", ()
       assert.strictEqual(works, 3)
     }).pipe(Effect.provide(SqliteJournal.sqlClient({ filename })))
   )
+)
+
+it.live("warns once of a transaction in another database", () =>
+  withFile((filename) => {
+    const log: Array<string> = []
+    const start = Durable.start(Order, "lamp")
+    return Effect.gen(function* () {
+      yield* start
+      assert.deepStrictEqual(log, [])
+      yield* SqlClient.SqlClient.use((sql) => sql.withTransaction(Effect.all([start, start])))
+      assert.strictEqual(log.filter((line) => line.includes("not part of the transaction")).length, 1)
+    }).pipe(
+      Effect.provide([
+        Layer.provide(Durable.client(Order), SqliteJournal.layer({ filename })),
+        SqliteJournal.sqlClient({ filename: `${filename}.other` }),
+        Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
+      ])
+    )
+  })
 )

@@ -1,10 +1,10 @@
 /** Statements of the journal within a transaction of the program: one of its `PgClient`, or one of its own driver. */
 import { Context, Effect, Function, Option } from "effect"
-import { SqlClient } from "effect/sql/SqlClient"
 import type { Connection } from "effect/sql/SqlConnection"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { DriverTransaction } from "../../journal/DriverTransaction.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
+import { warnOfOtherClient } from "../../journal/otherClient.ts"
 import { unfitTransaction } from "../../journal/transaction.ts"
 import { ask, type Executor, failure } from "./connection.ts"
 import { executorOf } from "./drivers.ts"
@@ -95,22 +95,6 @@ const transactionOf = (server: Server): Effect.Effect<Connection | undefined, Jo
     })
   })
 
-const ofOtherClient =
-  "A start, signal or cancellation is not part of the transaction around it, because the journal does not use that `SqlClient`. It takes effect at once, even if the transaction rolls back. Use `PostgresJournal.layer()` without `url` on that client, or call it after the commit"
-
-const warnedOfOtherClient = new WeakSet<Server>()
-
-/** Warns once if the caller is in a transaction of which the journal cannot be part. */
-const warnOfOtherClient = (server: Server): Effect.Effect<void> =>
-  Effect.contextWith((context: Context.Context<never>) => {
-    const transaction = Option.flatMap(Context.getOption(context, SqlClient), ({ transactionService }) =>
-      Context.getOption(context, transactionService)
-    )
-    if (Option.isNone(transaction) || warnedOfOtherClient.has(server)) return Effect.void
-    warnedOfOtherClient.add(server)
-    return Effect.logWarning(ofOtherClient)
-  })
-
 /** Returns what executes statements in a transaction of the `PgClient`. It leaves none prepared in a session that a pooler may give away. */
 const executorFor = (server: Server, connection: Connection): Executor => ({
   execute: (sql, parameters) =>
@@ -128,7 +112,12 @@ export const askWithin = <Row>(
     const given = (yield* Within)?.given
     if (given === undefined) {
       const connection = yield* transactionOf(server)
-      if (connection === undefined && name !== "revise") yield* warnOfOtherClient(server)
+      if (connection === undefined && name !== "revise")
+        yield* warnOfOtherClient(
+          yield* Effect.context(),
+          server,
+          "`PostgresJournal.layer()` without `url` on that client"
+        )
       return connection && (yield* ask<Row>(executorFor(server, connection), sql[name], ...parameters))
     }
     const rows = yield* ask<Row>(given, onlyIn(given.id, server.options.schema, sql)[name], ...parameters)

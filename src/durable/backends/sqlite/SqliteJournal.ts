@@ -18,6 +18,7 @@ import { periodProblems } from "../../../core/base/numbersAndTimes.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { areAlike, type Codecs, codecProblems, encoded } from "../../journal/encodedJournal.ts"
 import { Journal } from "../../journal/Journal.ts"
+import { warnOfOtherClient } from "../../journal/otherClient.ts"
 import type { SqliteOptions } from "../journalOptions.ts"
 import { outlasting } from "../outlasting.ts"
 import { transactionIn } from "./ClientConnection.ts"
@@ -103,7 +104,11 @@ const make = (
     const join = <A>(write: (rules: Rules) => A, otherwise: Effect.Effect<A, JournalUnavailable>) =>
       Effect.withFiber<A, JournalUnavailable>((fiber) => {
         const transaction = transactionIn(fiber.context, filename)
-        if (transaction === undefined) return outlasting(otherwise, notifyOwners)
+        if (transaction === undefined)
+          return Effect.andThen(
+            warnOfOtherClient(fiber.context, database, "`SqliteJournal.sqlClient` on the file of the journal"),
+            outlasting(otherwise, notifyOwners)
+          )
         transaction.afterCommit(turns.held === undefined ? ring : notifyOwners)
         return attempt(filename, () => write(transaction.rules))
       })
