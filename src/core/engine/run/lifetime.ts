@@ -11,7 +11,7 @@ import type { Rollback } from "../undo/rollback.ts"
 import { undoAtExit, undoFailed } from "../undo/rollbackTriggers.ts"
 import { OwnFiber, type Restore } from "./ownFiber.ts"
 import type { Run } from "./Run.ts"
-import { reportNotUndone, warnOfLeftSteps } from "./unhandledFailures.ts"
+import { reportNotUndone, reportOfCallee, warnOfLeftSteps } from "./unhandledFailures.ts"
 
 /** Applies the timeout of a run, and ends the run at its exit. */
 export const bounded = (run: Run, advance: AnyEffect): AnyEffect => {
@@ -166,7 +166,11 @@ const failed = (run: Run, cause: Cause.Cause<unknown>): AnyEffect => {
  */
 const notUndone = (run: Run, failure: CompensationFailed, cause: Cause.Cause<unknown>): AnyEffect =>
   Effect.flatMap(Effect.exit(Effect.interruptible(Effect.void)), (pending) => {
-    if (Exit.isSuccess(pending)) return Effect.failCause(run.annotate(Cause.fail(failure)))
+    if (Exit.isSuccess(pending)) {
+      const end = Effect.failCause(run.annotate(Cause.fail(failure)))
+      const isCalledInMemory = run.settings?.adopt !== undefined && run.undoLog === undefined
+      return isCalledInMemory ? Effect.andThen(reportOfCallee(run, failure), end) : end
+    }
     const others = Cause.combine(cause, pending.cause).reasons.filter((reason) => !isIncluded(reason, failure))
     return failed(run, Cause.combine(Cause.fromReasons(others), run.annotate(Cause.die(failure))))
   })

@@ -51,6 +51,10 @@ export const reportNotUndone = (run: Logged, { reasons }: Cause.Cause<unknown>):
     : log(run, "Compensations of an interrupted run failed", Cause.fromReasons(failures))
 }
 
+/** Logs the failed compensations of a callee in memory. A catch or a join of its caller may take them for any other failure. */
+export const reportOfCallee = (run: Logged, failure: CompensationFailed): Effect.Effect<void> =>
+  log(run, "Compensations of a child workflow failed", forLog(Cause.fail(failure)))
+
 /** Errors that are logged already. A caller fails with the same error as its callee. */
 const logged = new WeakSet<CompensationFailed>()
 

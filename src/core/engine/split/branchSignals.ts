@@ -31,7 +31,9 @@ export class Claims implements Receiver {
   /** Waiting branches by signal, in the order of their start. */
   private readonly open = new Map<string, Set<Claim>>()
   size = 0
-  /** Signals that no started branch accepts. A later branch may. */
+  /** Branches that a guard or the delay of a retry holds back, each with the test whether it may accept a signal. */
+  private readonly paused = new Map<Named, (signal: Received) => boolean>()
+  /** Signals that no waiting branch accepts. A later or a paused branch may. */
   private readonly left = new Set<Received>()
   /** Turn of the last signal, until its branch has been counted. If the join rule decides then, the turn lasts through the join. */
   private taking: { readonly named: Named; readonly turn: Turn; isCounted: boolean } | undefined
@@ -64,9 +66,14 @@ export class Claims implements Receiver {
     return !this.isOffering && !this.queue.hasCome(this)
   }
 
-  /** Whether there are signals for branches that have not started. */
+  /** Whether there are signals for branches that have not started, or are paused. */
   get hasLeft(): boolean {
     return this.left.size > 0
+  }
+
+  /** Notes a branch whose policies come before its wait. */
+  expect(named: Named): void {
+    this.paused.set(named, Function.constTrue)
   }
 
   /** Waits for a signal for a branch. `contextOf` returns the visit for the function that accepts a payload. */
@@ -76,6 +83,7 @@ export class Claims implements Receiver {
     contextOf: (signal: unknown) => Visit
   ): Effect.Effect<Produced> {
     return Effect.callback((resume) => {
+      this.paused.delete(named)
       const known = this.earlier(named)
       if (known !== undefined) return resume(Effect.succeed(known))
       const claim: Claim = {
@@ -85,6 +93,7 @@ export class Claims implements Receiver {
       }
       this.open.set(name, (this.open.get(name) ?? new Set<Claim>()).add(claim))
       this.size++
+      if (this.isComplete && this.paused.size === 0) this.putBack(this.left)
       for (const signal of this.left) {
         if (signal.name !== name || decisionOf(claim, signal) === false) continue
         this.left.delete(signal)
@@ -92,7 +101,10 @@ export class Claims implements Receiver {
         break
       }
       this.queue.notify()
-      return Effect.sync(() => this.remove(name, claim))
+      return Effect.sync(() => {
+        this.remove(name, claim)
+        this.paused.set(named, (signal) => signal.name === name && decisionOf(claim, signal) !== false)
+      })
     })
   }
 
@@ -119,6 +131,7 @@ export class Claims implements Receiver {
 
   /** Notes that a branch has ended. */
   counted(named: Named): void {
+    this.paused.delete(named)
     if (this.taking?.named === named) this.taking.isCounted = true
   }
 
@@ -129,9 +142,10 @@ export class Claims implements Receiver {
 
   /** Offers signals to the started branches. `isComplete` says whether these are all branches, `isReading` whether the next is on its way. */
   release(isComplete: boolean, isReading: boolean): void {
+    const offersAgain = isComplete && (!this.isComplete || this.paused.size === 0)
     this.isComplete = isComplete
     if (!isReading) this.started.openUnsafe()
-    if (isComplete) this.putBack(this.left)
+    if (offersAgain) this.putBack(this.left)
     this.isHeld = false
     if (this.isOffering) this.finish()
     else this.offer()
@@ -158,7 +172,11 @@ export class Claims implements Receiver {
     if (signals.size === 0) return
     const all = [...signals].reverse()
     signals.clear()
+    // Otherwise the last signal would be offered before the first one is back.
+    const { isHeld } = this
+    this.isHeld = true
     for (const signal of all) this.queue.mailbox.putBack(signal)
+    this.isHeld = isHeld
   }
 
   /** Offers the signals whose turn it is. Returns whether there were any. */
@@ -183,7 +201,7 @@ export class Claims implements Receiver {
     const turn = queue.begin(this, happening, visit.frame)
     turn.signal = undefined
     if (claim === undefined) {
-      if (this.isComplete) signals.drop(signal)
+      if (this.isComplete && ![...this.paused.values()].some((mayAccept) => mayAccept(signal))) signals.drop(signal)
       else this.left.add(signal)
       queue.finish(turn)
       return true

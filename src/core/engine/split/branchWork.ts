@@ -1,6 +1,6 @@
 /** Starts the work of branches, with their policies. It registers their compensations, and stores their values in the journal. */
 import { Cause, Effect, Exit, Option } from "effect"
-import { RunCancelled } from "../../base/Errors.ts"
+import { CompensationFailed, RunCancelled } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { covered, isAwaited, type Late, toItsEnd, withinUnfinished } from "../call/Awaiting.ts"
 import { isExit } from "../effectInternals.ts"
@@ -10,6 +10,7 @@ import { ofBranch } from "../storedNames.ts"
 import { allOrNothing, needsWatching, undoneUnless, watched } from "../undo/compensations.ts"
 import { begunAround, type Frame } from "../undo/frame.ts"
 import { failedBefore } from "../waits/failuresBefore.ts"
+import { errorsIn } from "../work/repeatedCalls.ts"
 import { withinPolicies } from "./branchPolicies.ts"
 import type { Claims, Produced } from "./branchSignals.ts"
 import type { Branch } from "./items.ts"
@@ -61,6 +62,7 @@ export class BranchWork {
   begin(branch: Branch): AnyEffect {
     if (branch.kind.policies.length === 0) return this.beginOnce(branch, this.visit)
     const { frame, runtime: run } = this.visit
+    if (branch.kind.claim !== undefined) this.claims!.expect(branch.named)
     const own = this.visit.of(branch.named)
     const visit = run.journal === undefined ? own : own.within({ ...run.frame(frame), branch: branch.named })
     return withinPolicies(branch, visit, (visit) => this.beginOnce(branch, visit))
@@ -82,17 +84,20 @@ export class BranchWork {
    * its failure undoes all completed branches.
    */
   undoLosers(
-    { successes }: Tally,
+    tally: Tally,
     proceeds: boolean,
     note: ((branch: Branch, cause: Cause.Cause<unknown>) => void) | undefined
   ): Effect.Effect<void> | undefined {
     const losers = [...this.unfinished].reverse()
     if (proceeds && this.hasLate && this.done.length > 0) {
-      const counted = new Set(successes.map(({ index }) => index))
+      const counted = new Set(tally.successes.map(({ index }) => index))
       for (const { branch, frame } of this.done.toReversed())
         if (!counted.has(branch.index)) losers.push([branch, { frame, cause: Cause.interrupt() }])
     }
     const { runtime: run } = this.visit
+    // The join would never learn that a callee has kept its payment. A journal has such steps already.
+    if (proceeds && tally.rule.hidesFailures && run.undoLog === undefined && losers.some(([{ kind }]) => kind.calls))
+      for (const error of tally.errors.flatMap(errorsIn)) if (error instanceof CompensationFailed) run.steps.keep(error)
     const spared = proceeds ? run.undoSpared(undefined) : undefined
     if (losers.length === 0) return spared
     const undone = losers.map(([branch, { cause, frame }]) => {

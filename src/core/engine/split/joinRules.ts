@@ -69,6 +69,7 @@ const makeRule = (state: string, strategy: KnownStrategy, collect: Collect): Rul
     .with({ _tag: "any" }, () => ({
       decide: (tally) => decideAt(tally, 1),
       success: labelled,
+      hidesFailures: true,
       results: (tally) => tally.successes[0]!.result,
       failure: (tally) => Cause.fail(new AllBranchesFailed({ state, failures: inOrder(tally.failures) }))
     }))

@@ -46,6 +46,12 @@ export class Tally {
     return this.successes.length + this.failures.length
   }
 
+  /** Errors of the failed branches. */
+  get errors(): ReadonlyArray<unknown> {
+    // `fail` has made these results.
+    return this.failures.map(({ result }) => (result as { readonly error: unknown }).error)
+  }
+
   succeed({ index, label }: Branch, value: unknown): void {
     this.successes.push({ index, result: this.rule.success(label, value) })
   }
@@ -94,6 +100,8 @@ export interface Rule {
   readonly success: (label: Label, value: unknown) => unknown
   /** Whether the `results` name the branches that were stopped. */
   readonly namesStopped?: boolean
+  /** Whether the `results` leave out the branches that have failed. */
+  readonly hidesFailures?: boolean
   /** Makes the `results` of the join when the decision is to proceed. */
   readonly results: (tally: Tally, branches: Source) => unknown
   /** Makes the cause of the state's failure when the decision is to fail. */
@@ -104,6 +112,7 @@ export interface Rule {
 export const atLeastRule = (state: string, required: (tally: Tally) => number, results: Rule["results"]): Rule => ({
   decide: (tally) => decideAt(tally, required(tally)),
   success: labelled,
+  hidesFailures: results === asCompleted,
   namesStopped: results === partialResults,
   results,
   failure: (tally) =>

@@ -64,12 +64,13 @@ export const unlessFinal = (visit: Visit, options: RetryOptions): RetryOptions =
 
 /** Whether a failure is the failed rollback of a callee, its cancellation, or that of a join which contains one. */
 const forbidsRetry = (failure: unknown): boolean =>
-  failure instanceof CompensationFailed ||
-  failure instanceof RunCancelled ||
-  ((failure instanceof AllBranchesFailed ||
-    failure instanceof QuorumNotReached ||
-    failure instanceof ToleranceExceeded) &&
-    failure.failures.some(({ error }) => forbidsRetry(error)))
+  errorsIn(failure).some((error) => error instanceof CompensationFailed || error instanceof RunCancelled)
+
+/** Returns the errors of the branches within the failure of a join, at any depth, or else the failure itself. */
+export const errorsIn = (failure: unknown): ReadonlyArray<unknown> =>
+  failure instanceof AllBranchesFailed || failure instanceof QuorumNotReached || failure instanceof ToleranceExceeded
+    ? failure.failures.flatMap(({ error }) => errorsIn(error))
+    : [failure]
 
 /** Returns the id of a callee whose final steps the next attempt of a state, or of a branch, would repeat. */
 export const repeatedByRetry = ({ frame, named, runtime: { keys } }: Visit): string | undefined => {

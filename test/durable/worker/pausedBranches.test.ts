@@ -1,0 +1,61 @@
+/** A signal comes while a policy holds its branch back, and another branch waits for a signal of that name. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+
+class Vote extends Workflow.define("Vote")
+  .signal("Yes", Schema.String)
+  .failure(Schema.Unknown)
+  .state("Ask", Schema.Void, ["Next"])
+  .state("Next", Schema.Array(Schema.String), ["Done"])
+  .exit("Done", Schema.Array(Schema.String))
+  .start("Ask") {}
+
+const voters = Vote.forEach(
+  "Ask",
+  () => ["a", "b"],
+  Workflow.signal("Yes", ({ item, signal }) => item === signal)
+)
+
+const Next = Vote.wait("Next", { Yes: ({ payload, signal, to }) => to.Done([...payload, signal]) }).after(
+  "1 hour",
+  ({ payload, to }) => to.Done(payload)
+)
+
+const rule = Join.allSettled({ within: "5 hours" })
+
+const votes: Record<string, Workflow.Workflow<typeof Vote, unknown, never>> = {
+  retry: Vote.implement({
+    Ask: voters
+      .policy((voter) =>
+        voter.timeout(({ item }) => (item === "a" ? "1 hour" : "1 day")).retry({ times: 1, delay: "2 hours" })
+      )
+      .join(rule, ({ results, to }) => to.Next(results.successes.map(({ value }) => value))),
+    Next
+  }),
+  guard: Vote.implement({
+    Ask: voters
+      .policy((voter) => voter.guard((work, { item }) => Effect.delay(work, item === "a" ? "3 hours" : 0)))
+      .join(rule, ({ results, to }) => to.Next(results.successes.map(({ value }) => value))),
+    Next
+  })
+}
+
+describe.each([true, false])("durable: %s", (isDurable) => {
+  it.effect.each(Object.entries(votes))(
+    "keeps the signal for its branch, and drops that of a stranger: %s",
+    ([, vote]) =>
+      Effect.gen(function* () {
+        const run = yield* Effect.forkChild(Vote.run(undefined, { id: "v" }))
+        yield* TestClock.adjust("2 hours")
+        for (const voter of ["stranger", "a", "b"]) yield* Vote.signal("v", "Yes", voter)
+        yield* TestClock.adjust("6 hours")
+        expect((yield* Fiber.join(run)).payload).toEqual(["a", "b"])
+      }).pipe(
+        Effect.provide(isDurable ? Layer.provide(Durable.layer(vote), MemoryJournal.layer) : Workflow.layer(vote))
+      )
+  )
+})
