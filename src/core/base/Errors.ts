@@ -457,6 +457,8 @@ const describeReceived = (received: unknown): string => {
   if (typeof received === "function") return describeFunction(readProperty(received, "name"))
   if (isEffect(readProperty(received, "0")))
     return "a list of Effects, which are never run: make one Effect of them with `Effect.all`"
+  if (typeof readProperty(readProperty(received, "0"), "then") === "function")
+    return "a list of Promises, for which nothing waits, and whose work is not undone: use `Promise.all`"
   if (typeof received === "string") return `the text '${errorLine(received)}'`
   if (typeof received !== "object" || received === null) return errorLine(received)
   const tag = readProperty(received, "_tag")

@@ -103,7 +103,7 @@ export const invalidResult = (workflow: string, state: string, giver: string, re
   return new InvalidResult({ workflow, state, giver, received })
 }
 
-/** Handles the rejection of a Promise that was refused as a result. Otherwise, the rejection would end the process. */
+/** Handles the rejection of a Promise that was refused as a result, also in a list. Otherwise, the rejection would end the process. */
 export const ignoreRejection = (received: unknown): void => {
-  if (Predicate.isPromise(received)) received.catch(() => {})
+  for (const one of Array.isArray(received) ? received : [received]) if (Predicate.isPromise(one)) one.catch(() => {})
 }

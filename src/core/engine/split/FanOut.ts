@@ -39,7 +39,7 @@ export interface Plan {
   readonly canPark: boolean
 }
 
-/** Number of branches that settle without a wait after which a run yields to other fibers. */
+/** Number of branches that settle before a run yields to other fibers. A Promise without I/O lets no timer fire. */
 const branchesBeforeYield = 2048
 
 type AnyExit = Exit.Exit<unknown, unknown>
@@ -148,21 +148,21 @@ export class FanOut implements Supervisor<Task> {
 
   private startNext(): void {
     const { branches } = this
+    if (this.untilYield <= 0) {
+      this.held = true
+      this.fibers.fork(Effect.yieldNow, "yield")
+      return
+    }
     if (branches instanceof Streamed) {
       this.held = true
       branches.next(
         (stream) => this.fork(stream, "stream"),
-        (branch) => this.arrive(branch)
+        (branch) => this.arrive(branch, branches)
       )
       return
     }
     const branch = this.take(branches)
-    if (branch === undefined || this.decision !== "wait") return
-    const { open } = this
-    this.start(branch)
-    if (this.open !== open || --this.untilYield > 0) return
-    this.held = true
-    this.fibers.fork(Effect.yieldNow, "yield")
+    if (branch !== undefined && this.decision === "wait") this.start(branch)
   }
 
   /** Returns the next branch. This executes code of the user, which may cause the end of another branch. */
@@ -182,8 +182,9 @@ export class FanOut implements Supervisor<Task> {
     }
   }
 
-  private arrive(branch: Branch): void {
+  private arrive(branch: Branch, source: Streamed): void {
     if (this.decision !== "wait") return
+    source.started(branch)
     this.held = false
     this.start(branch)
     this.startMore()
@@ -245,6 +246,7 @@ export class FanOut implements Supervisor<Task> {
     const { events, tally } = this
     const isLate = this.decision !== "wait"
     this.open--
+    this.untilYield--
     this.waiting?.claims.counted(branch.named)
     this.work?.ended(branch, exit, isLate)
     if (isLate) this.settleLate(branch, exit)

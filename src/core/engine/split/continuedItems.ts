@@ -39,8 +39,30 @@ const streamed = (log: ItemLog, branches: Branches | Streamed, kind: BranchKind,
     Stream.concat(Stream.suspend(() => admitted(held))),
     Stream.concat(Stream.suspend(() => Stream.fromIterable(leftItems(log, kind))))
   )
-  // The stream has only branches.
-  return new Streamed(all, (branch) => branch as Branch)
+  return new Continued(all, branches instanceof Streamed ? branches : undefined, begun)
+}
+
+/** Branches that pass on those of a source, which may have read ahead. `begun` names those that have come before the source. */
+class Continued extends Streamed {
+  private readonly source: Streamed | undefined
+  private readonly begun: ReadonlySet<string>
+
+  constructor(all: Stream.Stream<Branch, unknown, unknown>, source: Streamed | undefined, begun: ReadonlySet<string>) {
+    // The stream has only branches.
+    super(all, (branch) => branch as Branch)
+    this.source = source
+    this.begun = begun
+  }
+
+  override started(branch: Branch): void {
+    super.started(branch)
+    this.source?.started(branch)
+  }
+
+  override rest(): ReadonlyArray<Branch> {
+    const ahead = this.source?.rest().filter(({ named }) => !this.begun.has(named.name)) ?? []
+    return [...new Set([...super.rest(), ...ahead])]
+  }
 }
 
 /** In the results, the items that have left the list come first. */

@@ -86,9 +86,10 @@ export class Listed implements Branches {
 
   close(): void {}
 
+  /** Takes the branches, so that no item is named twice. */
   rest(): ReadonlyArray<Branch> {
     const rest: Array<Branch> = []
-    for (let index = this.index; index < this.size; index++) rest.push(this.at(index))
+    while (this.index < this.size) rest.push(this.at(this.index++))
     return rest
   }
 }
@@ -130,20 +131,23 @@ class Iterated implements Branches {
 /** Items of a stream, which may come at any time. */
 export class Streamed {
   readonly size = undefined
-  private readonly stream: Stream.Stream<unknown, unknown, unknown>
+  private readonly stream: Items
   private readonly branchOf: BranchOf
   private index = 0
   private proceed: (() => void) | undefined
+  /** Rest of the last chunk. A queue has given these items away. */
+  private ahead: IterableIterator<unknown> = [].values()
+  /** Branches that were made, and have not started. */
+  private readonly unstarted = new Set<Branch>()
 
-  constructor(stream: Stream.Stream<unknown, unknown, unknown>, branchOf: BranchOf) {
+  constructor(stream: Items, branchOf: BranchOf) {
     this.stream = stream
     this.branchOf = branchOf
   }
 
   /** Returns branches as a stream that reads each of them only when it is requested. */
   static branchesOf(source: Branches | Streamed): Stream.Stream<Branch, unknown, unknown> {
-    if (source instanceof Streamed)
-      return Stream.mapEffect(source.stream, (item) => Effect.sync(() => source.branchOf(item, source.index++)))
+    if (source instanceof Streamed) return Stream.mapEffect(source.items, () => Effect.sync(() => source.take()))
     const next = Effect.sync(() => {
       const branch = source.next()
       return branch && ([branch, undefined] as const)
@@ -154,6 +158,19 @@ export class Streamed {
     )
   }
 
+  private get items(): Items {
+    return Stream.mapArray(this.stream, (chunk) => {
+      this.ahead = chunk.values()
+      return chunk
+    })
+  }
+
+  private take(): Branch {
+    const branch = this.branchOf(this.ahead.next().value, this.index++)
+    this.unstarted.add(branch)
+    return branch
+  }
+
   /** Requests the next item. The stream runs in one fiber, which waits between two requests. */
   next(run: (stream: AnyEffect) => void, arrive: (branch: Branch) => void): void {
     const { proceed } = this
@@ -162,20 +179,26 @@ export class Streamed {
       return
     }
     run(
-      Stream.runForEach(this.stream, (item) =>
+      Stream.runForEach(this.items, () =>
         Effect.callback<void>((resume) => {
           this.proceed = () => resume(Effect.void)
-          arrive(this.branchOf(item, this.index++))
+          arrive(this.take())
         })
       )
     )
   }
 
+  started(branch: Branch): void {
+    this.unstarted.delete(branch)
+  }
+
   /** Does nothing, because the fiber of the stream is interrupted together with the branches. */
   close(): void {}
 
+  /** Returns the branches of the items that the stream has emitted, and that have not started. */
   rest(): ReadonlyArray<Branch> {
-    return []
+    for (const item of this.ahead) this.unstarted.add(this.branchOf(item, this.index++))
+    return [...this.unstarted]
   }
 }
 
