@@ -98,6 +98,12 @@ export const itemUses = { name: "named.", value: "value.", content: "item." } as
 /** Name of the use with the largest number of items that an attempt of a forEach has had. */
 export const itemCount = "count"
 
+/** Beginning of the uses with the number of items that have had one name, if there were several. That name follows. */
+export const equalPrefix = "equal."
+
+/** Beginning of the uses that mark the pieces of a failed visit which an operator has undone by hand. The piece follows. */
+export const resolvedPrefix = "resolved "
+
 /** Beginning of the use that shows how a function `name` has named an item. The name and the fields that it has read follow, as JSON. */
 export const samplePrefix = "sample "
 

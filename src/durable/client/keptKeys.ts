@@ -6,6 +6,7 @@ import { isEndedFact } from "../../core/engine/keys/CalleeKeys.ts"
 import { cancellationOf, withoutCancelled } from "../../core/engine/keys/CancelledCalls.ts"
 import { Generations } from "../../core/engine/keys/idempotencyKeys.ts"
 import { pieceOf, usesIn } from "../../core/engine/keys/keyUses.ts"
+import { resolvedPrefix, useEntry } from "../../core/engine/storedNames.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
 import { type GraphWork, targetsOf } from "../../core/graph/Graph.ts"
 import type { OtherCallee } from "../../core/graph/Spec.ts"
@@ -19,9 +20,11 @@ import {
 import { readLeft } from "../encoding/leftVisit.ts"
 import { type Entries, metadataIn } from "../encoding/metadata.ts"
 import { joinRecords, recordOf } from "../encoding/onceRecords.ts"
+import { overOf } from "../encoding/overPart.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
 import { doubtedVisit, handlersName, metadataCell, pieces, putBackSignal, unclaimedWait } from "../journal/names.ts"
+import { readGeneration } from "../versions/completedParts.ts"
 import { type Starter, wasStartedWith } from "./repeatedStart.ts"
 
 /** Returns the earlier visits for a retry that goes back to the visit `from`. It fails if work might be repeated under another key. */
@@ -107,6 +110,23 @@ export const liftedCancellations = (
   return failure && { [metadataCell]: JSON.stringify(withoutCancelled(metadataIn(cells), visit.seq, failure.runId)) }
 }
 
+/** Returns the entry that names the work of a failed visit which an operator undoes by hand, and whose key no rollback has ended. */
+export const resolvedEntries = (run: LoadedRun): Entries | undefined => {
+  const generations = new Generations(overOf(run)?.lives)
+  const marks = run.parts
+    .filter(({ kind, undo }) => undo && ["branch", "item", "target", "unfinished"].includes(kind))
+    .map(readGeneration)
+    .filter((generation) => generation.call === undefined && generations.remains(generation))
+    .map((generation) => [useEntry(run.visit.seq, resolvedPrefix + pieceOf(generation)), 1])
+  if (marks.length === 0) return undefined
+  return { [metadataCell]: JSON.stringify({ ...metadataIn(run.cells), ...Object.fromEntries(marks) }) }
+}
+
+const resolvedPieces = ({ cells, visit }: LoadedRun): ReadonlyArray<string> | undefined => {
+  const marks = usesIn(Object.entries(metadataIn(cells)), visit.seq).filter(([use]) => use.startsWith(resolvedPrefix))
+  return marks.length === 0 ? undefined : marks.map(([use]) => use.slice(resolvedPrefix.length))
+}
+
 /** Reads the visits of an ended run from the number `from` on. `doubt` says why some work may not keep its key. */
 const readVisits = (client: Starter, run: LoadedRun, from: number) =>
   Effect.gen(function* () {
@@ -143,7 +163,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
       const handler = handlerOf(placeOf(client, visit)) ?? handlerOf(place)
       const lives = overs.get(seq)?.lives
       const compensated = compensatedOf(handler)
-      let undone = last?.undone?.[seq]
+      let undone = last?.undone?.[seq] ?? (seq === present.seq ? resolvedPieces(run) : undefined)
       if (seq < present.seq && journal.over === undefined) undone = [...(undone ?? []), ...compensated]
       else if (seq < present.seq && isUndoneByHand) undone = compensatedOf(handler, placeOf(client, all[index + 1]!))
       else if (seq < present.seq && last !== undefined && last.undone === undefined && last.from <= seq) {

@@ -26,7 +26,7 @@ import type { Client } from "./Client.ts"
 import { Door } from "./Door.ts"
 import { forAnotherRun, forSameRun, keysOfSignals } from "./earlierStore.ts"
 import { describeDetached, refuseIfReplaced } from "./formerCallees.ts"
-import { liftedCancellations, visitsOfRetry } from "./keptKeys.ts"
+import { liftedCancellations, resolvedEntries, visitsOfRetry } from "./keptKeys.ts"
 import {
   addedStepsOf,
   isOwing,
@@ -257,13 +257,14 @@ const reviseCallees = (
       if (callee?.status !== "failed" || !(yield* isMeant(callee))) continue
       yield* reviseCallees(client, callee, action, isMeant, changeOf)
       const now = yield* Clock.currentTimeMillis
-      const cells = cellOf(action, yield* Operator, now)
-      const change = { ...(yield* changeOf(callee, now)), cells, run: callee.key, seq: callee.visit.seq }
+      const changed = yield* changeOf(callee, now)
+      const cells = { ...changed.cells, ...cellOf(action, yield* Operator, now) }
+      const change = { ...changed, cells, run: callee.key, seq: callee.visit.seq }
       if (yield* journal.revise(change, ["failed"])) workerOf(journal, callee.workflow)?.wake(now)
     }
   })
 
-type Revision = Pick<Change, "settled"> & { readonly standing: StatusRecord }
+type Revision = Pick<Change, "cells" | "settled"> & { readonly standing: StatusRecord }
 
 const allToUndo = ({ journal }: Client, key: number) => journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER)
 
@@ -284,7 +285,8 @@ export const resolve = (client: Client, id: string, why: string): Effect.Effect<
     const run = yield* client.find(id)
     const settled = yield* allToUndo(client, run.key)
     const reason = client.codecs.cause.encode(Cause.fail(why))
-    const resolved = (settled: ReadonlyArray<Step>, now: number): Revision => ({
+    const resolved = (run: LoadedRun, settled: ReadonlyArray<Step>, now: number): Revision => ({
+      cells: resolvedEntries(run),
       settled,
       standing: going(now, { status: "undone", wakeAt: undefined, reason })
     })
@@ -292,10 +294,10 @@ export const resolve = (client: Client, id: string, why: string): Effect.Effect<
     const from = run.status === "cancelled" && (yield* isOwing(client, run)) ? "cancelled" : "failed"
     const hasSteps = ({ key }: LoadedRun) => Effect.map(allToUndo(client, key), ({ length }) => length > 0)
     if (run.status === from)
-      yield* reviseCallees(client, run, "resolve", hasSteps, ({ key }, now) =>
-        Effect.map(allToUndo(client, key), (steps) => resolved(steps, now))
+      yield* reviseCallees(client, run, "resolve", hasSteps, (callee, now) =>
+        Effect.map(allToUndo(client, callee.key), (steps) => resolved(callee, steps, now))
       )
-    yield* revise(client, id, "resolve", "a run that is failed", [from], (_, now) => resolved(settled, now))
+    yield* revise(client, id, "resolve", "a run that is failed", [from], (run, now) => resolved(run, settled, now))
   })
 
 /** Starts a new run from a visit of an existing run, with the same input and the store as it was then. */
