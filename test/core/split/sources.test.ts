@@ -107,14 +107,15 @@ describe("a forEach that is retried", () => {
       ])
     })
 
-    it("warns if an item gets the key of an equal one that has left the list", async () => {
+    it("notices if an item gets the key of an equal one that has left the list", async () => {
       let [reads, calls] = [0, 0]
       const Work = Job.forEach(
         "Work",
         () => ["a", "b", "a"].slice(reads++),
         ({ run }) => (++calls === 2 ? Effect.fail("busy") : Effect.succeed(run.idempotencyKey))
       ).join(Join.all, done)
-      expect(await warningsOf(Work)).toEqual([expect.stringContaining("the idempotency key of another one")])
+      if (by === "by itself") await expect(warningsOf(Work)).rejects.toThrow("may have used this key")
+      else expect(await warningsOf(Work)).toEqual([expect.stringContaining("the idempotency key of another one")])
     })
 
     it("keeps the keys of equal items, also if the first one does not read its key again", async () => {

@@ -17,6 +17,7 @@ import { FanOut, type Plan } from "./FanOut.ts"
 import { type Branch, type Branches, type BranchKind, itemsFrom, Listed, labelItem, type Streamed } from "./items.ts"
 import { rulesOf } from "./joinRules.ts"
 import { ListReading, type Needs } from "./ListReading.ts"
+import { RetriedList } from "./RetriedList.ts"
 
 /** The work of a split. */
 export const joinNamed = (
@@ -128,10 +129,13 @@ export const joinItems = (
     const own = visit.node.compensates ? { ...needs, needsFinished: true } : needs
     const reading = mayRepeat ? new ListReading(run, own, source.given) : undefined
     const isNamedInOrder = mayRepeat && mayUseKey && signal === undefined && !isDurable
+    const keepsKeys = isNamedInOrder && visit.node.repeats && !visit.node.compensates && !plan.compensated
+    const retried = keepsKeys ? RetriedList.of(run, source.given) : undefined
     const branches = itemsFrom(visit, source, (item, index) => {
       const label = labelItem(visit, name, item, index)
       reading?.add(label, index)
       const branch = { index, named: namedBy(label), label, kind }
+      retried?.add(branch)
       // Equal names are numbered. The order in which items read their keys may differ in the next attempt.
       if (isNamedInOrder && namingOf(label) !== "content") void branch.named.name
       if (isDurable) checkItem(run, label, branch.named, parent.context)
@@ -148,12 +152,14 @@ export const joinItems = (
     if (signal !== undefined) return execute(branches)
     const log = logOf(visit)
     const all = log && continuedItems(log, branches, kind, countsAll)
-    const joined = all === undefined ? execute(branches) : Effect.flatMap(all, execute)
+    const joined = all === undefined ? execute(retried?.whole(branches) ?? branches) : Effect.flatMap(all, execute)
     if (reading === undefined) return joined
     const mayActTwice = all === undefined && mayUseKey && kind.unfinished === undefined
     return Effect.onExitPrimitive(joined, (exit) => {
       const contents = mayActTwice ? names.contents : undefined
-      return reading.end({ hasJoined: Exit.isSuccess(exit), branches, fan, log, contents })
+      const warning = reading.end({ hasJoined: Exit.isSuccess(exit), branches, fan, log, contents })
+      if (Exit.isFailure(exit)) retried?.fail(branches, fan?.tally)
+      return warning
     })
   })
 }

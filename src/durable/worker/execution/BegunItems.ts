@@ -25,6 +25,7 @@ import { hasItem, type KeptItem, nameOfBranch, readItem, storedItems } from "../
 import { readData } from "../../encoding/withoutSchema.ts"
 import type { LoadedRun, Part } from "../../journal/Journal.ts"
 import type { Doubted, Doubts } from "./Doubts.ts"
+import { EqualItems } from "./EqualItems.ts"
 import { outdatedNames, sampleUse } from "./nameSamples.ts"
 
 /** Largest number of items that the metadata has. Each item of a stream needs a write of all of them. */
@@ -54,12 +55,14 @@ export class BegunItems implements ItemLog {
   private count = 0
   /** Number of the items of the visit that this one repeats. */
   private readonly repeatedCount: number
+  private readonly equals: EqualItems
 
   constructor(owner: ItemsOwner, list: ItemList) {
     const { doubts, earlier, run } = owner
     this.owner = owner
     this.list = list
     this.begun = begunBefore(owner)
+    this.equals = new EqualItems(owner)
     const repeated = earlier?.workOf(run.seq)
     const [before, own] = [earlier?.usesAt(run.seq) ?? [], usesIn(run.metadata, run.seq)]
     this.repeatedCount = before.findLast(([use]) => use === itemCount)?.[1] ?? 0
@@ -131,7 +134,9 @@ export class BegunItems implements ItemLog {
     // A later item may show that all names have changed.
     for (const item of items) this.missing.repeatedBy(item, this.isMigrated)
     const noted = items.filter((item) => this.isCertain(item) && this.note(item, mostNoted[source]))
-    return noted.length === 0 ? Effect.void : this.owner.writeMetadata
+    const hasEquals = source === "list" && this.equals.note(items, mostNoted.list)
+    if (source === "list") this.equals.doubt(items, this.begun)
+    return noted.length === 0 && !hasEquals ? Effect.void : this.owner.writeMetadata
   }
 
   /** Returns whether an item is certainly an earlier one, or certainly none. An item in doubt blocks the run when it uses its key. */

@@ -1,0 +1,59 @@
+/**
+ * Items with one name, which are numbered in the order of their list. If the first of two payments of 50 leaves the list, the second one
+ * gets its key and its stored result. So the metadata has their number, and a list with fewer of them is in doubt.
+ */
+import { first } from "../../../core/engine/keys/idempotencyKeys.ts"
+import type { NamedItem } from "../../../core/engine/keys/itemNames.ts"
+import { usesIn } from "../../../core/engine/keys/keyUses.ts"
+import { equalPrefix, useEntry } from "../../../core/engine/storedNames.ts"
+import type { Doubted, Doubts } from "./Doubts.ts"
+
+export class EqualItems {
+  private readonly owner: Doubted
+  /** Numbered names that earlier attempts have given, for each name of several items. */
+  private readonly groups: ReadonlyArray<ReadonlyArray<string>>
+
+  constructor(owner: Doubted & { readonly doubts: Doubts }) {
+    const { doubts, earlier, run } = owner
+    const remains = (name: string) => doubts.remains(earlier!.workOf(run.seq)!, { ...first, branch: { name } })
+    const repeated = groupsIn(earlier?.usesAt(run.seq) ?? []).filter((names) => names.some(remains))
+    this.owner = owner
+    this.groups = [...repeated, ...groupsIn(usesIn(run.metadata, run.seq))]
+  }
+
+  /** Puts the numbers of at most `most` names of a whole list into the metadata. Returns whether that has changed. */
+  note(items: ReadonlyArray<NamedItem>, most: number): boolean {
+    const { metadata, seq } = this.owner.run
+    const counts = new Map<string, number>()
+    for (const { label, named } of items) {
+      // An item may be called `a~2` itself.
+      if (named.name === (label.name ?? label.item)) continue
+      const [, name, number] = /^(.*)~(\d+)$/s.exec(named.name) ?? []
+      if (name !== undefined) counts.set(useEntry(seq, equalPrefix + name), Number(number))
+    }
+    const grown = [...counts].slice(0, most).filter(([entry, count]) => count > (metadata.get(entry) ?? 0))
+    for (const [entry, count] of grown) metadata.set(entry, count)
+    return grown.length > 0
+  }
+
+  /** Lets items block the run if an equal one is neither in their list, nor among those that the journal has as `begun`. */
+  doubt(items: ReadonlyArray<NamedItem>, begun: ReadonlyMap<string, unknown>): void {
+    if (this.groups.length === 0) return
+    const { run, visit } = this.owner
+    const present = new Set(items.map(({ named }) => named.name))
+    for (const names of this.groups) {
+      if (names.every((name) => present.has(name) || begun.has(name))) continue
+      const reason = `state '${run.state}' had ${names.length} items with the name '${names[0]}', and has fewer now, so one may get the idempotency key or the result of another. Restore the earlier items, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
+      for (const name of names)
+        if (present.has(name)) visit.doubtedItems = (visit.doubtedItems ?? new Map<string, string>()).set(name, reason)
+    }
+  }
+}
+
+const groupsIn = (uses: ReadonlyArray<readonly [string, number]>): ReadonlyArray<ReadonlyArray<string>> =>
+  uses
+    .filter(([use]) => use.startsWith(equalPrefix))
+    .map(([use, length]) => {
+      const name = use.slice(equalPrefix.length)
+      return Array.from({ length }, (_, at) => (at === 0 ? name : `${name}~${at + 1}`))
+    })
