@@ -1,0 +1,32 @@
+/** Retention deletes a run while its stream is read. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema, Stream } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { passing } from "../../support/processes.ts"
+
+class Export extends Workflow.define("Export")
+  .event("Row", Schema.Int, { keep: "all" })
+  .state("Read", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Read") {}
+
+const exporting = Export.implement({
+  *Read({ emit, to }) {
+    yield* emit.Row(1)
+    yield* Effect.sleep("1 second")
+    yield* emit.Row(2)
+    return to.Done()
+  }
+})
+
+it.effect("a reader that has missed entries gets no normal end", () =>
+  Effect.gen(function* () {
+    // Runs are deleted each hour.
+    yield* Effect.sleep("3597 seconds")
+    const rows = Durable.stream(Export, yield* Durable.start(Export, undefined))
+    const error = yield* Effect.flip(Stream.runForEach(rows, () => Effect.sleep("5 seconds")))
+    expect(error._tag).toBe("RunNotFound")
+  }).pipe(Effect.provide(Layer.provide(Durable.layer(exporting, { keep: { done: 0 } }), MemoryJournal.layer)), passing)
+)
