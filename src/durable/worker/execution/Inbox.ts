@@ -7,6 +7,7 @@ import type { Run } from "../../../core/engine/run/Run.ts"
 import type { Received } from "../../../core/engine/signals/mailbox.ts"
 import type { Happening } from "../../../core/engine/signals/SignalQueue.ts"
 import { usedRequest } from "../../../core/engine/storedNames.ts"
+import { readNotes, work } from "../../../core/engine/waits/notes.ts"
 import { isFleeting } from "../../../core/graph/heardSignals.ts"
 import type { AcceptedValues } from "../../encoding/AcceptedValues.ts"
 import { readSignal } from "../../encoding/acceptedSignals.ts"
@@ -87,7 +88,10 @@ export class Inbox implements JournalInbox {
     this.lastLoaded = messages.findLast(({ kind }) => kind === "signal")?.n ?? 0
     this.readAt = owner.loaded.isBeingSent ? Number.NEGATIVE_INFINITY : host.now()
     for (const message of messages) this.receive(message)
-    if (owner.loaded.recoveries > 0) this.noteUsed()
+    if (owner.loaded.recoveries > 0) {
+      this.noteUsed()
+      this.noteTimedOut()
+    }
     for (const n of this.ends?.keys() ?? []) this.ends!.set(n, "")
     this.hasMoreSignals = hasMoreSignals
   }
@@ -107,6 +111,18 @@ export class Inbox implements JournalInbox {
     const requests = run.signalsIfAny?.mailbox.all.filter(({ name }) => machine.answered.has(name)) ?? []
     for (const [index, { name, number }] of requests.entries())
       if (!areInTurn || requests[index - 1]?.name !== name) cells.metadata.set(usedRequest(number), 1)
+  }
+
+  /** Notes the signal whose handler a process that has died may have called, if a timeout keeps this process from calling it again. */
+  private noteTimedOut(): void {
+    const { loaded, run } = this.owner
+    const { answered, nodes } = this.host.code.machine
+    const heard = run.signalsIfAny?.mailbox.all.filter(({ name }) => nodes.get(run.state)?.acceptedSignals.has(name))
+    const first = heard?.sort((one, other) => one.number - other.number)[0]
+    if (first === undefined || answered.has(first.name)) return
+    const hasPassed = ([layer, end]: [string, number]) =>
+      Number(layer) > work && first.at <= end && end <= this.host.now()
+    if (Object.entries(readNotes(loaded.notes).limits).some(hasPassed)) this.noteUsedKey(first)
   }
 
   /**

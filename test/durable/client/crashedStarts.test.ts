@@ -1,0 +1,55 @@
+/** A process crashes in a state that takes signals with a `start`, and the state has timed out before the next one begins. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { keepUp, passing } from "../../support/processes.ts"
+
+class Till extends Workflow.define("Till")
+  .signal("Pay")
+  .signal("Look")
+  .state("Open", Schema.Void, ["Closed"])
+  .exit("Closed")
+  .start("Open") {}
+
+const play = Effect.fnUntraced(function* (sent: "before the crash" | "after the timeout", ending: "timeout" | "timer") {
+  const keys: Array<string> = []
+  const waiting = Till.wait("Open", {
+    Look: ({ stay }) => Effect.as(Effect.sleep(50), stay()),
+    *Pay({ run, to }) {
+      keys.push(run.idempotencyKey)
+      yield* Effect.sleep(50)
+      return to.Closed()
+    }
+  })
+  const till =
+    ending === "timeout"
+      ? Till.implement({ Open: waiting.timeout("1 minute").catch(({ to }) => to.Closed()) })
+      : Till.implement({ Open: waiting.after("1 minute", ({ to }) => to.Closed()) })
+  const memory = new Memory()
+  let processes = 0
+  const late = Effect.suspend(() => Effect.sleep(processes++ * 600_000))
+  const kill = yield* keepUp(memory, Layer.unwrap(Effect.as(late, Durable.layer(till))))
+  const pay = Durable.signal(Till, "t", { signal: "Pay", payload: undefined, start: { input: undefined } })
+  return yield* Effect.gen(function* () {
+    yield* Durable.start(Till, undefined, { id: "t" })
+    yield* Effect.sleep("30 seconds")
+    yield* sent === "before the crash" ? pay : Till.signal("t", "Look")
+    yield* Effect.sleep(20)
+    kill()
+    if (sent === "after the timeout") yield* Effect.delay(pay, "5 minutes")
+    yield* Effect.sleep("1 hour")
+    const { leftOver = [] } = yield* Durable.get(Till, "t")
+    return { keys: new Set(keys).size, runs: (yield* Durable.list(Till)).length, leftOver: leftOver.length }
+  }).pipe(Effect.provide(Layer.provide(Durable.client(Till), Layer.succeed(Durable.Journal, make(memory)))))
+}, passing)
+
+it.effect.each([
+  ["before the crash", "timeout", { runs: 1, leftOver: 1 }],
+  ["before the crash", "timer", { runs: 1, leftOver: 0 }],
+  ["after the timeout", "timeout", { runs: 2, leftOver: 0 }],
+  ["after the timeout", "timer", { runs: 2, leftOver: 0 }]
+] as const)("a signal is handled under one key: sent %s, with a %s", ([sent, ending, expected]) =>
+  Effect.map(play(sent, ending), (result) => expect(result).toEqual({ keys: 1, ...expected }))
+)
