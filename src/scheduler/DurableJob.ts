@@ -1,6 +1,6 @@
 /** State of a job in the journal of its workflow. All processes with the scheduler share this state, and it outlives them. */
 
-import { Context, Effect, type Exit, Option, Schedule, Semaphore } from "effect"
+import { Context, Effect, type Exit, Function, Option, Schedule, Semaphore } from "effect"
 import { RunIdInUse } from "../core/base/Errors.ts"
 import { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
 import { serviceOf } from "../core/builder/service.ts"
@@ -12,6 +12,7 @@ import { command } from "../durable/client/operations.ts"
 import { ClientKey, type DurableService } from "../durable/client/service.ts"
 import type { LoadedRun } from "../durable/journal/Journal.ts"
 import { jobName } from "../durable/journal/names.ts"
+import { clientInTransaction } from "../durable/journal/otherClient.ts"
 import type { Job } from "./Job.ts"
 import type { JobState } from "./JobState.ts"
 
@@ -65,6 +66,24 @@ export class DurableJob {
       }
     })
   }
+
+  /**
+   * Dies if a transaction of the caller keeps the file of the journal locked, so that a change would wait forever. A fiber that was only
+   * forked in the transaction passes when that ends.
+   */
+  readonly checkLock: Effect.Effect<void> = Effect.contextWith((context: Context.Context<never>) => {
+    const sql = clientInTransaction(context)
+    if (!sql?.onDialectOrElse({ sqlite: Function.constTrue, orElse: Function.constFalse })) return Effect.void
+    // No state is an empty text, so this takes the lock, and changes nothing.
+    return Effect.catch(Effect.asVoid(this.client.journal.replaceNote(this.name, "", "")), (cause) =>
+      Effect.die(
+        new Error(
+          `A job of workflow '${this.client.graph.name}' cannot write its journal within a transaction of SQLite: call the scheduler after the commit, or use \`Durable.start\``,
+          { cause }
+        )
+      )
+    )
+  })
 
   /** Starts a run, and returns when it is in the journal. A run that already has this id belongs to the same tick. */
   start(id: string, input: unknown, options: Omit<RunOptions, "id">): Effect.Effect<void, JournalUnavailable> {

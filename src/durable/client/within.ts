@@ -1,9 +1,9 @@
 /** Operations on runs as part of a transaction of the program. */
-import { Effect, Predicate } from "effect"
+import { type Effect, Predicate } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { DriverTransaction } from "../journal/DriverTransaction.ts"
 import type { Journal } from "../journal/Journal.ts"
-import { unfitTransaction } from "../journal/transaction.ts"
+import { needsPostgres, unfitTransaction } from "../journal/transaction.ts"
 
 /** Executes an operation in the transaction of a driver, if there is one. */
 export const within = <A, E>(
@@ -11,9 +11,7 @@ export const within = <A, E>(
   transaction: DriverTransaction | undefined,
   operation: Effect.Effect<A, E>
 ): Effect.Effect<A, E | JournalUnavailable> =>
-  transaction === undefined
-    ? operation
-    : (journal.within?.(transaction, operation) ?? Effect.die(unfitTransaction("needs a journal in PostgreSQL")))
+  transaction === undefined ? operation : (journal.within?.(transaction, operation) ?? needsPostgres())
 
 /** Lets a read see what the caller has written in its transaction. */
 export const withOwnWrites = <A, E>(

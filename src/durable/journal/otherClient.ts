@@ -4,16 +4,19 @@ import { SqlClient } from "effect/sql/SqlClient"
 
 const warned = /* @__PURE__ */ new WeakSet<object>()
 
+/** Returns the `SqlClient` of the caller, if the caller is in one of its transactions. */
+export const clientInTransaction = (context: Context.Context<never>): SqlClient | undefined => {
+  const sql = Option.getOrUndefined(Context.getOption(context, SqlClient))
+  return sql && Option.isSome(Context.getOption(context, sql.transactionService)) ? sql : undefined
+}
+
 /** Warns once for each database if the caller is in a transaction. `remedy` says how the journal can use the same client. */
 export const warnOfOtherClient = (
   context: Context.Context<never>,
   database: object,
   remedy: string
 ): Effect.Effect<void> => {
-  const transaction = Option.flatMap(Context.getOption(context, SqlClient), ({ transactionService }) =>
-    Context.getOption(context, transactionService)
-  )
-  if (Option.isNone(transaction) || warned.has(database)) return Effect.void
+  if (clientInTransaction(context) === undefined || warned.has(database)) return Effect.void
   warned.add(database)
   return Effect.logWarning(
     `A start, signal or cancellation is not part of the transaction around it, because the journal does not use that \`SqlClient\`. It takes effect at once, even if the transaction rolls back. Use ${remedy}, or call it after the commit`

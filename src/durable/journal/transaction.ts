@@ -8,6 +8,9 @@ import { InvalidOptions } from "../../core/base/Errors.ts"
 export const unfitTransaction = (problem: string): InvalidOptions =>
   new InvalidOptions({ of: "an operation on runs", problems: [`\`transaction\` ${problem}`] })
 
+/** Defect for the transaction of a driver, in a journal that cannot be part of one. */
+export const needsPostgres = (): Effect.Effect<never> => Effect.die(unfitTransaction("needs a journal in PostgreSQL"))
+
 /**
  * Executes an Effect in a transaction. If the connection is lost, the rollback fails, too, and Effect turns all failures into defects. Here
  * they stay failures, so that the caller can handle them.

@@ -3,11 +3,13 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { assert, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Schema } from "effect"
+import { Effect, Fiber, Layer, Logger, Schema } from "effect"
 import { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
+import * as Scheduler from "sluice/scheduler"
+import { long } from "../../support/long.ts"
 
 class Order extends Workflow.define("Order")
   .signal("Approval", Schema.Void)
@@ -151,3 +153,35 @@ it.live("warns once of a transaction in another database", () =>
     )
   })
 )
+
+it.live("a transaction knows the input of a run that it has started", () =>
+  overFile(
+    Effect.gen(function* () {
+      const sql = yield* SqlClient.SqlClient
+      const start = (item: string) => Durable.start(Order, item, { id: "o" })
+      const [, , error] = yield* sql.withTransaction(
+        Effect.all([start("desk"), start("desk"), Effect.flip(start("sofa"))])
+      )
+      assert.strictEqual(error._tag, "RunIdInUse")
+      assert.propertyVal(yield* Durable.get(Order, "o"), "input", "desk")
+    })
+  )
+)
+
+class Jobs extends Scheduler.define("Jobs", { order: Scheduler.job(Order, { input: "lamp" }) }) {}
+
+long.describe("a durable job", () => {
+  it.live("refuses a caller whose transaction has locked its file, but not a fiber that outlasts the transaction", () =>
+    Effect.gen(function* () {
+      const sql = yield* SqlClient.SqlClient
+      const calls = [Effect.asVoid(Jobs.trigger("order")), Jobs.pause("order"), Jobs.cancel("order")]
+      const exits = yield* sql.withTransaction(Effect.forEach(calls, Effect.exit, { concurrency: "unbounded" }))
+      for (const exit of exits) assert.include(String(exit), "after the commit")
+      assert.deepStrictEqual(yield* Durable.list(Order), [])
+      yield* Fiber.join(
+        yield* sql.withTransaction(Effect.forkDetach(Jobs.trigger("order"), { startImmediately: true }))
+      )
+      assert.lengthOf(yield* Durable.list(Order), 1)
+    }).pipe(Effect.provide(Jobs.layer()), overFile)
+  )
+})

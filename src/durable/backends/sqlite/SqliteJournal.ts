@@ -11,7 +11,7 @@
  * SQLite may open them. If other code opens and closes one, for example to copy it, the process loses its locks.
  */
 import { utimes, watch, writeFileSync } from "node:fs"
-import { Duration, Effect, Function, Layer, Option, RcRef, type Scope } from "effect"
+import { Context, Duration, Effect, Function, Layer, Option, RcRef, type Scope } from "effect"
 import { InvalidOptions } from "../../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { periodProblems } from "../../../core/base/numbersAndTimes.ts"
@@ -19,6 +19,7 @@ import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { areAlike, type Codecs, codecProblems, encoded } from "../../journal/encodedJournal.ts"
 import { Journal } from "../../journal/Journal.ts"
 import { warnOfOtherClient } from "../../journal/otherClient.ts"
+import { needsPostgres } from "../../journal/transaction.ts"
 import type { SqliteOptions } from "../journalOptions.ts"
 import { outlasting } from "../outlasting.ts"
 import { transactionIn } from "./ClientConnection.ts"
@@ -32,6 +33,11 @@ import { methodsOf } from "./rules/methods.ts"
 export type { Codec } from "../../journal/encodedJournal.ts"
 export type * from "./deprecated.ts"
 export { sqlClient } from "./sqlClient.ts"
+
+/** Whether an operation has to see the writes of the transaction around it. */
+const SeesOwnWrites = Context.Reference<boolean>("sluice/SqliteJournal/SeesOwnWrites", {
+  defaultValue: Function.constFalse
+})
 
 const make = (
   filename: string,
@@ -113,9 +119,23 @@ const make = (
         return attempt(filename, () => write(transaction.rules))
       })
 
+    const methods = methodsOf({ database, ends, join, rules, turns })
     const journal: Journal = {
-      ...methodsOf({ database, ends, join, rules, turns }),
+      ...methods,
       address: filename,
+
+      within: (transaction, operation) =>
+        transaction === undefined ? Effect.provideService(operation, SeesOwnWrites, true) : needsPostgres(),
+      find: (workflow, id, isBare) =>
+        Effect.withFiber((fiber) => {
+          const transaction = fiber.getRef(SeesOwnWrites) ? transactionIn(fiber.context, filename) : undefined
+          if (!transaction?.db.isTransaction) return methods.find(workflow, id, isBare)
+          return attempt(filename, () => {
+            const { reader, tables } = transaction.rules
+            const run = tables.find(workflow, id)
+            return run && reader.load(run, isBare)
+          })
+        }),
 
       // A transaction has the lock of the file, so a write waits for its end.
       senders: () => database.write(() => []),
