@@ -95,7 +95,9 @@ type ItemsMistake<Items> =
     : Items extends AnyEffect
       ? "are in an Effect: load them in an earlier state, and pass them as payload"
       : Items extends PromiseLike<unknown>
-        ? "are in a Promise: load them in an earlier state, and pass them as payload"
+        ? Items extends AsyncIterable<unknown>
+          ? never
+          : "are in a Promise: load them in an earlier state, and pass them as payload"
         : Items extends string
           ? "are a string: use [...text] if you want its characters"
           : Items extends Generator<AnyEffect, infer Rest, never>

@@ -147,7 +147,7 @@ export class ItemName implements Named {
   }
 }
 
-const withoutNumber = (name: string): string => name.replace(/~\d+$/, "")
+export const withoutNumber = (name: string): string => name.replace(/~\d+$/, "")
 
 /** Returns the content of an item as a short text. For long content, this is a hash. */
 const contentOf = (item: unknown): string => {

@@ -1,6 +1,7 @@
 /** The list of a forEach that a run in memory retries. It refuses a key that would swallow or repeat the work of an earlier attempt. */
 import { Predicate, Result } from "effect"
 import { identityOf } from "../../base/sameValue.ts"
+import { namingOf, withoutNumber } from "../keys/itemNames.ts"
 import type { Label, Run } from "../model.ts"
 import { type Branch, type Branches, Listed, type Streamed } from "./items.ts"
 import type { Tally } from "./joinTally.ts"
@@ -12,6 +13,10 @@ interface Earlier {
   readonly equals: Map<unknown, number>
   /** Names of the objects that have succeeded, by their `id`. */
   readonly rows: Map<unknown, string>
+  /** Names of the objects whose JSON others have, too, as they differ only in a Map or a secret. They are found by their identity. */
+  readonly alike: Map<unknown, string>
+  /** Those of these names whose keys were read. */
+  readonly used: Set<string>
 }
 
 const ofRuns = new WeakMap<Run, Earlier>()
@@ -26,11 +31,14 @@ export class RetriedList {
   private readonly fewer = new Set<Branch>()
   /** Names under which items have succeeded before. */
   private readonly formerNames = new Map<Branch, string | undefined>()
+  /** Names that items have had among others with the same JSON. */
+  private readonly formerPlaces = new Map<Branch, string | undefined>()
 
   private constructor(run: Run) {
     const [{ seq }, known] = [run.keys, ofRuns.get(run)]
     this.run = run
-    this.earlier = known?.seq === seq ? known : { seq, equals: new Map(), rows: new Map() }
+    this.earlier =
+      known?.seq === seq ? known : { seq, equals: new Map(), rows: new Map(), alike: new Map(), used: new Set() }
   }
 
   /** `undefined` if the items come one by one. */
@@ -49,6 +57,9 @@ export class RetriedList {
           branch,
           "it has succeeded with the same `id` and other content, and a new key would repeat its work"
         )
+      const place = this.formerPlaces.get(branch) ?? name
+      if (place !== name && (this.earlier.used.has(place) || this.earlier.used.has(name)))
+        this.refuse(branch, "other items have the same JSON, and its place among them has changed")
       this.keyed.add(branch)
     }
   }
@@ -61,12 +72,14 @@ export class RetriedList {
 
   /** Reads the whole list before its first item begins; `undefined` if there is nothing to compare it with. */
   whole(branches: Branches | Streamed): Branches | undefined {
-    const { equals, rows } = this.earlier
-    if (equals.size + rows.size === 0) return undefined
+    const { alike, equals, rows } = this.earlier
+    if (alike.size + equals.size + rows.size === 0) return undefined
     const all = branches.rest()
     for (const [name, group] of equals.size === 0 ? [] : this.groups(nameOf))
       if (group.length < (equals.get(name) ?? 0)) for (const branch of group) this.fewer.add(branch)
     for (const [id, branch] of this.rows) this.formerNames.set(branch, rows.get(id))
+    for (const [identity, branch] of alike.size === 0 ? [] : this.distinct)
+      this.formerPlaces.set(branch, alike.get(identity))
     return new Listed(all.length, (index) => all[index]!)
   }
 
@@ -83,12 +96,34 @@ export class RetriedList {
         if (group.length > 1 && group.some((branch) => keyed.has(branch))) earlier.equals.set(name, group.length)
       for (const [id, branch] of this.rows)
         if (keyed.has(branch) && succeeded.has(branch.index)) earlier.rows.set(id, branch.named.name)
+      this.noteAlike()
     })
+  }
+
+  private noteAlike(): void {
+    const { distinct, earlier, keyed } = this
+    const names = distinct.map(([, { named }]) => named.name)
+    const shared = new Set(names.filter((name) => name !== withoutNumber(name)).map(withoutNumber))
+    for (const [identity, branch] of distinct) {
+      const { name } = branch.named
+      if (!shared.has(withoutNumber(name))) continue
+      if (keyed.has(branch)) earlier.used.add(name)
+      if (keyed.has(branch) || !earlier.alike.has(identity)) earlier.alike.set(identity, name)
+    }
+  }
+
+  /** Objects without a name whose content no other item has, by their identity. */
+  private get distinct(): ReadonlyArray<readonly [unknown, Branch]> {
+    return this.uniqueBy((label) => (namingOf(label) === "content" ? identityOf(label.item) : undefined))
   }
 
   /** Objects without a name whose `id` no other item has. */
   private get rows(): ReadonlyArray<readonly [unknown, Branch]> {
-    return [...this.groups(idOf)].flatMap(([id, group]) =>
+    return this.uniqueBy(idOf)
+  }
+
+  private uniqueBy(by: (label: Label) => unknown): ReadonlyArray<readonly [unknown, Branch]> {
+    return [...this.groups(by)].flatMap(([id, group]) =>
       Predicate.isNotNullish(id) && group.length === 1 ? [[id, group[0]!] as const] : []
     )
   }

@@ -209,16 +209,12 @@ export const itemsFrom = (
   branchOf: BranchOf
 ): Branches | Streamed => {
   if (!Array.isArray(given) && Stream.isStream(given)) return new Streamed(endingCall(given, call), branchOf)
+  // The pager of an SDK is a Promise of its first page, too.
+  if (!Array.isArray(given) && isAsyncIterable(given)) return new Streamed(endingCall(opened(given), call), branchOf)
   if (typeof given === "object" && given !== null && !Effect.isEffect(given) && !Predicate.isPromiseLike(given)) {
     if (Array.isArray(given) || given instanceof Set || given instanceof Map) {
       const items = Array.from<unknown>(given)
       return new Listed(items.length, (index) => branchOf(items[index], index))
-    }
-    if (isAsyncIterable(given)) {
-      return new Streamed(
-        endingCall(Stream.catch(Stream.fromAsyncIterable(given, failureOf), Stream.fromEffect), call),
-        branchOf
-      )
     }
     if (Predicate.isIterable(given)) return new Iterated(given, branchOf)
   }
@@ -226,6 +222,15 @@ export const itemsFrom = (
 }
 
 type Items = Stream.Stream<unknown, unknown, unknown>
+
+/** Takes the iterator at once. `readline` drops the lines that come before that, such as while a journal writes. */
+const opened = (given: AsyncIterable<unknown>): Items => {
+  const iterator = given[Symbol.asyncIterator]()
+  return Stream.catch(
+    Stream.fromAsyncIterable({ [Symbol.asyncIterator]: () => iterator }, failureOf),
+    Stream.fromEffect
+  )
+}
 
 /** Aborts the call of `items` if its source is closed before its end. An operation that has failed and was not awaited fails the source. */
 const endingCall = (items: Items, call: Source["call"]): Items => {

@@ -1,0 +1,65 @@
+/** Sources and items as other libraries make them. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { createInterface } from "node:readline"
+import { PassThrough } from "node:stream"
+import { Effect, Layer, Redacted } from "effect"
+import { Join } from "sluice"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { expect, it, onTestFinished } from "vitest"
+import { done, Job, play } from "../../support/job.ts"
+
+it("reads a pager that is also the Promise of its first page", async () => {
+  const list = () =>
+    Object.assign(Promise.resolve([1]), {
+      async *[Symbol.asyncIterator]() {
+        yield* [1, 2]
+      }
+    })
+  const Work = Job.forEach("Work", list, ({ item }) => item * 2).join(Join.all, done)
+  expect(await play(Job.implement({ Work }).run(0))).toEqual({ result: [2, 4], warnings: [] })
+})
+
+it("has the lines that come while the deadline of the join is written", async () => {
+  const input = new PassThrough()
+  const lines = () => {
+    const reader = createInterface({ input })
+    queueMicrotask(() => input.end("a\nb\n"))
+    return reader
+  }
+  const Work = Job.forEach("Work", lines, ({ item }) => item).join(
+    Join.allSettled({ within: "1 hour" }),
+    ({ results, to }) => to.Done(results.successes.map(({ value }) => value))
+  )
+  const folder = mkdtempSync(join(tmpdir(), "sluice-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const live = Layer.provide(
+    Durable.layer(Job.implement({ Work })),
+    SqliteJournal.layer({ filename: join(folder, "runs.db") })
+  )
+  expect((await play(Effect.provide(Job.run(0), live))).result).toEqual(["a", "b"])
+})
+
+it.each([
+  ["abc", "abc"],
+  ["cab", "ab"],
+  ["c", "ab"]
+])("gives no item the key of another with the same JSON: the retry has '%s'", async (again, paid) => {
+  const bank = new Map<string, string>()
+  const Work = Job.forEach(
+    "Work",
+    ({ attempt }) => Array.from(attempt === 1 ? "abc" : again, (iban) => ({ iban: Redacted.make(iban) })),
+    async ({ attempt, item, run }) => {
+      const iban = Redacted.value(item.iban)
+      if (attempt === 1 && iban === "c") throw new Error("busy")
+      if (!bank.has(run.idempotencyKey)) bank.set(run.idempotencyKey, iban)
+    }
+  )
+    .join(Join.all, done)
+    .retry({ times: 2 })
+  const played = play(Job.implement({ Work }).run(0))
+  await (again === paid ? played : expect(played).rejects.toThrow("other items have the same JSON"))
+  expect([...bank.values()].join("")).toBe(paid)
+})
