@@ -18,6 +18,9 @@ export interface Finding {
 export const describeFinding = ({ law, life, seed }: Finding): string =>
   `seed ${seed}: ${law}\n  npm run simulate -- --life '${JSON.stringify(life)}'`
 
+/** Lines of traces after which a life stays as large as it is. One that never rests would take up the whole search. */
+const mostLinesToShrink = 30_000
+
 export class Search {
   readonly findings: Array<Finding> = []
   /** The journal of each life. */
@@ -42,7 +45,13 @@ export class Search {
     if (blocked !== undefined) this.blocked.push(blocked)
     if (violation === undefined) return undefined
     const { law } = violation
-    const fails = async (smaller: Life) => (await play(smaller, this.storages)).violation?.law === law
+    let lines = 0
+    const fails = async (smaller: Life) => {
+      if (lines > mostLinesToShrink) return false
+      const { trace, violation } = await play(smaller, this.storages)
+      lines += trace.length
+      return violation?.law === law
+    }
     // To shrink takes about a hundred lives. A life with all features of a known signature is counted there without that.
     const small = this.known(law, life) ? life : await shrink(life, fails, this.choices.without)
     const known = this.known(law, small)
