@@ -59,6 +59,7 @@ it.each([
   )
     .join(Join.all, done)
     .retry({ times: 2 })
+    .catch(({ to }) => to.Done("hidden"))
   const played = play(Job.implement({ Work }).run(0))
   await (again === paid ? played : expect(played).rejects.toThrow("other items have the same JSON"))
   expect([...bank.values()].join("")).toBe(paid)

@@ -1,6 +1,7 @@
 /** The list of a forEach that a run in memory retries. It refuses a key that would swallow or repeat the work of an earlier attempt. */
 import { Predicate, Result } from "effect"
 import { identityOf } from "../../base/sameValue.ts"
+import { KeyRefused } from "../call/Awaiting.ts"
 import { namingOf, withoutNumber } from "../keys/itemNames.ts"
 import type { Label, Run } from "../model.ts"
 import { type Branch, type Branches, Listed, type Streamed } from "./items.ts"
@@ -65,7 +66,7 @@ export class RetriedList {
   }
 
   private refuse({ index }: Branch, reason: string): never {
-    throw new Error(
+    throw new KeyRefused(
       `Item ${index} of state '${this.run.state}' in workflow '${this.run.workflow}' gets no idempotency key: ${reason}. Give the items unique names, such as \`{ name: ({ item }) => item.id }\``
     )
   }
