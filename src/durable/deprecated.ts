@@ -9,7 +9,7 @@ import type { HasGraph } from "../core/graph/Graph.ts"
 import type { AnyDefinition, ExitName, ServiceOf } from "../core/types/Table.ts"
 import type * as Runs from "./client/DurableRun.ts"
 import * as operations from "./client/operations.ts"
-import { using } from "./client/service.ts"
+import { usingRun } from "./client/service.ts"
 import type { RunNotReady, VisitNotFound } from "./journal/durableErrors.ts"
 import type * as Contract from "./journal/Journal.ts"
 import type * as Versions from "./versions/Migration.ts"
@@ -24,7 +24,7 @@ export const terminate = <D extends AnyDefinition>(
   definition: D & HasGraph,
   id: string
 ): Effect.Effect<void, JournalUnavailable | RunNotFound, ServiceOf<D>> =>
-  using(definition, (client) => operations.command(client, id, "terminate"))
+  usingRun(definition, id, (client, id) => operations.command(client, id, "terminate"))
 
 /**
  * Moves a run back to an earlier visit.
@@ -36,7 +36,7 @@ export const rewind = <D extends AnyDefinition>(
   id: string,
   options: { readonly to: number }
 ): Effect.Effect<void, JournalUnavailable | RunNotFound | RunNotReady | VisitNotFound, ServiceOf<D>> =>
-  using(definition, (client) => operations.rewind(client, id, options.to))
+  usingRun(definition, id, (client, id) => operations.rewind(client, id, options.to))
 
 /** @deprecated Write `import type { CompletedStep } from "sluice/types"`. */
 export type CompletedStep = Runs.CompletedStep

@@ -24,6 +24,7 @@ import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
 import { NotDurable } from "../journal/durableErrors.ts"
 import { whenAvailable } from "../journal/whenAvailable.ts"
 import type { Client } from "./Client.ts"
+import { isNumeric, withRunId } from "./numericIds.ts"
 import * as operations from "./operations.ts"
 import { refuseTransaction } from "./within.ts"
 
@@ -38,24 +39,31 @@ export interface DurableService extends Service {
 /** `inMemory` executes the same workflow in memory. A call that had begun there before a deploy stays there, with its steps. */
 export const makeService = (client: Client, inMemory?: Service): DurableService => {
   const former = inMemory?.[CalleeKey]
+  /** These methods have no error for an unavailable journal. */
+  const withId = <Id extends string | undefined>(id: Id, use: (id: Id | string) => AnyEffect): AnyEffect =>
+    isNumeric(id) ? Effect.flatMap(Effect.orDie(withRunId(client, id, Effect.succeed)), use) : use(id)
   const service = {
     [ClientKey]: client,
     run: (input: unknown, { from, ...options }: RunOptions & From = {}) =>
       Effect.suspend(() => {
         refuseTransaction("`run`", options)
-        return client.run(...startingPoint(client.graph, input, { from }), input, options)
+        return withId(options.id, (id) =>
+          client.run(...startingPoint(client.graph, input, { from }), input, { ...options, id })
+        )
       }),
     fork: (input: unknown, { from, ...options }: RunOptions & From = {}) =>
       Effect.suspend(() => {
         refuseTransaction("`fork`", options)
-        return fork(client, ...startingPoint(client.graph, input, { from }), input, options)
+        return withId(options.id, (id) =>
+          fork(client, ...startingPoint(client.graph, input, { from }), input, { ...options, id })
+        )
       }),
     signal: (id: string, name: string, payload?: unknown, options?: SendOptions) =>
       Effect.suspend((): AnyEffect => {
         refuseTransaction("the `signal` of a definition", options)
         return options?.id === undefined
-          ? signal(client, id, name, payload)
-          : client.signal(id, name, payload, options.id)
+          ? withId(id, (id) => signal(client, id, name, payload))
+          : withRunId(client, id, (id) => client.signal(id, name, payload, options.id))
       }),
     [CalleeKey]: {
       run: (input: unknown, options: CallOptions) =>
@@ -94,6 +102,14 @@ export const using = <D extends AnyDefinition, A, E>(
     if (client !== undefined) return use(client)
     throw new NotDurable({ workflow: graph.name })
   })
+
+/** The same for an operation on one run. `use` also gets its id as the journal has it. */
+export const usingRun = <D extends AnyDefinition, A, E>(
+  definition: D & { readonly graph: Graph },
+  id: string,
+  use: (client: Client, id: string) => Effect.Effect<A, E>
+): Effect.Effect<A, E | JournalUnavailable, ServiceOf<D>> =>
+  using<D, A, E | JournalUnavailable>(definition, (client) => withRunId(client, id, (id) => use(client, id)))
 
 /** Starts a run, and watches it until the scope of the caller closes. The run continues after that. */
 const fork = (

@@ -1,0 +1,56 @@
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { newRun } from "../journal/journal.ts"
+import { memoryJournal, sqliteJournal } from "../kinds.ts"
+import { postgresJournal, serverOfTests } from "../postgres.ts"
+
+const server = serverOfTests()
+
+class Order extends Workflow.define("Order")
+  .signal("Add")
+  .signal("Close")
+  .state("Count", Schema.Number, ["Count", "Done"])
+  .exit("Done", Schema.Number)
+  .start("Count") {}
+
+const order = Order.implement({
+  Count: Order.wait("Count", {
+    Add: ({ payload, to }) => to.Count(payload + 1),
+    Close: ({ payload, to }) => to.Done(payload)
+  })
+})
+
+const id: string = JSON.parse("42")
+const kinds = [
+  { name: "memory", kind: memoryJournal },
+  { name: "SQLite", kind: sqliteJournal }
+]
+
+const countsOnce = (journal: Durable.Journal, ids: ReadonlyArray<string>) =>
+  Effect.gen(function* () {
+    for (const id of ids) {
+      yield* Durable.start(Order, 0, { id })
+      yield* Order.fork(0, { id })
+      yield* Durable.signal(Order, id, { signal: "Add", id })
+    }
+    yield* Order.signal(id, "Close")
+    expect(yield* Durable.list(Order)).toHaveLength(1)
+    expect(yield* Durable.wait(Order, id)).toMatchObject({ payload: 1 })
+    expect(yield* Order.run(0, { id })).toMatchObject({ payload: 1 })
+  }).pipe(Effect.scoped, Effect.provide(Layer.provide(Durable.layer(order), Layer.succeed(Durable.Journal, journal))))
+
+it.live.each([...kinds, { name: "PostgreSQL", kind: postgresJournal(() => server().url) }])(
+  "a number and its text are one id in $name",
+  ({ kind }) => Effect.flatMap(Effect.flatten(kind), (journal) => countsOnce(journal, [id, "42"]))
+)
+
+it.live("a number finds what an earlier release has stored for it", () =>
+  Effect.gen(function* () {
+    const journal = yield* Effect.flatten(sqliteJournal)
+    yield* journal.create({ ...newRun(id), input: "0", place: "Count", payload: "0", deadline: undefined, wakeAt: 0 })
+    yield* journal.send({ workflow: "Order", id }, { kind: "signal", name: "Add", payload: "null", at: 0, id })
+    yield* countsOnce(journal, [id])
+  })
+)
