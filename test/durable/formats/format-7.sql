@@ -1136,7 +1136,8 @@ CREATE TABLE sluice.sluice_process (
     server timestamp with time zone NOT NULL,
     knows integer DEFAULT 1 NOT NULL,
     is_leased boolean DEFAULT false NOT NULL,
-    beaten timestamp with time zone DEFAULT now() NOT NULL
+    beaten timestamp with time zone DEFAULT now() NOT NULL,
+    missed timestamp with time zone
 )
 --
 ALTER TABLE sluice.sluice_process ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
@@ -1236,12 +1237,11 @@ ALTER TABLE sluice.sluice_todo ALTER COLUMN n ADD GENERATED ALWAYS AS IDENTITY (
 --
 INSERT INTO public.booked VALUES ('Put')
 --
-INSERT INTO public.sluice_once VALUES ('o-Put/kce9gbc2', 'o-Put/kce9gbc2/1', 'Last', '"Put"
-	', NULL, '{}')
+INSERT INTO public.sluice_once VALUES ('o-Put/tgv1incw', 'o-Put/tgv1incw/1', 'Last', '"Put"', NULL, '{"version of the result":1}')
 --
-INSERT INTO sluice.sluice_append VALUES (26, 'lines', 3, 1504, '2cf7ddc0-ae0d-416c-88ec-b90bf5c16992', '["two                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                         "]')
+INSERT INTO sluice.sluice_append VALUES (26, 'lines', 3, 1504, 'f0fa10d2-e64b-41f9-9e9d-44991313b003', '["two                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                         "]')
 --
-INSERT INTO sluice.sluice_append VALUES (26, 'lines', 5, 3007, 'a83a030c-6b50-4231-95d3-3be2d7a7bcc3', '["three.                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                      "]')
+INSERT INTO sluice.sluice_append VALUES (26, 'lines', 5, 3007, '92bce67e-3728-4d8d-a040-bf494b090f7a', '["three.                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                                      "]')
 --
 INSERT INTO sluice.sluice_batch VALUES (26, 0, 2, 1, '[]', '[[0,"Token","one"],[0,true]]')
 --
@@ -1253,53 +1253,59 @@ INSERT INTO sluice.sluice_cell VALUES (8, 'steps', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (9, 'steps', -1, '0')
 --
+INSERT INTO sluice.sluice_cell VALUES (8, 'steps', 0, '1')
+--
 INSERT INTO sluice.sluice_cell VALUES (10, 'steps', -1, '0')
+--
+INSERT INTO sluice.sluice_cell VALUES (9, 'steps', 0, '1')
+--
+INSERT INTO sluice.sluice_cell VALUES (8, '', 1, '{"keys/use/1/count":2,"keys/use/1/value.map":2664224924683980}')
 --
 INSERT INTO sluice.sluice_cell VALUES (11, 'steps', -1, '0')
 --
+INSERT INTO sluice.sluice_cell VALUES (10, 'steps', 0, '1')
+--
 INSERT INTO sluice.sluice_cell VALUES (12, 'steps', -1, '0')
+--
+INSERT INTO sluice.sluice_cell VALUES (11, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (13, 'steps', -1, '0')
 --
+INSERT INTO sluice.sluice_cell VALUES (12, 'steps', 0, '1')
+--
 INSERT INTO sluice.sluice_cell VALUES (14, 'steps', -1, '0')
+--
+INSERT INTO sluice.sluice_cell VALUES (13, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (15, 'steps', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (14, 'steps', 0, '1')
 --
+INSERT INTO sluice.sluice_cell VALUES (13, '', 1, '{"keys/use/1/count":2,"keys/use/1/value.Chad":3487363873875547}')
+--
 INSERT INTO sluice.sluice_cell VALUES (16, 'steps', -1, '0')
---
-INSERT INTO sluice.sluice_cell VALUES (8, 'steps', 0, '1')
---
-INSERT INTO sluice.sluice_cell VALUES (9, 'steps', 0, '1')
---
-INSERT INTO sluice.sluice_cell VALUES (10, 'steps', 0, '1')
---
-INSERT INTO sluice.sluice_cell VALUES (11, 'steps', 0, '1')
---
-INSERT INTO sluice.sluice_cell VALUES (12, 'steps', 0, '1')
---
-INSERT INTO sluice.sluice_cell VALUES (13, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (15, 'steps', 0, '1')
 --
 INSERT INTO sluice.sluice_cell VALUES (17, 'steps', -1, '0')
 --
+INSERT INTO sluice.sluice_cell VALUES (16, '', 0, '{"keys/recorded":0}')
+--
 INSERT INTO sluice.sluice_cell VALUES (16, 'steps', 0, '1')
---
-INSERT INTO sluice.sluice_cell VALUES (8, '', 1, '{"keys/use/1/count":2,"keys/use/1/value.map":2664224924683980}')
---
-INSERT INTO sluice.sluice_cell VALUES (13, '', 1, '{"keys/use/1/count":2,"keys/use/1/value.Chad":3487363873875547}')
 --
 INSERT INTO sluice.sluice_cell VALUES (15, '', 1, '{"keys/unused":1}')
 --
+INSERT INTO sluice.sluice_cell VALUES (17, '', 0, '{"keys/recorded":0}')
+--
 INSERT INTO sluice.sluice_cell VALUES (17, 'steps', 0, '1')
 --
-INSERT INTO sluice.sluice_cell VALUES (16, '', 1, '{"keys/unused":1}')
+INSERT INTO sluice.sluice_cell VALUES (16, '', 1, '{"keys/recorded":0,"keys/unused":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (20, 'asked', -1, '0')
+INSERT INTO sluice.sluice_cell VALUES (17, '', 1, '{"keys/recorded":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (20, 'reminded', -1, '0')
+INSERT INTO sluice.sluice_cell VALUES (21, 'asked', -1, '0')
+--
+INSERT INTO sluice.sluice_cell VALUES (21, 'reminded', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (22, 'asked', -1, '0')
 --
@@ -1317,9 +1323,9 @@ INSERT INTO sluice.sluice_cell VALUES (25, 'asked', -1, '0')
 --
 INSERT INTO sluice.sluice_cell VALUES (25, 'reminded', -1, '0')
 --
-INSERT INTO sluice.sluice_cell VALUES (20, '', 1, '{"store/first/asked":1,"store/last/asked":1}')
+INSERT INTO sluice.sluice_cell VALUES (21, '', 1, '{"store/first/asked":1,"store/last/asked":1}')
 --
-INSERT INTO sluice.sluice_cell VALUES (20, 'asked', 1, '5')
+INSERT INTO sluice.sluice_cell VALUES (21, 'asked', 1, '5')
 --
 INSERT INTO sluice.sluice_cell VALUES (22, '', 1, '{"store/first/asked":1,"store/last/asked":1}')
 --
@@ -1337,295 +1343,295 @@ INSERT INTO sluice.sluice_cell VALUES (26, 'moving signals', 2, '{"seq":2,"signa
 --
 INSERT INTO sluice.sluice_cell VALUES (26, 'moving signals', 4, '{"seq":4,"signals":[{"n":8}]}')
 --
-INSERT INTO sluice.sluice_cell VALUES (20, 'event Progress', 1, '50')
+INSERT INTO sluice.sluice_cell VALUES (21, 'event Progress', 1, '50')
 --
 INSERT INTO sluice.sluice_cell VALUES (24, 'reminded', 1, '1')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 1, 'mail-1', 'signal', 'Approval', '{"by":"Ada"}', 1798380618709, false, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (1, 1, 'mail-1', 'signal', 'Approval', '{"by":"Ada"}', 1798389878444, false, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 12, 'mail-1', 'ask', 'Question', '"when?"', 1798380619304, true, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (2, 12, 'mail-1', 'ask', 'Question', '"when?"', 1798389879450, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 20, 'ask-1', 'ask', 'Ask', '5', 1798380620169, true, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (3, 21, 'ask-1', 'ask', 'Ask', '5', 1798389880404, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 22, 'ask-1', 'ask', 'Ask', '7', 1798380620210, true, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (4, 22, 'ask-1', 'ask', 'Ask', '7', 1798389880487, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 23, 'sluice-made:4189d002-d718-4675-94dd-b345abc6a300', 'signal', 'Signed', '"Ada"', 1798380620249, true, NULL, NULL)
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (5, 23, 'sluice-made:845aa9ad-664e-451f-a1bd-d699963f219c', 'signal', 'Signed', '"Ada"', 1798389880537, true, NULL, NULL)
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (9, 26, 'again.', 'signal', 'Say', '"again."', 1798380620286, false, '{"workflow":"Chat","version":1,"id":"c","origin":"c/83k69ayw","input":"null","tags":{},"priority":3,"cells":{"lines":"[]"},"place":"Listen","payload":"null","started_at":1798380620286,"status":"running","since":1798380620286,"wake_at":1798380620286}', 'TapqtbX/GsgM8w0H45/IPItcgb1eUl+lNVtxs1x3LYg=')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (9, 26, 'again.', 'signal', 'Say', '"again."', 1798389880611, false, '{"workflow":"Chat","version":1,"id":"c","origin":"c/2skv0odb","input":"null","tags":{},"priority":3,"cells":{"lines":"[]"},"place":"Listen","payload":"null","started_at":1798389880611,"status":"running","since":1798389880611,"wake_at":1798389880611}', 'TapqtbX/GsgM8w0H45/IPItcgb1eUl+lNVtxs1x3LYg=')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (6, 26, 'one', 'signal', 'Say', '"one"', 1798380620254, true, NULL, 'TppRuHfixwdPnwFjvT7fpLx6BitsGmA4t7B6goIHl50=')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (6, 26, 'one', 'signal', 'Say', '"one"', 1798389880543, true, NULL, 'TppRuHfixwdPnwFjvT7fpLx6BitsGmA4t7B6goIHl50=')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (7, 26, 'two', 'signal', 'Say', '"two"', 1798380620273, true, NULL, '23fgz+wp2jBWBM0z31dd8LrS0CaqawaVr5KZQldNwSM=')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (7, 26, 'two', 'signal', 'Say', '"two"', 1798389880564, true, NULL, '23fgz+wp2jBWBM0z31dd8LrS0CaqawaVr5KZQldNwSM=')
 --
-INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (8, 26, 'three.', 'signal', 'Say', '"three."', 1798380620280, true, NULL, 'RE79QIJ/IEg7455tuLHMFwBccL8OeMzuLocB5/Na9K8=')
+INSERT INTO sluice.sluice_message OVERRIDING SYSTEM VALUE VALUES (8, 26, 'three.', 'signal', 'Say', '"three."', 1798389880571, true, NULL, 'RE79QIJ/IEg7455tuLHMFwBccL8OeMzuLocB5/Na9K8=')
 --
-INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-27 14:10:18.135827+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (1, '2026-12-27 16:44:37.864671+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-27 14:10:18.135827+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (2, '2026-12-27 16:44:37.864671+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-27 14:10:18.135827+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (3, '2026-12-27 16:44:37.864671+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-27 14:10:18.135827+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (4, '2026-12-27 16:44:37.864671+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-27 14:10:18.135827+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (5, '2026-12-27 16:44:37.864671+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (6, '2026-12-27 14:10:18.135827+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (6, '2026-12-27 16:44:37.864671+00', 'sluice')
 --
-INSERT INTO sluice.sluice_migration VALUES (7, '2026-12-27 14:10:18.135827+00', 'sluice')
+INSERT INTO sluice.sluice_migration VALUES (7, '2026-12-27 16:44:37.864671+00', 'sluice')
 --
 INSERT INTO sluice.sluice_note VALUES ('oldest format that may write', '7')
 --
-INSERT INTO sluice.sluice_note VALUES ('added compensations of Trip', '{"all":[],"markedSince":-1}')
---
 INSERT INTO sluice.sluice_note VALUES ('added compensations of Ship', '{"all":[],"markedSince":-1}')
---
-INSERT INTO sluice.sluice_note VALUES ('added compensations of Order', '{"all":[],"markedSince":-1}')
---
-INSERT INTO sluice.sluice_note VALUES ('added compensations of Visa', '{"all":[],"markedSince":-1}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Trip', '{"Plan":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Pay\",\"Decline\",\"Fail\"],\"unfinished\":false}]}","Pack":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Retry":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Later":"{\"kind\":\"task\",\"policies\":[]}","Poll":"{\"kind\":\"poll\",\"failures\":0,\"policies\":[{\"kind\":\"catch\"}]}","Ask":"{\"kind\":\"wait\",\"signals\":[\"Question\"],\"policies\":[]}","Visas":"{\"kind\":\"forEach\",\"callee\":\"Visa\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":false,\"policies\":[]}","Pay":"{\"kind\":\"task\",\"policies\":[]}","Decline":"{\"kind\":\"task\",\"policies\":[]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Arrive":"{\"kind\":\"task\",\"policies\":[]}"}')
 --
 INSERT INTO sluice.sluice_note VALUES ('added compensations of Chat', '{"all":[],"markedSince":-1}')
 --
 INSERT INTO sluice.sluice_note VALUES ('added compensations of Approval', '{"all":[],"markedSince":-1}')
 --
+INSERT INTO sluice.sluice_note VALUES ('added compensations of Order', '{"all":[],"markedSince":-1}')
+--
+INSERT INTO sluice.sluice_note VALUES ('added compensations of Trip', '{"all":[],"markedSince":-1}')
+--
 INSERT INTO sluice.sluice_note VALUES ('handlers of Ship', '{"Pick":"{\"kind\":\"wait\",\"signals\":[\"Picked\"],\"policies\":[]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Order', '{"Choose":"{\"kind\":\"task\",\"policies\":[]}","Charge":"{\"kind\":\"task\",\"policies\":[]}","Approve":"{\"kind\":\"wait\",\"signals\":[\"Approval\"],\"policies\":[{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}},{\"kind\":\"catch\"}]}","Call":"{\"kind\":\"call\",\"callee\":\"Ship\",\"policies\":[]}","Book":"{\"kind\":\"split\",\"branches\":[\"flight\",\"hotel\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[\"flight\"],\"policies\":[]}","Sleep":"{\"kind\":\"wait\",\"signals\":[],\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1728000000},\"policies\":[]}","Put":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Last":"{\"kind\":\"task\",\"policies\":[]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Visa', '{"Apply":"{\"kind\":\"task\",\"policies\":[]}"}')
---
-INSERT INTO sluice.sluice_note VALUES ('handlers of Approval', '{"Plan":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Work":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Try":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000}},{\"kind\":\"catch\"}],\"hears\":[\"Ask\"]}","Sign":"{\"kind\":\"forEach\",\"signals\":[\"Signed\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[],\"hears\":[\"Signed\",\"Ask\"]}","Late":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1000}}],\"hears\":[\"Ask\"]}","Queue":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Check":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}"}')
 --
 INSERT INTO sluice.sluice_note VALUES ('handlers of Chat', '{"Listen":"{\"kind\":\"wait\",\"signals\":[\"Say\"],\"policies\":[]}","Answer":"{\"kind\":\"task\",\"policies\":[]}","Closing":"{\"kind\":\"wait\",\"signals\":[\"Close\"],\"policies\":[]}"}')
 --
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Order', '{"name":"Order","version":1,"start":"Choose","places":{"Choose":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"how":{"type":"string"},"customer":{"type":"string"}},"required":["customer","how"],"additionalProperties":true}},"targets":["Approve","Book","Call","Charge","Put","Sleep"],"redacted":false},"Charge":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Approve":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge","Done"],"redacted":false},"Call":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Book":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false,"kept":{"flight":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Sleep":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge"],"redacted":false},"Put":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Last"],"redacted":false},"Last":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Approval":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"}},"required":["by"],"additionalProperties":true}},"redacted":false}},"cells":{},"tags":{"customer":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
+INSERT INTO sluice.sluice_note VALUES ('handlers of Approval', '{"Plan":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Work":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Try":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"},{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":864000000}},{\"kind\":\"catch\"}],\"hears\":[\"Ask\"]}","Sign":"{\"kind\":\"forEach\",\"signals\":[\"Signed\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[],\"hears\":[\"Signed\",\"Ask\"]}","Late":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"after\",\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1000}}],\"hears\":[\"Ask\"]}","Queue":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}","Check":"{\"kind\":\"task\",\"policies\":[],\"hears\":[\"Ask\"]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Order', '{"Choose":"{\"kind\":\"task\",\"policies\":[]}","Charge":"{\"kind\":\"task\",\"policies\":[]}","Approve":"{\"kind\":\"wait\",\"signals\":[\"Approval\"],\"policies\":[{\"kind\":\"timeout\",\"duration\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":2592000000}},{\"kind\":\"catch\"}]}","Call":"{\"kind\":\"call\",\"callee\":\"Ship\",\"policies\":[]}","Book":"{\"kind\":\"split\",\"branches\":[\"flight\",\"hotel\"],\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":[],\"journaled\":[\"flight\"],\"policies\":[]}","Sleep":"{\"kind\":\"wait\",\"signals\":[],\"limit\":{\"_id\":\"Duration\",\"_tag\":\"Millis\",\"millis\":1728000000},\"policies\":[]}","Put":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"catch\",\"tags\":[\"SqlError\"]}]}","Last":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Trip', '{"Plan":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"compensate\",\"targets\":[\"Pay\",\"Decline\",\"Fail\"],\"unfinished\":false}]}","Pack":"{\"kind\":\"forEach\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":true,\"policies\":[]}","Retry":"{\"kind\":\"task\",\"policies\":[{\"kind\":\"retry\"}]}","Later":"{\"kind\":\"task\",\"policies\":[]}","Poll":"{\"kind\":\"poll\",\"failures\":0,\"policies\":[{\"kind\":\"catch\"}]}","Ask":"{\"kind\":\"wait\",\"signals\":[\"Question\"],\"policies\":[]}","Visas":"{\"kind\":\"forEach\",\"callee\":\"Visa\",\"concurrency\":\"unbounded\",\"strategy\":{\"_tag\":\"all\"},\"compensated\":false,\"journaled\":false,\"policies\":[]}","Pay":"{\"kind\":\"task\",\"policies\":[]}","Decline":"{\"kind\":\"task\",\"policies\":[]}","Fail":"{\"kind\":\"task\",\"policies\":[]}","Arrive":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('added compensations of Visa', '{"all":[],"markedSince":-1}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Approval', '{"name":"Approval","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Work","Try","Sign","Late","Queue"]},"team":{"type":"string"}},"required":["team","way"],"additionalProperties":true}},"targets":["Late","Queue","Sign","Try","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Try":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Sign":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":"Signed"}}},"Late":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Queue":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Check":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Approved"],"redacted":false},"Approved":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"},"asked":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991},"reminded":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["asked","by","reminded"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Ask":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false,"reply":{"redacted":false}},"Signed":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}},"cells":{"asked":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false},"reminded":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Progress":{"redacted":false}},"tags":{"team":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('handlers of Visa', '{"Apply":"{\"kind\":\"task\",\"policies\":[]}"}')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Chat', '{"name":"Chat","version":1,"start":"Listen","places":{"Listen":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Answer"],"redacted":false},"Answer":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Closing","Listen"],"redacted":false},"Closing":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Say":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false},"Close":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{"lines":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"string"}}},"redacted":false}},"streamed":{"Token":{"redacted":false}},"tags":{},"failure":null}')
 --
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Ship', '{"name":"Ship","version":1,"start":"Pick","places":{"Pick":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Shipped"],"redacted":false},"Shipped":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Picked":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{},"tags":{},"failure":null}')
 --
 INSERT INTO sluice.sluice_note VALUES ('version 1 of Trip', '{"name":"Trip","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive","Ask","Decline","Fail","Later","Pack","Pay","Poll","Retry","Visas"],"redacted":false},"Pack":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Retry":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Later":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Poll":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Ask":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Visas":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Pay":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Decline":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Fail":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Arrive"],"redacted":false},"Arrive":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Home"],"redacted":false},"Home":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"with":{"type":"string"},"steps":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"required":["steps","with"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Question":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false,"reply":{"redacted":false}}},"cells":{"steps":{"schema":{"definitions":{},"schema":{"anyOf":[{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]}},"redacted":false}},"tags":{},"failure":{"definitions":{"CompensationFailedEncoded":{"type":"object","properties":{"_tag":{"type":"string","enum":["CompensationFailed"]},"workflow":{"type":"string"},"runId":{"type":"string"},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}},"exit":{"type":"string"},"failures":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{},"cause":{"type":"array","items":{"anyOf":[{"type":"object","properties":{"_tag":{"type":"string","enum":["Fail"]},"error":{}},"required":["_tag","error"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Die"]},"defect":{}},"required":["_tag","defect"],"additionalProperties":true},{"type":"object","properties":{"_tag":{"type":"string","enum":["Interrupt"]},"fiberId":{"anyOf":[{"type":"number"},{"type":"null"}]}},"required":["_tag","fiberId"],"additionalProperties":true}]}}},"required":["cause","payload","state","workflow"],"additionalProperties":true}},"untried":{"type":"array","items":{"type":"object","properties":{"workflow":{"type":"string"},"state":{"type":"string"},"target":{"type":"string"},"branch":{"anyOf":[{"type":"string"},{"type":"number"},{"type":"string","enum":["Infinity","-Infinity","NaN"]}]},"unfinished":{"type":"boolean","enum":[true]},"payload":{}},"required":["payload","state","workflow"],"additionalProperties":true}}},"required":["_tag","cause","failures","runId","untried","workflow"],"additionalProperties":true}},"schema":{"anyOf":[{"type":"string"},{"$ref":"#/$defs/CompensationFailedEncoded"}]}}}')
 --
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Visa', '{"name":"Visa","version":1,"start":"Apply","places":{"Apply":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Granted"],"redacted":false},"Granted":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":null}')
---
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Approval', '{"name":"Approval","version":1,"start":"Plan","places":{"Plan":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"way":{"type":"string","enum":["Work","Try","Sign","Late","Queue"]},"team":{"type":"string"}},"required":["team","way"],"additionalProperties":true}},"targets":["Late","Queue","Sign","Try","Work"],"redacted":false},"Work":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Try":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Sign":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false,"kept":{"":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":"Signed"}}},"Late":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Queue":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Check"],"redacted":false},"Check":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Approved"],"redacted":false},"Approved":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"},"asked":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991},"reminded":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"required":["asked","by","reminded"],"additionalProperties":true}},"targets":[],"redacted":false}},"signals":{"Ask":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false,"reply":{"redacted":false}},"Signed":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false}},"cells":{"asked":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false},"reminded":{"schema":{"definitions":{},"schema":{"type":"integer","minimum":-9007199254740991,"maximum":9007199254740991}},"redacted":false}},"events":{"Progress":{"redacted":false}},"tags":{"team":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
---
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Trip', '1048576')
---
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Ship', '1048576')
---
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Order', '1048576')
---
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Visa', '1048576')
---
-INSERT INTO sluice.sluice_note VALUES ('payload limit of Chat', '1048576')
---
-INSERT INTO sluice.sluice_note VALUES ('limits of Approval', '{"tags":["team"],"concurrency":4}')
---
-INSERT INTO sluice.sluice_note VALUES ('version 1 of Chat', '{"name":"Chat","version":1,"start":"Listen","places":{"Listen":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Answer"],"redacted":false},"Answer":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Closing","Listen"],"redacted":false},"Closing":{"schema":{"definitions":{},"schema":{"type":"null"}},"targets":["Closed"],"redacted":false},"Closed":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Say":{"schema":{"definitions":{},"schema":{"type":"string"}},"redacted":false},"Close":{"schema":{"definitions":{},"schema":{"type":"null"}},"redacted":false}},"cells":{"lines":{"schema":{"definitions":{},"schema":{"type":"array","items":{"type":"string"}}},"redacted":false}},"streamed":{"Token":{"redacted":false}},"tags":{},"failure":null}')
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Order', '{"name":"Order","version":1,"start":"Choose","places":{"Choose":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"how":{"type":"string"},"customer":{"type":"string"}},"required":["customer","how"],"additionalProperties":true}},"targets":["Approve","Book","Call","Charge","Put","Sleep"],"redacted":false},"Charge":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Approve":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge","Done"],"redacted":false},"Call":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Book":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false,"kept":{"flight":{"schema":{"definitions":{},"schema":{"type":"string"}},"signal":null}}},"Sleep":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Charge"],"redacted":false},"Put":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Last"],"redacted":false},"Last":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Done"],"redacted":false},"Done":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{"Approval":{"schema":{"definitions":{},"schema":{"type":"object","properties":{"by":{"type":"string"}},"required":["by"],"additionalProperties":true}},"redacted":false}},"cells":{},"tags":{"customer":{"schema":{"definitions":{},"schema":{"type":"string"}}}},"failure":null}')
 --
 INSERT INTO sluice.sluice_note VALUES ('payload limit of Approval', '1048576')
 --
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Chat', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Trip', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Order', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Ship', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('version 1 of Visa', '{"name":"Visa","version":1,"start":"Apply","places":{"Apply":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":["Granted"],"redacted":false},"Granted":{"schema":{"definitions":{},"schema":{"type":"string"}},"targets":[],"redacted":false}},"signals":{},"cells":{},"tags":{},"failure":null}')
+--
+INSERT INTO sluice.sluice_note VALUES ('payload limit of Visa', '1048576')
+--
+INSERT INTO sluice.sluice_note VALUES ('limits of Approval', '{"tags":["team"],"concurrency":4}')
+--
 INSERT INTO sluice.sluice_note VALUES ('limits of Order', '{"tags":["customer"],"concurrency":1}')
+--
+INSERT INTO sluice.sluice_note VALUES ('queues of Approval', 'present')
 --
 INSERT INTO sluice.sluice_note VALUES ('queues of Order', 'present')
 --
-INSERT INTO sluice.sluice_note VALUES ('queues of Approval', 'present')
+INSERT INTO sluice.sluice_part VALUES (8, 1, 0, 'Pack', 'item', 'map', '{"index":0,"item":"map","value":"\"map\""}', false, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (14, 0, 0, 'Plan', 'target', 'Pay', '"Pay"', true, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (15, 0, 0, 'Plan', 'target', 'Decline', '"Decline"', true, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (8, 1, 0, 'Pack', 'item', 'map', '{"index":0,"item":"map","value":"\"map\""}', false, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (13, 1, 0, 'Visas', 'run', 't-Visas/a0k1u7z6/1/1.Chad', '"Visa"', true, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (13, 1, -1, 'Visas', 'called', 't-Visas/a0k1u7z6/1/1.Chad', '{"index":0,"item":"Chad"}', false, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Visas', 'run', 't-Visas/a0k1u7z6/1/1.Mali', '"Visa"', true, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (13, 1, -2, 'Visas', 'called', 't-Visas/a0k1u7z6/1/1.Mali', '{"index":1,"item":"Mali"}', false, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (15, 1, 0, 'Decline', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"declined\"}]","lives":{}}', false, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (12, 2139095040, 2, 'Ask', 'reply', '2', '"when? is unknown"', false, '1')
---
-INSERT INTO sluice.sluice_part VALUES (16, 1, 0, 'Fail', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"no money\"}]","lives":{}}', false, NULL)
---
-INSERT INTO sluice.sluice_part VALUES (3, 1, 0, 'Call', 'run', 'o-Call/vk5b04hl/1/1', '"Ship"', true, NULL)
+INSERT INTO sluice.sluice_part VALUES (3, 1, 0, 'Call', 'run', 'o-Call/by86pj04/1/1', '"Ship"', true, NULL)
 --
 INSERT INTO sluice.sluice_part VALUES (4, 1, 0, 'Book', 'branch', 'flight', '"LH 1"', false, NULL)
 --
-INSERT INTO sluice.sluice_part VALUES (20, 2139095040, 3, 'Work', 'reply', '3', '5', false, '1')
+INSERT INTO sluice.sluice_part VALUES (13, 1, 0, 'Visas', 'run', 't-Visas/4vimw6rh/1/1.Chad', '"Visa"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (13, 1, -1, 'Visas', 'called', 't-Visas/4vimw6rh/1/1.Chad', '{"index":0,"item":"Chad"}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (13, 1, 1, 'Visas', 'run', 't-Visas/4vimw6rh/1/1.Mali', '"Visa"', true, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (13, 1, -2, 'Visas', 'called', 't-Visas/4vimw6rh/1/1.Mali', '{"index":1,"item":"Mali"}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (15, 1, 0, 'Decline', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"declined\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (16, 1, 0, 'Fail', 'over', '', '{"parts":[],"from":0,"undone":{"0":[""]},"cause":"[{\"_tag\":\"Fail\",\"error\":\"no money\"}]","lives":{}}', false, NULL)
+--
+INSERT INTO sluice.sluice_part VALUES (12, 2139095040, 2, 'Ask', 'reply', '2', '"when? is unknown"', false, '1')
+--
+INSERT INTO sluice.sluice_part VALUES (21, 2139095040, 3, 'Work', 'reply', '3', '5', false, '1')
 --
 INSERT INTO sluice.sluice_part VALUES (22, 2139095040, 4, 'Try', 'reply', '4', '7', false, '1')
 --
 INSERT INTO sluice.sluice_part VALUES (23, 1, 0, 'Sign', 'item', 'Ada', '{"index":0,"item":"Ada","value":"\"Ada\""}', false, NULL)
 --
-INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (1, 43, 100, '2026-12-27 14:10:10.199993+00', 2, false, '2026-12-27 14:10:23.214004+00')
+INSERT INTO sluice.sluice_process OVERRIDING SYSTEM VALUE VALUES (1, 48, 100, '2026-12-27 16:44:24.588427+00', 2, false, '2026-12-27 16:44:43.652647+00', NULL)
 --
-INSERT INTO sluice.sluice_receipt VALUES (1, 66, 'b7e56262-8a32-4744-89e6-e9e9c0653895')
+INSERT INTO sluice.sluice_receipt VALUES (1, 78, '98d781b3-38f0-4489-94c4-2abd8317925b')
 --
-INSERT INTO sluice.sluice_receipt VALUES (1, 67, 'b7e56262-8a32-4744-89e6-e9e9c0653895')
+INSERT INTO sluice.sluice_receipt VALUES (1, 79, '98d781b3-38f0-4489-94c4-2abd8317925b')
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Trip', 't-Pay', 1, '"Pay"', 1798380618906, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798380618906, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 1', 't-Pay/pb7g2sg8', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Trip', 't-Pack', 1, '"Pack"', 1798389878521, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798389878521, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 3', 't-Pack/jyqmlh4i', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Trip', 't-Arrive', 1, '"Arrive"', 1798380619210, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'done', 1798380619421, NULL, '{}', NULL, NULL, NULL, 2, 'Home', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 26', 't-Arrive/wtdsli70', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Trip', 't-Retry', 1, '"Retry"', 1798389878636, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798389878960, 1800117878949, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800117878949},"tries":{"1":{"count":1,"since":1798389878949,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Retry', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 5', 't-Retry/u8tf1h8l', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (8, 'Trip', 't-Pack', 1, '"Pack"', 1798380618734, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798380618734, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 10', 't-Pack/a27ertvq', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Trip', 't-Later', 1, '"Later"', 1798389878776, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798389879070, 1800117879070, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800117879070},"tries":{}}', NULL, NULL, 2, 'Arrive', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 7', 't-Later/e9jnilax', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (9, 'Trip', 't-Retry', 1, '"Retry"', 1798380618759, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380619266, 1800108619263, '{}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800108619263},"tries":{"1":{"count":1,"since":1798380619262,"failed":0}},"layers":{"retry":1}}', NULL, NULL, 1, 'Retry', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 11', 't-Retry/pzavf9lm', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Order', 'o-Approve', 1, '{"how":"Approve","customer":"Approve"}', 1798389878301, NULL, NULL, NULL, '{"customer": "\"Approve\""}', '["\"Approve\""]', true, false, 3, NULL, 'waiting', 1798389879337, 1800981879336, '{Approval}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"1":1800981879336},"tries":{},"layers":{"timeout 2592000000":1}}', NULL, NULL, 1, 'Approve', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 28', 'o-Approve/pbjt2ljc', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (10, 'Trip', 't-Later', 1, '"Later"', 1798380618798, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380619267, 1800108619267, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{"-1":1800108619267},"tries":{}}', NULL, NULL, 2, 'Arrive', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 12', 't-Later/dxm3dreg', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Order', 'o-Sleep', 1, '{"how":"Sleep","customer":"Sleep"}', 1798389878334, NULL, NULL, NULL, '{"customer": "\"Sleep\""}', '["\"Sleep\""]', true, false, 3, NULL, 'waiting', 1798389879343, 1800117879343, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1800117879343},"tries":{},"durations":["wait"],"timers":[{"name":"wait","limit":"1728000000"}]}', NULL, NULL, 1, 'Sleep', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 29', 'o-Sleep/f6njqmcg', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Trip', 't-Poll', 1, '"Poll"', 1798380618865, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380619269, 1800108619269, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"-1":1800108619269},"tries":{"0":{"count":1,"since":1798380619269,"failed":0}}}', NULL, NULL, 1, 'Poll', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 13', 't-Poll/bo1hlz58', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Order', 'o-Charge', 1, '{"how":"Charge","customer":"Charge"}', 1798389878214, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', true, false, 3, NULL, 'running', 1798389879124, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 20', 'o-Charge/wqonalgx', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Trip', 't-Visas', 1, '"Visas"', 1798380618894, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798380618894, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 15', 't-Visas/a0k1u7z6', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Order', 'o-Book', 1, '{"how":"Book","customer":"Book"}', 1798389878327, NULL, NULL, NULL, '{"customer": "\"Book\""}', '["\"Book\""]', true, false, 3, NULL, 'running', 1798389879124, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 23', 'o-Book/7mch991b', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Trip', 't-Decline', 1, '"Decline"', 1798380618982, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798380619296, NULL, '{}', NULL, '[{"_tag":"Fail","error":"declined"}]', 1, 1, NULL, 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 16', 't-Decline/6jkld5fd', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Order', 'o-Put', 1, '{"how":"Put","customer":"Put"}', 1798389878353, NULL, NULL, NULL, '{"customer": "\"Put\""}', '["\"Put\""]', true, false, 3, NULL, 'running', 1798389879124, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 25', 'o-Put/tgv1incw', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (1, 'Order', 'o-Charge', 1, '{"how":"Charge","customer":"Charge"}', 1798380618562, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', true, false, 3, NULL, 'running', 1798380619330, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 28', 'o-Charge/04g0b3hn', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (13, 'Trip', 't-Visas', 1, '"Visas"', 1798389879088, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798389879088, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 26', 't-Visas/4vimw6rh', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Trip', 't-Ask', 1, '"Ask"', 1798380618884, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380619447, NULL, '{Question}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":2,"hasStayed":true}}', NULL, NULL, 1, 'Ask', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 27', 't-Ask/gqr08nf4', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Order', 'o-Call', 1, '{"how":"Call","customer":"Call"}', 1798389878314, NULL, NULL, NULL, '{"customer": "\"Call\""}', '["\"Call\""]', true, false, 3, NULL, 'waiting', 1798389879566, NULL, '{o-Call/by86pj04/1/1}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Call', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 35', 'o-Call/by86pj04', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (4, 'Order', 'o-Book', 1, '{"how":"Book","customer":"Book"}', 1798380618668, NULL, NULL, NULL, '{"customer": "\"Book\""}', '["\"Book\""]', true, false, 3, NULL, 'running', 1798380619330, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 31', 'o-Book/xhvctr9d', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (12, 'Trip', 't-Ask', 1, '"Ask"', 1798389879027, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798389879685, NULL, '{Question}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{},"hasRefused":true,"keyHolder":"signal","firstCall":{"life":1,"signal":2,"hasStayed":true}}', NULL, NULL, 1, 'Ask', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 37', 't-Ask/lslobjqg', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (6, 'Order', 'o-Put', 1, '{"how":"Put","customer":"Put"}', 1798380618692, NULL, NULL, NULL, '{"customer": "\"Put\""}', '["\"Put\""]', true, false, 3, NULL, 'running', 1798380619330, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 33', 'o-Put/kce9gbc2', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Approval', 'a-Try', 1, '{"way":"Try","team":"blue"}', 1798389879772, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798389880535, 1799253879920, '{Ask}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800117879949},"tries":{"1":{"count":1,"since":1798389879949,"failed":0}},"heard":{"since":1798389879920,"times":{"864000000":{"at":1799253879920,"calls":0}}},"durations":["864000000"],"timers":[{"limit":"864000000","name":"864000000"}],"layers":{"retry":1}}', NULL, NULL, 1, 'Try', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 52', 'a-Try/kyshi1xs', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (2, 'Order', 'o-Approve', 1, '{"how":"Approve","customer":"Approve"}', 1798380618657, NULL, NULL, NULL, '{"customer": "\"Approve\""}', '["\"Approve\""]', true, false, 3, NULL, 'waiting', 1798380619501, 1800972619500, '{Approval}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"1":1800972619500},"tries":{},"layers":{"timeout 2592000000":1}}', NULL, NULL, 1, 'Approve', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 34', 'o-Approve/c7iobtws', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Approval', 'a-Sign', 1, '{"way":"Sign","team":"blue"}', 1798389879801, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798389880613, NULL, '{Signed,Ask}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Sign', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 54', 'a-Sign/fxjqw8a1', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (5, 'Order', 'o-Sleep', 1, '{"how":"Sleep","customer":"Sleep"}', 1798380618683, NULL, NULL, NULL, '{"customer": "\"Sleep\""}', '["\"Sleep\""]', true, false, 3, NULL, 'waiting', 1798380619507, 1800108619507, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"0":1800108619507},"tries":{},"durations":["wait"],"timers":[{"name":"wait","limit":"1728000000"}]}', NULL, NULL, 1, 'Sleep', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 35', 'o-Sleep/ux7aoiul', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Order', 'o-second', 1, '{"how":"Charge","customer":"Charge"}', 1798389878375, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', false, false, 3, NULL, 'queued', 1798389879124, NULL, '{}', NULL, NULL, NULL, 0, 'Choose', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 15', 'o-second/5ao3x9i2', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (3, 'Order', 'o-Call', 1, '{"how":"Call","customer":"Call"}', 1798380618663, NULL, NULL, NULL, '{"customer": "\"Call\""}', '["\"Call\""]', true, false, 3, NULL, 'waiting', 1798380619587, NULL, '{o-Call/vk5b04hl/1/1}', '{"attempt":0,"begun":1,"parts":1,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Call', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 39', 'o-Call/vk5b04hl', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (11, 'Trip', 't-Poll', 1, '"Poll"', 1798389878897, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798389879136, 1800117879135, '{}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{"-1":1800117879135},"tries":{"0":{"count":1,"since":1798389879135,"failed":0}}}', NULL, NULL, 1, 'Poll', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 16', 't-Poll/duxzxg64', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Approval', 'a-Queue', 1, '{"way":"Queue","team":"blue"}', 1798380619651, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', false, false, 3, NULL, 'queued', 1798380619699, NULL, '{}', NULL, NULL, NULL, 0, 'Plan', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 46', 'a-Queue/cnp7v0om', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (14, 'Trip', 't-Pay', 1, '"Pay"', 1798389879152, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'running', 1798389879152, NULL, '{}', NULL, NULL, 1, 1, NULL, 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 19', 't-Pay/6k879l4u', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (22, 'Approval', 'a-Try', 1, '{"way":"Try","team":"blue"}', 1798380619569, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798380620245, 1799244619698, '{Ask}', '{"attempt":1,"begun":1,"parts":0,"over":{},"limits":{"-1":1800108619712},"tries":{"1":{"count":1,"since":1798380619712,"failed":0}},"heard":{"since":1798380619698,"times":{"864000000":{"at":1799244619698,"calls":0}}},"durations":["864000000"],"timers":[{"limit":"864000000","name":"864000000"}],"layers":{"retry":1}}', NULL, NULL, 1, 'Try', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 52', 'a-Try/ys1a8ar2', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (15, 'Trip', 't-Decline', 1, '"Decline"', 1798389879216, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'undoing', 1798389879422, NULL, '{}', NULL, '[{"_tag":"Fail","error":"declined"}]', 1, 1, NULL, 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 31', 't-Decline/e061hlnf', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (26, 'Chat', 'c', 1, 'null', 1798380620254, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380620358, NULL, '{Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 6, 'Closing', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 61', 'c/g9wihlan', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (25, 'Approval', 'a-Queue', 1, '{"way":"Queue","team":"blue"}', 1798389879902, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', false, false, 3, NULL, 'queued', 1798389879920, NULL, '{}', NULL, NULL, NULL, 0, 'Plan', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 45', 'a-Queue/70e0v2bo', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (7, 'Order', 'o-second', 1, '{"how":"Charge","customer":"Charge"}', 1798380618702, NULL, NULL, NULL, '{"customer": "\"Charge\""}', '["\"Charge\""]', false, false, 3, NULL, 'queued', 1798380619330, NULL, '{}', NULL, NULL, NULL, 0, 'Choose', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 24', 'o-second/aq2qnkpa', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (26, 'Chat', 'c', 1, 'null', 1798389880544, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'waiting', 1798389880803, NULL, '{Close}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 6, 'Closing', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 61', 'c/ep3i700z', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Visa', 't-Visas/a0k1u7z6/1/1.Chad', 1, '"Chad"', 1798380619429, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798380619429, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/a0k1u7z6/1/1.Chad', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Approval', 'a-Work', 1, '{"way":"Work","team":"blue"}', 1798389879759, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798389879787, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{}}', NULL, 1, 1, NULL, 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 62', 'a-Work/x0wvkx94', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Visa', 't-Visas/a0k1u7z6/1/1.Mali', 1, '"Mali"', 1798380619429, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798380619429, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/a0k1u7z6/1/1.Mali', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Approval', 'a-Late', 1, '{"way":"Late","team":"blue"}', 1798389879877, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798389879920, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"heard":{"since":1798389879968,"times":{"1000":{"at":1800117880989,"calls":1}}},"durations":["1000"],"timers":[{"name":"1000","limit":"1000"}]}', NULL, 1, 1, NULL, 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 64', 'a-Late/2wkhjg02', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Trip', 't-Fail', 1, '"Fail"', 1798380619141, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798380619518, NULL, '{}', NULL, '[{"_tag":"Fail","error":"no money"}]', NULL, 1, 'Fail', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 36', 't-Fail/gsryjafw', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (19, 'Visa', 't-Visas/4vimw6rh/1/1.Chad', 1, '"Chad"', 1798389879433, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798389879433, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/4vimw6rh/1/1.Chad', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (21, 'Ship', 'o-Call/vk5b04hl/1/1', 1, '"Call"', 1798380619538, NULL, NULL, 3, '{}', NULL, false, false, 3, NULL, 'waiting', 1798380619571, NULL, '{Picked}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 0, 'Pick', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 37', 'o-Call/vk5b04hl/1/1', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Visa', 't-Visas/4vimw6rh/1/1.Mali', 1, '"Mali"', 1798389879433, NULL, NULL, 13, '{}', NULL, false, false, 3, NULL, 'running', 1798389879433, NULL, '{}', NULL, NULL, 1, 0, NULL, 0, NULL, 't-Visas/4vimw6rh/1/1.Mali', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (23, 'Approval', 'a-Sign', 1, '{"way":"Sign","team":"blue"}', 1798380619597, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'waiting', 1798380620292, NULL, '{Signed,Ask}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 1, 'Sign', 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 54', 'a-Sign/w0r22qhq', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (18, 'Ship', 'o-Call/by86pj04/1/1', 1, '"Call"', 1798389879432, NULL, NULL, 3, '{}', NULL, false, false, 3, NULL, 'waiting', 1798389879540, NULL, '{Picked}', '{"attempt":0,"begun":1,"parts":0,"over":{},"limits":{},"tries":{}}', NULL, NULL, 0, 'Pick', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 34', 'o-Call/by86pj04/1/1', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (20, 'Approval', 'a-Work', 1, '{"way":"Work","team":"blue"}', 1798380619533, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798380619581, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{}}', NULL, 1, 1, NULL, 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 62', 'a-Work/90kbxx4y', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (17, 'Trip', 't-Arrive', 1, '"Arrive"', 1798389879364, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'done', 1798389879581, NULL, '{}', NULL, NULL, NULL, 2, 'Home', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 36', 't-Arrive/7qxraei2', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (24, 'Approval', 'a-Late', 1, '{"way":"Late","team":"blue"}', 1798380619624, NULL, NULL, NULL, '{"team": "\"blue\""}', '["\"blue\""]', true, false, 3, NULL, 'running', 1798380619699, NULL, '{}', '{"attempt":0,"begun":0,"parts":0,"limits":{},"tries":{},"heard":{"since":1798380619733,"times":{"1000":{"at":1800108620750,"calls":1}}},"durations":["1000"],"timers":[{"name":"1000","limit":"1000"}]}', NULL, 1, 1, NULL, 0, '89c93df6-5fa6-4e0b-bb6e-77dae8709819 64', 'a-Late/i0kdhme5', 2, false, NULL)
+INSERT INTO sluice.sluice_run OVERRIDING SYSTEM VALUE VALUES (16, 'Trip', 't-Fail', 1, '"Fail"', 1798389879292, NULL, NULL, NULL, '{}', NULL, false, false, 3, NULL, 'failed', 1798389879704, NULL, '{}', NULL, '[{"_tag":"Fail","error":"no money"}]', NULL, 1, 'Fail', 0, '3da6d8f5-e0cf-47f2-90dc-e5fb74dd7345 38', 't-Fail/ltv7k5jr', 2, false, NULL)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798380618562, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798389878214, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 0, 'Choose', '{"how":"Approve","customer":"Approve"}', 1798380618657, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 0, 'Choose', '{"how":"Approve","customer":"Approve"}', 1798389878301, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 0, 'Choose', '{"how":"Call","customer":"Call"}', 1798380618663, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 0, 'Choose', '{"how":"Call","customer":"Call"}', 1798389878314, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 0, 'Choose', '{"how":"Book","customer":"Book"}', 1798380618668, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 0, 'Choose', '{"how":"Book","customer":"Book"}', 1798389878327, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 0, 'Choose', '{"how":"Sleep","customer":"Sleep"}', 1798380618683, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 0, 'Choose', '{"how":"Sleep","customer":"Sleep"}', 1798389878334, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 0, 'Choose', '{"how":"Put","customer":"Put"}', 1798380618692, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 0, 'Choose', '{"how":"Put","customer":"Put"}', 1798389878353, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (7, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798380618702, 1)
+INSERT INTO sluice.sluice_step VALUES (7, 0, 'Choose', '{"how":"Charge","customer":"Charge"}', 1798389878375, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"Pack"', 1798380618734, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 0, 'Plan', '"Pack"', 1798389878521, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Retry"', 1798380618759, 1)
+INSERT INTO sluice.sluice_step VALUES (9, 0, 'Plan', '"Retry"', 1798389878636, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Later"', 1798380618798, 1)
+INSERT INTO sluice.sluice_step VALUES (8, 1, 'Pack', '"Pack"', 1798389878625, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Poll"', 1798380618865, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 0, 'Plan', '"Later"', 1798389878776, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Ask"', 1798380618884, 1)
+INSERT INTO sluice.sluice_step VALUES (9, 1, 'Retry', '"Retry"', 1798389878772, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Visas"', 1798380618894, 1)
+INSERT INTO sluice.sluice_step VALUES (11, 0, 'Plan', '"Poll"', 1798389878897, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 0, 'Plan', '"Pay"', 1798380618906, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 1, 'Later', '"Later"', 1798389878896, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Decline"', 1798380618982, 1)
+INSERT INTO sluice.sluice_step VALUES (12, 0, 'Plan', '"Ask"', 1798389879027, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (14, 1, 'Pay', '"Pay"', 1798380618974, 1)
+INSERT INTO sluice.sluice_step VALUES (11, 1, 'Poll', '"Poll"', 1798389879012, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (16, 0, 'Plan', '"Fail"', 1798380619141, 1)
+INSERT INTO sluice.sluice_step VALUES (10, 2, 'Arrive', '"Later"', 1798389879070, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (8, 1, 'Pack', '"Pack"', 1798380619117, 1)
+INSERT INTO sluice.sluice_step VALUES (13, 0, 'Plan', '"Visas"', 1798389879088, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (9, 1, 'Retry', '"Retry"', 1798380619118, 1)
+INSERT INTO sluice.sluice_step VALUES (12, 1, 'Ask', '"Ask"', 1798389879088, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 1, 'Later', '"Later"', 1798380619119, 1)
+INSERT INTO sluice.sluice_step VALUES (14, 0, 'Plan', '"Pay"', 1798389879152, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (11, 1, 'Poll', '"Poll"', 1798380619121, 1)
+INSERT INTO sluice.sluice_step VALUES (13, 1, 'Visas', '"Visas"', 1798389879148, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (12, 1, 'Ask', '"Ask"', 1798380619122, 1)
+INSERT INTO sluice.sluice_step VALUES (15, 0, 'Plan', '"Decline"', 1798389879216, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (13, 1, 'Visas', '"Visas"', 1798380619125, 1)
+INSERT INTO sluice.sluice_step VALUES (14, 1, 'Pay', '"Pay"', 1798389879209, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (15, 1, 'Decline', '"Decline"', 1798380619140, 1)
+INSERT INTO sluice.sluice_step VALUES (1, 1, 'Charge', '"Charge"', 1798389879242, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 0, 'Plan', '"Arrive"', 1798380619210, 1)
+INSERT INTO sluice.sluice_step VALUES (2, 1, 'Approve', '"Approve"', 1798389879255, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (16, 1, 'Fail', '"Fail"', 1798380619208, 1)
+INSERT INTO sluice.sluice_step VALUES (3, 1, 'Call', '"Call"', 1798389879256, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (10, 2, 'Arrive', '"Later"', 1798380619267, 1)
+INSERT INTO sluice.sluice_step VALUES (4, 1, 'Book', '"Book"', 1798389879256, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 1, 'Arrive', '"Arrive"', 1798380619303, 1)
+INSERT INTO sluice.sluice_step VALUES (5, 1, 'Sleep', '"Sleep"', 1798389879256, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (17, 2, 'Home', '{"with":"Arrive","steps":1}', 1798380619421, 1)
+INSERT INTO sluice.sluice_step VALUES (6, 1, 'Put', '"Put"', 1798389879257, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (18, 0, 'Apply', '"Chad"', 1798380619429, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 0, 'Plan', '"Fail"', 1798389879292, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (19, 0, 'Apply', '"Mali"', 1798380619429, 1)
+INSERT INTO sluice.sluice_step VALUES (15, 1, 'Decline', '"Decline"', 1798389879292, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (1, 1, 'Charge', '"Charge"', 1798380619484, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 0, 'Plan', '"Arrive"', 1798389879364, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (2, 1, 'Approve', '"Approve"', 1798380619484, 1)
+INSERT INTO sluice.sluice_step VALUES (16, 1, 'Fail', '"Fail"', 1798389879363, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (3, 1, 'Call', '"Call"', 1798380619484, 1)
+INSERT INTO sluice.sluice_step VALUES (18, 0, 'Pick', '"Call"', 1798389879432, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (4, 1, 'Book', '"Book"', 1798380619484, 1)
+INSERT INTO sluice.sluice_step VALUES (19, 0, 'Apply', '"Chad"', 1798389879433, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (5, 1, 'Sleep', '"Sleep"', 1798380619485, 1)
+INSERT INTO sluice.sluice_step VALUES (20, 0, 'Apply', '"Mali"', 1798389879433, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (6, 1, 'Put', '"Put"', 1798380619485, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 1, 'Arrive', '"Arrive"', 1798389879449, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 0, 'Plan', '{"way":"Work","team":"blue"}', 1798380619533, 1)
+INSERT INTO sluice.sluice_step VALUES (17, 2, 'Home', '{"with":"Arrive","steps":1}', 1798389879581, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (21, 0, 'Pick', '"Call"', 1798380619538, 1)
+INSERT INTO sluice.sluice_step VALUES (21, 0, 'Plan', '{"way":"Work","team":"blue"}', 1798389879759, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '{"way":"Try","team":"blue"}', 1798380619569, 1)
+INSERT INTO sluice.sluice_step VALUES (22, 0, 'Plan', '{"way":"Try","team":"blue"}', 1798389879772, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '{"way":"Sign","team":"blue"}', 1798380619597, 1)
+INSERT INTO sluice.sluice_step VALUES (23, 0, 'Plan', '{"way":"Sign","team":"blue"}', 1798389879801, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '{"way":"Late","team":"blue"}', 1798380619624, 1)
+INSERT INTO sluice.sluice_step VALUES (21, 1, 'Work', 'null', 1798389879846, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '{"way":"Queue","team":"blue"}', 1798380619651, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 0, 'Plan', '{"way":"Late","team":"blue"}', 1798389879877, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (20, 1, 'Work', 'null', 1798380619645, 1)
+INSERT INTO sluice.sluice_step VALUES (25, 0, 'Plan', '{"way":"Queue","team":"blue"}', 1798389879902, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (22, 1, 'Try', 'null', 1798380619698, 1)
+INSERT INTO sluice.sluice_step VALUES (22, 1, 'Try', 'null', 1798389879920, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (23, 1, 'Sign', 'null', 1798380619699, 1)
+INSERT INTO sluice.sluice_step VALUES (23, 1, 'Sign', 'null', 1798389879967, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (24, 1, 'Late', 'null', 1798380619733, 1)
+INSERT INTO sluice.sluice_step VALUES (24, 1, 'Late', 'null', 1798389879968, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 0, 'Listen', 'null', 1798380620254, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 0, 'Listen', 'null', 1798389880544, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 1, 'Answer', '"one"', 1798380620306, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 1, 'Answer', '"one"', 1798389880625, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 2, 'Listen', 'null', 1798380620327, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 2, 'Listen', 'null', 1798389880715, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 3, 'Answer', '"two"', 1798380620336, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 3, 'Answer', '"two"', 1798389880744, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 4, 'Listen', 'null', 1798380620340, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 4, 'Listen', 'null', 1798389880756, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 5, 'Answer', '"three."', 1798380620348, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 5, 'Answer', '"three."', 1798389880769, 1)
 --
-INSERT INTO sluice.sluice_step VALUES (26, 6, 'Closing', 'null', 1798380620353, 1)
+INSERT INTO sluice.sluice_step VALUES (26, 6, 'Closing', 'null', 1798389880783, 1)
 --
 INSERT INTO sluice.sluice_tag VALUES ('customer', '"Charge"', 1)
 --
@@ -1641,7 +1647,7 @@ INSERT INTO sluice.sluice_tag VALUES ('customer', '"Put"', 6)
 --
 INSERT INTO sluice.sluice_tag VALUES ('customer', '"Charge"', 7)
 --
-INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 20)
+INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 21)
 --
 INSERT INTO sluice.sluice_tag VALUES ('team', '"blue"', 22)
 --
@@ -1657,7 +1663,7 @@ SELECT pg_catalog.setval('sluice.sluice_process_n_seq', 1, true)
 --
 SELECT pg_catalog.setval('sluice.sluice_run_n_seq', 26, true)
 --
-SELECT pg_catalog.setval('sluice.sluice_server', -5884524197318800264, true)
+SELECT pg_catalog.setval('sluice.sluice_server', -2161341534253933554, true)
 --
 SELECT pg_catalog.setval('sluice.sluice_todo_n_seq', 1, false)
 --

@@ -4,10 +4,11 @@ import { Context, Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import { identifier } from "../../../src/durable/backends/postgres/names.ts"
 import { fingerprintName, unwokenName } from "../../../src/durable/journal/names.ts"
 import { newRun } from "../journal/journal.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../kinds.ts"
-import { newSchema, openIn, postgresJournal, serverOfTests, until } from "../postgres.ts"
+import { connect, newSchema, openIn, postgresJournal, serverOfTests, until } from "../postgres.ts"
 import { begin } from "../processes.ts"
 
 const server = serverOfTests()
@@ -107,5 +108,24 @@ it.live.each([true, false])("processes that end within a lease replace a frozen 
       return yield* journal.take({ Order: [1] }, 9000, 9)
     })
     expect(yield* until(Effect.scoped(call), ({ length }) => length > 0)).toMatchObject([{ key }])
+  })
+)
+
+it.live.each([true, false])("the first process after an outage spares living ones, with `sessions: %s`", (sessions) =>
+  Effect.gen(function* () {
+    const [{ url }, schema] = [server(), newSchema()]
+    const living = yield* openIn(url, { schema, lease: "10 hours" })
+    yield* living.own(() => {})
+    yield* living.create(newRun("o"))
+    const client = yield* connect(url)
+    // It has come back from an earlier outage, too.
+    for (const times of ["beaten = now() - interval '1 day'", "missed = now() - interval '2 days'"]) {
+      yield* client.unsafe(
+        `update ${identifier(schema)}.sluice_process set ${times} where n = (select owner from ${identifier(schema)}.sluice_run)`
+      )
+      const next = yield* openIn(url, { schema, sessions })
+      yield* next.own(() => {})
+      expect(yield* next.take({ Order: [1] }, 9000, 9)).toEqual([])
+    }
   })
 )

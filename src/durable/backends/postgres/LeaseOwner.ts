@@ -38,6 +38,7 @@ interface Beaten {
 interface Polled {
   readonly has_todo: boolean
   readonly has_dead: boolean
+  readonly has_missing: boolean
   readonly is_due: boolean
   /** Numbers of the messages that the runs of this process have not taken. */
   readonly messages: ReadonlyArray<number>
@@ -147,7 +148,7 @@ export class LeaseOwner extends Membership {
       const served = [...this.served.values()]
       const columns = [served.map(([workflow]) => workflow), served.map(([, version]) => version)]
       const [found] = yield* this.query<Polled>(this.sql.poll, [this.n, ...columns])
-      const { has_dead, has_todo, is_due, messages } = found!
+      const { has_dead, has_missing, has_todo, is_due, messages } = found!
       // Numbers do not rise in the order of the commits.
       const fresh = messages.filter((n) => !this.messages.has(n))
       this.messages = new Set(messages)
@@ -158,6 +159,7 @@ export class LeaseOwner extends Membership {
       const isPatient =
         this.hadOutage || performance.now() < this.patientUntil || this.stay?.server !== this.server.identity
       const buries = has_dead && !isPatient
+      if (has_missing) yield* this.query(this.sql.miss)
       if (buries) yield* this.query(this.sql.bury, [this.n], longestStatement)
       if (has_todo) yield* this.query(this.sql.look, [], longestStatement)
       if (buries || has_todo) this.listener.changed()

@@ -115,6 +115,7 @@ export class SessionOwner extends Membership {
     return Effect.gen({ self: this }, function* () {
       const { server, sql } = this
       const look = () => ask<Pick<Peer, "is_known" | "n">>(server, sql.absent, this.n)
+      yield* ask(server, sql.miss)
       const before = new Set((yield* look()).map(({ n }) => n))
       if (before.size === 0) return
       yield* Effect.sleep(longestPause)
