@@ -17,7 +17,7 @@ import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.t
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell, onceEvents } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
-import { readsWhole, refit, writeConverted } from "./refit.ts"
+import { readsWhole, readToConvert, refit, writeConverted } from "./refit.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */
 export interface MigratedUndo {
@@ -59,8 +59,13 @@ export class Migrations {
 
   /** Converts the input and store of a run from an older version to the present one. Throws as `run` does. */
   rest(run: Rest & Pick<LoadedRun, "version"> & InVisit): Rest {
+    return { cells: this.cells(run), input: this.input(run) }
+  }
+
+  /** Converts the store alone. */
+  cells(run: Pick<LoadedRun, "version"> & InVisit): Rest["cells"] {
     const cells = this.leadingFrom(run.version).reduce((cells, step) => step.cells(cells), run.cells)
-    return { cells: this.withSeparate(cells, run), input: this.input(run) }
+    return this.withSeparate(cells, run)
   }
 
   private input(run: Rest & Pick<LoadedRun, "version">): string {
@@ -127,17 +132,21 @@ export class Migrations {
     return false
   }
 
-  /** Converts a result of `once`. One without a version is taken as it is if it fits, and otherwise has the version of its visit. */
-  result(stored: StoredResult, ofVisit: number = this.versions[0]!): StoredResult {
-    const version = stored.version ?? ofVisit
-    if (!this.steps.has(version)) return stored
+  /** Whether the present schemas can read a result of `once`. */
+  fits(stored: StoredResult): boolean {
     const { "": _, [onceEvents]: __, ...changes }: Changes = JSON.parse(stored.cells)
     const read = Result.try(() => {
       if (stored.target !== "") this.codecs.payload(stored.target).decode(stored.payload)
       for (const [name, text] of Object.entries(changes)) if (text !== null) this.codecs.cell(name).decode(text)
     })
-    const fits = Result.isSuccess(read)
-    if (fits && stored.version === undefined) return stored
+    return Result.isSuccess(read)
+  }
+
+  /** Converts a result of `once`. It keeps its version if that fails. */
+  result(stored: StoredResult): StoredResult {
+    const { version } = stored
+    if (version === undefined || !this.steps.has(version)) return stored
+    const fits = this.fits(stored)
     const convert = (): StoredResult => {
       const visit = { seq: 0, at: 0, place: stored.target, payload: stored.payload, version }
       const { payload, place } = stored.target === "" ? visit : this.visit(visit, fits ? "inPlace" : "withRuns")
@@ -334,7 +343,7 @@ class VersionStep {
     if (convert === undefined)
       return { place, payload: refit(this.old.payload(place), this.next.payload(place), payload) }
     const old = this.old.payload(place)
-    const context = { payload: old.decode(payload), to: this.to }
+    const context = { payload: readToConvert(old, payload), to: this.to }
     // The types of the migration allow only a transition as a result.
     const given = convert(context as never) as { readonly _tag: string; readonly payload: unknown }
     return { place: given._tag, payload: writeConverted(old, this.next.payload(given._tag), payload, given.payload) }
@@ -354,7 +363,7 @@ class VersionStep {
     return (
       undo && {
         undo: (context: object) => undo(Object.assign(context, { target }) as never),
-        produced: orUnreadable(() => readResult(this.old.payload(target).decode, payload))
+        produced: orUnreadable(() => readResult((text) => readToConvert(this.old.payload(target), text), payload))
       }
     )
   }
@@ -368,7 +377,7 @@ class VersionStep {
         undo,
         produced: {
           named: { name },
-          payload: orUnreadable(() => readResult(this.old.payload(state).decode, payload)),
+          payload: orUnreadable(() => readResult((text) => readToConvert(this.old.payload(state), text), payload)),
           value: orUnreadable(() => readResult(JSON.parse, textOf(part))),
           label: { branch: part.kind === "item" ? String(readItem(part.value).index) : name }
         } satisfies CompletedBranch

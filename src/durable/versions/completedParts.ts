@@ -20,7 +20,7 @@ import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { type Codecs, textCodec, type ValueCodec, withName } from "../encoding/codecs.ts"
 import { hasValue, isDone, type KeptItem, readItem, smallItem, textOf, writeItem } from "../encoding/keptItems.ts"
 import { describeUnsettled, readUnsettled } from "../encoding/unsettledWork.ts"
-import { readData, readResult, unknownWork, writeReadable, writeRefused } from "../encoding/withoutSchema.ts"
+import { lostText, readData, readResult, unknownWork, writeReadable, writeRefused } from "../encoding/withoutSchema.ts"
 import type { Part, PartKey, Step, Visit } from "../journal/Journal.ts"
 import type { MigratedUndo, Migrations } from "./Migrations.ts"
 import { undoOfCalleeStep } from "./undoCalleeStep.ts"
@@ -68,6 +68,7 @@ export class Parts {
       undo: true
     }
     if (target !== undefined) {
+      if (produced instanceof Unreadable) return { ...part, name: target, value: lostText }
       const value = writeReadable(this.codecs.payload(target), produced) ?? writeRefused(undefined, produced, limit)
       return { ...part, name: target, value }
     }

@@ -7,10 +7,28 @@ import { convertedName } from "../journal/names.ts"
 import { versionOf } from "./completedParts.ts"
 import type { AnyMigration } from "./Migration.ts"
 
-/** States whose payloads a migration converts, by the version from which it leads. */
-type Converted = Readonly<Record<string, ReadonlyArray<string>>>
+/** Parts of a run, by name. */
+interface Names {
+  readonly states: ReadonlyArray<string>
+  readonly cells: ReadonlyArray<string>
+}
 
-/** Stores which payloads some migrations convert. */
+/** What a migration converts, by the version from which it leads. */
+type Converted = Readonly<Record<string, Names>>
+
+export const readConverted = (journal: Journal, workflow: string): Effect.Effect<Converted, JournalUnavailable> =>
+  Effect.map(journal.note(convertedName(workflow)), (text) => JSON.parse(text ?? "{}"))
+
+/** Whether a migration between two versions, in any order, has a function for one of some parts. */
+export const isConverted = (converted: Converted, versions: readonly [number, number], parts: Names): boolean =>
+  Object.entries(converted).some(
+    ([from, { cells, states }]) =>
+      Number(from) >= Math.min(...versions) &&
+      Number(from) < Math.max(...versions) &&
+      (states.some((name) => parts.states.includes(name)) || cells.some((name) => parts.cells.includes(name)))
+  )
+
+/** Stores what some migrations convert. */
 export const noteConverted = Effect.fnUntraced(function* (
   journal: Journal,
   workflow: string,
@@ -19,7 +37,10 @@ export const noteConverted = Effect.fnUntraced(function* (
   if (migrations.length === 0) return
   const kept = (yield* journal.note(convertedName(workflow))) ?? "{}"
   const own: Converted = Object.fromEntries(
-    migrations.map(({ cases, from }) => [from.version, Object.keys(cases.states ?? {})])
+    migrations.map(({ cases, from }) => [
+      from.version,
+      { states: Object.keys(cases.states ?? {}), cells: Object.keys(cases.cells ?? {}) }
+    ])
   )
   const text = JSON.stringify({ ...JSON.parse(kept), ...own })
   if (text !== kept) yield* journal.note(convertedName(workflow), text)
@@ -35,15 +56,12 @@ export const unconvertedIn = Effect.fnUntraced(function* (
   migrations: ReadonlyArray<AnyMigration>
 ): Effect.fn.Return<Unconverted | undefined, JournalUnavailable> {
   if (migrations.length === present - 1) return undefined
-  const converted: Converted = JSON.parse((yield* journal.note(convertedName(name))) ?? "{}")
+  const converted = yield* readConverted(journal, name)
   return (step, visit) => {
     const version = versionOf(step) ?? visit?.version ?? present
     if (step.kind === "run" || migrations.some(({ from }) => from.version === version)) return undefined
     const place = step.kind === "target" ? step.name : step.state
-    const isConverted = Object.entries(converted).some(
-      ([from, states]) => Number(from) >= version && Number(from) < present && states.includes(place)
-    )
-    return isConverted
+    return isConverted(converted, [version, present], { states: [place], cells: [] })
       ? new Error(
           `A step of state '${step.state}' has the payload of '${place}' in version ${version}, which has to be converted: restore the migration from that version`
         )

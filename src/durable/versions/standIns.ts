@@ -1,26 +1,15 @@
-/** A published schema has a check that accepts everything in place of each function of the program, be it a rule or a codec. */
-import { Function, Result, SchemaAST } from "effect"
+/** Marks of a published schema, where it lacks functions of the program. */
+import { Schema, SchemaAST } from "effect"
 
-const revoked = (): object => {
-  const { proxy, revoke } = Proxy.revocable({}, {})
-  revoke()
-  return proxy
-}
+/** Check in place of a function of the program, be it a rule or a codec. */
+export const standIn = (): SchemaAST.Filter<unknown> => Schema.makeFilter(() => true, { standIn: true })
 
-/** Published files do not mark the check. Unlike a rule, it has no description, and does not look at its value. */
-const isStandIn = Function.memoize(
-  (check: SchemaAST.Check<unknown>): boolean =>
-    check._tag === "Filter" &&
-    check.annotations === undefined &&
-    [revoked(), undefined, null, "", 0, -1, Number.NaN].every((value) =>
-      Result.getOrElse(
-        Result.try(() => check.run(value, SchemaAST.unknown, {}) === undefined),
-        () => false
-      )
-    )
-)
+const isStandIn = ({ annotations }: SchemaAST.Check<unknown>): boolean => annotations?.standIn === true
 
-/** Whether a part of a stored value, or a part around it, has such a check. */
+/** Whether a published schema gives encoded values that have the type of the decoded ones, such as euros for cents. */
+export const givesEncoded = (ast: SchemaAST.AST): boolean => SchemaAST.resolve(ast)?.sluice === "encoded"
+
+/** Whether a part of a stored value, or a part around it, has a `standIn`. */
 export const hasStandIn = (ast: SchemaAST.AST, path: ReadonlyArray<string>): boolean => {
   if (ast.checks?.some(isStandIn)) return true
   if (ast._tag === "Suspend") return hasStandIn(ast.thunk(), path)

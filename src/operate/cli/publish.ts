@@ -91,7 +91,8 @@ export const isSameDefinition = (published: Published, other: Published): boolea
           ...(!format.isExact && { ...unrecorded, graph: { ...one.graph, entries: [one.graph.start] } })
         }
       ],
-      true
+      true,
+      false
     )
   return isReadable(published) && write(published) === write(other)
 }

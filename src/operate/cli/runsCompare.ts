@@ -58,11 +58,13 @@ const whyNot = ({ runs }: Decisions): string =>
     ? "the journal has no ended run of it"
     : "none could be compared. Keep a decision apart from the work, in a state that only chooses or in a join"
 
-const report = (workflow: string, decisions: Decisions, showsPayloads: boolean): string => {
+export const report = (workflow: string, decisions: Decisions, showsPayloads: boolean): string => {
   const { asked, differences, notAsked, notCalled, random, runs } = decisions
   const different = new Set(differences.map(({ runId }) => runId)).size
   const sum = [...asked.values()].reduce((sum, number) => sum + number, 0)
-  const open = [...notAsked.keys()].filter((state) => !asked.has(state))
+  const open = [...notAsked].map(([state, number]) =>
+    asked.has(state) ? `${state} (${number} of ${number + asked.get(state)!} decisions)` : state
+  )
   const but = notCalled.size === 0 ? "" : `, but ${count(notCalled.size, "state")} not looked at`
   const verdict = hasCompared(decisions) ? `${different} would now take a different transition${but}` : "not looked at"
   return [

@@ -2,7 +2,7 @@
  * Repeats past decisions of runs. It calls the functions of handlers with the data of that time. It does not run the Effects that they
  * return, and calls no function that might act by itself. So it changes nothing in the world, and writes nothing.
  */
-import { Cause, Effect, Exit, Predicate, Record } from "effect"
+import { Cause, Effect, Exit, Predicate, Record, Result } from "effect"
 import { match, P } from "ts-pattern"
 import { causeLine } from "../../core/base/errorLine.ts"
 import { type LimitInput, toLimit } from "../../core/base/numbersAndTimes.ts"
@@ -84,7 +84,7 @@ export class Decider {
     return Effect.map(this.play(run, visit, stored), (exit) => {
       if (Exit.isFailure(exit)) return undefined
       const { _tag: place, payload } = exit.value as Transition
-      return { place, payload: this.codecs.payload(place).rewrite(payload) }
+      return Result.getOrUndefined(Result.try(() => ({ place, payload: this.codecs.payload(place).rewrite(payload) })))
     })
   }
 
@@ -113,11 +113,11 @@ export class Decider {
       this.hasLeftOut = false
       const { payload, place } = migrations.visit(visit)
       const read = () => codecs.payload(graph.start).decode(migrations.rest({ version, input, cells: {} }).input)
-      const kept = migrations.rest({ version: visit.version, input, cells }).cells
+      const kept = migrations.cells({ version: visit.version, cells })
       this.taken.clear()
       this.at = visit.at
       this.store = settled(makeStore(graph.cells, new StoreBuffer(graph.cells, kept, codecs)))
-      this.stored = stored
+      this.stored = { ...stored, signals: stored.signals.flatMap((signal) => migrations.message(signal) ?? []) }
       const run = new Run(machine, machine.nodes.get(place)!, hasInput ? read() : noInput, { id, origin })
       return startStep(run, codecs.payload(place).decode(payload))
     })

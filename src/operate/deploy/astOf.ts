@@ -1,10 +1,11 @@
 /** Structure of a schema, as it is published and compared. */
-import { Function, Result, Schema, type SchemaAST } from "effect"
+import { Function, Result, type Schema, type SchemaAST } from "effect"
 import { sourceOf } from "../../core/graph/standard/convert.ts"
 import type { Foreign } from "../../core/graph/standard/library.ts"
 import { shapeOf } from "../../core/graph/standard/shape.ts"
 import { read } from "../../core/graph/standard/storedJson.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
+import { standIn } from "../../durable/versions/standIns.ts"
 import { examplesOf } from "./examples.ts"
 
 /** Returns the structure of a schema. For a Standard Schema, it is that of its input. */
@@ -14,7 +15,7 @@ export const astOf = (payload: PayloadSchema): SchemaAST.AST => {
   return source === undefined ? (payload as Schema.Top).ast : inputOf(source)
 }
 
-const refinement = Schema.makeFilter(() => true)
+const refinement = standIn()
 
 /** Only values show refinements. If the library refuses a value of the shape, the shape gets a check that stands for them. */
 const inputOf = Function.memoize((source: Foreign): SchemaAST.AST => {

@@ -1,9 +1,10 @@
 /** Comparison of past decisions of runs with those of the present code. */
 
-import { Array, Effect, Record } from "effect"
+import { Array, Effect, Record, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { endedStatuses } from "../../core/base/status.ts"
 import { codecsOf } from "../../durable/encoding/codecs.ts"
+import { readLeft } from "../../durable/encoding/leftVisit.ts"
 import type { Journal, LoadedRun, Past } from "../../durable/journal/Journal.ts"
 import { readSetAside } from "../../durable/journal/setAside.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
@@ -114,13 +115,19 @@ class Comparison {
         })
         const answer = yield* decide
         for (const n of this.decider.taken) used.add(n)
-        const { payload, place } = this.migrations.visit(next)
+        // No migration converts the payload of an exit.
+        const { payload, place } = Result.getOrElse(
+          Result.try(() => this.migrations.visit(next)),
+          () => next
+        )
         // Without a migration, the present name of the chosen state is unknown.
         if (!this.deployed.graph.places.some(({ name }) => name === place)) return
         const open = this.decider.hasLeftOut ? this.notCalled : this.notAsked
         add(answer === undefined ? open : this.asked, visit.place)
         if (answer === undefined) continue
         if (answer.place === place && answer.payload === payload) continue
+        // An operator has chosen the next state.
+        if (readLeft(run.key, visit.seq, yield* journal.cellsAt(run.key, next.seq)).how === "moved") continue
         const again = yield* decide
         if (again?.place !== answer.place || again.payload !== answer.payload) {
           this.random.add(visit.place)

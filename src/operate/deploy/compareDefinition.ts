@@ -7,6 +7,7 @@ import { errorLine, isError, messageOf } from "../../core/base/errorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { Policy, Spec } from "../../core/graph/Spec.ts"
 import { isCell } from "../../core/graph/Store.ts"
+import { sourceOf } from "../../core/graph/standard/convert.ts"
 import { textCodec, withName } from "../../durable/encoding/codecs.ts"
 import { NoCompensation } from "../../durable/versions/completedParts.ts"
 import { LostSignal, type Served } from "../../durable/versions/Rehearsal.ts"
@@ -104,7 +105,10 @@ const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deplo
   const hidden = unrecorded(at, "codecs and `oneOf`", isUnchanged)
   if (isUnrecorded && isUnchanged && graph.version === deployed.graph.version) return hidden
   const isDirect = graph.version === deployed.graph.version && !isUndone
-  if (fits && isDirect && !isUnrecorded) return { _tag: "Known" }
+  // The structure of a strict object does not show that it refuses a field which is gone.
+  const dropsFields =
+    !isSame && fits && sourceOf(now) !== undefined && droppedFields(storedForm(astOf(before)), astOf(now)).length > 0
+  if (fits && isDirect && !isUnrecorded && !dropsFields) return { _tag: "Known" }
   const examples = examplesOf(before, [...doubts.map(({ narrowed }) => narrowed), astOf(before)])
   // A missing compensation or branch is found without its value, so any text shows it.
   const failures = (examples.length === 0 ? ["null"] : examples).flatMap((example) => {

@@ -3,7 +3,7 @@ import { Array, SchemaAST } from "effect"
 
 type AST = SchemaAST.AST
 
-/** Returns the paths of the fields that only the earlier schema has. Both schemas are in their stored form. */
+/** Returns the paths of the fields that only the earlier schema has. Both schemas are in their stored form. `*` is any other key of a record. */
 export const droppedFields = (before: AST, now: AST): ReadonlyArray<string> =>
   Array.dedupe(dropped(before, [now], [])).map((path) => path.replace(/^\./, ""))
 
@@ -22,7 +22,12 @@ const dropped = (before: AST, now: ReadonlyArray<AST>, around: ReadonlyArray<AST
       const types = alike.flatMap((has) => Array.fromNullishOr(fieldOf(has, name) ?? has.indexSignatures[0]?.type))
       return (types.length === 0 ? [""] : dropped(type, types, within)).map((path) => `.${String(name)}${path}`)
     })
-    return [...fields, ...itemsOf(had).flatMap((value) => dropped(value, alike.flatMap(itemsOf), within))]
+    const losesOthers = had.indexSignatures.length > 0 && alike.every((has) => has.indexSignatures.length === 0)
+    return [
+      ...fields,
+      ...(losesOthers ? [".*"] : []),
+      ...itemsOf(had).flatMap((value) => dropped(value, alike.flatMap(itemsOf), within))
+    ]
   })
 }
 

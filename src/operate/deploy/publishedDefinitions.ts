@@ -9,6 +9,7 @@ import type { Spec } from "../../core/graph/Spec.ts"
 import { isCell, schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { signalOfBranch } from "../../durable/versions/fingerprint.ts"
+import { hasHiddenCodec } from "./hiddenCodecs.ts"
 import { type PublishedFormat, presentFormat } from "./PublishedFormat.ts"
 import { writeObject, writeSchemas } from "./schemaCode.ts"
 
@@ -92,8 +93,8 @@ const withClassNames = (definitions: ReadonlyArray<Published>): ReadonlyArray<Re
   })
 }
 
-/** Writes a module with definitions. In JavaScript, it has no types. */
-export const writeDefinitions = (given: ReadonlyArray<Published>, isTyped: boolean): string => {
+/** Writes a module with definitions. In JavaScript, it has no types. Files of earlier releases have no marks for hidden codecs. */
+export const writeDefinitions = (given: ReadonlyArray<Published>, isTyped: boolean, hasMarks = true): string => {
   const definitions = withClassNames(given)
   const { constants, write } = writeSchemas(
     definitions.flatMap((one) => schemasIn(one).map((schema) => ({ schema, format: one.format }))),
@@ -103,9 +104,13 @@ export const writeDefinitions = (given: ReadonlyArray<Published>, isTyped: boole
     const lines = definitions.flatMap((one) => (read(one) === undefined ? [] : [`  ${one.className}: ${read(one)}`]))
     return lines.length === 0 ? [] : [`// ${comment}\nexport const ${name} = {\n${lines.join(",\n")}\n}`]
   }
+  const markOf = (schema: PayloadSchema) =>
+    hasMarks && hasHiddenCodec(schema) ? '.annotate({ sluice: "encoded" })' : ""
   const code = [
     ...constants,
-    ...definitions.map(({ className, format, graph }) => writeClass(className, graph, (one) => write(one, format))),
+    ...definitions.map(({ className, format, graph }) =>
+      writeClass(className, graph, (one) => write(one, format) + markOf(one))
+    ),
     ...record("undone", "Transitions that have a compensation.", ({ undone }) => writeStates(undone, writeList)),
     ...record("kept", "Branches that the journal keeps.", ({ format, kept }) =>
       writeStates(kept, (branches) => writeObject(Record.map(branches, (schema) => write(schema, format))))
@@ -128,7 +133,7 @@ export const writeDefinitions = (given: ReadonlyArray<Published>, isTyped: boole
 
 /** Whether all schemas of a definition from a file are schemas. Earlier releases wrote `Schema.Error` for `Schema.ErrorInstance()`. */
 export const isReadable = (published: Published): boolean =>
-  Result.isSuccess(Result.try(() => writeDefinitions([published], false)))
+  Result.isSuccess(Result.try(() => writeDefinitions([published], false, false)))
 
 const introduction =
   "// Definitions whose runs may be in progress. `npx --no sluice publish` writes this file, and `npx --no sluice check --against` reads it."

@@ -69,7 +69,7 @@ const constantOf = (identifier: string): string => {
 }
 
 const ownCheck =
-  "// A check that is a function of the program: only the program can ask it.\nconst own = Schema.makeFilter(() => true)"
+  "// A check that is a function of the program: only the program can ask it.\nconst own = Schema.makeFilter(() => true, { standIn: true })"
 
 type Node = SchemaRepresentation.Representation
 

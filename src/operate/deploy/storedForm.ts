@@ -2,6 +2,7 @@
 
 import { Predicate, Schema, SchemaAST } from "effect"
 import { withChanges } from "../../core/base/withChanges.ts"
+import { standIn } from "../../durable/versions/standIns.ts"
 
 type AST = SchemaAST.AST
 
@@ -29,7 +30,7 @@ const codecOf = ({ _tag, checks, encoding }: AST): NamedCodec | undefined =>
   )
 
 /** Stands for a function of the program, which may reject any value. */
-const own = Schema.makeFilter(() => true)
+const own = standIn()
 
 /**
  * Returns a function that converts schemas. A conversion by the program becomes the schema of its encoded values, with a check that stands

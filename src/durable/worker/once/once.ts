@@ -22,6 +22,7 @@ import type { Fine } from "../../../core/types/Value.ts"
 import { codecsOf, type Write } from "../../encoding/codecs.ts"
 import type { NotedResult } from "../../encoding/onceRecords.ts"
 import { type Changes, type OnceResult, readResult, type StoredResult, writeResult } from "../../encoding/onceResult.ts"
+import { Unreadable } from "../../../core/engine/undo/unreadable.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { keptNameOf } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
@@ -46,6 +47,7 @@ import {
 import { isChanged, restore, restoredOnFailure } from "./onceStore.ts"
 import { warnOfSecond } from "./onceTwice.ts"
 import { undoOnce } from "./onceUndo.ts"
+import { withVersion } from "./onceVersions.ts"
 
 /** Parts of a task's context that `once` reads. */
 interface OnceContext {
@@ -253,6 +255,16 @@ export const once = <Context extends object, Out = Unchecked>(
         throw error
       }
     }
+    /** Converts a result to the present version, or blocks the run. */
+    const converting = Effect.fnUntraced(function* (owner: Execution, stored: StoredResult, before?: Changes) {
+      const found = yield* withVersion(owner, stored, earlier)
+      if (found._tag === "Success") return OnceResults.of(owner).converted({ stored: found.success, before })
+      if (stored.target !== "") keep({ _tag: stored.target, payload: new Unreadable(new Error(found.failure)) })
+      owner.stop.block(found.failure, { isBeside })
+      return yield* Effect.interrupt
+    })
+    /** The row of another version, after its conversion. */
+    let converted: StoredResult | undefined
     const replaying = Effect.fnUntraced(function* (stored: StoredResult, before: Changes | undefined) {
       const { changes, result } = readCommitted(stored)
       if (applied.get(running) === key) return { chosen: result, stored, before }
@@ -320,7 +332,14 @@ export const once = <Context extends object, Out = Unchecked>(
         return { names, ...(yield* replaying(noted.stored, noted.before)) }
       if (rows[0] !== undefined) {
         const { run: _, visit: __, ...written } = rows[0]
-        const stored = journal?.parts.migrations.result(written, journal.visit.migrated?.version) ?? written
+        if (journal !== undefined && converted === undefined && written.version !== machine.graph.version) {
+          // The journal may need the connection of this transaction.
+          const outside = Effect.map(converting(journal, written), ({ stored }) => {
+            converted = stored
+          })
+          return yield* Effect.fail(new Repeat(outside))
+        }
+        const stored = converted ?? written
         const latest = ofWork?.upToDate(key, stored, codecs) ?? stored
         return { names, ...(yield* replaying(latest, undefined)) }
       }
@@ -353,8 +372,9 @@ export const once = <Context extends object, Out = Unchecked>(
         const source = journal.address.journal as Journal
         const reading = earlierResult(source, running.workflow, earlier, key, turn !== undefined)
         noted = yield* whenAvailable(source, running.workflow, reading)
-        if (typeof noted === "object") noted = results.converted(noted)
       }
+      if (journal !== undefined && noted !== "unknown" && noted?.stored !== undefined)
+        noted = yield* converting(journal, noted.stored, noted.before)
       // In memory, the function may change the objects that it reads, and then set them.
       const before = copyOf(new Map(yield* valuesOf(store)))
       if (ofWork !== undefined) ofWork.base = before

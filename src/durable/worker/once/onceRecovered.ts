@@ -9,6 +9,7 @@ import type { CompletedBranch, CompletedStep, Undo, Undos } from "../../../core/
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { callOfSignal } from "../../../core/engine/storedNames.ts"
 import { undoOfWork, undosOf } from "../../../core/engine/undo/compensations.ts"
+import { Unreadable } from "../../../core/engine/undo/unreadable.ts"
 import type { Policy, Spec } from "../../../core/graph/Spec.ts"
 import { codecsOf } from "../../encoding/codecs.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
@@ -18,6 +19,7 @@ import type { CurrentVisit } from "../execution/CurrentVisit.ts"
 import type { Stop } from "../execution/Stop.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
 import { onceTable, readRows, rowNameOf, slotsOf } from "./onceRows.ts"
+import { withVersion } from "./onceVersions.ts"
 
 /** Functions that `once` has returned. */
 export const onceFunctions = new WeakSet<object>()
@@ -105,16 +107,21 @@ export const recoverCommitted = (owner: RecoveredRun): Effect.Effect<void> | und
       ),
       Effect.orElseSucceed(() => [])
     )
+    const versioned = yield* Effect.forEach(rows, (row) => withVersion(owner, row, []))
     const steps = suspects.flatMap(({ generation, undos, unfinished }): CompletedStep | [] => {
-      const written = rows.find(({ visit }) => visit === run.keys.keyAt(run.seq, generation))
-      const row = written && parts.migrations.result(written, owner.visit.migrated?.version)
-      if (row === undefined || !run.node.edges!.has(row.target)) return []
+      const index = rows.findIndex(({ visit }) => visit === run.keys.keyAt(run.seq, generation))
+      const found = versioned[index]
+      if (found === undefined) return []
+      const row = Result.isSuccess(found) ? parts.migrations.result(found.success) : rows[index]!
+      if (!run.node.edges!.has(row.target)) return []
       // The restarted work registers the same step. A second one for its target would undo the work twice.
       if (unfinished !== undefined) return { undo: unfinished, produced: wholeWork, frame: undefined, generation }
       const undo = undos.get(row.target)
       if (undo === undefined) return []
       const decode = () => codecsOf(run.machine.graph).payload(row.target).decode(row.payload)
-      const produced: unknown = Result.getOrElse(Result.try(decode), () => JSON.parse(row.payload))
+      const produced: unknown = Result.isFailure(found)
+        ? new Unreadable(new Error(found.failure))
+        : Result.getOrElse(Result.try(decode), () => JSON.parse(row.payload))
       return { undo, produced, frame: undefined, generation }
     })
     const written = Effect.forEach(steps, (step) => parts.addRecovered(step))

@@ -1,0 +1,79 @@
+/** A result of `Durable.once` may be of another version than the code that finds it. Taken as it is, its euros would count as cents. */
+import { Effect, Equal, Record, Result } from "effect"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import type { EarlierWork } from "../../encoding/earlierVisits.ts"
+import type { Changes, StoredResult } from "../../encoding/onceResult.ts"
+import type { Journal } from "../../journal/Journal.ts"
+import { whenAvailable } from "../../journal/whenAvailable.ts"
+import { isConverted, readConverted } from "../../versions/deletedMigrations.ts"
+import type { Migrations } from "../../versions/Migrations.ts"
+import type { CurrentVisit } from "../execution/CurrentVisit.ts"
+
+interface ExecutedRun {
+  readonly run: Run
+  readonly visit: CurrentVisit
+  readonly parts: { readonly migrations: Migrations }
+}
+
+/**
+ * Returns a result with the version from which it is to be converted, or the reason why the present code must not use it. `earlier` is the
+ * work that has had its key.
+ */
+export const withVersion = (
+  owner: ExecutedRun,
+  stored: StoredResult,
+  earlier: ReadonlyArray<EarlierWork>
+): Effect.Effect<Result.Result<StoredResult, string>> => {
+  const { migrations } = owner.parts
+  const { name, version: present } = owner.run.machine.graph
+  // The address of a durable run has its journal.
+  const journal = owner.run.journal!.address.journal as Journal
+  const deciding = Effect.gen(function* () {
+    const { isSure, version } = yield* originOf(journal, owner, stored, earlier)
+    const old = { ...stored, version }
+    if (version === present || !migrations.fits(stored)) return Result.succeed(old)
+    const parts = { states: [stored.target], cells: Object.keys(JSON.parse(stored.cells)) }
+    const hasFunction = isConverted(yield* readConverted(journal, name), [version, present], parts)
+    if (!hasFunction) return Result.succeed(isSure ? old : { ...stored, version: present })
+    const subject = `\`Durable.once\` has written its SQL in state '${owner.run.state}'`
+    const converted = migrations.result(old)
+    if (!isSure && migrations.versions.includes(version))
+      return Equal.equals(dataOf(converted), dataOf(stored))
+        ? Result.succeed({ ...stored, version: present })
+        : Result.fail(
+            `${subject}, and an earlier release has not recorded whether its result is of version ${version} or of a later one. Check your data, and use \`Durable.retry\` with \`from\` to continue in the next state`
+          )
+    if (converted.version === present) return Result.succeed(old)
+    const needed = version > present ? "that version" : "a migration that converts this result"
+    return Result.fail(`${subject}, with a result of version ${version}. Deploy ${needed}, and retry the run`)
+  })
+  return whenAvailable(journal, name, deciding)
+}
+
+/**
+ * Returns the oldest version that a result may have. Releases up to e4a4cf55 have stored it only with the transition: later code may have
+ * executed the visit itself.
+ */
+const originOf = Effect.fnUntraced(function* (
+  journal: Journal,
+  { run, visit }: ExecutedRun,
+  stored: StoredResult,
+  earlier: ReadonlyArray<EarlierWork>
+): Effect.fn.Return<{ readonly version: number; readonly isSure: boolean }, JournalUnavailable> {
+  if (stored.version !== undefined) return { version: stored.version, isSure: true }
+  let version = visit.migrated?.version ?? run.machine.graph.version
+  for (const { id, seq } of earlier.toReversed()) {
+    const found = yield* journal.find(run.workflow, id)
+    const [own, next] = found === undefined ? [] : yield* journal.visits(found.key, seq, 2)
+    if (own?.seq !== seq) continue
+    if (next?.place === stored.target && next.payload === stored.payload) return { version: next.version, isSure: true }
+    version = Math.min(version, own.version)
+  }
+  return { version, isSure: false }
+})
+
+const dataOf = ({ cells, payload, target }: StoredResult): unknown => {
+  const changes: Changes = JSON.parse(cells)
+  return [target, JSON.parse(payload), Record.map(changes, (text) => text && JSON.parse(text))]
+}

@@ -1,0 +1,36 @@
+/** Codecs of the program between values of one type. A published file lacks them, and the compiler cannot notice that. */
+import { Function, Predicate, Result, Schema } from "effect"
+import type { PayloadSchema } from "../../core/types/Place.ts"
+import { textCodec } from "../../durable/encoding/codecs.ts"
+import { givesEncoded } from "../../durable/versions/standIns.ts"
+import { astOf } from "./astOf.ts"
+import { examplesOf } from "./examples.ts"
+import { presentFormat } from "./PublishedFormat.ts"
+import { describeSchema } from "./schemaCode.ts"
+import { storedForm } from "./storedForm.ts"
+
+/** Whether the published form of a schema reads a made-up text as another value of the same type. */
+export const hasHiddenCodec = Function.memoize((schema: PayloadSchema): boolean => {
+  const ast = astOf(schema)
+  if (givesEncoded(ast)) return true
+  const real = textCodec(schema)
+  if (!real.isStandard && !describeSchema(schema, presentFormat).hasOwn) return false
+  const published = textCodec(Schema.make<Schema.Top>(storedForm(ast)))
+  return examplesOf(schema, [ast]).some((text) =>
+    Result.getOrElse(
+      Result.try(() => {
+        // A schema that only tidies a value, as by trimming it, stores the tidy one.
+        const stored = real.rewrite(real.decode(text))
+        return differs(published.decode(stored), real.decode(stored))
+      }),
+      Function.constFalse
+    )
+  )
+})
+
+const differs = (one: unknown, other: unknown): boolean => {
+  if (typeof one !== typeof other || one === null) return false
+  if (!Predicate.isObjectKeyword(one)) return one !== other && !Object.is(one, other)
+  if (Predicate.isIterable(one) && Predicate.isIterable(other)) return differs({ ...[...one] }, { ...[...other] })
+  return Object.entries(one).some(([key, part]) => Predicate.hasProperty(other, key) && differs(part, other[key]))
+}

@@ -1,0 +1,168 @@
+/** A result of `Durable.once` in euros never counts as cents. */
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Record, Schema } from "effect"
+import { SqlClient } from "effect/sql"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { onceCell, onceVersion } from "../../../src/durable/journal/names.ts"
+import { untyped } from "../../support/loose.ts"
+import { assertBlocked, Failure, minute, Office, options } from "../worker/doubts/office.ts"
+
+const define = (version: number) =>
+  Workflow.define("Order", { version: untyped<1>(version) })
+    .failure(Failure)
+    .signal("Go")
+    .state("Reserve", Schema.Void, ["Approve"])
+    .state("Approve", Schema.Void, ["Price"])
+    .state("Price", Schema.Void, ["Pay"])
+    .state("Pay", Schema.Int, ["Done"])
+    .exit("Done")
+    .start("Reserve")
+
+const [V1, V2] = [define(1), define(2)]
+const migrating = (convert: (euros: number) => number) => ({
+  from: V1.graph,
+  to: V2.graph,
+  cases: { states: { Pay: ({ payload }: { payload: number }) => ({ _tag: "Pay", payload: convert(payload) }) } }
+})
+const toCents = migrating((euros) => euros * 100)
+
+/** Writes the results of `once` as e4a4cf55 did, without their version. */
+const ofRelease = (journal: Durable.Journal): Durable.Journal => ({
+  ...journal,
+  commit: (change) => {
+    const strip = (text: string | null, name: string) =>
+      name === onceCell && text !== null ? text.replace(/,"version":\d+/g, "") : text
+    return journal.commit({ ...change, cells: change.cells && Record.map(change.cells, strip) })
+  }
+})
+
+interface Code {
+  readonly migrations?: ReadonlyArray<unknown>
+  readonly isRelease?: boolean
+  readonly end?: "fails" | "crashes"
+}
+
+const shop = (hasRefund = false) => {
+  const office = new Office()
+  const booked: Array<number> = []
+  const process = Effect.fnUntraced(function* (
+    Order: typeof V1,
+    { end, isRelease, migrations = [] }: Code,
+    ...acts: ReadonlyArray<"start" | "go" | "retry" | "skip" | "cancel">
+  ) {
+    const sql = yield* SqlClient.SqlClient
+    const Price = Order.task("Price", (c) => {
+      const price = Durable.once(({ to }: typeof c) => Effect.succeed(to.Pay(Order === V1 ? 12 : 1200)))
+      return Effect.tap(Effect.orDie(price(c)), end === "crashes" ? Effect.never : Effect.void)
+    })
+    const order = Order.implement({
+      Reserve: Order.task("Reserve", ({ to }) => to.Approve()).compensate({ Approve: () => Effect.void }),
+      Approve: Order.wait("Approve", { Go: ({ to }) => to.Price() }),
+      Price: hasRefund
+        ? untyped<typeof Price>(Price.compensate({ Pay: ({ payload }) => Effect.sync(() => booked.push(-payload)) }))
+        : Price,
+      *Pay({ payload, to }) {
+        if (end === "fails") return yield* Effect.fail("down")
+        booked.push(payload)
+        return to.Done()
+      }
+    })
+    const journal = Layer.effect(
+      Durable.Journal,
+      Durable.Journal.useSync((own) => (isRelease ? ofRelease(own) : own))
+    )
+    const layer = Layer.provide(Durable.layer(order, { ...options, migrations: untyped<[]>(migrations) }), [
+      journal,
+      Layer.succeed(SqlClient.SqlClient, sql)
+    ])
+    const acting = Effect.gen(function* () {
+      yield* minute
+      for (const act of acts) {
+        if (act === "start") yield* Durable.start(Order, undefined, { id: "o" })
+        if (act === "go") yield* Durable.signal(Order, "o", { signal: "Go" })
+        if (act === "retry") yield* Durable.retry(Order, "o")
+        if (act === "skip") yield* Durable.retry(Order, "o", { from: { Pay: 1200 } })
+        if (act === "cancel") yield* Durable.cancel(Order, "o")
+        yield* minute
+      }
+      return { ...(yield* Durable.get(Order, "o")), toUndo: yield* Durable.toUndo(Order, "o") }
+    })
+    const run = yield* office.process(layer, acting, end === "crashes" ? "crash" : "stop")
+    if (isRelease) yield* sql`update sluice_once set cells = json_remove(cells, ${`$."${onceVersion}"`})`
+    return run
+  })
+  return { booked, process }
+}
+
+const folder = Effect.acquireRelease(
+  Effect.sync(() => mkdtempSync(join(tmpdir(), "sluice-"))),
+  (path) => Effect.sync(() => rmSync(path, { recursive: true }))
+)
+
+const database = Effect.provide(
+  Layer.unwrap(Effect.map(folder, (path) => SqliteJournal.sqlClient({ filename: join(path, "books.db") })))
+)
+
+const migrations = [toCents]
+
+it.effect.each([1, 2])("a retry knows the result that an earlier release has recorded in version %d", (version) =>
+  Effect.gen(function* () {
+    const { booked, process } = shop()
+    yield* process(V1, {}, "start")
+    yield* process(
+      version === 1 ? V1 : V2,
+      { isRelease: true, end: "fails", migrations: version === 1 ? [] : migrations },
+      "go"
+    )
+    yield* process(V2, { migrations }, "retry", "go")
+    expect(booked).toEqual([1200])
+  }).pipe(database)
+)
+
+it.effect.each([
+  ["is deleted", []],
+  ["throws", [migrating(() => JSON.parse("?"))]]
+] as const)("a result waits for a migration that %s", ([, broken]) =>
+  Effect.gen(function* () {
+    const { booked, process } = shop()
+    yield* process(V1, { end: "fails" }, "start", "go")
+    yield* process(V2, { migrations }, "retry")
+    assertBlocked(yield* process(V2, { migrations: broken }, "go", "retry"), /a result of version 1/)
+    yield* process(V2, { migrations }, "retry")
+    expect(booked).toEqual([1200])
+  }).pipe(database)
+)
+
+it.effect("a result of an unknown version blocks its run, and a rollback neither uses nor forgets it", () =>
+  Effect.gen(function* () {
+    const { booked, process } = shop(true)
+    yield* process(V1, { isRelease: true, end: "crashes" }, "start", "go")
+    assertBlocked(yield* process(V2, { migrations }, "retry"), /version 1 or of a later one/)
+    const { toUndo } = yield* process(V2, { migrations }, "cancel")
+    expect([booked, toUndo]).toMatchObject([[], [{ state: "Price" }]])
+  }).pipe(database)
+)
+
+it.effect.each([true, false])("an operator gives the result of an unknown version (refund: %s)", (hasRefund) =>
+  Effect.gen(function* () {
+    const { booked, process } = shop(hasRefund)
+    yield* process(V1, { isRelease: true, end: "crashes" }, "start", "go")
+    const { status } = yield* process(V2, { migrations }, "skip")
+    expect([status, booked]).toEqual(["done", [1200]])
+  }).pipe(database)
+)
+
+it.effect("a step that has waited for its migration is undone once, in cents", () =>
+  Effect.gen(function* () {
+    const { booked, process } = shop(true)
+    yield* process(V1, { end: "crashes" }, "start", "go")
+    assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
+    const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
+    expect([booked, toUndo]).toEqual([[-1200], []])
+  }).pipe(database)
+)

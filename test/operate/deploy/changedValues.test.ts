@@ -1,0 +1,165 @@
+/** What the checks say if stored values change their form or their meaning. */
+import { expect, it } from "@effect/vitest"
+import { Duration, Effect, Layer, Schema, SchemaTransformation } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { afterAll } from "vitest"
+import { z } from "zod"
+import { PartsKey, type WorkflowParts } from "../../../src/core/builder/Implementation.ts"
+import type { Graph } from "../../../src/core/graph/Graph.ts"
+import { codecsOf } from "../../../src/durable/encoding/codecs.ts"
+import { refit } from "../../../src/durable/versions/refit.ts"
+import * as platform from "../../../src/operate/cli/platform.ts"
+import { definitionsOf } from "../../../src/operate/cli/publishedFile.ts"
+import { report } from "../../../src/operate/cli/runsCompare.ts"
+import { compareDecisions } from "../../../src/operate/deploy/compareDecisions.ts"
+import { compareWith } from "../../../src/operate/deploy/compareDefinition.ts"
+import { publishedOf, writeDefinitions } from "../../../src/operate/deploy/publishedDefinitions.ts"
+import { sqliteJournal } from "../../durable/kinds.ts"
+import { untyped } from "../../support/loose.ts"
+import { makeShop, removeShops } from "./shop.ts"
+
+afterAll(removeShops)
+
+const graphOf = (schema: unknown, version = 1): Graph =>
+  Workflow.define("Order", { version: untyped<1>(version) })
+    .state("Pay", untyped<Schema.Int>(schema), ["Done"])
+    .exit("Done")
+    .start("Pay").graph
+
+const publish = (graph: Graph) =>
+  definitionsOf(writeDefinitions([publishedOf(graph)], true), {
+    file: makeShop("").file,
+    timeout: Duration.infinity
+  }).pipe(
+    Effect.map(([published]) => published!),
+    Effect.provide(platform.layer)
+  )
+
+const scaling = { decode: (euros: number) => euros * 100, encode: (cents: number) => cents / 100 }
+const Cents = Schema.Finite.pipe(Schema.decodeTo(Schema.Finite, SchemaTransformation.transform(scaling)))
+
+it.live.each<[string, unknown, boolean]>([
+  ["a codec of Effect", Schema.Struct({ sum: Cents }), true],
+  ["a codec as the whole payload", Cents, true],
+  ["a codec of Zod", z.object({ sum: z.codec(z.number(), z.number(), scaling) }), true],
+  ["named codecs", Schema.Struct({ at: Schema.Date, text: Schema.StringFromBase64, sum: Schema.Number }), false],
+  ["tidied texts and defaults", z.object({ name: z.string().trim().toLowerCase(), sum: z.int().default(1) }), false]
+])("no function gets an encoded value that looks like a decoded one: %s", ([, schema, isRefused]) =>
+  Effect.gen(function* () {
+    const published = yield* publish((yield* publish(graphOf(schema))).graph)
+    const graph = graphOf(Schema.Int, 2)
+    const cases = { input: () => 1, states: { Pay: () => ({ _tag: "Pay", payload: 1 }) } }
+    const migrations = [{ from: published.graph, to: graph, cases }]
+    const { problems } = compareWith(published, { graph, migrations, specs: undefined })
+    expect(problems.map(({ problem }) => problem.includes("lacks a codec"))).toEqual(isRefused ? [true, true] : [])
+  })
+)
+
+it.live("only the check of a published file stands for a codec", () =>
+  Effect.gen(function* () {
+    const codecOf = (graph: Graph) => codecsOf(graph).payload("Pay")
+    const now = codecOf(graphOf(Cents))
+    const { graph } = yield* publish(graphOf(Cents))
+    expect(() => refit(codecOf(graph), now, "12")).toThrow("has a codec")
+    expect(refit(codecOf(graphOf(Schema.Int.check(Schema.makeFilter((sum) => sum !== 13)))), now, "1200")).toBe("12")
+  })
+)
+
+const compared = (before: unknown, now: unknown) =>
+  Effect.map(publish(graphOf(before)), (published) =>
+    compareWith(published, { graph: graphOf(now), migrations: [], specs: undefined })
+  )
+
+it.live("a strict object cannot lose a field", () =>
+  Effect.map(compared(z.strictObject({ a: z.int(), b: z.int() }), z.strictObject({ a: z.int() })), ({ problems }) =>
+    expect(problems).toHaveLength(2)
+  )
+)
+
+it.live("an object that no longer keeps other fields gets a warning", () =>
+  Effect.map(compared(z.looseObject({ a: z.int() }), z.object({ a: z.int() })), ({ warnings }) =>
+    expect(warnings[0]?.problem).toContain("is dropped")
+  )
+)
+
+const define = (version: number, sum: unknown) =>
+  Workflow.define("Bill", { version: untyped<1>(version) })
+    .signal("Tip", untyped<Schema.Int>(sum))
+    .state("Open", untyped<Schema.Int>(sum), ["Wait"])
+    .state("Wait", Schema.Void, ["Paid"])
+    .exit("Paid", untyped<Schema.Int>(sum))
+    .start("Open")
+
+const specsOf = (workflow: unknown) => untyped<{ [PartsKey]: WorkflowParts }>(workflow)[PartsKey].specs
+
+const [Old, New] = [define(1, Schema.Int), define(2, Schema.String)]
+const implement = (Bill: typeof Old, share = (tip: number) => tip) =>
+  Bill.implement({
+    Open: ({ to }) => to.Wait(),
+    Wait: Bill.wait("Wait", { Tip: ({ signal, to }) => to.Paid(share(signal)) })
+  })
+
+it.effect("decisions are compared across a migration, and those that now fail are counted", () =>
+  Effect.gen(function* () {
+    const journal = yield* Effect.flatten(sqliteJournal)
+    const cases = {
+      input: ({ input }: { input: number }) => String(input),
+      states: { Open: ({ payload }: { payload: number }) => ({ _tag: "Open", payload: String(payload) }) },
+      signals: { Tip: ({ payload }: { payload: number }) => String(payload) }
+    }
+    const migrations = untyped<[]>([{ from: Old.graph, to: New.graph, cases }])
+    const within = (Bill: typeof Old) =>
+      Effect.provide(
+        Layer.provide(
+          Durable.layer(implement(Bill), { migrations: Bill === New ? migrations : [] }),
+          Layer.succeed(Durable.Journal, journal)
+        )
+      )
+    const tip = (Bill: typeof Old, id: string, payload: unknown) =>
+      Effect.andThen(
+        Durable.signal(Bill, id, { signal: "Tip", payload: untyped<number>(payload) }),
+        Durable.wait(Bill, id)
+      )
+    const compare = (Bill: typeof Old, share?: (tip: number) => number) =>
+      compareDecisions(
+        journal,
+        {
+          graph: Bill.graph,
+          migrations: Bill === New ? migrations : [],
+          specs: specsOf(implement(Bill, share))
+        },
+        10
+      )
+    yield* Effect.gen(function* () {
+      for (const id of ["a", "b", "c"]) yield* Durable.start(Old, 1, { id })
+      yield* tip(Old, "a", 2)
+      yield* tip(Old, "b", 3)
+      yield* TestClock.adjust("1 second")
+    }).pipe(within(Old))
+    expect(report("Bill", yield* compare(Old, (tip) => (tip === 2 ? tip : JSON.parse("?"))), false)).toContain(
+      "fail: Wait (1 of 2 decisions)"
+    )
+    yield* within(New)(tip(New, "c", "4"))
+    expect(Object.fromEntries((yield* compare(New)).asked)).toEqual({ Open: 3, Wait: 3 })
+  })
+)
+
+it.effect("the retry of an operator is no decision", () =>
+  Effect.gen(function* () {
+    const journal = yield* Effect.flatten(sqliteJournal)
+    const broken = Old.implement({
+      Open: ({ payload, to }) => (payload === 1 ? Effect.die("wrong") : to.Wait()),
+      Wait: ({ to }) => to.Paid(1)
+    })
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Old, 1, { id: "a" })
+      yield* Effect.exit(Durable.wait(Old, "a"))
+      yield* Durable.retry(Old, "a", { from: { Open: 2 } })
+      yield* Durable.wait(Old, "a")
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(broken), Layer.succeed(Durable.Journal, journal))))
+    const specs = specsOf(implement(Old))
+    expect((yield* compareDecisions(journal, { graph: Old.graph, migrations: [], specs }, 1)).differences).toEqual([])
+  })
+)
