@@ -84,7 +84,6 @@ export class FanOut implements Supervisor<Task> {
     const { attempt, runtime: run } = visit
     this.plan = plan
     this.visit = visit
-    this.branches = branches
     this.limit = limitOf(plan.concurrency, visit)
     this.tally = new Tally(plan.rule(visit, parent), branches.size)
     this.decision = this.tally.decide()
@@ -93,6 +92,9 @@ export class FanOut implements Supervisor<Task> {
     const { limit } = this.tally.rule
     this.work = isOrdered || plan.compensated ? new BranchWork(visit) : undefined
     this.resting = run.journal && new RestingBranches(this, run.journal)
+    this.branches = this.resting && plan.strategy._tag !== "all" ? this.resting.endedFirst(branches) : branches
+    // A deadline that has passed decides at the first yield.
+    this.untilYield += this.resting?.done.length ?? 0
     this.events = run.hooks && new BranchEvents(run.hooks, attempt)
     this.deadline = isOrdered && limit !== undefined ? new JoinDeadline(visit, limit, this.fibers.clock) : undefined
   }

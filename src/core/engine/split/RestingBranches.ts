@@ -2,11 +2,11 @@
 import { Cause, Effect } from "effect"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { JournalWaits, RunJournal } from "../model.ts"
-import { ofLoser, ofUndoing } from "../storedNames.ts"
+import { ofBranch, ofLoser, ofUndoing } from "../storedNames.ts"
 import { work as ownWork } from "../waits/notes.ts"
 import type { OpenSplit } from "../waits/WaitSet.ts"
 import type { BranchWork } from "./branchWork.ts"
-import type { Branch } from "./items.ts"
+import { type Branch, type Branches, Listed, type Streamed } from "./items.ts"
 import type { JoinDeadline } from "./joinDeadline.ts"
 import type { Decision, Tally } from "./joinTally.ts"
 
@@ -24,14 +24,36 @@ interface Split {
 export class RestingBranches implements OpenSplit {
   private readonly split: Split
   private readonly waits: JournalWaits
+  /** Names of the branches whose values an earlier process has stored. */
+  readonly done: ReadonlyArray<string>
   /** Number of branches that had lost before the restart, and have not started again. */
   private lost = 0
 
-  constructor(split: Split, { visit, waits }: RunJournal) {
+  constructor(split: Split, { parts, visit, waits }: RunJournal) {
+    this.done = parts.doneBranches
     this.split = split
     this.waits = waits
     // A deploy may have removed the `within` whose deadline the notes have.
     if (split.tally.rule.limit === undefined && visit.loaded.positions !== undefined) visit.notes.limits.delete(ownWork)
+  }
+
+  /**
+   * Puts the branches of a list first that had ended before the restart, the stored ones in the order of their completion. Otherwise, a
+   * payment that had failed might succeed now, beside the one that has won. A stream begins with its stored items anyway.
+   */
+  endedFirst(branches: Branches | Streamed): Branches | Streamed {
+    if (this.done.length === 0 || branches.size === undefined) return branches
+    const { failures } = this.waits.notes
+    const places = new Map(this.done.map((name, place) => [name, place]))
+    const placeOf = ({ kind, named: { name } }: Branch): number => {
+      const failsAgain = kind.policies.length === 0 && failures.peek(ofBranch(name, "work", 0)) !== undefined
+      return (
+        places.get(name) ??
+        (failsAgain || failures.peek(ofLoser(name))?.reasons.some(Cause.isFailReason) ? -1 : this.done.length)
+      )
+    }
+    const all = branches.rest().toSorted((one, other) => placeOf(one) - placeOf(other))
+    return new Listed(all.length, (index) => all[index]!)
   }
 
   open(): void {

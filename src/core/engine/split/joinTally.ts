@@ -73,9 +73,7 @@ export class Tally {
 
   /** Returns the labels of the stopped branches, and of the known branches that have not started. */
   interrupted(branches: Source): ReadonlyArray<object> {
-    const labels = this.stopped === undefined ? [] : sorted(this.stopped).map(({ label }) => label)
-    for (const { label } of branches.rest()) labels.push(label)
-    return labels
+    return sorted([...(this.stopped ?? []), ...branches.rest()]).map(({ label }) => label)
   }
 
   decide(): Decision {

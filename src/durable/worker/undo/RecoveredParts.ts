@@ -109,9 +109,13 @@ export class RecoveredParts {
     return undefined
   }
 
+  get doneBranches(): ReadonlyArray<string> {
+    return Array.from(this.done.values(), ({ name }) => name)
+  }
+
   get branches(): ReadonlyArray<string> {
     const begun = [...this.begun].flatMap(({ generation }) => generation?.branch?.name ?? [])
-    return [...Array.from(this.done.values(), ({ name }) => name), ...begun]
+    return [...this.doneBranches, ...begun]
   }
 
   /** Unfinished steps that no new step has continued. */

@@ -237,6 +237,10 @@ export class VisitParts implements PartJournal {
     return keys.length === 0 ? undefined : this.undo(keys, Cause.interrupt())
   }
 
+  get doneBranches(): ReadonlyArray<string> {
+    return this.recovered?.doneBranches ?? none
+  }
+
   get earlierBranches(): Iterable<string> {
     return this.earlier.keys()
   }
