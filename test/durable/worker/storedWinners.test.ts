@@ -60,3 +60,26 @@ describe.each(["split", "list", "stream", "list with policies"] as const)("the s
     }).pipe(Effect.provide(MemoryJournal.layer))
   })
 })
+
+it.effect("a loser whose success only a repetition shows is still undone", () => {
+  const bank = new Bank()
+  const Pay = Payout.forEach(
+    "Pay",
+    () => ["a", "b"],
+    ({ item, run }) =>
+      Effect.andThen(
+        bank.pay(item, { run }),
+        item === "a" && bank.isDown ? Effect.fail("no answer") : Effect.sleep("1 second")
+      )
+  )
+    .journal(Schema.Void)
+    .compensate(bank.refund, { uninterruptible: true })
+    .join(Join.any, ({ to }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid([]))))
+  const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
+    bank.isDown = false
+    yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+    bank.check("b")
+  }).pipe(Effect.provide(MemoryJournal.layer))
+})

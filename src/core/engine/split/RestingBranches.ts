@@ -52,7 +52,14 @@ export class RestingBranches implements OpenSplit {
         (failsAgain || failures.peek(ofLoser(name))?.reasons.some(Cause.isFailReason) ? -1 : this.done.length)
       )
     }
-    const all = branches.rest().toSorted((one, other) => placeOf(one) - placeOf(other))
+    const { limit, tally } = this.split
+    const given = branches.rest()
+    // A loser may have been at work beside the winner. Without `unfinished`, only its repetition gives its compensation a value.
+    const needsLosers =
+      limit > 1 &&
+      tally.rule.limit === undefined &&
+      given.some(({ kind, named }) => kind.undo && !kind.unfinished && !places.has(named.name))
+    const all = needsLosers ? given : given.toSorted((one, other) => placeOf(one) - placeOf(other))
     return new Listed(all.length, (index) => all[index]!)
   }
 
