@@ -81,3 +81,23 @@ it.each(Object.entries(lives))("%s", async (_, life) => {
   expect(violation).toBeUndefined()
   expect(payments).toBeGreaterThan(0)
 })
+
+it.each([
+  { guard: "again" },
+  { guard: "hedge" },
+  { guard: "again", kind: "split" },
+  { guard: "hedge", kind: "forEach", join: "any" },
+  { guard: "again", retry: "long" }
+] as const)("a guard starts a failing child no more often if its run is parked meanwhile: %j", (features) =>
+  withStorages(async (storages) => {
+    const child = {
+      steps: [
+        { id: "S0a", undo: true },
+        { id: "S0b", retry: "long" }
+      ]
+    } as const
+    const life: Life = { steps: [{ id: "S0", child, ...features }], faults: [{ step: "S0b", times: 99 }] }
+    const { payments } = await play(life, storages)
+    expect(await play({ ...life, work: 2000 }, storages)).toMatchObject({ payments, violation: undefined })
+  })
+)

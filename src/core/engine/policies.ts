@@ -263,7 +263,12 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
         const frame = { ...run.frame(all), start, takeTurn }
         // The compensation of unfinished work knows only one key, so a start with another key needs its own.
         const work = isOther(frame) ? finished(inner, visit.within(frame), begun!.undo) : inner(visit.within(frame))
-        const started = Effect.map(ended?.next(work) ?? work, (result) => new Started(result, frame))
+        // A start that ends as it did before a restart must not undo the steps of the next one.
+        let isUndone = false
+        const resumed = ended?.next(work, () => {
+          isUndone = true
+        })
+        const started = Effect.map(resumed ?? work, (result) => new Started(result, frame))
         return Effect.onExitPrimitive(started, (exit) => {
           inProgress.splice(inProgress.indexOf(start), 1)
           const isRacing = starts === "untilCalleeActs"
@@ -276,7 +281,7 @@ const guarded = (inner: Around, visit: Visit, guard: (effect: AnyEffect) => AnyE
           if (isRacing && common === start && (Exit.isSuccess(exit) || !isNeeded)) common = undefined
           if (isOver) return run.discard(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
           // The end of the guard shows why this start has ended. If the guard starts the work again, this start is undone first.
-          if (Exit.isFailure(exit)) cutOff = [...cutOff, [frame, exit.cause]]
+          if (Exit.isFailure(exit) && !isUndone) cutOff = [...cutOff, [frame, exit.cause]]
           return undefined
         })
       })

@@ -13,6 +13,8 @@ export interface Position {
   readonly count?: number
   /** Time of the first step. */
   readonly since?: number
+  /** Present for a start of a guard that has nothing left to undo. */
+  readonly isUndone?: true
 }
 
 const kinds = Struct.keys(branchLayers)

@@ -30,12 +30,20 @@ export class EndedStarts implements GuardStarts {
     this.hasChosen = failedBefore(journal, ofGuard(visit.named?.name)) !== undefined
   }
 
-  next(start: AnyEffect): AnyEffect {
+  next(start: AnyEffect, wasUndone: () => void): AnyEffect {
     return Effect.clockWith((clock) => {
       const name = ofStart(this.visit.named?.name, depthOf(this.visit.frame), this.count++)
       const since = clock.currentTimeMillisUnsafe()
-      return Effect.onExitPrimitive(this.asBefore(name, start), (exit) => {
+      this.noteUndone()
+      let isUndone =
+        this.journal.visit.loaded.failures !== undefined && this.journal.waits.notes.positions.peek(name)?.isUndone
+      const work = Effect.suspend(() => {
+        isUndone = false
+        return start
+      })
+      return Effect.onExitPrimitive(this.asBefore(name, work), (exit) => {
         if (Exit.isSuccess(exit)) return undefined
+        if (isUndone) wasUndone()
         this.ended.set(name, [exit.cause, { since, until: clock.currentTimeMillisUnsafe() }])
         // A callee stores its own failure, which the restart reads in its turn.
         if (this.visit.node.callees.length === 0) this.note(name)
@@ -60,11 +68,22 @@ export class EndedStarts implements GuardStarts {
     positions.all.set(name, times)
   }
 
+  private noteAll(): void {
+    for (const name of this.ended.keys()) this.note(name)
+    // A restart takes these failures from the notes, and not from the callees. So it would not end their generations again.
+    this.journal.parts.undoProgress.retried(this.visit.named)
+  }
+
+  /** A start begins only when the ended ones are undone. The steps that a restart finds are then its own. */
+  private noteUndone(): void {
+    if (this.ended.size === 0) return
+    for (const [name, [cause, times]] of this.ended) this.ended.set(name, [cause, { ...times, isUndone: true }])
+    this.noteAll()
+  }
+
   undoing(undo: Effect.Effect<void>): Effect.Effect<void> {
     return Effect.suspend(() => {
-      for (const name of this.ended.keys()) this.note(name)
-      // A restart takes these failures from the notes, and not from the callees. So it would not end their generations again.
-      this.journal.parts.undoProgress.retried(this.visit.named)
+      this.noteAll()
       return this.journal.waits.waitSet.pinned(undo)
     })
   }
