@@ -87,8 +87,29 @@ describe.each(["memory", "a journal"])("in %s", (where) => {
     )
   })
 
+  it.effect("a handler with two functions dies, instead of skipping one", () =>
+    Effect.gen(function* () {
+      const made = Bill.task("Book", (context) => Effect.andThen(book(1)(context), book(2)(context)))
+      const inline = Bill.task("Book", function* (context) {
+        yield* book(1)(context)
+        return yield* Durable.once(({ to }: Context) => Effect.as(insert(2), to.Sum()))(context)
+      })
+      for (const Book of [made, inline])
+        expect(String(yield* Effect.exit(play(Book)))).toMatch(/Die.*has not written the SQL/s)
+    })
+  )
+
+  it.effect("a handler that repeats itself may choose another function", () => {
+    const ways = [book(1), book(2)]
+    const mail = () => (ways.length > 0 ? Effect.fail("down") : Effect.void)
+    const Book = Bill.task("Book", (context) =>
+      Effect.suspend(() => ways.shift()!(context)).pipe(Effect.tap(mail), Effect.retry({ times: 1 }))
+    )
+    return Effect.map(play(Book), (result) => expect(result).toMatchObject({ total: 1, lines: [1] }))
+  })
+
   it.effect("a second function under one key is not skipped in silence", () => {
-    const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), book(2)(context))).compensate({
+    const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), () => book(2)(context))).compensate({
       Sum: (context) =>
         Effect.forEach([-1, -2], (cents) => Durable.once(() => insert(cents))(context), { discard: true })
     })

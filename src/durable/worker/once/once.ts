@@ -45,7 +45,7 @@ import {
   slotsOf
 } from "./onceRows.ts"
 import { isChanged, restore, restoredOnFailure } from "./onceStore.ts"
-import { warnOfSecond } from "./onceTwice.ts"
+import { checkUse, countFunction } from "./onceTwice.ts"
 import { undoOnce } from "./onceUndo.ts"
 import { withVersion } from "./onceVersions.ts"
 
@@ -181,6 +181,7 @@ export const once = <Context extends object, Out = Unchecked>(
   Result<Out>["services"] | SqlClient.SqlClient
 >) => {
   noteUse()
+  const ordinal = countFunction()
   const inTransaction = (context: Context) => {
     // The types of the task describe what its function returns and needs. The context has these parts in every task.
     const { emit, run, store, to } = context as unknown as OnceContext
@@ -196,7 +197,7 @@ export const once = <Context extends object, Out = Unchecked>(
       ignoreRejection(result)
       throw new Error(`${step} gives \`Durable.once\` a function that returns a Promise, but ${notInTransaction}`)
     })
-    const checkSecond = () => warnOfSecond(running, { context, key: run.idempotencyKey, work })
+    const checkSecond = () => checkUse(running, { context, number: ordinal, key: run.idempotencyKey, work })
     if ("workKey" in run) return Effect.tap(undoOnce({ run, store }, calling), checkSecond) as never
     const { key } = run
     const { machine, seq } = running
