@@ -9,7 +9,7 @@ import { checkFormat, formatOf, newest, upgrade } from "../sqlite/rules/formats.
 import { makeRules } from "../sqlite/rules/index.ts"
 import { methodsOf, type SqliteHost } from "../sqlite/rules/methods.ts"
 import type { Sql } from "../sqlite/rules/Sql.ts"
-import { withLongParts } from "./longParts.ts"
+import { longParts } from "./longParts.ts"
 
 /** What Sluice uses of `ctx.storage`. */
 export interface ObjectStorage {
@@ -41,7 +41,7 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs): OpenStorage
   const format = formatOf(db)
   checkFormat(db, format)
   if (format < newest) storage.transactionSync(() => upgrade(db))
-  const rules = makeRules(withLongParts(db), () => {})
+  const rules = makeRules(db, () => {}, longParts(db))
   const { ownership, reader, tables } = rules
   const ends = new EndWaiters()
   const owners = new Set<{ readonly changed: () => void; readonly lost: (() => void) | undefined }>()

@@ -3,7 +3,7 @@ import { isEnded } from "../../../../core/base/status.ts"
 import type { Asked, Delivery, Message, NamedSignal, NewMessage, Part } from "../../../journal/Journal.ts"
 import { dueAt, isSignal } from "../../../journal/runStatus.ts"
 import { keysOf } from "../../../journal/setAside.ts"
-import { type PartRow, type RunRow, toPart, toStanding } from "./rows.ts"
+import { type RunRow, toStanding } from "./rows.ts"
 import { all, one } from "./Sql.ts"
 import type { Tables } from "./Tables.ts"
 
@@ -44,7 +44,9 @@ export class Messages {
 
   asked(key: number, signal: string, id: string): Asked | undefined {
     const asked = one<{ n: number; taken: number; reply: string | null }>(this.tables.sql.asked, key, signal, id)
-    return asked && { n: asked.n, isTaken: asked.taken === 1, reply: asked.reply ?? undefined }
+    if (asked === undefined) return undefined
+    const reply = asked.reply === null ? undefined : this.tables.partValues.read(asked.reply)
+    return { n: asked.n, isTaken: asked.taken === 1, reply }
   }
 
   /** Removes a signal from the inbox of a run that cannot take it now. Returns whether it did. */
@@ -53,7 +55,7 @@ export class Messages {
   }
 
   partsAside(key: number): ReadonlyArray<Part> {
-    return all<PartRow<Part>>(this.tables.sql.aside, key).map(toPart)
+    return this.tables.parts<Part>(this.tables.sql.aside, key)
   }
 
   giveBack(key: number, signals: ReadonlyArray<Message>): void {

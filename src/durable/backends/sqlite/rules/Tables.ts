@@ -1,18 +1,21 @@
-/** Prepared statements of a journal in SQLite, and the reads that all rules need: the format, a run, its visit, a note. */
-import type { Visit } from "../../../journal/Journal.ts"
+/** Prepared statements of a journal in SQLite, and the reads that all rules need: the format, a run, its visit, parts, a note. */
+import type { Part, Visit } from "../../../journal/Journal.ts"
 import { checkFormat, formatOf } from "./formats.ts"
-import type { RunRow } from "./rows.ts"
-import { one, type Sql } from "./Sql.ts"
+import type { PartValues } from "./PartValues.ts"
+import { type PartRow, type RunRow, toPart } from "./rows.ts"
+import { all, one, type Sql, type Statement, type Value } from "./Sql.ts"
 import { prepare, type Statements } from "./statements.ts"
 
 export class Tables {
   readonly db: Sql
+  readonly partValues: PartValues
   /** The format of the tables, and the statements for it. */
   format: number
   sql: Statements
 
-  constructor(db: Sql) {
+  constructor(db: Sql, partValues: PartValues) {
     this.db = db
+    this.partValues = partValues
     this.format = formatOf(db)
     this.sql = prepare(db, this.format)
   }
@@ -39,6 +42,14 @@ export class Tables {
   /** Returns the present visit of a run. */
   visit(key: number): Visit {
     return one<Visit>(this.sql.visit, key)!
+  }
+
+  /** Returns the parts that a statement finds. */
+  parts<P extends Part>(
+    statement: Statement,
+    ...parameters: ReadonlyArray<Value>
+  ): ReadonlyArray<Part & Pick<P, "kind">> {
+    return all<PartRow<P>>(statement, ...parameters).map((row) => toPart(row, this.partValues.read(row.value)))
   }
 
   note(name: string, text: string | undefined): string | undefined {

@@ -4,6 +4,7 @@
  */
 import { Messages } from "./Messages.ts"
 import { Ownership } from "./Ownership.ts"
+import { inRows, type PartValues } from "./PartValues.ts"
 import { Queues } from "./Queues.ts"
 import { Reader } from "./Reader.ts"
 import { Runs } from "./Runs.ts"
@@ -20,8 +21,8 @@ export interface Rules {
 }
 
 /** `awaitedHasEnded` is called in the transaction in which a run ends that another process waits for. */
-export const makeRules = (db: Sql, awaitedHasEnded: () => void): Rules => {
-  const tables = new Tables(db)
+export const makeRules = (db: Sql, awaitedHasEnded: () => void, partValues: PartValues = inRows): Rules => {
+  const tables = new Tables(db, partValues)
   const [reader, messages, queues] = [new Reader(tables), new Messages(tables), new Queues(tables)]
   const runs = new Runs(tables, messages, queues, awaitedHasEnded)
   return { tables, reader, messages, queues, runs, ownership: new Ownership(tables, reader, queues) }

@@ -106,13 +106,13 @@ export const toStanding = (row: RunRow): StatusRecord => ({
   reason: row.reason ?? undefined
 })
 
-export const toPart = <P extends Part>(row: PartRow<P>): Part & Pick<P, "kind"> => ({
+export const toPart = <P extends Part>(row: PartRow<P>, value: string): Part & Pick<P, "kind"> => ({
   seq: row.seq,
   n: row.n,
   state: row.state,
   kind: row.kind,
   name: row.name,
-  value: row.value,
+  value,
   undo: row.undo === 1,
   life: row.life ?? undefined
 })
