@@ -98,7 +98,10 @@ export const addedSteps = (
       const written = steps[seq] ?? []
       if (next !== undefined && left === undefined && !isRolledBackIn(seq)) completed.add(seq)
       const isByOtherCode =
-        completed.has(seq) && metadataIn(cells!)[compensatedVisit] !== markOfCompensated(reading.graph, state, seq)
+        cells !== undefined &&
+        left !== "moved" &&
+        !isRolledBackIn(seq) &&
+        metadataIn(cells)[compensatedVisit] !== markOfCompensated(reading.graph, state, seq)
       for (const [number, added] of own.entries()) {
         const { aside, at, kind, name } = added
         const mayBeAside = left === "aside" || (aside !== undefined && visit.at <= compensations.markedSince)
