@@ -1,18 +1,21 @@
 /** Converts the stored text of one schema to that of another. */
 import { Predicate, Result } from "effect"
 import { asKnown, asNew, type ValueCodec, type Write } from "../encoding/codecs.ts"
-import { givesEncoded, hasStandIn } from "./standIns.ts"
+import { differs, givesEncoded, hasStandIn } from "./standIns.ts"
 
 /** Only the first rules of a schema are asked. Others may be those that the old value has passed: a published schema does not have them. */
 const writeAfter = (old: ValueCodec): Write => (old.hasRules() ? asKnown : asNew)
 
 /** Reads the value for the function of a migration. */
 export const readToConvert = (from: ValueCodec, text: string): unknown => {
-  if (!givesEncoded(from.ast)) return from.decode(text)
-  throw new Error(
+  if (givesEncoded(from.ast)) throw lackingCodec()
+  return from.decode(text)
+}
+
+const lackingCodec = (): Error =>
+  new Error(
     "The published definition lacks a codec of yours, so the migration would take an encoded value for a decoded one. Give `Durable.migrate` a copy of the old definition that has its codecs"
   )
-}
 
 /** Writes the value that the function of a migration has made of a text. */
 export const writeConverted = (from: ValueCodec, to: ValueCodec, text: string, value: unknown): string => {
@@ -30,6 +33,8 @@ export const refit = (
 ): string => {
   if (convert !== undefined) return writeConverted(from, to, text, convert(readToConvert(from, text)))
   const value = from.decode(text)
+  // The new schema may have lost the codec.
+  if (givesEncoded(from.ast) && !differs(value, to.decode(text))) throw lackingCodec()
   // A class encodes only its own instances, but decodes all data of the same shape.
   const written = Result.getOrUndefined(Result.try(() => writeAfter(from)(to, value)))
   if (written === text) return text

@@ -1,5 +1,5 @@
 /** Marks of a published schema, where it lacks functions of the program. */
-import { Schema, SchemaAST } from "effect"
+import { Predicate, Schema, SchemaAST } from "effect"
 
 /** Check in place of a function of the program, be it a rule or a codec. */
 export const standIn = (): SchemaAST.Filter<unknown> => Schema.makeFilter(() => true, { standIn: true })
@@ -26,4 +26,12 @@ const partsAt = (ast: SchemaAST.AST, key: string): ReadonlyArray<SchemaAST.AST> 
   if (ast._tag === "Arrays") return Number(key) < ast.elements.length ? [ast.elements[Number(key)]!] : ast.rest
   if (ast._tag !== "Objects") return []
   return [...ast.propertySignatures.filter(({ name }) => name === key), ...ast.indexSignatures].map(({ type }) => type)
+}
+
+/** Whether two readings of a text have different values of one type in the same place. */
+export const differs = (one: unknown, other: unknown): boolean => {
+  if (typeof one !== typeof other || one === null) return false
+  if (!Predicate.isObjectKeyword(one)) return one !== other && !Object.is(one, other)
+  if (Predicate.isIterable(one) && Predicate.isIterable(other)) return differs({ ...[...one] }, { ...[...other] })
+  return Object.entries(one).some(([key, part]) => Predicate.hasProperty(other, key) && differs(part, other[key]))
 }

@@ -16,6 +16,7 @@ import { doubtsOf } from "./compareSchemas.ts"
 import { droppedFields } from "./droppedFields.ts"
 import { examplesOf } from "./examples.ts"
 import { MadeUpRuns, type PartName, type StoredPiece } from "./madeUpRuns.ts"
+import { lostFields, readsOtherwise } from "./otherReadings.ts"
 import { firstFormat, presentFormat } from "./PublishedFormat.ts"
 import type { Published } from "./publishedDefinitions.ts"
 import { describeSchema } from "./schemaCode.ts"
@@ -74,7 +75,7 @@ export const compareWith = (
     const verdict = judge(piece, published, deployed, isUnchanged)
     if (piece.at.kind === "event") return ofEvent(piece, verdict)
     if (piece.at.kind === "exit" && !isCalled) return ofUnawaited(piece, verdict)
-    return verdict._tag === "Breaks" ? [verdict] : [verdict, ...warningsOf(piece)]
+    return verdict._tag === "Breaks" ? [verdict] : [verdict, ...warningsOf(piece, published, deployed)]
   })
   const all = [...verdicts, ...(published.format.isExact ? [] : unrecordedWork(deployed.graph, isUnchanged))]
   const remarks = (tag: "LeftOut" | "Warning") => all.flatMap((one) => (one._tag === tag ? one.found : []))
@@ -191,7 +192,11 @@ const ofEvent = ({ at, now }: StoredPiece, verdict: Verdict): ReadonlyArray<Verd
   ]
 }
 
-const warningsOf = ({ at, before, isConverted, now }: StoredPiece): ReadonlyArray<Verdict> => {
+const warningsOf = (
+  { at, before, isConverted, now }: StoredPiece,
+  { format, graph }: Published,
+  deployed: Deployed
+): ReadonlyArray<Verdict> => {
   const warning = (problem: string): Verdict => ({ _tag: "Warning", found: { ...at, problem } })
   if (isConverted || at.kind === "step") return []
   if (now === undefined)
@@ -202,10 +207,21 @@ const warningsOf = ({ at, before, isConverted, now }: StoredPiece): ReadonlyArra
           : "it no longer exists, so its stored data is dropped"
       )
     ]
+  const isSame = describeSchema(before, format).text === describeSchema(now, format).text
+  const examples = isSame || !format.isExact ? [] : examplesOf(before, [astOf(before)])
+  const gone = droppedFields(storedForm(astOf(before)), storedForm(astOf(now)))
   return [
-    ...droppedFields(storedForm(astOf(before)), storedForm(astOf(now))).map((path) =>
-      warning(`the field '${path}' no longer exists, so its stored data is dropped`)
+    ...gone.map((path) => warning(`the field '${path}' no longer exists, so its stored data is dropped`)),
+    ...(gone.length > 0 ? [] : lostFields(now, examples)).map((path) =>
+      warning(`the field '${path}' is no longer read in some values, so its stored data is dropped`)
     ),
+    ...(graph.version === deployed.graph.version && readsOtherwise(before, now, examples)
+      ? [
+          warning(
+            "its codec is not the published one, so stored values may change their meaning: raise the version, and migrate them"
+          )
+        ]
+      : []),
     ...(describeSchema(now, presentFormat).hasOwn
       ? [warning("a function of the program reads it, and is assumed to be unchanged")]
       : [])

@@ -1,8 +1,8 @@
 /** Codecs of the program between values of one type. A published file lacks them, and the compiler cannot notice that. */
-import { Function, Predicate, Result, Schema } from "effect"
+import { Function, Result, Schema } from "effect"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
-import { givesEncoded } from "../../durable/versions/standIns.ts"
+import { differs, givesEncoded } from "../../durable/versions/standIns.ts"
 import { astOf } from "./astOf.ts"
 import { examplesOf } from "./examples.ts"
 import { presentFormat } from "./PublishedFormat.ts"
@@ -27,10 +27,3 @@ export const hasHiddenCodec = Function.memoize((schema: PayloadSchema): boolean 
     )
   )
 })
-
-const differs = (one: unknown, other: unknown): boolean => {
-  if (typeof one !== typeof other || one === null) return false
-  if (!Predicate.isObjectKeyword(one)) return one !== other && !Object.is(one, other)
-  if (Predicate.isIterable(one) && Predicate.isIterable(other)) return differs({ ...[...one] }, { ...[...other] })
-  return Object.entries(one).some(([key, part]) => Predicate.hasProperty(other, key) && differs(part, other[key]))
-}

@@ -1,9 +1,11 @@
 /** What the checks say if stored values change their form or their meaning. */
 import { expect, it } from "@effect/vitest"
+import { toStandardJsonSchema } from "@valibot/to-json-schema"
 import { Duration, Effect, Layer, Schema, SchemaTransformation } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import * as v from "valibot"
 import { afterAll } from "vitest"
 import { z } from "zod"
 import { PartsKey, type WorkflowParts } from "../../../src/core/builder/Implementation.ts"
@@ -161,5 +163,43 @@ it.effect("the retry of an operator is no decision", () =>
     }).pipe(Effect.provide(Layer.provide(Durable.layer(broken), Layer.succeed(Durable.Journal, journal))))
     const specs = specsOf(implement(Old))
     expect((yield* compareDecisions(journal, { graph: Old.graph, migrations: [], specs }, 1)).differences).toEqual([])
+  })
+)
+
+const [a, b] = [z.object({ a: z.int() }), z.object({ a: z.int(), b: z.int() })]
+const card = v.object({ kind: v.literal("card"), fee: v.number() })
+const kind = v.picklist(["cash", "gift"])
+const named = v.object({ name: v.string() })
+
+it.live.each<[string, unknown, unknown, RegExp]>([
+  ["a narrower first member", b, z.union([a, b]), /'b' is no longer read/],
+  [
+    "a field that only another member keeps",
+    toStandardJsonSchema(v.variant("kind", [card, v.object({ kind, fee: v.number() })])),
+    toStandardJsonSchema(v.variant("kind", [card, v.object({ kind })])),
+    /'fee' is no longer read/
+  ],
+  [
+    "a field of an intersection",
+    toStandardJsonSchema(v.intersect([named, v.union([card, v.object({ kind })])])),
+    toStandardJsonSchema(v.union([card, v.object({ kind })])),
+    /'name' no longer exists/
+  ],
+  ["a codec that is gone", z.codec(z.number(), z.number(), scaling), z.number(), /change their meaning/],
+  ["a named codec that is gone", Schema.StringFromBase64, Schema.String, /change their meaning/],
+  [
+    "no harmless change",
+    z.looseObject({ name: z.string().trim(), a: z.int() }),
+    z.looseObject({ name: z.string().trim(), a: z.int().default(1) }),
+    /^$/
+  ]
+])("a warning names %s", ([, before, now, warning]) =>
+  Effect.map(compared(before, now), ({ warnings }) => expect(warnings[0]?.problem ?? "").toMatch(warning))
+)
+
+it.live("a migration without a function does not drop a codec", () =>
+  Effect.map(publish(graphOf(Cents)), ({ graph }) => {
+    const [old, now] = [codecsOf(graph), codecsOf(graphOf(Schema.Finite, 2))]
+    expect(() => refit(old.payload("Pay"), now.payload("Pay"), "12")).toThrow("lacks a codec")
   })
 )

@@ -1,5 +1,5 @@
 /** Schemas of Effect that show the structure of the input of a Standard Schema. Only its library says what is valid. */
-import { Arbitrary, JsonSchema, Result, Schema, SchemaRepresentation } from "effect"
+import { Arbitrary, JsonSchema, Predicate, Record, Result, Schema, SchemaRepresentation } from "effect"
 import { documentOf, mapChildren, withoutReferences } from "./description.ts"
 import type { Foreign } from "./library.ts"
 import { read } from "./storedJson.ts"
@@ -11,7 +11,7 @@ export const shapeOf = (schema: Foreign): Schema.Top => {
   // ArkType keeps the properties that it does not declare.
   const keepsOthers = schema["~standard"].vendor === "arktype"
   const widened = (node: Node): Node => {
-    const { oneOf, pattern, ...rest } = mapChildren(node, widened)
+    const { oneOf, pattern, ...rest } = mapChildren(merged(node), widened)
     const wide = {
       ...rest,
       ...(oneOf !== undefined && { anyOf: oneOf }),
@@ -30,7 +30,7 @@ export const arbitraryOf = (schema: Foreign): Arbitrary.Arbitrary<unknown> => {
   const document = documentOf(schema)
   if (document === undefined) throw new Error("it has no JSON Schema; for Valibot, wrap it in `toStandardJsonSchema`")
   const narrowed = (node: Node): Node => {
-    const own = closed(mapChildren(node, narrowed))
+    const own = closed(mapChildren(merged(node), narrowed))
     if (own.$ref === "#") return { ...own, $ref: `#/$defs/${rootName}` }
     const pattern = formats.get(own.format)
     return pattern === undefined ? own : { pattern, ...own }
@@ -54,6 +54,26 @@ const formats: ReadonlyMap<unknown, string> = new Map([
   ["uri", "^https://example\\.com/[a-z]{0,8}$"],
   ["uuid", "^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$"]
 ])
+
+/** Makes one object of an intersection of objects. If each were closed, no value would fit all. */
+const merged = (node: Node): Node => {
+  const { allOf, ...rest } = node
+  if (!Array.isArray(allOf) || "properties" in rest) return node
+  const members = allOf.map(merged)
+  const union = members.find(({ anyOf, oneOf }) => anyOf ?? oneOf)
+  const cases = union?.anyOf ?? union?.oneOf
+  if (Array.isArray(cases))
+    return {
+      ...rest,
+      anyOf: cases.map((one) => ({ allOf: members.map((member) => (member === union ? one : member)) }))
+    }
+  const fields = members.map(({ properties }) => properties)
+  if (!fields.every(Predicate.isObject)) return node
+  return Object.assign(rest, ...members, {
+    properties: fields.reduce((all, own) => Record.union(all, own, (one, other) => ({ allOf: [one, other] })), {}),
+    required: [...new Set(members.flatMap(({ required = [] }) => required))]
+  })
+}
 
 /** Makes a struct of an object that says nothing about other properties. */
 const closed = (node: Node): Node => ("properties" in node ? { additionalProperties: false, ...node } : node)
