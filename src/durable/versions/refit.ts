@@ -6,6 +6,9 @@ import { differs, givesEncoded, hasStandIn } from "./standIns.ts"
 /** Only the first rules of a schema are asked. Others may be those that the old value has passed: a published schema does not have them. */
 const writeAfter = (old: ValueCodec): Write => (old.hasRules() ? asKnown : asNew)
 
+/** The old definition does not show what a stored value means. */
+export class UnknownCodec extends Error {}
+
 /** Reads the value for the function of a migration. */
 export const readToConvert = (from: ValueCodec, text: string): unknown => {
   if (givesEncoded(from.ast)) throw lackingCodec()
@@ -13,7 +16,7 @@ export const readToConvert = (from: ValueCodec, text: string): unknown => {
 }
 
 const lackingCodec = (): Error =>
-  new Error(
+  new UnknownCodec(
     "The published definition lacks a codec of yours, so the migration would take an encoded value for a decoded one. Give `Durable.migrate` a copy of the old definition that has its codecs"
   )
 
@@ -121,7 +124,7 @@ const refuseRecoded = (changes: ReadonlyArray<Change>, to: ValueCodec, written: 
 }
 
 const unknownForm = ({ path }: Change): Error =>
-  new Error(
+  new UnknownCodec(
     `The new schema has a codec for ${path.length === 0 ? "a value" : `'${path.join(".")}'`}, and the old definition does not show whether the stored value is encoded already. Give \`Durable.migrate\` a copy of the old definition that has its codecs, in the schema library of the new one`
   )
 

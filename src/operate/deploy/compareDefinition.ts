@@ -11,6 +11,7 @@ import { sourceOf } from "../../core/graph/standard/convert.ts"
 import { textCodec, withName } from "../../durable/encoding/codecs.ts"
 import { NoCompensation } from "../../durable/versions/completedParts.ts"
 import { LostSignal, type Served } from "../../durable/versions/Rehearsal.ts"
+import { UnknownCodec } from "../../durable/versions/refit.ts"
 import { astOf } from "./astOf.ts"
 import { doubtsOf } from "./compareSchemas.ts"
 import { droppedFields } from "./droppedFields.ts"
@@ -121,6 +122,7 @@ const judge = (piece: StoredPiece, { format, graph }: Published, deployed: Deplo
     ({ error, example }) =>
       error instanceof NoCompensation ||
       error instanceof LostSignal ||
+      error instanceof UnknownCodec ||
       (examples.length > 0 && !(isUnrecorded ? fitsEncoded(piece, example) : hasOwn && fits))
   )
   const [shortest] = certain.toSorted((one, other) => one.example.length - other.example.length)

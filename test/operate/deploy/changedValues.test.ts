@@ -203,3 +203,11 @@ it.live("a migration without a function does not drop a codec", () =>
     expect(() => refit(old.payload("Pay"), now.payload("Pay"), "12")).toThrow("lacks a codec")
   })
 )
+
+it.live.each([Cents, Schema.Finite])("the check fails if a codec would block a migration (%#)", (now) =>
+  Effect.map(publish(graphOf(Cents)), (published) => {
+    const graph = graphOf(now, 2)
+    const migrations = [{ from: published.graph, to: graph, cases: {} }]
+    expect(compareWith(published, { graph, migrations, specs: undefined }).problems[0]?.problem).toContain("codec")
+  })
+)
