@@ -3,6 +3,7 @@
 import { Context, Effect, type Exit, Function, Option, Schedule, Semaphore } from "effect"
 import { RunIdInUse } from "../core/base/Errors.ts"
 import { JournalUnavailable } from "../core/base/JournalUnavailable.ts"
+import { isEnded } from "../core/base/status.ts"
 import { serviceOf } from "../core/builder/service.ts"
 import type { HasGraph } from "../core/graph/Graph.ts"
 import type { RunOptions } from "../core/types/RunOptions.ts"
@@ -14,7 +15,7 @@ import type { LoadedRun } from "../durable/journal/Journal.ts"
 import { jobName } from "../durable/journal/names.ts"
 import { clientInTransaction } from "../durable/journal/otherClient.ts"
 import type { Job } from "./Job.ts"
-import type { JobState } from "./JobState.ts"
+import { type Begun, type JobState, untilStarted } from "./JobState.ts"
 
 const minute = 60_000
 
@@ -104,6 +105,15 @@ export class DurableJob {
 
   find(run: string): Effect.Effect<LoadedRun | undefined, JournalUnavailable> {
     return this.client.journal.find(this.client.graph.name, run)
+  }
+
+  /** Whether a run is known to have ended. A triggered one that is missing was deleted, or will never start. */
+  isOver({ id, isStored, started, triggered }: Begun, now: number): Effect.Effect<boolean> {
+    const isGone = isStored ?? (triggered && started + untilStarted <= now)
+    return Effect.match(this.find(id), {
+      onSuccess: (run) => (run === undefined ? isGone : isEnded(run.status)),
+      onFailure: Function.constFalse
+    })
   }
 
   /** Returns the result of a run that has ended. */

@@ -49,6 +49,8 @@ export class Executor {
       if (behind === true || (tripped && queued !== undefined)) yield* this.ticker.take
       this.queue.changed.closeUnsafe()
       if (this.queue.next !== undefined) yield* this.finish(yield* Fiber.await(yield* Effect.forkChild(this.start)))
+      else if (!this.queue.hasTicks && this.shared.state.triggers !== undefined && !this.shared.isStopped)
+        yield* Effect.raceFirst(this.queue.triggers.reportLost, this.queue.changed.await)
       else if (!this.queue.hasTicks) yield* this.queue.changed.await
       else yield* Effect.raceFirst(sleepTowards(this.shared.state.backoffUntil), this.queue.changed.await)
     }

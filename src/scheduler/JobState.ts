@@ -31,6 +31,8 @@ export interface JobState {
   readonly run: Begun | undefined
   /** Ticks whose runs have not begun. */
   readonly queued?: ReadonlyArray<number> | undefined
+  /** Ids of the triggered runs that wait in some process. */
+  readonly triggers?: ReadonlyArray<string> | undefined
   /** Whether the job is making up for missed ticks, by `missed: "all"`. Ticks after `last` then stay due until there is room for them. */
   readonly behind?: true | undefined
   /** Number of skipped ticks. */
@@ -38,6 +40,9 @@ export interface JobState {
   /** Ids of the last runs that ended. A process that is late with one of their ticks does not start the run again. */
   readonly ended: ReadonlyArray<string>
 }
+
+/** Time within which a run that another process has begun must appear in the journal, in milliseconds. */
+export const untilStarted = 10_000
 
 /** Number of ended runs that a job remembers. */
 const mostEnded = 32
@@ -64,7 +69,15 @@ export const isKnown = ({ ended, run }: JobState, id: string): boolean => run?.i
 export const begin = (state: JobState, run: Begun): JobState => {
   const { backoffUntil, ended, paused, tripped } = state
   const mayBegin = run.triggered || !(paused || backoffUntil > run.started)
-  return state.run === undefined && !tripped && mayBegin && !ended.includes(run.id) ? { ...state, run } : state
+  return state.run === undefined && !tripped && mayBegin && !ended.includes(run.id)
+    ? withoutTriggers({ ...state, run }, [run.id])
+    : state
+}
+
+/** Records that triggered runs wait no longer. */
+export const withoutTriggers = (state: JobState, ids: ReadonlyArray<string>): JobState => {
+  const rest = state.triggers?.filter((id) => !ids.includes(id))
+  return rest?.length === state.triggers?.length ? state : { ...state, triggers: rest?.length ? rest : undefined }
 }
 
 /** Records that the journal has the run in progress. */

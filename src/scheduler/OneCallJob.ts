@@ -10,12 +10,9 @@ import { blocked, type DurableJob } from "./DurableJob.ts"
 import { logFailure } from "./Executor.ts"
 import { runOptionsOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
-import { type Begun, end, type JobState, stored } from "./JobState.ts"
+import { type Begun, end, type JobState, stored, untilStarted } from "./JobState.ts"
 import { type JobChange, Skips, withSkips } from "./Skips.ts"
 import { afterHeadStart, beginTick, overtaking, takeTicks } from "./tickQueue.ts"
-
-/** Time within which a triggered run that another process has begun must appear in the journal, in milliseconds. */
-const untilStarted = 10_000
 
 export class OneCallJob implements InvocationJob {
   private readonly job: JobSetup

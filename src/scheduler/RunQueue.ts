@@ -7,12 +7,14 @@ import { isKnown, type JobState } from "./JobState.ts"
 import type { SharedState } from "./SharedState.ts"
 import type { JobChange } from "./Skips.ts"
 import { dropTicks, overtaking } from "./tickQueue.ts"
+import type { DropReason, WaitingTriggers } from "./WaitingTriggers.ts"
 
 const timeOf = ({ scheduled }: Due): number => DateTime.toEpochMillis(scheduled)
 
 export class RunQueue {
   private readonly job: JobSetup
   private readonly shared: SharedState
+  readonly triggers: WaitingTriggers
   /** Runs that other processes have begun, and then triggered runs. */
   private waiting: ReadonlyArray<Due> = []
   /** Run that the `Executor` has taken from the queue. */
@@ -23,9 +25,10 @@ export class RunQueue {
    */
   readonly changed: Latch.Latch = Latch.makeUnsafe()
 
-  constructor(job: JobSetup, shared: SharedState) {
+  constructor(job: JobSetup, shared: SharedState, triggers: WaitingTriggers) {
     this.job = job
     this.shared = shared
+    this.triggers = triggers
   }
 
   /** Run that may begin next. Ticks wait for the end of the backoff, but triggered runs do not. */
@@ -68,15 +71,14 @@ export class RunQueue {
 
   /** Drops all triggered runs, and returns them. Forgets a run of another process. */
   clear(): ReadonlyArray<Due> {
-    const dropped = this.waiting.filter(({ isGoingOn }) => !isGoingOn)
-    this.drop(() => true)
+    const dropped = this.remove(() => true)
     this.waiting = []
     return dropped
   }
 
   /** Adapts the queue to a state of the job. If another process has started a run, this process waits for its end, too. */
   adopt({ run, tripped }: JobState): void {
-    if (tripped) this.drop(() => true)
+    if (tripped) this.drop("tripped")
     if (run === undefined || run.id === this.running?.id || this.waiting.some(({ id }) => id === run.id)) return
     const due = makeDue(this.job, run.scheduled, this.job.options.input, run.triggered)
     this.waiting = [{ ...due, id: run.id, isGoingOn: true }, ...this.waiting]
@@ -113,24 +115,29 @@ export class RunQueue {
   giveWay(): void {
     const tick = overtaking(this.job, this.shared.state)
     if (tick === undefined || this.shared.isStopped) return
-    this.drop((due) => timeOf(due) < tick)
+    this.drop("replaced", (due) => timeOf(due) < tick)
     const { current } = this
     if (current !== undefined && timeOf(current) < tick) endRun(this.job, current)
   }
 
-  /** Drops triggered runs. */
-  drop(which: (due: Due) => boolean): void {
+  /** Drops triggered runs, and logs them. */
+  drop(reason: DropReason, which: (due: Due) => boolean = () => true): void {
+    this.triggers.reportSoon(this.remove(which), reason)
+  }
+
+  private remove(which: (due: Due) => boolean): ReadonlyArray<Due> {
     const [kept, dropped] = Array.partition(this.waiting, (due) =>
       which(due) && !due.isGoingOn ? Result.fail(due) : Result.succeed(due)
     )
     this.waiting = kept
     for (const due of dropped) lose(due)
+    return dropped
   }
 
   private makeRoom(due: Due): boolean {
     const { overlap = "skip" } = this.job.options
     if (overlap === "cancel") {
-      this.drop(() => true)
+      this.drop("replaced")
       if (this.current !== undefined) endRun(this.job, this.current)
       return true
     }

@@ -4,7 +4,7 @@ import { count } from "../core/base/words.ts"
 import type { JobSetup } from "./JobSetup.ts"
 import type { JobState } from "./JobState.ts"
 
-const reasons = {
+export const reasons = {
   last: 'a later tick was due before a process could take it. For a run of each tick, set `missed: "all"`',
   none: 'no process took it in time, and `missed` is "none"',
   busy: 'another run is in progress or waits. To let ticks wait, set `overlap: "queue"`',

@@ -2,6 +2,7 @@
 import { Deferred, Duration, Effect } from "effect"
 import { sleepTowards } from "../core/engine/time.ts"
 import type { JobSetup } from "./JobSetup.ts"
+import { untilStarted } from "./JobState.ts"
 import type { RunQueue } from "./RunQueue.ts"
 import type { SharedState } from "./SharedState.ts"
 import { type JobChange, Skips } from "./Skips.ts"
@@ -43,25 +44,40 @@ export class Ticker {
       if (this.course.isSetBack(now)) yield* this.planFrom(now)
       else if (this.next > now) yield* sleepTowards(this.next)
       else {
-        yield* this.take
+        yield* this.catchUp
+        yield* this.takeAt(now)
         this.next = this.course.after(now)
       }
     }
   })
 
+  /** Lets the job learn of the end of a run whose process has left before. That run would otherwise count as in progress. */
+  readonly catchUp: Effect.Effect<void> = Effect.gen({ self: this }, function* () {
+    const { job, queue, shared } = this
+    if (job.durable === undefined) return
+    yield* shared.refresh
+    const [{ current }, { run }] = [queue, shared.state]
+    if (shared.isStopped || !current?.isGoingOn || run?.id !== current.id) return
+    if (yield* job.durable.isOver(run, job.now()))
+      yield* Effect.timeoutOption(Deferred.await(current.exit), 2 * untilStarted)
+  })
+
   /** Takes the ticks that are due, unless another process has taken them. */
-  readonly take: Effect.Effect<void> = Effect.gen({ self: this }, function* () {
+  readonly take: Effect.Effect<void> = Effect.suspend(() => this.takeAt(this.job.now()))
+
+  private takeAt(now: number): Effect.Effect<void> {
     const { course, job, queue, shared } = this
-    const now = job.now()
     const taken: JobChange = (state, skips) =>
       shared.isStopped && !state.paused && !state.tripped
         ? state
         : takeTicks(job, state, skips, { now, ticks: course, triggered: queue.triggered })
-    while ((yield* shared.change(taken)) && taken(shared.state, new Skips()) !== shared.state) yield* Effect.yieldNow
-    if (shared.state.last <= now) course.take(shared.state.last)
-    queue.giveWay()
-    queue.changed.openUnsafe()
-  })
+    return Effect.gen(function* () {
+      while ((yield* shared.change(taken)) && taken(shared.state, new Skips()) !== shared.state) yield* Effect.yieldNow
+      if (shared.state.last <= now) course.take(shared.state.last)
+      queue.giveWay()
+      queue.changed.openUnsafe()
+    })
+  }
 
   /** Plans the next tick and the end of the backoff again, after the clock was set back. */
   private planFrom(now: number): Effect.Effect<void> {

@@ -77,7 +77,8 @@ export const start = Effect.fnUntraced(function* (
     for (const { job, state } of jobs) if (job.durable) invocation.jobs.push(new OneCallJob(job, job.durable, state))
     return withoutOperations(scheduler)
   }
-  const runners = jobs.map(({ job, state }) => new Runner(job, state))
+  const context = yield* Effect.context<never>()
+  const runners = jobs.map(({ job, state }) => new Runner(job, state, context))
   const ticking = yield* Scope.fork(yield* Effect.scope)
   for (const runner of runners) {
     yield* Effect.forkScoped(runner.executor.work)

@@ -243,6 +243,40 @@ describe("a skipped tick", () => {
   )
 })
 
+describe("a triggered run", () => {
+  it.effect.each(["kept", "deleted"])("holds nothing up after its end, if its script has left, and it is %s", (fate) =>
+    Effect.gen(function* () {
+      const { billed, deploy, memory, warnings } = business("1 minute")
+      const { Jobs, up } = deploy({})
+      const script = Effect.fnUntraced(function* (input: number) {
+        yield* Effect.forkChild(Effect.provide(Jobs.trigger("bill", { input }), Layer.fresh(Jobs.layer())))
+        for (let step = 0; step < 36; step++) yield* TestClock.adjust("5 seconds")
+        if (fate === "deleted") remove(memory, [...memory.runs.values()])
+      })
+      yield* up(Effect.all([script(-1), script(-2), TestClock.adjust("6 minutes")]))
+      expect([billed(), warnings]).toEqual([[-1, -2, 10], []])
+    })
+  )
+
+  it.effect.each(["trip", "cancel", "crash", "nothing"])("that waits begins, or is logged once, after: %s", (event) =>
+    Effect.gen(function* () {
+      const { billed, deploy, memory, warnings } = business("2 minutes", () => event === "trip")
+      const { Jobs, on, upUntil } = deploy({ overlap: "queue", trip: 1 })
+      const process = new MortalProcess(make(memory), yield* Effect.context(), { diesAt: () => false })
+      const context = yield* (yield* process.run(Layer.buildWithScope(on(process.journal), yield* Scope.make())))!
+      const trigger = (input: number) => Effect.provide(Jobs.trigger("bill", { input }), context)
+      const { id } = yield* Effect.andThen(trigger(-1), trigger(-2))
+      yield* TestClock.adjust("1 second")
+      if (event === "cancel") yield* Effect.provide(Jobs.cancel("bill"), context)
+      if (event === "crash") process.die()
+      yield* Effect.forEach([6, 9], upUntil)
+      process.die()
+      const logged = warnings.filter((text) => text.includes(`triggered run '${id}'`))
+      expect([billed(), logged.length]).toEqual(event === "nothing" ? [[-1, -2], 0] : [[-1], 1])
+    })
+  )
+})
+
 const life = fc.record({
   overlap: fc.constantFrom("skip" as const, "queue" as const, { queue: 1 } as const),
   missed: fc.constantFrom("all" as const, "last" as const, "none" as const),
