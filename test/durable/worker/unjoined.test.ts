@@ -40,6 +40,26 @@ const orders: Record<string, Workflow.Workflow<typeof Order, unknown, never>> = 
 }
 
 describe.each([true, false])("durable: %s", (isDurable) => {
+  it.effect("warns once of each signal that no branch accepts", () => {
+    const lines: Array<string> = []
+    const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+    const order = Order.implement({
+      Await: Order.forEach(
+        "Await",
+        () => [1, 2],
+        Workflow.signal("Paid", ({ item, signal }) => item === signal)
+      ).join(Join.all, ({ to }) => to.Done())
+    })
+    const live = isDurable ? Layer.provide(Durable.layer(order), MemoryJournal.layer) : Workflow.layer(order)
+    return Effect.gen(function* () {
+      const run = yield* Effect.forkChild(Order.run(undefined, { id: "o" }))
+      for (const invoice of [1, 1, 3, 2])
+        yield* Effect.andThen(TestClock.adjust("1 minute"), Order.signal("o", "Paid", invoice))
+      yield* Fiber.join(run)
+      expect(lines.filter((line) => line.includes("drops a signal 'Paid'"))).toHaveLength(2)
+    }).pipe(Effect.provide(Layer.provideMerge(live, logger)))
+  })
+
   it.effect.each(Object.entries(orders))("warns unless code has seen the signal: %s", ([end, order]) => {
     const lines: Array<string> = []
     const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])

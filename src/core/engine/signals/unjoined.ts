@@ -1,4 +1,4 @@
-/** Signals that branches have taken in a state which ends without its join. Unless a branch has a compensation, no code sees them. */
+/** Signals for branches that reach no join: no branch accepts them, or their state ends before. */
 import { Array, Effect, Predicate } from "effect"
 import { visible } from "../../base/visible.ts"
 import { count } from "../../base/words.ts"
@@ -48,6 +48,15 @@ export const unjoinedOf = (run: Run): Effect.Effect<void> | undefined => {
   settled.set(run, run.keys.seq)
   return warnOfUnjoined(run, run.machine.specs.get(run.state)?.work, branches)
 }
+
+/** Logs a signal that is dropped because no branch accepts it, without its payload. */
+export const warnOfUnaccepted = ({ id, state, workflow }: Run, signal: string): Effect.Effect<void> =>
+  Effect.annotateLogs(
+    Effect.logWarning(
+      `State '${state}' of run '${visible(id)}' (workflow '${workflow}') drops a signal '${visible(signal)}' that none of its waiting branches accepts. Check what its sender still expects. If it is for a later state, give that state a signal with another name`
+    ),
+    { [attribute.workflow]: workflow, [attribute.runId]: id }
+  )
 
 /** Surrounds the policies of a state, which may choose its transition in place of the join. */
 export const reportingUnjoined = (work: Work, perform: Around): Around =>

@@ -32,7 +32,7 @@ const uninterruptible: Effect.RunOptions = { uninterruptible: true }
 
 export class Fibers<Task> {
   private readonly supervisor: Supervisor<Task>
-  private readonly context: Context.Context<never>
+  readonly context: Context.Context<never>
   /** Id of the fiber that waits for the branches. */
   readonly parent: number
   private first: Running | undefined = undefined

@@ -23,7 +23,7 @@ const longestLinger = 2000
 interface Split {
   readonly plan: { readonly canPark: boolean }
   readonly visit: Visit
-  readonly fibers: Pick<Fibers<never>, "after" | "clock">
+  readonly fibers: Pick<Fibers<never>, "after" | "clock" | "context">
   readonly work: BranchWork | undefined
   readonly deadline: JoinDeadline | undefined
   readonly tally: Tally
@@ -45,7 +45,7 @@ export class WaitingBranches {
 
   constructor(split: Split) {
     this.split = split
-    this.claims = new Claims(split.visit, split.fibers.clock, () => split.startMore())
+    this.claims = new Claims(split.visit, split.fibers, () => split.startMore())
   }
 
   /** Offers signals to the started branches. */

@@ -1,5 +1,5 @@
 /** Branches that wait for signals. Each signal goes to the first branch that accepts it, and stays its value for the whole visit. */
-import { type Clock, Effect, Function, Latch, Option } from "effect"
+import { type Clock, type Context, Effect, Function, Latch, Option } from "effect"
 import type { BranchSignal } from "../../graph/Spec.ts"
 import type { AnyFunction } from "../../types/Result.ts"
 import { reachOf } from "../call/reach.ts"
@@ -8,6 +8,8 @@ import type { Visit } from "../model.ts"
 import type { Named } from "../keys/idempotencyKeys.ts"
 import type { Received } from "../signals/mailbox.ts"
 import type { Receiver, SignalQueue, Turn } from "../signals/SignalQueue.ts"
+import { warnOfUnaccepted } from "../signals/unjoined.ts"
+import type { Fibers } from "./Fibers.ts"
 
 /** Value of a branch, and the signal whose payload it is, unless the journal has that signal as taken. */
 export interface Produced {
@@ -26,6 +28,7 @@ interface Claim {
 export class Claims implements Receiver {
   private readonly visit: Visit
   private readonly queue: SignalQueue
+  private readonly context: Context.Context<never>
   readonly clock: Clock.Clock
   readonly times: ReadonlyArray<never> = []
   /** Waiting branches by signal, in the order of their start. */
@@ -47,9 +50,10 @@ export class Claims implements Receiver {
   private readonly stop: () => void
 
   /** `idle` is called when signals were offered, and the remaining branches wait. */
-  constructor(visit: Visit, clock: Clock.Clock, idle: () => void) {
+  constructor(visit: Visit, { clock, context }: Pick<Fibers<never>, "clock" | "context">, idle: () => void) {
     this.visit = visit
     this.clock = clock
+    this.context = context
     this.queue = visit.runtime.signals.queue
     this.queue.enter(this)
     this.stop = this.queue.watch(() => {
@@ -201,7 +205,7 @@ export class Claims implements Receiver {
     const turn = queue.begin(this, happening, visit.frame)
     turn.signal = undefined
     if (claim === undefined) {
-      if (this.isComplete && ![...this.paused.values()].some((mayAccept) => mayAccept(signal))) signals.drop(signal)
+      if (this.isComplete && ![...this.paused.values()].some((mayAccept) => mayAccept(signal))) this.drop(signal)
       else this.left.add(signal)
       queue.finish(turn)
       return true
@@ -212,6 +216,13 @@ export class Claims implements Receiver {
     // The branch fails with the defect of its function. That does not concern the sender of the signal.
     claim.take(decision === true ? Effect.succeed({ value: signal.payload, signal }) : Effect.die(decision.defect))
     return true
+  }
+
+  private drop(signal: Received): void {
+    const { runtime: run } = this.visit
+    run.signals.drop(signal)
+    if (!run.machine.droppedSignals.has(signal.name))
+      Effect.runForkWith(this.context)(warnOfUnaccepted(run, signal.name))
   }
 
   /** Returns the first branch that accepts a signal, or whose function throws. */
