@@ -1,0 +1,23 @@
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+
+class Sync extends Workflow.define("Sync")
+  .tag("customer", Schema.String, { concurrency: 1, latest: true })
+  .state("Copy", Schema.String, ["Copied"])
+  .exit("Copied")
+  .start("Copy") {}
+
+const syncs = Durable.client(Sync, { tags: ({ input }) => ({ customer: JSON.parse(input).customer }) })
+
+it.effect.each([
+  [{ customer: "c" }, 1],
+  [{}, 2]
+] as const)("`latest` replaces only runs that have the tag: %j", ([webhook, runs]) =>
+  Effect.gen(function* () {
+    for (const name of ["Ada", "Bob"]) yield* Durable.start(Sync, JSON.stringify({ ...webhook, name }))
+    expect(yield* Durable.list(Sync)).toHaveLength(runs)
+  }).pipe(Effect.provide(Layer.provide(syncs, MemoryJournal.layer)))
+)
