@@ -43,7 +43,7 @@ export class Network {
   /** Returns the journal as a process sees it. Without a process, it is one that no outage hits. */
   connect(process?: Process): Layer.Layer<Journal> {
     const real = this.storage.journals[process?.slot ?? clientSlot]!
-    const { address: _, inTransaction: __, within: ___, ...members } = real
+    const { address: _, inTransaction: __, within, ...members } = real
     const wrap = (member: unknown, name: string): unknown => {
       if (Effect.isEffect(member)) return this.read(process, member as Effect.Effect<unknown>)
       if (typeof member !== "function") return Record.map(member as Record<string, unknown>, wrap)
@@ -57,6 +57,8 @@ export class Network {
     return Layer.succeed(Durable.Journal, {
       // Each member has the arguments and the result of the real one.
       ...(Record.map<string, unknown, unknown>(members, wrap) as unknown as Journal),
+      // It only surrounds other members, which pass through the network.
+      ...(within && { within }),
       awaitEnd: (run) => this.awaitEnd(real, run),
       own: (changed, lost) => this.own(process!, { changed, lost })
     })
