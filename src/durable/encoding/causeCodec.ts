@@ -3,7 +3,7 @@ import { Cause, Record, Schema } from "effect"
 import { AnyError } from "../../core/base/causeJson.ts"
 import { CompensationFailed, RunCancelled, RunTimeout } from "../../core/base/Errors.ts"
 import { errorToJson, isJsonObject, limits, listingTags } from "../../core/base/errorJson.ts"
-import { causeLine, errorLine } from "../../core/base/errorLine.ts"
+import { causeLine, errorLine, isInstance } from "../../core/base/errorLine.ts"
 import { orWithoutRules } from "../../core/graph/rules/rules.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { withStoredErrors } from "./carriedErrors.ts"
@@ -30,7 +30,11 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
   // A failure may contain a value that its schema cannot write. Each writer keeps less than the one before, and accepts more.
   const writers: ReadonlyArray<(cause: Cause.Cause<unknown>) => Schema.Json> = [
     (cause) =>
-      encodeKnown(declared === undefined ? cause : mapFailures(cause, (one) => withStoredErrors(declared, one))),
+      encodeKnown(
+        declared === undefined
+          ? cause
+          : mapFailures(cause, (one) => (isOwn(one) ? one : withStoredErrors(declared, one)))
+      ),
     Schema.encodeUnknownSync(jsonOfCauses([]))
   ]
   const encode = (cause: Cause.Cause<unknown>, toText: (json: Schema.Json) => string | undefined): string => {
@@ -51,9 +55,14 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
   }
 }
 
+/** Errors that keep their class whatever is declared. By it, a caller knows that its callee still owes a refund. */
+const ownErrors = [RunTimeout, RunCancelled, CompensationFailed] as const
+
+const isOwn = (error: unknown): boolean => ownErrors.some((type) => isInstance<unknown>(error, type))
+
 const jsonOfCauses = (declared: ReadonlyArray<Schema.Codec<unknown, unknown>>) => {
   // A declared schema may accept any JSON, so it comes after the errors of this library.
-  const error = Schema.Union([RunTimeout, RunCancelled, CompensationFailed, ...declared, AnyError])
+  const error = Schema.Union([...ownErrors, ...declared, AnyError])
   return Schema.toCodecJson(Schema.Cause(error, Schema.Union([CompensationFailed, AnyError])))
 }
 
