@@ -1,11 +1,13 @@
 /** Callees that an operator continues after their callers have received their failures. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import { calleeIdOf, Generations, generationOfCallee, visitOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
+import { isEnded } from "../../core/base/status.ts"
+import { visitOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
+import { hasCalledAgain } from "../encoding/calledAgain.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
-import { readLeft } from "../encoding/leftVisit.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
-import { elsewhere, type Journal, type LoadedRun, type Over } from "../journal/Journal.ts"
+import { elsewhere, type Journal, type LoadedRun } from "../journal/Journal.ts"
+import { addRelative } from "../journal/relatives.ts"
 
 /** Fails if another run has taken the place of an ended callee, or of one of its callers. Both would do the work that was undone. */
 export const refuseIfReplaced = Effect.fnUntraced(function* (
@@ -24,44 +26,25 @@ export const refuseIfReplaced = Effect.fnUntraced(function* (
   }
 })
 
-/** Returns a warning if the caller of a run no longer has it as a step. */
-export const describeDetached = Effect.fnUntraced(function* (
+/** Gives a run back to the rollback of its caller, if that is still to come. Returns a warning if the caller no longer has it as a step. */
+export const reattach = Effect.fnUntraced(function* (
   journal: Journal,
   run: LoadedRun
 ): Effect.fn.Return<string | undefined, JournalUnavailable> {
   const caller = yield* callerOf(journal, run)
   if (caller === undefined) return undefined
   const seq = visitOfCallee(run.id)
+  const isOpen = !isEnded(caller.status) && caller.status !== "undoing"
+  if (isOpen) yield* addRelative(journal, caller, { kind: "callee", workflow: run.workflow, id: run.id, seq })
   const steps = yield* journal.toUndo(caller.key, { seq: seq + 1, n: 0 }, Number.MAX_SAFE_INTEGER, seq)
   if (steps.flatMap(calledRunOf).some(({ name }) => name === run.id)) return undefined
-  return `Run '${run.id}' of workflow '${run.workflow}' continues without its parent '${caller.id}' of workflow '${caller.workflow}', which neither receives its outcome nor undoes it. If the parent has failed, retry the parent, too`
+  const result = isOpen
+    ? "does not receive its outcome"
+    : "neither receives its outcome nor undoes it. If the parent has failed, retry the parent, too"
+  return `Run '${run.id}' of workflow '${run.workflow}' continues without its parent '${caller.id}' of workflow '${caller.workflow}', which ${result}`
 })
 
 const callerOf = (journal: Journal, { caller }: LoadedRun): Effect.Effect<LoadedRun | undefined, JournalUnavailable> =>
   caller === undefined || caller === elsewhere
     ? Effect.undefined
     : Effect.map(journal.list({}, caller + 1, 1, true), (runs) => runs.find(({ key }) => key === caller))
-
-/** Whether a caller has made a further attempt, or an operator has brought it back to the state of the call. A loop makes new calls. */
-const hasCalledAgain = Effect.fnUntraced(function* (
-  journal: Journal,
-  { id, key, origin = id }: LoadedRun,
-  callee: LoadedRun
-): Effect.fn.Return<boolean, JournalUnavailable> {
-  const [seq, own] = [visitOfCallee(callee.id), generationOfCallee(callee.id)]
-  const parts = journal.over === undefined ? [] : yield* journal.over(key)
-  const overs = new Map(parts.map(({ seq, value }): [number, Over] => [seq, JSON.parse(value)]))
-  const { branch } = own
-  const last = new Generations(overs.get(seq)?.lives).now(branch, undefined)
-  for (let number = own.number + 1; number <= Math.max(last.number, own.number + 1); number++) {
-    const [from, to] = branch === undefined ? [number, number] : [own.state, last.state]
-    for (let state = from; state <= to; state++)
-      if (yield* journal.find(callee.workflow, calleeIdOf(origin, seq, { state, branch, number }), true)) return true
-  }
-  const [visit] = yield* journal.visits(key, seq, 1)
-  if (visit?.seq !== seq) return false
-  const rollbacks = [...overs].flatMap(([end, { from }]) => (from <= seq && seq <= end && from < end ? end : []))
-  const { to = seq + 1 } = readLeft(key, seq, yield* journal.cellsAt(key, seq + 1))
-  const end = to <= seq ? seq : Math.min(...rollbacks)
-  return Number.isFinite(end) && (yield* journal.firstVisit(key, [visit.place], end + 1)) !== undefined
-})

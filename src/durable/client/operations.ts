@@ -16,6 +16,7 @@ import { overOf } from "../encoding/overPart.ts"
 import { behindEntry, lastVisitTo } from "../encoding/signalsBehind.ts"
 import { RunNotReady, VisitNotFound } from "../journal/durableErrors.ts"
 import type { Change, LoadedRun, Message, Part, StatusRecord, Step } from "../journal/Journal.ts"
+import { addRelative } from "../journal/relatives.ts"
 import { notesOfRetry, unblocked, undecidedOf } from "../journal/runStatus.ts"
 import { hasGivenUpId } from "../journal/starts.ts"
 import { readGeneration } from "../versions/completedParts.ts"
@@ -25,7 +26,7 @@ import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
 import { Door } from "./Door.ts"
 import { forAnotherRun, forSameRun, keysOfSignals } from "./earlierStore.ts"
-import { describeDetached, refuseIfReplaced } from "./formerCallees.ts"
+import { reattach, refuseIfReplaced } from "./formerCallees.ts"
 import { liftedCancellations, resolvedEntries, visitsOfRetry } from "./keptKeys.ts"
 import {
   addedStepsOf,
@@ -36,6 +37,7 @@ import {
   withoutIdleCalls
 } from "./owedSteps.ts"
 import { describeRepeated, describeShared } from "./repeatedWork.ts"
+import { refuseIfUndone } from "./skippedSteps.ts"
 
 type Failure = JournalUnavailable | RunNotFound
 
@@ -165,14 +167,16 @@ const isUnfinishedState = (part: Part): boolean => {
 export const rewind = (
   client: Client,
   id: string,
-  to: number
+  to: number,
+  force = false
 ): Effect.Effect<void, Failure | RunNotReady | VisitNotFound> =>
-  Effect.flatMap(client.find(id), (run) =>
-    Effect.andThen(
-      Effect.andThen(refuseIfOwed(client, run), refuseIfSpared(client, run, to)),
-      goBack(client, run, "rewind", to, "a run that no process executes", resting)
-    )
-  )
+  Effect.gen(function* () {
+    const run = yield* client.find(id)
+    yield* refuseIfOwed(client, run)
+    yield* refuseIfSpared(client, run, to)
+    if (!force) yield* refuseIfUndone(client, run, to)
+    yield* goBack(client, run, "rewind", to, "a run that no process executes", resting)
+  })
 
 /** Restarts an earlier visit of a run, if the status of the run is one of `from`. */
 const goBack = (
@@ -305,11 +309,14 @@ export const fork = (
   client: Client,
   id: string,
   from: number,
-  newId: string
+  newId: string,
+  force = false
 ): Effect.Effect<void, Failure | VisitNotFound | RunIdInUse> =>
   Effect.gen(function* () {
     const run = yield* client.find(id)
     const { cells, visit } = yield* past(client, run, from)
+    if (!force) yield* refuseIfUndone(client, run, from)
+    const shared = yield* client.journal.toUndo(run.key, { seq: from, n: 0 }, 1)
     const now = yield* Clock.currentTimeMillis
     const { payload, place, version } = visit
     const { compensationTimeout, input, priority, queue, tags, workflow } = run
@@ -334,10 +341,11 @@ export const fork = (
       () => client.create({ ...copied, ...own }, now)
     )
     if (!isNew) yield* new RunIdInUse({ workflow, runId: newId })
+    if (shared.length > 0) yield* addRelative(client.journal, run, { kind: "fork", workflow, id: newId, seq: from })
     for (const warning of warnings) if (warning) yield* Effect.logWarning(warning)
   })
 
-/** Returns a warning if a run continues after an undone step. An order would be shipped although its charge was refunded. */
+/** Returns a warning if a run continues after an undone step. */
 const describeSkipped = ({ graph, journal }: Client, run: LoadedRun, target: number | string, subject: string) =>
   Effect.gen(function* () {
     const first = firstUndone(run)
@@ -417,7 +425,7 @@ const revise = (
     const target = changed?.to ?? changed?.next?.place
     const isChosen = target !== undefined && (action === "rewind" || typeof target === "string")
     const warnings = [
-      isRetry && (yield* describeDetached(client.journal, run)),
+      isRetry && (yield* reattach(client.journal, run)),
       isChosen && (yield* describeSkipped(client, run, target, "it")),
       isChosen && (yield* describeRepeated(client, run, target))
     ]

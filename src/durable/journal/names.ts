@@ -212,5 +212,8 @@ export const oldVisitsName = (workflow: string): string => `old visits of ${work
 /** Name of the note with the last visits that were taken from living processes. */
 export const lostName = (workflow: string): string => `lost visits of ${workflow}`
 
+/** Name of the note with the forks and the retried callees of a run. A later run may get the key of a deleted one. */
+export const relativesName = (key: number, startedAt: number): string => `relatives of run ${key} since ${startedAt}`
+
 /** Name of the note with the state of a scheduler's job. */
 export const jobName = (scheduler: string, id: string): string => `entry ${id} of scheduler ${scheduler}`

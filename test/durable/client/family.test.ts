@@ -1,6 +1,6 @@
 /** An operator steers a parent and its children, one after the other. */
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Schema } from "effect"
+import { Effect, Layer, Logger, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler, ServiceOf } from "sluice/types"
@@ -39,7 +39,8 @@ const play = (
   host: DurableHost,
   Ship: Ship,
   scenario: (bank: Bank, logs: ReadonlyArray<string>, keys: ReadonlyArray<string>) => Generator<Operation, void, never>,
-  rollback = true
+  rollback = true,
+  ofOrder?: { readonly rollback: () => boolean }
 ) =>
   Effect.gen(function* () {
     const bank = new Bank()
@@ -63,7 +64,7 @@ const play = (
       Ship: bank.refund
     })
     const children = Layer.provideMerge(Durable.layer(agent), Durable.layer(parcel))
-    const journal = yield* serve(host, Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), children))
+    const journal = yield* serve(host, Layer.provide(Durable.layer(Order.implement({ Pay, Ship }, ofOrder)), children))
     const logger = Logger.layer([Logger.make(({ message }) => logs.push(String(message)))])
     yield* Durable.start(Order, undefined, { id: "o" }).pipe(
       Effect.andThen(Effect.sleep("1 minute")),
@@ -152,8 +153,8 @@ describe.each(calls)("the retry of %s", (_, Ship, twice) => {
 
 it.effect.each<readonly [string, Operation, boolean]>([
   ["`from` after it", Durable.retry(Order, "o", { from: { Ship: undefined } }), true],
-  ["`visit` after it", Durable.retry(Order, "o", { visit: 1 }), true],
-  ["a fork after it", Durable.fork(Order, "o", { from: 1 }), true],
+  ["`visit` after it", Durable.retry(Order, "o", { visit: 1, force: true }), true],
+  ["a fork after it", Durable.fork(Order, "o", { from: 1, force: true }), true],
   ["`from` with it", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
   ["a plain retry", Durable.retry(Order, "o"), false]
 ])("a warning names an undone step only if it is skipped: %s", ([, operation, warns]) =>
@@ -174,6 +175,137 @@ it.effect.each(calls)("an order is done after the retry of %s, and then its own"
     assert.strictEqual((yield* Durable.get(Order, "o")).status, "done")
     bank.check("goods", "postage")
   })
+)
+
+const cancelled = Effect.andThen(Durable.cancel(Order, "o"), ended)
+const orderStatus = Effect.map(Durable.get(Order, "o"), ({ status }) => status)
+const caught = call.catch(({ to }) => to.Done.after("1 day"))
+
+describe.each(durableHosts)("in %s", (host) => {
+  it.effect("`visit` and `fork` refuse to skip a refunded step, also after a retry", () =>
+    play(host, call, function* (bank) {
+      for (const before of [ended, retried]) {
+        yield* before
+        const ofRetry = yield* Effect.flip(Durable.retry(Order, "o", { visit: 1 }))
+        const ofFork = yield* Effect.flip(Durable.fork(Order, "o", { from: 1 }))
+        for (const { message } of [ofRetry, ofFork]) assert.include(message, "has undone step 0 in state 'Pay'")
+      }
+      bank.isDown = false
+      yield* Effect.andThen(Durable.retry(Order, "o", { visit: 2 }), ended)
+      bank.check("goods", "postage")
+    })
+  )
+
+  it.effect("a rollback leaves what a fork needs to `undoAgain`", () =>
+    play(host, call, function* (bank) {
+      bank.isDown = false
+      yield* Durable.pause(Order, "o")
+      const fork = yield* Durable.fork(Order, "o", { from: 1 })
+      yield* Durable.wait(Order, fork)
+      yield* cancelled
+      bank.check("goods", "postage")
+      assert.include((yield* Durable.get(Order, "o")).reason, `The fork '${fork}' needs`)
+      yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+      bank.check("postage")
+    })
+  )
+
+  it.effect("a rollback keeps nothing for a fork that was cancelled", () =>
+    play(host, call, function* (bank) {
+      yield* Durable.cancel(Order, yield* Durable.fork(Order, "o", { from: 1 }))
+      yield* ended
+      bank.check()
+    })
+  )
+
+  it.effect.each([
+    ["at work", caught, "1 minute"],
+    ["done", caught, "2 hours"],
+    ["an item", each.join(Join.allSettled, ({ to }) => to.Done.after("1 day")), "2 hours"],
+    ["awaiting a further attempt", call.retry({ schedule: Schedule.spaced("1 day") }), "2 hours"],
+    ["repeated since", all.retry({ schedule: Schedule.spaced("4 hours") }), "210 minutes"]
+  ] as const)("a child that was retried alone is undone once with its parent: %s", ([, Ship, later]) =>
+    play(host, Ship, function* (bank) {
+      yield* Effect.sleep("2 hours")
+      bank.isDown = false
+      yield* Durable.retry(Parcel, yield* firstParcel)
+      yield* Effect.delay(cancelled, later)
+      bank.check()
+      yield* retried
+      assert.strictEqual(yield* orderStatus, "done")
+      bank.check("goods", "postage")
+    })
+  )
+
+  it.effect.each(calls)("a cancellation that the option `rollback` spares ends %s until a retry", ([, Ship]) =>
+    play(
+      host,
+      Ship,
+      function* (bank) {
+        bank.isDown = false
+        yield* Effect.andThen(cancelled, Effect.sleep("2 hours"))
+        assert.strictEqual((yield* Durable.get(Parcel, yield* firstParcel)).status, "cancelled")
+        bank.check("goods", "postage")
+        yield* retried
+        assert.strictEqual(yield* orderStatus, "done")
+        bank.check("goods", "postage")
+      },
+      true,
+      { rollback: () => false }
+    )
+  )
+})
+
+it.effect.each([true, false])("a fork after a call is refused only if its child was undone: %s", (hasStep) => {
+  const Pay = Parcel.task("Pay", ({ to }) => to.Ship())
+  const parcel = Parcel.implement({
+    Pay: hasStep ? Pay.compensate({ Ship: nothing }) : Pay,
+    Ship: ({ to }) => to.Done()
+  })
+  const order = Order.implement({
+    Pay: Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Ship() }),
+    Ship: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
+  })
+  const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+  return Effect.gen(function* () {
+    yield* Effect.exit(Order.run(undefined, { id: "o" }))
+    assert.strictEqual(yield* Effect.isFailure(Durable.fork(Order, "o", { from: 1 })), hasStep)
+  }).pipe(
+    Effect.provide(Durable.layer(order).pipe(Layer.provide(Durable.layer(parcel)), Layer.provide(journal))),
+    passing
+  )
+})
+
+it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
+  "a parent owes the failed refund of a child that declares any failure: %#",
+  (failure) => {
+    class Letter extends Workflow.define("Letter")
+      .failure(failure)
+      .state("Pay", Schema.Void, ["Lost"])
+      .exit("Lost", Schema.Void, { rollback: true })
+      .start("Pay") {}
+    const bank = new Bank()
+    const letter = Letter.implement({
+      Pay: Letter.task("Pay", (context) => Effect.as(bank.pay("postage", context), context.to.Lost())).compensate({
+        Lost: (context) => (bank.isDown ? Effect.fail("down") : bank.refund(context))
+      })
+    })
+    const order = Order.implement({
+      Pay: ({ to }) => to.Ship(),
+      Ship: Workflow.call(Letter, nothing, { Lost: ({ to }) => to.Done() })
+    })
+    const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+    return Effect.gen(function* () {
+      yield* Effect.exit(Order.run(undefined, { id: "o" }))
+      bank.check("postage")
+      bank.isDown = false
+      yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+      bank.check()
+    }).pipe(
+      Effect.provide(Durable.layer(order).pipe(Layer.provide(Durable.layer(letter)), Layer.provide(journal))),
+      passing
+    )
+  }
 )
 
 const fromPay = Durable.retry(Order, "o", { from: { Pay: undefined } })

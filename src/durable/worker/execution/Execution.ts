@@ -40,6 +40,7 @@ import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
 import { rollbackOf } from "../undo/terminated.ts"
 import { VisitParts } from "../undo/VisitParts.ts"
 import { VisitUndoLog } from "../undo/VisitUndoLog.ts"
+import { stepsWithRelatives } from "../undo/withRelatives.ts"
 import { AwaitedPromises } from "./AwaitedPromises.ts"
 import { CurrentVisit } from "./CurrentVisit.ts"
 import { Doubts } from "./Doubts.ts"
@@ -247,8 +248,12 @@ export class Execution implements RunJournal {
   }
 
   private endWithCallees(exit: Exit.Exit<unknown, unknown>): Effect.Effect<void> {
-    if (this.stop.reason !== "terminated" || this.isLeft) return this.end(exit)
-    return Effect.flatMap(terminateCallees(this.host, this.key), () => this.end(exit))
+    const { host, isLeft, key, run, stop } = this
+    const isTerminated = stop.reason === "terminated"
+    // The option `rollback` keeps what a cancelled run has done. Its callees must not do more.
+    const maySpare = stop.isToEnd && run.hasFiber && run.machine.shouldRollBack !== undefined && Exit.isFailure(exit)
+    if (isLeft || !(isTerminated || maySpare)) return this.end(exit)
+    return Effect.flatMap(terminateCallees(host, key, !isTerminated), () => this.end(exit))
   }
 
   /** Writes the end of the run, if that is not written yet. */
@@ -441,7 +446,7 @@ export class Execution implements RunJournal {
       for (const { draft } of run.turns) draft?.commit()
       if (run.turns.length > 0) this.cells.settle()
       yield* parts.writeAdded(this.finality.since)
-      const left = yield* parts.toUndo
+      const left = yield* stepsWithRelatives(host, this)
       if (left.length > 0) run.steps.restore(left)
       return true
     })

@@ -34,15 +34,19 @@ export const stepsToUndo = (host: Host, key: number, run: Run): Effect.Effect<Re
   })
 }
 
-/** Terminates the runs that a run has called. */
-export const terminateCallees = (host: Host, key: number): Effect.Effect<void> => {
+/** Terminates the runs that a run has called. With `keepsRollbacks`, those that are undoing their steps continue. */
+export const terminateCallees = (host: Host, key: number, keepsRollbacks = false): Effect.Effect<void> => {
   const { journal } = host
   const { parts } = host.code
-  const all = Effect.flatMap(host.waitFor(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER)), (steps) =>
-    Effect.forEach(steps.flatMap(calledRunOf), (step) => parts.endingOfRun(step).terminate(step.name), {
-      discard: true
-    })
-  )
+  const all = Effect.gen(function* () {
+    const steps = yield* host.waitFor(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER))
+    for (const step of steps.flatMap(calledRunOf)) {
+      const callee = keepsRollbacks
+        ? yield* host.waitFor(journal.find(JSON.parse(step.value), step.name, true))
+        : undefined
+      if (callee?.status !== "undoing") yield* parts.endingOfRun(step).terminate(step.name)
+    }
+  })
   // The context of the Layer has the services that callees need.
   return all as Effect.Effect<void>
 }

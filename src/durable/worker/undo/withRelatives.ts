@@ -1,0 +1,105 @@
+/** A rollback undoes the callees that an operator has retried, and leaves the steps that a fork needs to an operator. */
+import { Effect } from "effect"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { isEnded } from "../../../core/base/status.ts"
+import type { CompletedStep } from "../../../core/engine/model.ts"
+import { hasCalledAgain } from "../../encoding/calledAgain.ts"
+import { calledRunOf } from "../../encoding/calleeSteps.ts"
+import type { Change, Journal, LoadedRun, Step } from "../../journal/Journal.ts"
+import { type Relative, readRelatives } from "../../journal/relatives.ts"
+import type { CurrentVisit } from "../execution/CurrentVisit.ts"
+import type { Host } from "../Host.ts"
+import type { Finality } from "./Finality.ts"
+import type { VisitParts } from "./VisitParts.ts"
+
+/** The execution that is rolled back. */
+interface RolledBack {
+  readonly loaded: LoadedRun
+  readonly visit: CurrentVisit
+  readonly parts: VisitParts
+  readonly finality: Finality
+  write(change: Pick<Change, "parts">): Effect.Effect<void>
+}
+
+/** Reads the steps for a rollback. It first writes those of retried callees, unless the rollback has its steps already. */
+export const stepsWithRelatives = Effect.fnUntraced(function* (
+  host: Host,
+  owner: RolledBack
+): Effect.fn.Return<ReadonlyArray<CompletedStep>> {
+  const { finality, loaded, parts, visit } = owner
+  const { seq } = visit
+  const relatives = yield* host.waitFor(readRelatives(host.journal, loaded))
+  if (relatives.length === 0) return yield* parts.toUndo
+  if ((parts.undoProgress.value?.from ?? seq) === seq) {
+    const retried = yield* host.waitFor(stepsOfRetried(host.journal, loaded, relatives, finality.since))
+    if (retried.length > 0)
+      yield* owner.write({ parts: retried.map((step) => (step.seq === seq ? { ...step, ...parts.newKey() } : step)) })
+  }
+  const steps = yield* parts.toUndo
+  return visit.loaded.isOrdered ? steps : yield* host.waitFor(keepingForForks(host.journal, loaded, relatives, steps))
+})
+
+/** First number of these steps in a past visit. It is above those of the visit, and between those of added compensations. */
+const firstNumber = 1_800_000_000
+
+/** Reads the steps of a run, without the calls of runs that are done and have none. */
+const stepsOf = (journal: Journal, { key }: LoadedRun): Effect.Effect<ReadonlyArray<Step>, JournalUnavailable> =>
+  Effect.flatMap(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER), (steps) =>
+    Effect.filter(
+      steps,
+      Effect.fnUntraced(function* (step: Step) {
+        const [call] = calledRunOf(step)
+        const callee = call && (yield* journal.find(JSON.parse(call.value), call.name, true))
+        return callee?.status !== "done" || (yield* stepsOf(journal, callee)).length > 0
+      })
+    )
+  )
+
+/** Returns the missing steps for retried callees, from the visit `since` on. A callee that has taken the place of one undoes its work. */
+const stepsOfRetried = Effect.fnUntraced(function* (
+  journal: Journal,
+  run: LoadedRun,
+  relatives: ReadonlyArray<Relative>,
+  since: number
+): Effect.fn.Return<ReadonlyArray<Step>, JournalUnavailable> {
+  const stored = yield* journal.toUndo(run.key, undefined, Number.MAX_SAFE_INTEGER)
+  const known = new Set(stored.flatMap(calledRunOf).map(({ name }) => name))
+  const steps = new Map<string, Step>()
+  for (const [index, { id, kind, seq, workflow }] of relatives.entries()) {
+    const callee = kind === "callee" && seq >= since && !known.has(id) ? yield* journal.find(workflow, id) : undefined
+    if (callee === undefined || callee.status === "cancelled") continue
+    if (isEnded(callee.status) && (yield* stepsOf(journal, callee)).length === 0) continue
+    const [visit] = yield* journal.visits(run.key, seq, 1)
+    if (visit?.seq !== seq || (yield* hasCalledAgain(journal, run, callee))) continue
+    const value = JSON.stringify(workflow)
+    steps.set(id, { seq, n: firstNumber + index, state: visit.place, kind: "run", name: id, value, undo: true })
+  }
+  return [...steps.values()]
+})
+
+/** Lets the compensations of steps fail, if a fork has begun after them and is done. A deleted fork may have been done, too. */
+const keepingForForks = Effect.fnUntraced(function* (
+  journal: Journal,
+  run: LoadedRun,
+  relatives: ReadonlyArray<Relative>,
+  steps: ReadonlyArray<CompletedStep>
+): Effect.fn.Return<ReadonlyArray<CompletedStep>, JournalUnavailable> {
+  const forks = yield* Effect.filter(
+    relatives.filter(({ kind }) => kind === "fork"),
+    ({ id, workflow }) =>
+      Effect.map(journal.find(workflow, id, true), (fork) => fork === undefined || fork.status === "done")
+  )
+  if (forks.length === 0) return steps
+  const withEffect = new Set((yield* stepsOf(journal, run)).map(({ n, seq }) => `${seq}/${n}`))
+  return steps.map((step) => {
+    // Each step of a journal has a key.
+    const { n, seq } = step.storedAs!
+    const fork = forks.find((fork) => seq < fork.seq)
+    if (fork === undefined || !withEffect.has(`${seq}/${n}`)) return step
+    const error = new Error(
+      `The fork '${fork.id}' needs this step. Use \`resolve\` to leave it to the fork, or \`undoAgain\` to undo it`
+    )
+    const compensation = { ...step.undo.compensation, retry: undefined, undo: () => Effect.die(error) }
+    return { ...step, undo: { ...step.undo, compensation } }
+  })
+})
