@@ -5,6 +5,16 @@ import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 const lives: Record<string, Life> = {
+  "a waking does not cancel the child of the second start of a hedge": {
+    steps: [
+      {
+        id: "S2",
+        child: { steps: [{ id: "S2a", child: { steps: [{ id: "S2aa", kind: "poll", undo: true }] }, guard: "hedge" }] }
+      }
+    ],
+    work: 10000,
+    faults: [{ step: "S2" }]
+  },
   "the reminder of a child in memory is not sent again after the retry of its call has parked": {
     steps: [
       {
