@@ -27,6 +27,11 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a branch does not work again after its catch": {
+    steps: [{ id: "S0", kind: "split", journal: true, fallback: true, joinPays: true, concurrency: 1 }],
+    faults: [{ step: "S0", part: 0, times: 1 }],
+    events: [{ act: "kill", step: "S0", on: "pay", nth: 3 }]
+  },
   "a signal that is sent again after `keep.visits` has deleted its step is taken once": {
     steps: [
       { id: "S0", back: "S0" },

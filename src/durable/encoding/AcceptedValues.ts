@@ -5,7 +5,7 @@ import type { Run } from "../../core/engine/model.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
 import { codecsOf, textCodec, type ValueCodec } from "./codecs.ts"
-import { isDone, textOf } from "./keptItems.ts"
+import { isDoneByWork, textOf } from "./keptItems.ts"
 
 /** A stored value, with the codec that reads it. */
 export type Stored = readonly [codec: ValueCodec, text: string]
@@ -107,7 +107,7 @@ export const storedValues = (graph: Graph, { cells, input, parts, visit }: Loade
     [codecs.payload(graph.start), input],
     [codecs.payload(visit.place), visit.payload],
     ...keys.map((name): Stored => [codecs.cell(name), cells[name]!]),
-    ...parts.filter(isDone).flatMap((part): ReadonlyArray<Stored> => {
+    ...parts.filter(isDoneByWork).flatMap((part): ReadonlyArray<Stored> => {
       const schema = Object.hasOwn(kept, part.name) ? kept[part.name] : kept[""]
       return schema === undefined ? [] : [[textCodec(schema), textOf(part)]]
     })

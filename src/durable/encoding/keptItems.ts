@@ -6,7 +6,7 @@ import { generationOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
 import type { StoredItem } from "../../core/engine/keys/itemNames.ts"
 import type { CompletedBranch } from "../../core/engine/model.ts"
 import type { Part } from "../journal/Journal.ts"
-import { isRefusedText, type StoredData, writeData } from "./withoutSchema.ts"
+import { isFallbackText, isRefusedText, type StoredData, writeData } from "./withoutSchema.ts"
 
 /** Whether a part is a branch or an item whose work is complete, and need not be executed again. */
 export const isDone = (part: Part): boolean => hasValue(part) && !isRefused(part)
@@ -17,12 +17,19 @@ export const hasValue = ({ kind }: Part): boolean => kind === "branch" || kind =
 export const isRefused = ({ kind, value }: Part): boolean =>
   kind === "item" ? value.startsWith('{"refused":') : isRefusedText(value)
 
+/** Whether the value of a branch is that of its catch. Such a branch has taken no signal, and no compensation covers it. */
+export const isFallback = ({ kind, value }: Part): boolean =>
+  kind === "item" ? value.startsWith('{"caught":') : isFallbackText(value)
+
+export const isDoneByWork = (part: Part): boolean => isDone(part) && !isFallback(part)
+
 /** Encoded value of a branch or an item. */
 export const textOf = ({ kind, value }: Part): string => (kind === "item" ? readItem(value).value! : value)
 
 /** Item in the journal. `item` is its input, if JSON can restore it exactly. `value` is the text of its result. */
 export interface KeptItem {
   readonly refused?: true
+  readonly caught?: true
   readonly index: number
   readonly item?: unknown
   /** Any other input. */
@@ -43,6 +50,7 @@ export const writeItem = (
 ): string =>
   JSON.stringify({
     ...(value !== undefined && isRefusedText(value) && { refused: true }),
+    ...(value !== undefined && isFallbackText(value) && { caught: true }),
     index,
     ...(isPlain(item) ? { item } : { stored: writeData(item, limit) }),
     identity: named?.identity,

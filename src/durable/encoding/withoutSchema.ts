@@ -1,7 +1,8 @@
-/** Values that a compensation needs, and that no schema stores: the items of a forEach, and results that their schema refuses. */
+/** Values that no schema stores: the items of a forEach, results that their schema refuses, and values of the catch of a branch. */
 import { DateTime, Predicate, Record, Result } from "effect"
 import { Base64 } from "effect/encoding"
 import { itemDepth } from "../../core/base/copyOf.ts"
+import { identityOf } from "../../core/base/sameValue.ts"
 import { failingOnRead, Unreadable } from "../../core/engine/undo/unreadable.ts"
 import { sizeOver } from "../journal/payloadLimit.ts"
 import type { ValueCodec } from "./codecs.ts"
@@ -168,9 +169,36 @@ export const writeRefused = (codec: ValueCodec | undefined, value: unknown, limi
   )
 }
 
-/** Reads the text of a result, also of a refused one. */
+/** Beginning of the text for the value of a catch of a branch. The rest is as for a refused result. */
+const fallbackMark = "?"
+
+export const isFallbackText = (text: string): boolean => text.startsWith(fallbackMark)
+
+/** Writes the value of a catch; `undefined` if it cannot be restored. The schema is that of the work, so it may refuse or change the value. */
+export const fallbackText = (codec: ValueCodec, value: unknown, limit: number): string | undefined => {
+  const text = writeReadable(codec, value)
+  const isWhole = (text: string) => Result.getOrUndefined(Result.try(() => standsFor(codec.decode(text), value)))
+  if (text !== undefined && sizeOver(text, limit) === undefined && isWhole(text))
+    return fallbackMark + JSON.stringify({ text } satisfies Refused)
+  const stored = writeData(value, limit)
+  return stored?.isWhole ? fallbackMark + JSON.stringify({ data: stored.data } satisfies Refused) : undefined
+}
+
+/** Of a model of an ORM, the declared properties are enough, as for the work. */
+const standsFor = (read: unknown, value: unknown): boolean =>
+  (isPlainObject(read) &&
+    Object.keys(read).length > 0 &&
+    Predicate.isObject(value) &&
+    !isPlainObject(value) &&
+    !Predicate.isError(value)) ||
+  identityOf(read) === identityOf(value)
+
+const isPlainObject = (value: unknown): value is object =>
+  Predicate.isObject(value) && Object.getPrototypeOf(value) === Object.prototype
+
+/** Reads the text of a result, also of a refused one, or of the value of a catch. */
 export const readResult = (decode: ValueCodec["decode"], stored: string): unknown => {
-  if (!isRefusedText(stored)) return decode(stored)
+  if (!isRefusedText(stored) && !isFallbackText(stored)) return decode(stored)
   const { data, text }: Refused = JSON.parse(stored.slice(mark.length))
   if (text !== undefined) return decode(text)
   if (data === undefined) throw notStored("a value")

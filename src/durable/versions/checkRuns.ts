@@ -2,7 +2,7 @@
 import { Array, Effect, Equal } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../core/base/status.ts"
-import { isDone } from "../encoding/keptItems.ts"
+import { isDoneByWork } from "../encoding/keptItems.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
 import { forEachPage } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
@@ -129,7 +129,7 @@ class RunsCheck {
     run: LoadedRun
   ): Effect.Effect<Readonly<Record<"taken" | "perhaps", ReadonlyArray<TakenSignal>>>, JournalUnavailable> {
     const { parts, version, visit, workflow } = run
-    const done = parts.filter(isDone)
+    const done = parts.filter(isDoneByWork)
     if (done.length === 0) return Effect.succeed({ taken: [], perhaps: [] })
     return Effect.map(readFingerprint(this.journal, workflow, version), (stored) => {
       const taken: Array<TakenSignal> = []

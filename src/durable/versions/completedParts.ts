@@ -20,7 +20,15 @@ import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { type Codecs, textCodec, type ValueCodec, withName } from "../encoding/codecs.ts"
 import { hasValue, isDone, type KeptItem, readItem, smallItem, textOf, writeItem } from "../encoding/keptItems.ts"
 import { describeUnsettled, readUnsettled } from "../encoding/unsettledWork.ts"
-import { lostText, readData, readResult, unknownWork, writeReadable, writeRefused } from "../encoding/withoutSchema.ts"
+import {
+  fallbackText,
+  lostText,
+  readData,
+  readResult,
+  unknownWork,
+  writeReadable,
+  writeRefused
+} from "../encoding/withoutSchema.ts"
 import type { Part, PartKey, Step, Visit } from "../journal/Journal.ts"
 import type { MigratedUndo, Migrations } from "./Migrations.ts"
 import { undoOfCalleeStep } from "./undoCalleeStep.ts"
@@ -111,6 +119,20 @@ export class Parts {
       ? ({ kind: "item", value: writeItem(branch, text, undo ? limit : smallItem) } as const)
       : ({ kind: "branch", value: text } as const)
     return { ...kept, state, name, life: writeGeneration(generation), undo }
+  }
+
+  /** Writes a branch with the value of its catch; `undefined` if the journal could not restore that value. */
+  writeFallback(
+    state: string,
+    branch: CompletedBranch,
+    generation: WorkId | undefined,
+    run: Run,
+    limit: number
+  ): Omit<Step, keyof PartKey> | undefined {
+    const text = fallbackText(this.codecOf(state, branch.named!.name), branch.value, limit)
+    return text === undefined
+      ? undefined
+      : { ...this.writeBranch(state, branch, text, generation, run, smallItem), undo: false }
   }
 
   valueOf(part: Part): unknown {
@@ -314,7 +336,7 @@ const describeUnknown = ({ seq, state }: Step): string =>
 export const checkValue = (part: Part, work: GraphWork | undefined): void => {
   const { name } = part
   const schema = isDone(part) ? work?.kept?.[work.kind === "forEach" ? "" : name] : undefined
-  if (schema !== undefined) withName(name, textCodec(schema)).decode(textOf(part))
+  if (schema !== undefined) readResult(withName(name, textCodec(schema)).decode, textOf(part))
 }
 
 /** Kind of a step for its compensation, which treats an item as a branch. */

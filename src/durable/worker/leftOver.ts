@@ -5,7 +5,7 @@ import { count } from "../../core/base/words.ts"
 import type { Run } from "../../core/engine/model.ts"
 import { warnOfLeftOver } from "../../core/engine/signals/leftOver.ts"
 import { isSettled, mayLoseSignals, warnOfUnjoined } from "../../core/engine/signals/unjoined.ts"
-import { isDone } from "../encoding/keptItems.ts"
+import { isDoneByWork } from "../encoding/keptItems.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
 import { formerId } from "../journal/starts.ts"
 import type { Host } from "./Host.ts"
@@ -32,7 +32,7 @@ const reportUnjoined = (host: Host, { id, key, workflow }: LoadedRun): Effect.Ef
     const ended = present?.key === key ? present : yield* find(formerId(id, key))
     if (ended === undefined) return
     const { place: state } = ended.visit
-    const branches = ended.parts.filter(isDone).map(({ name }) => name)
+    const branches = ended.parts.filter(isDoneByWork).map(({ name }) => name)
     yield* warnOfUnjoined({ id, state, workflow }, specs.get(state)?.work, branches) ?? Effect.void
   })
 }

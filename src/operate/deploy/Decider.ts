@@ -22,6 +22,7 @@ import type { AnyFunction } from "../../core/types/Result.ts"
 import type { AnyStore } from "../../core/types/Store.ts"
 import { type Codecs, codecsOf, textCodec } from "../../durable/encoding/codecs.ts"
 import { isDone, readItem, textOf } from "../../durable/encoding/keptItems.ts"
+import { readResult } from "../../durable/encoding/withoutSchema.ts"
 import { StoreBuffer } from "../../durable/encoding/runStore.ts"
 import type { LoadedRun, Message, Part, Visit } from "../../durable/journal/Journal.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
@@ -178,7 +179,7 @@ export class Decider {
       const part = this.stored.parts.find((part) => isDone(part) && isMeant(part))
       return part === undefined || schema === undefined
         ? refuse()
-        : Effect.succeed(textCodec(schema).decode(textOf(part)))
+        : Effect.succeed(readResult(textCodec(schema).decode, textOf(part)))
     }
   }
 

@@ -57,6 +57,8 @@ export interface Step {
   readonly concurrency?: number
   /** Retry of each branch. */
   readonly each?: Retry
+  /** Whether each branch that pays has a catch. */
+  readonly fallback?: true
   /** Whether a split has a further branch that waits for a signal. */
   readonly approval?: true
   /** Origin of the items. Default: the input of the run. `loaded` is a payload that the step before has read. */

@@ -31,7 +31,7 @@ const ofKind = (dice: Dice, kind: Step["kind"], isRoot: boolean): Partial<Step> 
   if (kind === "once" || kind === "poll") return {}
   return {
     ...dice.features<Step>({ join: [0.4, "allSettled", "any", "within"], joinPays: [0.3], journal: [0.4] }),
-    ...dice.features<Step>({ concurrency: [0.6, 1, 2], each: [0.4, "short", "long"] }),
+    ...dice.features<Step>({ concurrency: [0.6, 1, 2], each: [0.4, "short", "long"], fallback: [0.4] }),
     ...(kind === "split"
       ? dice.features<Step>({ approval: [isRoot ? 0.3 : 0] })
       : {

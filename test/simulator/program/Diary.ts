@@ -20,6 +20,8 @@ export interface Beginning {
 }
 
 export class Diary {
+  /** Keys of the branches for which a join has received the value of a catch. */
+  readonly caughtKeys = new Set<string>()
   readonly beginnings: Array<Beginning> = []
   readonly decisions: Array<Decision> = []
   /** Calls of signal handlers, by the payload of the signal. */

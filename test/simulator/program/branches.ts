@@ -22,12 +22,28 @@ const rules = {
   within: Join.allSettled({ within: "6 seconds" })
 }
 
+/** Whether only a restart executes a step again, and finds its branches stored. */
+const keepsFallbacks = ({ program, step }: State): boolean => {
+  const { acts = [], events = [], noJournal, steps } = program.business.world.life
+  const isStored = steps.some(({ id, journal, undo }) => id === step.id && (journal || undo))
+  const isRepeated = step.retry || step.guard || [...acts, ...events].some(({ act }) => /^(retry|deploy)/.test(act))
+  return isStored && !noJournal && !isRepeated
+}
+
 const branch = (state: State, partOf: PartOf): unknown => {
   const { child, program, step } = state
   if (child) return Workflow.call(child, (context: Context) => state.inputOf(context, partOf(context)))
   return program.function(step, function* (context) {
     const { item, run } = context
     const id = `${program.begin(step, context)}/${partOf(context)}`
+    const { diary, world } = program.business
+    if (
+      step.fallback &&
+      keepsFallbacks(state) &&
+      program.counts(step, context) &&
+      diary.caughtKeys.has(run.idempotencyKey)
+    )
+      world.violate("work beside its fallback", id)
     if (step.mutates && item) item.note = "sent"
     yield* state.addLine(context)
     const account = item?.account ?? (yield* state.account(context))
@@ -71,6 +87,11 @@ const paidParts = ({ program, step }: State, context: Context): ReadonlyArray<st
       diary.heard.set(value, world.now)
       return []
     }
+    if ("caughtKey" in value) {
+      diary.caughtKeys.add(value.caughtKey)
+      refused.add(value.part)
+      return []
+    }
     const payment = "receipt" in value ? bank.find(value.receipt) : undefined
     const id = "receipt" in value ? payment!.id : typeof value.payload === "string" ? value.payload : value.payload.path
     const { part, visit } = framesOf(id).at(-1)!
@@ -104,10 +125,16 @@ export const branches = (state: State): Handler => {
           ...limit,
           ...(step.name && { name: ({ item }: Context) => item!.id })
         })
-  if (step.each) {
-    const retry = retries[step.each]
-    all = all.policy(each(() => (one: Handler) => (child ? one : one.timeout("5 seconds")).retry(retry)))
-  }
+  const catches = step.fallback && !child && !readsUnpaid(step)
+  if (step.each || catches)
+    all = all.policy(
+      each((partOf) => (one: Handler) => {
+        const retried = step.each ? (child ? one : one.timeout("5 seconds")).retry(retries[step.each]) : one
+        return catches
+          ? retried.catch((context: Context) => ({ caughtKey: context.run.idempotencyKey, part: partOf(context) }))
+          : retried
+      })
+    )
   if (!child && (step.journal || step.undo)) all = all.journal(each(() => schemasOf(program.business.world.life).value))
   if (!child && step.undo)
     all = all.compensate(

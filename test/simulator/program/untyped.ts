@@ -41,6 +41,7 @@ interface Transition {
 /** Value of a branch: a receipt, the outcome of a child, or an approval. */
 export type Value =
   | { readonly receipt: string }
+  | { readonly caughtKey: string; readonly part: string }
   | { readonly _tag: string; readonly payload: Payload | string }
   | string
 

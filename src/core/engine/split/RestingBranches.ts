@@ -6,6 +6,7 @@ import { ofBranch, ofLoser, ofUndoing } from "../storedNames.ts"
 import { work as ownWork } from "../waits/notes.ts"
 import type { OpenSplit } from "../waits/WaitSet.ts"
 import type { BranchWork } from "./branchWork.ts"
+import { Fallbacks } from "./Fallbacks.ts"
 import { type Branch, type Branches, Listed, type Streamed } from "./items.ts"
 import type { JoinDeadline } from "./joinDeadline.ts"
 import type { Decision, Tally } from "./joinTally.ts"
@@ -24,6 +25,7 @@ interface Split {
 export class RestingBranches implements OpenSplit {
   private readonly split: Split
   private readonly waits: JournalWaits
+  private readonly fallbacks: Fallbacks
   /** Names of the branches whose values an earlier process has stored. */
   readonly done: ReadonlyArray<string>
   /** Number of branches that had lost before the restart, and have not started again. */
@@ -33,6 +35,7 @@ export class RestingBranches implements OpenSplit {
     this.done = parts.doneBranches
     this.split = split
     this.waits = waits
+    this.fallbacks = new Fallbacks(parts, waits)
     // A deploy may have removed the `within` whose deadline the notes have.
     if (split.tally.rule.limit === undefined && visit.loaded.positions !== undefined) visit.notes.limits.delete(ownWork)
   }
@@ -108,7 +111,7 @@ export class RestingBranches implements OpenSplit {
   begin(branch: Branch, work: BranchWork): AnyEffect {
     const { notes, waitSet } = this.waits
     const cause = notes.hasRested ? this.lossOf(branch) : undefined
-    if (cause === undefined) return work.begin(branch)
+    if (cause === undefined) return work.begin(branch, this.fallbacks)
     if (!Cause.hasInterruptsOnly(cause)) return Effect.failCause(cause)
     const needed = Effect.acquireUseRelease(
       Effect.sync(() => this.lost++),
@@ -118,7 +121,7 @@ export class RestingBranches implements OpenSplit {
     )
     return Effect.flatMap(needed, () => {
       notes.forget(ofLoser(branch.named.name))
-      return work.begin(branch)
+      return work.begin(branch, this.fallbacks)
     })
   }
 

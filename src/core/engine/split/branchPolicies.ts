@@ -15,8 +15,13 @@ import type { RestNotes } from "../waits/RestNotes.ts"
 import { ofBranch } from "../storedNames.ts"
 import { type Branch, nameInEvents } from "./items.ts"
 
-/** Executes the work of a branch within its policies. */
-export const withinPolicies = (branch: Branch, visit: Visit, work: Around): AnyEffect => {
+/** Executes the work of a branch within its policies. `caught` is called with each value of a catch. */
+export const withinPolicies = (
+  branch: Branch,
+  visit: Visit,
+  work: Around,
+  caught?: (value: unknown) => void
+): AnyEffect => {
   const { kind, label, named } = branch
   const { attempt, node, runtime: run } = visit
   const inEvents = nameInEvents(branch)
@@ -41,7 +46,10 @@ export const withinPolicies = (branch: Branch, visit: Visit, work: Around): AnyE
     recover: (handle) => (visit, error) =>
       tapEffect(
         withinUnfinished(visit, performing(handle)(using(contextOf(visit), { ...label, error }, "catch"))),
-        () => run.hooks?.branchRecovered(attempt, inEvents, error)
+        (value) => {
+          caught?.(value)
+          return run.hooks?.branchRecovered(attempt, inEvents, error)
+        }
       )
   }
   const once: Around = (visit) => Effect.suspend(() => work(retried === 0 ? visit : contextOf(visit)))

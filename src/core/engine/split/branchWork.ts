@@ -13,6 +13,7 @@ import { failedBefore } from "../waits/failuresBefore.ts"
 import { errorsIn } from "../work/repeatedCalls.ts"
 import { withinPolicies } from "./branchPolicies.ts"
 import type { Claims, Produced } from "./branchSignals.ts"
+import type { Fallbacks } from "./Fallbacks.ts"
 import type { Branch } from "./items.ts"
 import type { Tally } from "./joinTally.ts"
 
@@ -59,13 +60,17 @@ export class BranchWork {
     return this.unfinished.size > 0
   }
 
-  begin(branch: Branch): AnyEffect {
+  /** Only a durable run has `fallbacks`. */
+  begin(branch: Branch, fallbacks?: Fallbacks): AnyEffect {
+    const fallback = fallbacks?.stored(branch, this.visit)
+    if (fallback !== undefined) return fallback
     if (branch.kind.policies.length === 0) return this.beginOnce(branch, this.visit)
     const { frame, runtime: run } = this.visit
     if (branch.kind.claim !== undefined) this.claims!.expect(branch.named)
     const own = this.visit.of(branch.named)
-    const visit = run.journal === undefined ? own : own.within({ ...run.frame(frame), branch: branch.named })
-    return withinPolicies(branch, visit, (visit) => this.beginOnce(branch, visit))
+    const once = (visit: Visit) => this.beginOnce(branch, visit)
+    if (fallbacks === undefined) return withinPolicies(branch, own, once)
+    return fallbacks.storing(branch, own.within({ ...run.frame(frame), branch: branch.named }), once)
   }
 
   ended(branch: Branch, exit: Exit.Exit<unknown, unknown>, isLate: boolean): void {

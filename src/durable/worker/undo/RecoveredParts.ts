@@ -4,6 +4,7 @@
  */
 import type { BegunStep, CompletedBranch, CompletedStep } from "../../../core/engine/model.ts"
 import { first, type WorkId, type Named } from "../../../core/engine/keys/idempotencyKeys.ts"
+import { isFallback } from "../../encoding/keptItems.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
 
 export class RecoveredParts {
@@ -38,10 +39,11 @@ export class RecoveredParts {
   }
 
   /** Removes and returns the completed part of a branch's generation. A later attempt of the branch executes it again. */
-  takeDone(generation: WorkId | undefined): Part | undefined {
+  takeDone(generation: WorkId | undefined, of: "work" | "catch"): Part | undefined {
     if (this.done.size === 0) return undefined
     const name = nameOfGeneration(generation)
     const part = this.done.get(name)
+    if (part === undefined || isFallback(part) !== (of === "catch")) return undefined
     this.done.delete(name)
     return part
   }

@@ -18,7 +18,7 @@ import type { Frame } from "../../../core/engine/undo/frame.ts"
 import { undoLeft } from "../../../core/engine/undo/rollbackTriggers.ts"
 import { isCalledRun, readCalleeStep } from "../../encoding/calleeSteps.ts"
 import { undoneBefore } from "../../encoding/earlierVisits.ts"
-import { isDone, isRefused, type KeptItem, smallItem, writeItem } from "../../encoding/keptItems.ts"
+import { isDone, isFallback, isRefused, type KeptItem, smallItem, writeItem } from "../../encoding/keptItems.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { movingEntry, signalsOfBranches } from "../../encoding/signalsBehind.ts"
 import { readUnsettled, writeUnsettled } from "../../encoding/unsettledWork.ts"
@@ -82,6 +82,8 @@ export class VisitParts implements PartJournal {
   signals: ReadonlyArray<number> = none
   /** Results of steps that their schemas have refused, by key. The journal may have less of them. */
   private readonly refused = new Map<string, unknown>()
+  /** Last state with a warning about the value of a catch. */
+  private warnedState: string | undefined
 
   /** `count` is the number of parts that ended attempts have left. */
   constructor(host: Host, owner: PartsRun, { parts }: Pick<LoadedRun, "parts">, count: number) {
@@ -146,7 +148,7 @@ export class VisitParts implements PartJournal {
     // The branch is registered again when its value is needed. Parts of ended attempts are left out: the next attempt executes the branch
     // again.
     else {
-      this.earlier.set(part.name, part)
+      if (!isFallback(part)) this.earlier.set(part.name, part)
       if (n >= notes.parts) this.recovered.addDone(part, readGeneration(part))
     }
   }
@@ -215,7 +217,14 @@ export class VisitParts implements PartJournal {
   }
 
   valueOf(generation: WorkId | undefined): Option.Option<{ readonly value: unknown; readonly key: PartKey }> {
-    const done = this.recovered?.takeDone(generation)
+    return this.readDone(this.recovered?.takeDone(generation, "work"))
+  }
+
+  fallbackOf(branch: Named, frame: Frame | undefined): ReturnType<PartJournal["valueOf"]> {
+    return this.readDone(this.recovered?.takeDone(this.owner.run.keys.generationOf(branch, frame), "catch"))
+  }
+
+  private readDone(done: Part | undefined): ReturnType<PartJournal["valueOf"]> {
     if (done !== undefined) this.owner.doubts.beforeWork(readGeneration(done))
     return done === undefined ? Option.none() : Option.some({ value: this.host.code.parts.valueOf(done), key: done })
   }
@@ -284,6 +293,18 @@ export class VisitParts implements PartJournal {
       const cells = taken && movingEntry(seq, none, this.signals)
       return Effect.as(owner.write({ parts, taken, cells }, branch.named), { ...read, key: { seq, n } })
     })
+  }
+
+  keepFallback(state: string, branch: CompletedBranch, generation: WorkId | undefined): Effect.Effect<void> {
+    const { host, owner } = this
+    const { run } = owner
+    const part = host.code.parts.writeFallback(state, branch, generation, run, host.options.payloadLimit)
+    if (part !== undefined) return owner.write({ parts: [{ ...this.newKey(), ...part }] }, branch.named)
+    if (this.warnedState === state) return Effect.void
+    this.warnedState = state
+    return Effect.logWarning(
+      `A catch of a branch of state '${state}' in workflow '${run.workflow}' has returned a value that the journal cannot store, so a restart executes that branch again. Return plain data, or a value of the schema in \`.journal\``
+    )
   }
 
   private partOf(step: CompletedStep, key: PartKey): Part {

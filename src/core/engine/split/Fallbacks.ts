@@ -1,0 +1,51 @@
+/** Values that a catch gives to a stored branch. The catch may have paid in another way, so a restart must not execute the work again. */
+import { Effect, Exit, Option } from "effect"
+import type { AnyEffect } from "../../graph/Spec.ts"
+import type { JournalWaits, PartJournal, Visit } from "../model.ts"
+import type { Around } from "../policies.ts"
+import { isUsable, tapEffect } from "../result.ts"
+import { withinPolicies } from "./branchPolicies.ts"
+import type { Branch } from "./items.ts"
+
+export class Fallbacks {
+  private readonly parts: PartJournal
+  private readonly waits: JournalWaits
+
+  constructor(parts: PartJournal, waits: JournalWaits) {
+    this.parts = parts
+    this.waits = waits
+  }
+
+  /** Returns the value that a catch has given to a branch before the restart; `undefined` if there is none. */
+  stored({ kind, named }: Branch, { frame, runtime: run }: Visit): AnyEffect | undefined {
+    if (!kind.isStored) return undefined
+    try {
+      const known = this.parts.fallbackOf(named, frame)
+      if (Option.isNone(known)) return undefined
+      run.stream?.reuse(frame, named, known.value.key)
+      this.waits.notes.retryBranch(named.name, kind.policies.length + 1)
+      return Exit.succeed(known.value.value)
+    } catch (defect) {
+      return Exit.die(defect)
+    }
+  }
+
+  /** Executes the work of a branch within its policies. If they end with the value of a catch, it is written before it counts. */
+  storing(branch: Branch, visit: Visit, work: Around): AnyEffect {
+    const { kind, named, original: label = branch.label } = branch
+    const { frame, node, payload, runtime: run } = visit
+    if (!kind.isStored || !kind.policies.some(({ _tag }) => _tag.startsWith("catch")))
+      return withinPolicies(branch, visit, work)
+    // A policy around the catch may discard its value, and start the work again.
+    const caught = new Set<unknown>()
+    const own: Around = (visit) => tapEffect(work(visit), (value) => void caught.delete(value))
+    const result = withinPolicies(branch, visit, own, (value) => caught.add(value))
+    return Effect.uninterruptibleMask((restore) =>
+      Effect.tap(restore(result), (value) =>
+        caught.has(value) && isUsable(value)
+          ? this.parts.keepFallback(node.name, { named, value, payload, label }, run.keys.generationOf(named, frame))
+          : Effect.void
+      )
+    )
+  }
+}

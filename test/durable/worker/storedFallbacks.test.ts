@@ -1,0 +1,78 @@
+/** A card is down, its catch pays by cheque, and the process stops in the join. After the restart, the card is up. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Option, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+
+const Receipt = Schema.Struct({ by: Schema.Option(Schema.String) })
+
+class Payout extends Workflow.define("Payout")
+  .failure(Schema.Unknown)
+  .store({ cheques: Schema.Int }, { cheques: 0 })
+  .signal("Paid", Receipt)
+  .state("Pay", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Pay") {}
+
+type Context = Workflow.Context<typeof Payout, "Pay">
+
+describe.each(["split", "signal", "items", "compensated", "unfinished", "compensated later"] as const)("%s", (kind) => {
+  it.effect.each([
+    ["a value of the schema", { by: Option.some("cheque") }],
+    ["other data", { at: new Date(5) }],
+    ["nothing", undefined]
+  ] as const)("keeps %s from a catch, and does not undo it", ([, value]) => {
+    const log: Array<unknown> = []
+    let isDown = true
+    const card = () => {
+      log.push("card")
+      return isDown ? Effect.fail("down") : Effect.succeed({ by: Option.some("card") })
+    }
+    const cheque = ({ store }: Pick<Context, "store">) => {
+      log.push("cheque")
+      return Effect.as(
+        store.update("cheques", (n) => n + 1),
+        value
+      )
+    }
+    const refund = () => void log.push("refund")
+    const join = ({ results, store, to }: Context & { readonly results: object }) =>
+      Effect.gen(function* () {
+        if (isDown) yield* Effect.never
+        log.push(...Object.values(results), yield* store.get("cheques"))
+        yield* Effect.fail("roll back")
+        return to.Done()
+      })
+    const items = Payout.forEach("Pay", () => ["a"], card)
+      .policy((item) => item.catch(cheque))
+      .journal(Receipt)
+    const worker = () => {
+      const Pay = {
+        split: Payout.split("Pay", { card })
+          .policy({ card: (branch) => branch.catch(cheque) })
+          .journal({ card: Receipt })
+          .join(Join.all, join),
+        signal: Payout.split("Pay", { paid: Workflow.signal("Paid") })
+          .policy({ paid: (branch) => branch.timeout("1 second").catch(cheque) })
+          .join(Join.all, join),
+        items: items.join(Join.all, join),
+        compensated: items.compensate(refund).join(Join.all, join),
+        unfinished: items.compensate(refund, { unfinished: true }).join(Join.all, join),
+        "compensated later": isDown ? items.join(Join.all, join) : items.compensate(refund).join(Join.all, join)
+      }[kind]
+      return Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+    }
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
+      expect(log.splice(0).at(-1)).toBe("cheque")
+      isDown = false
+      const failure = yield* TestClock.adjust("1 minute").pipe(
+        Effect.andThen(Effect.flip(Durable.wait(Payout, id))),
+        worker()
+      )
+      expect([failure, ...log]).toEqual(["roll back", value, 1])
+    }).pipe(Effect.provide(MemoryJournal.layer))
+  })
+})
