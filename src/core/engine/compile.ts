@@ -183,6 +183,7 @@ const makeNode = (
       [...spec.policies, ...shared.policies].every(
         ({ _tag }, at) => /^catch/.test(_tag) || (_tag === "timeout" && at === 0)
       ),
+    recovers: [...policies].some((tag) => /^(retry|guard|catch)/.test(tag)),
     repeats: policies.has("retry") || policies.has("guard"),
     catches: policies.has("catch") || policies.has("catchTags"),
     layers

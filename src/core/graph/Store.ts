@@ -63,6 +63,7 @@ export const makeStore = (
   const modify = (key: string, f: (value: unknown) => readonly [unknown, unknown]) =>
     operation(() => {
       if (!values.has(key)) return Exit.fail(new StoreKeyMissing({ key }))
+      values.lend?.(key)
       const [result, value] = f(copies.fresh(key, values.get(key)))
       values.log?.updated(
         key,

@@ -4,6 +4,7 @@
  */
 
 import { Option, Result, Schema } from "effect"
+import type { Contents } from "../base/Contents.ts"
 import { copyOf } from "../base/copyOf.ts"
 import type { CellRecord } from "../types/Store.ts"
 
@@ -32,6 +33,8 @@ export interface Values {
   get(key: string): unknown
   set(key: string, value: unknown): unknown
   delete(key: string): unknown
+  /** Called before the function of an update receives the value of a key, which it may change in place. */
+  lend?(key: string): void
   /** Record of the changes; absent unless they may have to be merged with others. */
   log?: Recorder | undefined
 }
@@ -95,9 +98,11 @@ export class Draft implements Values {
   /** New values of the changed keys; `undefined` after `commit`. */
   changed: Map<string, Value> | undefined = new Map()
   protected own = new ChangeLog()
+  private readonly lent: Contents | undefined
 
-  /** `target` has the values of the run, and `base` those that the call sees. */
-  constructor(target: Values, base: Values = target) {
+  /** `target` has the values of the run, and `base` those that the call sees. With `lent`, changes in place are dropped, too. */
+  constructor(target: Values, base: Values = target, lent?: Contents) {
+    this.lent = lent
     this.base = base
     this.target = target
   }
@@ -124,6 +129,10 @@ export class Draft implements Values {
     else this.changed.set(key, Option.none())
   }
 
+  lend(key: string): void {
+    if (this.changed !== undefined) this.lent?.note(this.get(key))
+  }
+
   /** Whether a new value depends on the one before it, so that a second call would change it again. */
   get isCumulative(): boolean {
     return [...this.own.changes.values()].some((change) => change !== "blind")
@@ -137,6 +146,7 @@ export class Draft implements Values {
 
   /** Drops the changes so far. */
   drop(): void {
+    if (this.changed !== undefined) this.lent?.restore()
     this.changed?.clear()
     this.own = new ChangeLog()
   }
@@ -169,8 +179,10 @@ export class Revocable implements Values {
   /** Values before the first change of each key; `undefined` after `end`. */
   private before: Map<string, Value> | undefined = new Map()
   private readonly others = new ChangeLog()
+  private readonly lent: Contents | undefined
 
-  constructor(target: Values) {
+  constructor(target: Values, lent: Contents | undefined) {
+    this.lent = lent
     this.target = target
     target.log = this.others
   }
@@ -193,19 +205,28 @@ export class Revocable implements Values {
     this.target.delete(key)
   }
 
+  lend(key: string): void {
+    this.note(key)
+  }
+
   private note(key: string): void {
     if (this.before === undefined || this.before.has(key)) return
     this.before.set(key, valueIn(this.target, key))
+    this.lent?.note(this.target.get(key))
     this.others.changes.delete(key)
   }
 
   /** Takes back the changes so far. Updates that the work has made since stay, and so does a value that it has set. */
   drop(): void {
+    // A value that the work has set may contain the same objects, with changes of its own.
+    if (this.before && [...this.before.keys()].every((key) => Array.isArray(this.others.changes.get(key) ?? [])))
+      this.lent?.restore()
     for (const [key, value] of this.before ?? []) {
       const since = this.others.changes.get(key) ?? []
       if (Array.isArray(since)) putValue(this.target, key, repeat(since, value))
     }
     this.before?.clear()
+    this.lent?.forget()
   }
 
   /** Makes the changes final. */

@@ -6,6 +6,7 @@
 import { type Clock, Effect, Exit, Option, Predicate } from "effect"
 import type { Limit, LimitInput } from "../../base/numbersAndTimes.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
+import { Contents } from "../../base/Contents.ts"
 import { Draft, Revocable } from "../../graph/storeChanges.ts"
 import { inCall, StayResult, signalled, timed } from "../contexts.ts"
 import type { Run, Visit } from "../model.ts"
@@ -43,7 +44,7 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
   const { runtime: run } = visit
   const { journal, keys, signals } = run
   const { signal } = turn
-  const values = valuesOf(run, call.beside !== undefined)
+  const values = valuesOf(visit, call.beside !== undefined)
   const draft = values instanceof Draft ? values : undefined
   const stored = run.stored?.ofHandler()
   const payload = stored === undefined ? visit.payload : stored.nextAttempt()
@@ -92,6 +93,7 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
   )
   return Effect.onExitPrimitive(called, (exit) => {
     if (values instanceof Revocable) values.end()
+    else if (stored === undefined && Exit.isFailure(exit) && turn.draft !== values) values.drop()
     call.ended(exit)
     turn.isCalling = false
     if (!isFinal && signal !== undefined && turn.hasReadKey) {
@@ -105,9 +107,12 @@ export const callInTurn = (visit: Visit, turn: Turn, call: TurnOptions): AnyEffe
 }
 
 /** Returns the own values of a call. */
-const valuesOf = ({ journal, values }: Run, isBeside: boolean): Draft | Revocable => {
-  if (!isBeside) return new Draft(values)
-  return journal === undefined ? new Revocable(values) : journal.cells.draftBesideWork()
+const valuesOf = ({ node, runtime: run }: Visit, isBeside: boolean): Draft | Revocable => {
+  const { journal, machine, stored, values } = run
+  // This takes time by the size of a value. A durable store gives only copies away.
+  const lent = stored === undefined && (node.recovers || machine.hasCompensations) ? new Contents() : undefined
+  if (!isBeside) return new Draft(values, values, lent)
+  return journal === undefined ? new Revocable(values, lent) : journal.cells.draftBesideWork()
 }
 
 /** Drops the changes that a function has made to the store if it fails. A catch after the function does not see them. */

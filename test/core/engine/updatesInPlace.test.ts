@@ -1,0 +1,51 @@
+/** In memory, a signal handler changes a value in place, and fails. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Fiber, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+
+const empty = () => ({ lines: [{ count: 0 }], totals: new Map([["sum", 0]]), seen: new Set<number>(), at: new Date(0) })
+
+const add = (cart: ReturnType<typeof empty>) => {
+  cart.lines.push({ count: cart.lines[0]!.count++ })
+  cart.totals.set("sum", cart.totals.get("sum")! + 1)
+  cart.seen.add(cart.seen.size)
+  cart.at.setTime(cart.at.getTime() + 1)
+  return cart
+}
+
+class Shop extends Workflow.define("Shop")
+  .store({ cart: Workflow.type<ReturnType<typeof empty>>() }, { cart: empty() })
+  .signal("Add", Schema.Void)
+  .state("Open", Schema.Void, ["Done"])
+  .exit("Done", Schema.Unknown)
+  .start("Open") {}
+
+type Context = Pick<Workflow.Context<typeof Shop, "Open">, "store" | "to">
+
+it.effect.each(["retry", "timeout", "beside work"] as const)("an update in place counts once: %s", (kind) => {
+  let calls = 0
+  const done = ({ store, to }: Context) => Effect.map(store.get("cart"), (cart) => to.Done(cart))
+  const Add = ({ store, to }: Context) =>
+    Effect.gen(function* () {
+      const before = yield* store.get("cart")
+      expect(yield* store.update("cart", add)).toBe(before)
+      if (calls++ === 0) yield* Effect.delay(Effect.fail("busy"), "5 seconds")
+      return yield* done({ store, to })
+    })
+  const Open = {
+    retry: Shop.wait("Open", { Add }).retry({ times: 1 }),
+    timeout: Shop.wait("Open", { Add }).timeout("2 seconds").retry({ times: 1 }),
+    "beside work": Shop.task("Open", ({ store }) =>
+      Effect.andThen(Effect.delay(store.update("cart", add), "2 seconds"), Effect.never)
+    )
+      .on({ Add })
+      .catch(done)
+  }[kind]
+  return Effect.gen(function* () {
+    const run = yield* Shop.implement({ Open }).fork()
+    yield* run.signal("Add")
+    yield* TestClock.adjust("1 minute")
+    expect((yield* Fiber.join(run.fiber)).payload).toEqual(add(empty()))
+  })
+})
