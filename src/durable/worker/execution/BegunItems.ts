@@ -62,7 +62,7 @@ export class BegunItems implements ItemLog {
     this.owner = owner
     this.list = list
     this.begun = begunBefore(owner)
-    this.equals = new EqualItems(owner)
+    this.equals = new EqualItems(owner, list)
     const repeated = earlier?.workOf(run.seq)
     const [before, own] = [earlier?.usesAt(run.seq) ?? [], usesIn(run.metadata, run.seq)]
     this.repeatedCount = before.findLast(([use]) => use === itemCount)?.[1] ?? 0

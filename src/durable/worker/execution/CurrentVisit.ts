@@ -1,3 +1,4 @@
+import type { WorkId } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { NamedItem } from "../../../core/engine/keys/itemNames.ts"
 import type { Node, StoredVisit, VisitPast } from "../../../core/engine/model.ts"
 import { afterPause, callingNotes, type NotesData, noNotes, readNotes } from "../../../core/engine/waits/notes.ts"
@@ -36,6 +37,8 @@ export class CurrentVisit implements StoredVisit {
   migrated: Migrated | undefined
   /** Reasons why items may repeat earlier ones of other names, by the names of the items. */
   doubtedItems: Map<string, string> | undefined
+  /** Generations that equal items have begun, by name. It has only the items that this process was the first to list. */
+  equalItems: Map<string, Array<WorkId>> | undefined
   /** Items that call a workflow, by name. */
   callingItems: Map<string, NamedItem> | undefined
 

@@ -5,25 +5,33 @@
 import { first } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { NamedItem } from "../../../core/engine/keys/itemNames.ts"
 import { usesIn } from "../../../core/engine/keys/keyUses.ts"
+import type { ItemList } from "../../../core/engine/model.ts"
 import { equalPrefix, useEntry } from "../../../core/engine/storedNames.ts"
 import type { Doubted, Doubts } from "./Doubts.ts"
 
 export class EqualItems {
   private readonly owner: Doubted
-  /** Numbered names that earlier attempts have given, for each name of several items. */
+  /** Numbered names that earlier attempts have given, for each name of several items whose work may remain. */
   private readonly groups: ReadonlyArray<ReadonlyArray<string>>
 
-  constructor(owner: Doubted & { readonly doubts: Doubts }) {
-    const { doubts, earlier, run } = owner
+  constructor(owner: Doubted & { readonly doubts: Doubts }, list: ItemList) {
+    const { doubts, earlier, parts, run, visit } = owner
     const remains = (name: string) => doubts.remains(earlier!.workOf(run.seq)!, { ...first, branch: { name } })
     const repeated = groupsIn(earlier?.usesAt(run.seq) ?? []).filter((names) => names.some(remains))
     this.owner = owner
-    this.groups = [...repeated, ...groupsIn(usesIn(run.metadata, run.seq))]
+    const recovered = new Set(list.hasUnfinished ? parts.recoveredBranches : [])
+    // With `unfinished`, all work that was not undone has a part. The next child continues the keys of one that has failed.
+    const mayRemain = (name: string) =>
+      recovered.has(name) ||
+      (visit.equalItems?.get(name)?.some((work) => list.calls || run.keys.generations.remains(work)) ??
+        (list.calls || !list.hasUnfinished))
+    this.groups = [...repeated, ...groupsIn(usesIn(run.metadata, run.seq)).filter((names) => names.some(mayRemain))]
   }
 
   /** Puts the numbers of at most `most` names of a whole list into the metadata. Returns whether that has changed. */
   note(items: ReadonlyArray<NamedItem>, most: number): boolean {
-    const { metadata, seq } = this.owner.run
+    const { run, visit } = this.owner
+    const { metadata, seq } = run
     const counts = new Map<string, number>()
     for (const { label, named } of items) {
       // An item may be called `a~2` itself.
@@ -32,6 +40,13 @@ export class EqualItems {
       if (name !== undefined) counts.set(useEntry(seq, equalPrefix + name), Number(number))
     }
     const grown = [...counts].slice(0, most).filter(([entry, count]) => count > (metadata.get(entry) ?? 0))
+    for (const name of groupsIn(
+      usesIn(
+        grown.filter(([entry]) => !metadata.has(entry)),
+        seq
+      )
+    ).flat())
+      visit.equalItems = (visit.equalItems ?? new Map()).set(name, [])
     for (const [entry, count] of grown) metadata.set(entry, count)
     return grown.length > 0
   }

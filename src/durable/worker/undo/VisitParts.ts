@@ -212,6 +212,7 @@ export class VisitParts implements PartJournal {
   }
 
   beginGeneration(generation: WorkId | undefined): void {
+    if (generation?.branch) this.owner.visit.equalItems?.get(generation.branch.name)?.push(generation)
     // A state to which a migration has moved the run repeats nothing of the former one.
     if (this.owner.visit.migrated?.movedFrom === undefined) this.recovered?.beginGeneration(generation)
   }
@@ -298,6 +299,7 @@ export class VisitParts implements PartJournal {
   keepFallback(state: string, branch: CompletedBranch, generation: WorkId | undefined): Effect.Effect<void> {
     const { host, owner } = this
     const { run } = owner
+    owner.visit.equalItems?.get(branch.named!.name)?.push(generation ?? first)
     const part = host.code.parts.writeFallback(state, branch, generation, run, host.options.payloadLimit)
     if (part !== undefined) return owner.write({ parts: [{ ...this.newKey(), ...part }] }, branch.named)
     if (this.warnedState === state) return Effect.void
