@@ -10,6 +10,7 @@ import { first, Generations, type WorkId } from "../../core/engine/keys/idempote
 import { isOfBranch, pieceOf } from "../../core/engine/keys/keyUses.ts"
 import { type Graph, targetsOf } from "../../core/graph/Graph.ts"
 import { readEarlier } from "../encoding/earlierVisits.ts"
+import { isFallback } from "../encoding/keptItems.ts"
 import { readLeft } from "../encoding/leftVisit.ts"
 import { metadataIn } from "../encoding/metadata.ts"
 import { lostText, unknownWork } from "../encoding/withoutSchema.ts"
@@ -134,7 +135,10 @@ export const addedSteps = (
         const isOwn = (part: Part) =>
           (name === "" || part.name === name) && (part.kind === "branch" || part.kind === "item")
         const stored = (branches[seq] ?? []).filter(isOwn)
-        for (const part of withoutStep(stored, generations)) {
+        for (const part of withoutStep(
+          stored.filter((part) => !isFallback(part)),
+          generations
+        )) {
           // `past` has only branches and items.
           parts.push({ ...(part as Step), n: ofStored + part.n, undo: true })
           settled.push({ seq, n: part.n })

@@ -2,7 +2,7 @@
 import { Struct } from "effect"
 import { Dice } from "./Dice.ts"
 import type { Job, Life } from "./Life.ts"
-import { randomSteps } from "./randomSteps.ts"
+import { randomSteps, withFallbacks } from "./randomSteps.ts"
 import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
 
 export const journals = ["none", "memory", "SQLite", "PostgreSQL"] as const
@@ -34,7 +34,7 @@ export const generate = (seed: number, { journal = journalOf(seed), without = []
   const dice = new Dice(seed, without)
   const database = journal === "none" || journal === "memory" ? undefined : journal
   const life: Life = {
-    steps: randomSteps(dice),
+    steps: withFallbacks(randomSteps(dice), new Dice(-seed, without)),
     ...(database && { database }),
     ...dice.features<Life>({
       lag: [0.4, 5, 40],

@@ -31,7 +31,7 @@ const ofKind = (dice: Dice, kind: Step["kind"], isRoot: boolean): Partial<Step> 
   if (kind === "once" || kind === "poll") return {}
   return {
     ...dice.features<Step>({ join: [0.4, "allSettled", "any", "within"], joinPays: [0.3], journal: [0.4] }),
-    ...dice.features<Step>({ concurrency: [0.6, 1, 2], each: [0.4, "short", "long"], fallback: [0.4] }),
+    ...dice.features<Step>({ concurrency: [0.6, 1, 2], each: [0.4, "short", "long"] }),
     ...(kind === "split"
       ? dice.features<Step>({ approval: [isRoot ? 0.3 : 0] })
       : {
@@ -80,3 +80,12 @@ export const randomSteps = (dice: Dice): ReadonlyArray<Step> =>
     dice.some(2, 4, (index) => `S${index}`),
     1
   )
+
+/** Gives a catch to the branches of some steps. With dice of its own, a seed keeps the rest of its life. */
+export const withFallbacks = (steps: ReadonlyArray<Step>, dice: Dice): ReadonlyArray<Step> =>
+  steps.map((step) => {
+    if (step.child) return { ...step, child: { ...step.child, steps: withFallbacks(step.child.steps, dice) } }
+    return step.kind === "split" || step.kind === "forEach"
+      ? { ...step, ...dice.features<Step>({ fallback: [0.4] }) }
+      : step
+  })
