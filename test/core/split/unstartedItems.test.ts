@@ -50,3 +50,13 @@ it("a list of Promises is named, and their rejections do not end the process", a
   )
   await expect(play(Job.implement({ Work }).run(0))).rejects.toThrow("use `Promise.all`")
 })
+
+it("does not fail for an item that was read ahead, and cannot be named", async () => {
+  const Work = Job.forEach(
+    "Work",
+    () => Stream.make('"a"', "{"),
+    () => 1,
+    { concurrency: 1, name: ({ item }) => String(JSON.parse(item)) }
+  ).join(Join.atLeast(1), ({ results, to }) => to.Done(results.interrupted))
+  expect((await play(Job.implement({ Work }).run(0))).result).toEqual([{ index: 1, item: "{" }])
+})

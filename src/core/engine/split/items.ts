@@ -67,7 +67,7 @@ export interface Branches {
 }
 
 /** Makes the branch of an item. */
-export type BranchOf = (item: unknown, index: number) => Branch
+export type BranchOf = (item: unknown, index: number, isUnneeded?: boolean) => Branch
 
 /** Branches from a list. */
 export class Listed implements Branches {
@@ -197,7 +197,7 @@ export class Streamed {
 
   /** Returns the branches of the items that the stream has emitted, and that have not started. */
   rest(): ReadonlyArray<Branch> {
-    for (const item of this.ahead) this.unstarted.add(this.branchOf(item, this.index++))
+    for (const item of this.ahead) this.unstarted.add(this.branchOf(item, this.index++, true))
     return [...this.unstarted]
   }
 }

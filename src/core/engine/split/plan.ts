@@ -1,5 +1,5 @@
 /** Makes the work of a split or a forEach: everything about its branches that is the same for all visits. */
-import { Effect, Exit, type Fiber, Function, Predicate } from "effect"
+import { Effect, Exit, type Fiber, Function, Predicate, Result } from "effect"
 import { copyOf, itemDepth } from "../../base/copyOf.ts"
 import type { AnyEffect, BranchSignal, BranchWork, ForEachWork, SplitWork } from "../../graph/Spec.ts"
 import { listing, performing } from "../call/performing.ts"
@@ -131,8 +131,14 @@ export const joinItems = (
     const isNamedInOrder = mayRepeat && mayUseKey && signal === undefined && !isDurable
     const keepsKeys = isNamedInOrder && visit.node.repeats && !visit.node.compensates && !plan.compensated
     const retried = keepsKeys ? RetriedList.of(run, source.given) : undefined
-    const branches = itemsFrom(visit, source, (item, index) => {
-      const label = labelItem(visit, name, item, index)
+    const branches = itemsFrom(visit, source, (item, index, isUnneeded) => {
+      // An item that a stream has read ahead must not fail a join that has decided without it.
+      const label: Label = isUnneeded
+        ? Result.getOrElse(
+            Result.try(() => labelItem(visit, name, item, index)),
+            () => ({ index, item })
+          )
+        : labelItem(visit, name, item, index)
       reading?.add(label, index)
       const branch = { index, named: namedBy(label), label, kind }
       retried?.add(branch)
