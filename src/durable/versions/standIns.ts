@@ -1,10 +1,22 @@
 /** Marks of a published schema, where it lacks functions of the program. */
-import { Predicate, Schema, SchemaAST } from "effect"
+import { Function, Predicate, Result, Schema, SchemaAST } from "effect"
 
 /** Check in place of a function of the program, be it a rule or a codec. */
 export const standIn = (): SchemaAST.Filter<unknown> => Schema.makeFilter(() => true, { standIn: true })
 
-const isStandIn = ({ annotations }: SchemaAST.Check<unknown>): boolean => annotations?.standIn === true
+const isStandIn = (check: SchemaAST.Check<unknown>): boolean =>
+  check.annotations === undefined ? ignoresValue(check) : check.annotations.standIn === true
+
+/** Files of releases up to e4a4cf55 do not mark the check. Unlike a rule, it does not look at its value. */
+const ignoresValue = Function.memoize((check: SchemaAST.Check<unknown>): boolean => {
+  const { proxy, revoke } = Proxy.revocable({}, {})
+  revoke()
+  const accepts = (value: unknown) => check._tag === "Filter" && check.run(value, SchemaAST.unknown, {}) === undefined
+  return Result.getOrElse(
+    Result.try(() => [proxy, undefined, null, "", 0, -1, Number.NaN].every(accepts)),
+    Function.constFalse
+  )
+})
 
 /** Whether a published schema gives encoded values that have the type of the decoded ones, such as euros for cents. */
 export const givesEncoded = (ast: SchemaAST.AST): boolean => SchemaAST.resolve(ast)?.sluice === "encoded"
