@@ -65,7 +65,21 @@ it.live("only the check of a published file stands for a codec", () =>
     const now = codecOf(graphOf(Cents))
     const { graph } = yield* publish(graphOf(Cents))
     expect(() => refit(codecOf(graph), now, "12")).toThrow("has a codec")
-    expect(refit(codecOf(graphOf(Schema.Int.check(Schema.makeFilter((sum) => sum !== 13)))), now, "1200")).toBe("12")
+    const checked = (check: (sum: number) => boolean) => codecOf(graphOf(Schema.Int.check(Schema.makeFilter(check))))
+    expect(() =>
+      refit(
+        checked(() => true),
+        now,
+        "12"
+      )
+    ).toThrow("has a codec")
+    expect(
+      refit(
+        checked((sum) => sum > 0),
+        now,
+        "1200"
+      )
+    ).toBe("12")
   })
 )
 

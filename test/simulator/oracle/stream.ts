@@ -9,7 +9,7 @@ import { endedStatuses } from "../world/Network.ts"
 import type { World } from "../world/World.ts"
 
 /** Acts after which a run has visits, or values in its store, that none of its functions has chosen. */
-const moving = ["deploy", "retry", "retryFrom", "retryVisit", "fork"]
+const moving = ["deploy", "retry", "retryChild", "retryFrom", "retryVisit", "fork"]
 
 export const judgeStream = (world: World, run: Run, { entries, states }: StreamReport): void => {
   const { acts = [], events = [], keepVisits, steps } = world.life
