@@ -76,3 +76,24 @@ describe.each(["split", "signal", "items", "compensated", "unfinished", "compens
     }).pipe(Effect.provide(MemoryJournal.layer))
   })
 })
+
+it.effect.each([
+  ["only gives a default", () => null, 2],
+  ["gives it as an Effect", () => Effect.succeed(null), 2],
+  ["is async", async () => null, 1],
+  ["reads its key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
+] as const)("after a catch that %s, a retry executes the branch again or not", ([, fallback, expected]) => {
+  let calls = 0
+  const card = (): Effect.Effect<typeof Receipt.Type, number> => Effect.fail(++calls)
+  const Pay = Payout.split("Pay", { card })
+    // The cases differ only in the type of a value that nothing reads.
+    .policy({ card: (branch) => branch.catch(fallback as () => null) })
+    .journal({ card: Receipt })
+    .join(Join.all, ({ to }) => Effect.as(Effect.fail("no receipt"), to.Done()))
+  return Effect.gen(function* () {
+    yield* Effect.flip(Payout.run(undefined, { id: "p" }))
+    yield* Durable.retry(Payout, "p")
+    yield* Effect.flip(Durable.wait(Payout, "p"))
+    expect(calls).toBe(expected)
+  }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
+})

@@ -2,11 +2,12 @@
  * Policies of a single branch. They do not affect the other branches. A catch of a branch returns a value, whereas a catch of a state
  * chooses a transition.
  */
-import { Effect } from "effect"
+import { Effect, Exit } from "effect"
 import { BranchTimeout } from "../../base/Errors.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import { withinUnfinished } from "../call/Awaiting.ts"
 import { performing } from "../call/performing.ts"
+import { reachOf } from "../call/reach.ts"
 import { GivenVisit, using } from "../contexts.ts"
 import type { Visit } from "../model.ts"
 import { type Around, type Placed, withPolicies } from "../policies.ts"
@@ -15,7 +16,7 @@ import type { RestNotes } from "../waits/RestNotes.ts"
 import { ofBranch } from "../storedNames.ts"
 import { type Branch, nameInEvents } from "./items.ts"
 
-/** Executes the work of a branch within its policies. `caught` is called with each value of a catch. */
+/** Executes the work of a branch within its policies. `caught` is called with the value of each catch that may have done work. */
 export const withinPolicies = (
   branch: Branch,
   visit: Visit,
@@ -43,14 +44,14 @@ export const withinPolicies = (
         return run.hooks === undefined ? retry(counted) : run.hooks.branchRetries(attempt, inEvents, counted, retry)
       }),
     timedOut: (duration) => new BranchTimeout({ state: node.name, branch: inEvents.branch, duration }),
-    recover: (handle) => (visit, error) =>
-      tapEffect(
-        withinUnfinished(visit, performing(handle)(using(contextOf(visit), { ...label, error }, "catch"))),
-        (value) => {
-          caught?.(value)
-          return run.hooks?.branchRecovered(attempt, inEvents, error)
-        }
-      )
+    recover: (handle) => (visit, error) => {
+      const result = performing(handle)(using(contextOf(visit), { ...label, error }, "catch"))
+      return tapEffect(withinUnfinished(visit, result), (value) => {
+        const isDefault = Object.is(result, value) || Exit.isExit(result)
+        if (caught && (!isDefault || reachOf(handle).sees("run"))) caught(value)
+        return run.hooks?.branchRecovered(attempt, inEvents, error)
+      })
+    }
   }
   const once: Around = (visit) => Effect.suspend(() => work(retried === 0 ? visit : contextOf(visit)))
   return withPolicies(
