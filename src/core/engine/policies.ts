@@ -174,6 +174,7 @@ const limited = (inner: Around, visit: Visit, duration: Duration.Duration, place
     const orElse = () => {
       const cause = Cause.fail(timedOut(duration))
       const failed = failByTimeout(cause)
+      if (branch !== undefined) run.timing.failed(branch)
       const undone = run.discardFailed(frame, cause, branch)
       return undone === undefined ? failed : Effect.andThen(undone, failed)
     }

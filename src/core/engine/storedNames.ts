@@ -160,6 +160,8 @@ export const ofUndo = (key: string): string => `${ofRollback} ${key}`
 /** Returns the name of the work of a state within some frames. */
 export const ofState = (frames: number): string => `state ${frames}`
 
+export const isOfState = (name: string): boolean => name.startsWith("state ")
+
 /** Returns the name of the starts of a guard that have lost. */
 export const ofGuard = (branch: string | undefined): string => (branch === undefined ? "guard" : `guard ${branch}`)
 

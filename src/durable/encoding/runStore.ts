@@ -16,6 +16,7 @@ import {
 } from "../../core/graph/storeChanges.ts"
 import type { CellRecord } from "../../core/types/Store.ts"
 import { metadataCell, separateCell } from "../journal/names.ts"
+import { BranchAuthors } from "./BranchAuthors.ts"
 import { noteFunction, noteWork } from "./changedBySignals.ts"
 import type { Codecs } from "./codecs.ts"
 import { readValue } from "./lists/ListCache.ts"
@@ -59,13 +60,18 @@ export const writeEvents = (events: ReadonlyMap<string, WriteEvent>): Readonly<R
     })
   )
 
+interface TakenChanges {
+  readonly values: Map<string, Value>
+  readonly mixed: ReadonlyArray<string>
+}
+
 /** Values of a store, by key, with a record of the changes since the last write. A key without a stored value has its initial value. */
 export class StoreBuffer extends Map<string, unknown> {
   /** Keys that have changed since the last write. */
   private readonly changed = new Map<string, UnwrittenKey>()
   /** Author of all changes but those of branches. */
   private work: Author | undefined
-  private branches: WeakMap<Named, Author> | undefined
+  private branches: BranchAuthors | undefined
   /** Changes of the last function that was called beside the work. */
   private draft: DraftBesideWork | undefined
   /** Changed keys that only the function for a signal has changed. */
@@ -73,7 +79,7 @@ export class StoreBuffer extends Map<string, unknown> {
   private storedMetadata: string
   private ownMetadata: Map<string, number> | undefined
   /** Actions of operators on the run, as the store keeps them, until they are written. */
-  private actions: Readonly<Record<string, string>> | undefined
+  private actions: Readonly<Record<string, string | null>> | undefined
   /** The last event of each key, until it is written. */
   private events: Map<string, WriteEvent> | undefined
   private readonly codecs: Codecs
@@ -120,33 +126,57 @@ export class StoreBuffer extends Map<string, unknown> {
   }
 
   ofBranch(branch: Named): Values {
-    this.branches ??= new WeakMap()
-    const author = this.branches.get(branch) ?? new Author(this)
-    this.branches.set(branch, author)
-    return author
+    this.branches ??= new BranchAuthors(() => new Author(this))
+    return this.branches.present(branch)
+  }
+
+  endAttempt(branch: Named): void {
+    this.branches?.endAttempt(branch)
   }
 
   hasChangesOf(branch: Named): boolean {
-    return (this.branches?.get(branch)?.changed.size ?? 0) > 0
+    return this.branches?.all(branch).some(({ changed }) => changed.size > 0) === true
+  }
+
+  /** Branches whose failed attempts have unwritten changes. */
+  get failedBranches(): ReadonlyArray<Named> {
+    return [...(this.branches?.failed.keys() ?? [])]
+  }
+
+  /** Counts the changes of the failed attempts of some branches as written, and returns the values that the journal has to get for that. */
+  takeFailed(branches: ReadonlyArray<Named>): ReadonlyMap<string, Value> {
+    return this.take(branches.flatMap((branch) => this.branches?.failed.get(branch) ?? [])).values
+  }
+
+  /** Present values of all keys with unwritten changes. */
+  get changedValues(): ReadonlyMap<string, Value> {
+    return new Map(Array.from(this.changed.keys(), (name) => [name, valueIn(this, name)]))
   }
 
   /**
    * Counts the changes of a branch as written. Returns the values that the journal has to get for that, and the keys whose values the branch
    * has derived from unwritten changes of other work.
    */
-  takeChangesOf(branch: Named): { readonly values: Map<string, Value>; readonly mixed: ReadonlyArray<string> } {
-    const author = this.branches?.get(branch)
+  takeChangesOf(branch: Named): TakenChanges {
+    const authors = this.branches?.all(branch) ?? []
+    this.branches?.failed.delete(branch)
+    return this.take(authors)
+  }
+
+  private take(authors: ReadonlyArray<Author>): TakenChanges {
     const values = new Map<string, Value>()
     const mixed: Array<string> = []
-    for (const name of author?.changed ?? []) {
-      const record = this.changed.get(name)
-      if (record === undefined) continue
-      const { edits, isMixed } = record.write(author!, valueIn(this, name))
-      values.set(name, record.written)
-      this.draft?.miss(name, edits, record.written)
-      if (isMixed) mixed.push(name)
+    for (const author of authors) {
+      for (const name of author.changed) {
+        const record = this.changed.get(name)
+        if (record === undefined) continue
+        const { edits, isMixed } = record.write(author, valueIn(this, name))
+        values.set(name, record.written)
+        this.draft?.miss(name, edits, record.written)
+        if (isMixed) mixed.push(name)
+      }
+      author.changed.clear()
     }
-    author?.changed.clear()
     return { values, mixed }
   }
 
@@ -196,8 +226,8 @@ export class StoreBuffer extends Map<string, unknown> {
     this.draft = undefined
   }
 
-  /** Adds reserved entries to the next write, such as the action of an operator. */
-  addEntries(cell: Readonly<Record<string, string>>): void {
+  /** Adds entries to the next write, such as the action of an operator. */
+  addEntries(cell: Readonly<Record<string, string | null>>): void {
     this.actions = { ...this.actions, ...cell }
   }
 

@@ -120,7 +120,10 @@ export class BranchWork {
     return Effect.onExitPrimitive(attempt, (exit) => {
       const { notes } = journal.waits
       if (Exit.isSuccess(exit)) notes.forget(nameOfWork(branch))
-      else if (!Cause.hasInterrupts(exit.cause)) notes.failures.all.set(nameOfWork(branch), exit.cause)
+      else if (!Cause.hasInterrupts(exit.cause)) {
+        notes.failures.all.set(nameOfWork(branch), exit.cause)
+        visit.runtime.timing.failed(branch.named)
+      }
       return undefined
     })
   }

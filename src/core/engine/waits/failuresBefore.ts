@@ -22,6 +22,7 @@ export const resumedFailure = (
   if (before !== undefined && named === undefined) run.attempt = Math.max(run.attempt, journal.visit.notes.begun)
   return Effect.onExitPrimitive(before === undefined ? work() : Effect.failCause(before), (exit) =>
     afterFailure(exit, (cause) => {
+      if (named !== undefined) run.timing.failed(named)
       const undone = undo(cause)
       return undone === undefined || before !== undefined ? undone : noting(journal, name, cause, undone)
     })

@@ -9,6 +9,7 @@ export const timingInMemory: Timing = {
   limit: (_visit, _at, duration, work) => work(duration),
   repeat: (_visit, asking, schedule) => Effect.repeat(asking, schedule),
   polled: undefined,
+  failed: () => {},
   startsOf: () => undefined
 }
 

@@ -3,15 +3,17 @@
  * themselves. Those of a branch are positions, because other work may continue beside them.
  */
 import { Duration } from "effect"
+import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { GuardStarts, PolicyLayer, RunJournal, Timing, Visit } from "../../../core/engine/model.ts"
 import { ofBranch } from "../../../core/engine/storedNames.ts"
 import { type AnySchedule, type DescribeWait, work as ownWork, type Tries } from "../../../core/engine/waits/notes.ts"
 import type { AnyEffect, RetryOptions } from "../../../core/graph/Spec.ts"
+import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
 import { EndedStarts } from "./EndedStarts.ts"
 import { resumedLimit, resumedRetry, type Timed } from "./resumed.ts"
 
-type TimingOwner = Timed & RunJournal & { readonly parts: VisitParts }
+type TimingOwner = Timed & RunJournal & { readonly parts: VisitParts; readonly cells: StoreBuffer }
 
 export class DurableTiming implements Timing {
   private readonly owner: TimingOwner
@@ -57,6 +59,10 @@ export class DurableTiming implements Timing {
       run.attempt = notes.begun
       return timedOut()
     })
+  }
+
+  failed(branch: Named): void {
+    this.owner.cells.endAttempt(branch)
   }
 
   repeat({ frame }: Visit, asking: AnyEffect, schedule: AnySchedule, describe: DescribeWait): AnyEffect {

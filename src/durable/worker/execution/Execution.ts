@@ -3,7 +3,6 @@
  */
 
 import { Cause, Duration, Effect, Exit, Function } from "effect"
-import { errorLine } from "../../../core/base/errorLine.ts"
 import { isEnded, type RunStatus } from "../../../core/base/status.ts"
 import { OnLeftBehind } from "../../../core/engine/call/Awaiting.ts"
 import { PromiseWatch } from "../../../core/engine/call/overdue.ts"
@@ -46,6 +45,7 @@ import { CurrentVisit } from "./CurrentVisit.ts"
 import { Doubts } from "./Doubts.ts"
 import { DurableKeys } from "./DurableKeys.ts"
 import { DurableTiming } from "./DurableTiming.ts"
+import { warnOfDropped } from "./IdleRun.ts"
 import { Inbox } from "./Inbox.ts"
 import { joined } from "./joined.ts"
 import { KeptEvents } from "./KeptEvents.ts"
@@ -567,11 +567,6 @@ const whyResumed = (
   if (seq === 0 && status !== "undoing" && (notes === undefined || !hasBegun)) return undefined
   return inbox.length > 0 ? "message" : "time"
 }
-
-const warnOfDropped = ({ id, state, workflow }: Run, key: string, error: unknown): Effect.Effect<void> =>
-  Effect.logWarning(
-    `Run '${id}' of workflow '${workflow}' waits in state '${state}' without its last changes of store key '${key}', which cannot be stored: ${errorLine(error)}`
-  )
 
 /** States for which this warning was logged. Many runs may wait in one state. */
 const warned = new WeakSet<Node>()

@@ -2,12 +2,16 @@
  * A durable run whose work only waits, in branches or in compensations. A call of `work` parks it. A process that stays keeps it, and writes
  * where it is. The next owner restarts the visit, and continues these waits.
  */
-import { Cause, Effect, Equal, Latch } from "effect"
+import { Cause, Effect, Equal, Latch, Option, Result } from "effect"
+import { errorLine } from "../../../core/base/errorLine.ts"
+import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
-import { isOfWork, ofRollback } from "../../../core/engine/storedNames.ts"
-import type { NotesData } from "../../../core/engine/waits/notes.ts"
+import { isOfState, isOfWork, ofBranch, ofRollback } from "../../../core/engine/storedNames.ts"
+import { type NotesData, work } from "../../../core/engine/waits/notes.ts"
 import { RestNotes } from "../../../core/engine/waits/RestNotes.ts"
 import { WaitSet } from "../../../core/engine/waits/WaitSet.ts"
+import type { RunEncoder } from "../../encoding/RunEncoder.ts"
+import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
 import type { Host } from "../Host.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
@@ -29,6 +33,8 @@ export interface IdleOwner {
   readonly visit: CurrentVisit
   readonly parts: VisitParts
   readonly inbox: Inbox
+  readonly cells: StoreBuffer
+  readonly encoder: RunEncoder
   readonly stop: Stop
   readonly isLeft: boolean
   /** Status of the run while it continues. */
@@ -85,7 +91,10 @@ export class IdleRun {
   private write(): Effect.Effect<void> {
     const { host, owner, visit } = this
     const { loaded, parts } = owner
-    visit.loaded = this.notesNow()
+    // This write has no values of the store. After a crash, a failed branch has to make its changes again.
+    const { failures } = this
+    for (const branch of owner.cells.failedBranches) failures.delete(nameOfWork(branch))
+    visit.loaded = this.notesNow(failures)
     const failed = parts.undoProgress.takeFailed("retried")
     const settled = [...(failed.settled ?? []), parts.newKey()]
     const written = Latch.makeUnsafe()
@@ -98,7 +107,7 @@ export class IdleRun {
   }
 
   /** Notes from which the next owner restarts the visit. */
-  private notesNow(): NotesData {
+  private notesNow(failures: ReadonlyMap<string, string>): NotesData {
     const { notes, owner, visit } = this
     const { attempt } = owner.run
     const { data } = visit.notes
@@ -114,12 +123,12 @@ export class IdleRun {
     return {
       ...(hasEnded ? visit.notes.forRestart(visit.loaded) : ofWork),
       positions: Object.fromEntries(notes.positions.all),
-      failures: this.failures
+      failures: failures.size === 0 ? undefined : JSON.stringify(Object.fromEntries(failures))
     }
   }
 
   /** Failures for the notes, as far as they fit. Those of single branches come last, because a restart can do without them. */
-  private get failures(): string | undefined {
+  private get failures(): Map<string, string> {
     const { code, options, invocation } = this.host
     const { decode, encodeWhole } = code.codecs.cause
     const undoing = [...this.waitSet.splits].flatMap(({ undoing }) =>
@@ -137,7 +146,25 @@ export class IdleRun {
       // A process that stays rather repeats work than gives a catch a failure that has lost its class.
       if (invocation !== undefined || isSameCause(cause, decode(text))) texts.push([name, text])
     }
-    return texts.length === 0 ? undefined : JSON.stringify(Object.fromEntries(texts))
+    return new Map(texts)
+  }
+
+  /** Adds to the next write what failed work has changed in the store, unless a restart with these `failures` repeats that work. */
+  private keepFailedChanges(failures: ReadonlyMap<string, string>): void {
+    const { host, notes, owner, visit } = this
+    const { cells, encoder, run } = owner
+    const hasTimedOut = [...visit.notes.limits].some(([layer, end]) => layer > work && end <= host.now())
+    const isRepeated = (name: string) => notes.failures.all.has(name) && !failures.has(name)
+    const values =
+      hasTimedOut || [...failures.keys()].some(isOfState)
+        ? cells.changedValues
+        : cells.takeFailed(cells.failedBranches.filter((branch) => !isRepeated(nameOfWork(branch))))
+    for (const [name, value] of values) {
+      const text = Result.try(() => (Option.isSome(value) ? encoder.value(name, value.value) : null))
+      if (Result.isSuccess(text)) cells.addEntries({ [name]: text.success })
+      else host.fork(warnOfDropped(run, name, text.failure))
+    }
+    cells.noteChanges(values.keys(), false, visit.seq)
   }
 
   /** Returns the write with which the resting run parks. The caller then interrupts it. */
@@ -164,7 +191,9 @@ export class IdleRun {
     const isObeyed = isUndoing && stop.reason !== "terminated"
     const taken = inbox.obeyed(callees, isObeyed)
     const isCancelled = isObeyed && stop.isToEnd ? true : undefined
-    const kept = { notes: visit.textOf({ ...this.notesNow(), isCancelled }), reason: continuing.reason }
+    const { failures } = this
+    if (!isUndoing) this.keepFailedChanges(failures)
+    const kept = { notes: visit.textOf({ ...this.notesNow(failures), isCancelled }), reason: continuing.reason }
     const waitsFor = [...new Set(signals), ...callees]
     const standing = statusRecord(isUndoing ? "undoing" : "waiting", host.now(), { ...kept, wakeAt, waitsFor })
     // The notes have the failure of work that is being undone as a whole.
@@ -173,6 +202,13 @@ export class IdleRun {
     return { standing, taken }
   }
 }
+
+export const warnOfDropped = ({ id, state, workflow }: Run, key: string, error: unknown): Effect.Effect<void> =>
+  Effect.logWarning(
+    `Run '${id}' of workflow '${workflow}' waits in state '${state}' without its last changes of store key '${key}', which cannot be stored: ${errorLine(error)}`
+  )
+
+const nameOfWork = ({ name }: Named): string => ofBranch(name, "work", 0)
 
 const isSameCause = (one: Cause.Cause<unknown>, other: Cause.Cause<unknown>): boolean =>
   one.reasons.every((reason, index) => {

@@ -1,0 +1,99 @@
+/** What failed work has changed in the store counts once, wherever its run waits afterwards. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { beside } from "./beside.ts"
+
+class Payout extends Workflow.define("Payout")
+  .failure(Schema.Union([Schema.String, CompensationFailed]))
+  .store({ lines: Schema.Array(Schema.String) }, { lines: [] })
+  .state("Pay", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Pay") {}
+
+type Context = Workflow.Context<typeof Payout, "Pay">
+
+const noting =
+  (line: string, then: Effect.Effect<void, string> = Effect.void) =>
+  ({ store }: Pick<Context, "store">) =>
+    Effect.andThen(store.append("lines", line), then)
+
+const downAtFirst = Effect.clockWith((clock) =>
+  clock.currentTimeMillisUnsafe() < 3_600_000 ? Effect.fail("down") : Effect.void
+)
+const retry = { times: 1, delay: "1 hour" } as const
+const done = ({ to }: Pick<Context, "to">) => to.Done()
+const declined = Effect.fail("declined")
+
+const split = (end: Effect.Effect<void, string>) =>
+  Payout.split("Pay", { card: noting("card", end), mail: noting("mail"), slow: () => downAtFirst }).policy({
+    slow: (branch) => branch.retry(retry)
+  })
+
+const task = (end: Effect.Effect<void, string>) =>
+  Payout.task("Pay", (context) => Effect.as(noting("card", end)(context), done(context)))
+    .compensate({}, { unfinished: () => downAtFirst, retry })
+    .timeout("1 second")
+    .catch(done)
+
+const failed = split(declined).join(Join.allSettled, done)
+
+const cases = [
+  ["a failed branch", failed, ["card", "mail"]],
+  [
+    "a branch and its failing catch",
+    split(declined)
+      .policy({ card: (branch) => branch.catch(noting("catch", declined)) })
+      .join(Join.allSettled, done),
+    ["card", "catch", "mail"]
+  ],
+  [
+    "a branch that has timed out",
+    split(Effect.never)
+      .policy({ card: (branch) => branch.timeout("1 second") })
+      .join(Join.allSettled, done),
+    ["card", "mail"]
+  ],
+  [
+    "each attempt of a stored branch",
+    split(downAtFirst)
+      .journal({ card: Schema.Void })
+      .policy({ card: (branch) => branch.retry(retry) })
+      .join(Join.allSettled, done),
+    ["card", "card", "mail"]
+  ],
+  ["a failed task whose compensation waits", task(declined), ["card"]],
+  ["a task that has timed out, and whose compensation waits", task(Effect.never), ["card"]]
+] as const
+
+const lines = Effect.map(Durable.get(Payout, "p"), ({ status, store }) => [status, store.lines?.toSorted()])
+
+describe.each(["one process", "processes that stop", "calls of work"] as const)("with %s", (executor) => {
+  it.effect.each(cases)("the store has the changes of %s", ([, Pay, expected]) =>
+    Effect.gen(function* () {
+      const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
+      yield* Durable.start(Payout, undefined, { id: "p" })
+      if (executor === "one process") yield* Layer.build(layer)
+      for (let round = 0; round < 3; round++) {
+        if (executor === "calls of work") yield* Effect.forkChild(Durable.work(layer))
+        if (executor === "processes that stop")
+          yield* Effect.forkChild(Effect.provide(Effect.sleep("1 minute"), Layer.fresh(layer)))
+        yield* TestClock.adjust("40 minutes")
+      }
+      expect(yield* lines).toEqual(["done", expected])
+    }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), Logger.layer([])]))
+  )
+})
+
+it.effect("a failed branch makes its changes again after a crash during the wait of its neighbour", () =>
+  beside(Durable.client(Payout), Durable.layer(Payout.implement({ Pay: failed })), (up) =>
+    Effect.gen(function* () {
+      yield* Durable.start(Payout, undefined, { id: "p" })
+      for (let round = 0; round < 2; round++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("40 minutes")))
+      return yield* lines
+    })
+  ).pipe(Effect.map((found) => expect(found).toEqual(["done", ["card", "mail"]])))
+)
