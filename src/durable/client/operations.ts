@@ -274,14 +274,28 @@ const allToUndo = ({ journal }: Client, key: number) => journal.toUndo(key, unde
 
 /** Returns the original reason of a rollback, also if the run has failed because of a compensation. A rollback at an exit has no reason. */
 const firstReason = ({ codecs }: Client, reason: string): string | undefined => {
-  const errors = codecs.cause.decode(reason).reasons.map((reason) => {
-    if (Cause.isFailReason(reason)) return reason.error
-    return Cause.isDieReason(reason) ? reason.defect : undefined
-  })
-  const failure = errors.find((error) => error instanceof CompensationFailed)
+  const failure = compensationFailedIn(codecs.cause.decode(reason))
   if (failure === undefined) return reason
-  return failure.exit === undefined ? codecs.cause.encode(failure.cause) : undefined
+  return failure.exit === undefined ? firstOfCallees(codecs, failure.cause) : undefined
 }
+
+/** Replaces the failed rollback of a callee by its reason. Otherwise a caller would take the repeated rollback for a failed one, too. */
+const firstOfCallees = (codecs: Client["codecs"], cause: Cause.Cause<unknown>): string => {
+  const { decode, encode } = codecs.cause
+  // An error within another one gets its class only when it is read as a reason.
+  const failure = compensationFailedIn(decode(encode(cause)))
+  if (failure === undefined) return encode(cause)
+  const { exit, runId, workflow } = failure
+  if (exit === undefined) return firstOfCallees(codecs, failure.cause)
+  return encode(
+    Cause.die(new Error(`Run '${runId}' of workflow '${workflow}' had failed in its rollback at exit '${exit}'`))
+  )
+}
+
+const compensationFailedIn = ({ reasons }: Cause.Cause<unknown>): CompensationFailed | undefined =>
+  reasons
+    .map((reason) => (Cause.isFailReason(reason) ? reason.error : Cause.isDieReason(reason) && reason.defect))
+    .find((error) => error instanceof CompensationFailed)
 
 /** Records that an operator has undone by hand what a run could not undo, and its failed callees. */
 export const resolve = (client: Client, id: string, why: string): Effect.Effect<void, Failure | RunNotReady> =>

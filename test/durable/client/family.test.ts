@@ -277,7 +277,7 @@ it.effect.each([true, false])("a fork after a call is refused only if its child 
 })
 
 it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
-  "a parent owes the failed refund of a child that declares any failure: %#",
+  "a parent owes the failed refund of a grandchild that declares any failure, until one `undoAgain`: %#",
   (failure) => {
     class Letter extends Workflow.define("Letter")
       .failure(failure)
@@ -290,10 +290,11 @@ it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
         Lost: (context) => (bank.isDown ? Effect.fail("down") : bank.refund(context))
       })
     })
-    const order = Order.implement({
+    const agent = Agent.implement({
       Pay: ({ to }) => to.Ship(),
       Ship: Workflow.call(Letter, nothing, { Lost: ({ to }) => to.Done() })
     })
+    const order = Order.implement({ Pay: ({ to }) => to.Ship(), Ship: indirect })
     const journal = Layer.succeed(Durable.Journal, make(new Memory()))
     return Effect.gen(function* () {
       yield* Effect.exit(Order.run(undefined, { id: "o" }))
@@ -301,8 +302,15 @@ it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
       bank.isDown = false
       yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
       bank.check()
+      assert.isEmpty(yield* Durable.toUndo(Order, "o"))
     }).pipe(
-      Effect.provide(Durable.layer(order).pipe(Layer.provide(Durable.layer(letter)), Layer.provide(journal))),
+      Effect.provide(
+        Durable.layer(order).pipe(
+          Layer.provide(Durable.layer(agent)),
+          Layer.provide(Durable.layer(letter)),
+          Layer.provide(journal)
+        )
+      ),
       passing
     )
   }

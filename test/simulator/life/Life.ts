@@ -188,6 +188,8 @@ export interface Life {
   readonly startAt?: true
   readonly runTimeout?: number
   readonly undoTimeout?: true
+  /** The definitions declare `Schema.Unknown`, in place of `CompensationFailed`. */
+  readonly anyFailure?: true
   /** When approvals are sent. Default: once, in time. */
   readonly approve?: "early" | "twice" | "late"
   readonly tipReply?: true

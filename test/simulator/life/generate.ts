@@ -77,6 +77,7 @@ export const generate = (seed: number, { journal = journalOf(seed), without = []
     : {
         ...whole,
         ...dice.features<Life>({ letters: [0.25, "alone", "inTransactions"], slowReads: [life.work ? 0 : 0.2, 3, 7] }),
-        acts: [...actsOnChildren(dice, whole), ...(whole.acts ?? [])]
+        acts: [...actsOnChildren(dice, whole), ...(whole.acts ?? [])],
+        ...dice.features<Life>({ anyFailure: [0.2] })
       }
 }

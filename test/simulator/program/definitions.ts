@@ -63,7 +63,10 @@ const finish = (
 ): Definition => {
   const { payload, text } = schemasOf(life, fields)
   const final = (isFinal: true | undefined) => (isFinal ? [{ final: true }] : [])
-  let builder = failures.reduce((builder, failure) => builder.failure(failure), start)
+  const declared = life.anyFailure
+    ? [...failures.filter((one) => one !== Sluice.CompensationFailed), Schema.Unknown]
+    : failures
+  let builder = declared.reduce((builder, failure) => builder.failure(failure), start)
   for (const step of steps)
     builder = builder.state(nameOf(step), payload, [...targetsOf(steps, step), "Refused"], ...final(step.final))
   builder = builder.exit("Done", payload, ...final(finalExit)).exit("Refused", text, { rollback: true })
