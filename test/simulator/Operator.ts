@@ -294,11 +294,7 @@ export class Operator {
       const before = Math.max(0, seq - 1)
       if ((act === "retryFrom" && !state?.startsWith("S")) || (act === "fork" && !endedStatuses.has(status))) return
       const options =
-        act === "retryFrom"
-          ? { from: { [state!]: payload } }
-          : act === "retryVisit"
-            ? { visit: before, force: true }
-            : {}
+        act === "retryFrom" ? { from: { [state!]: payload } } : act === "retryVisit" ? { visit: before } : {}
       const runId = act === "fork" ? `${order.runId}-fork` : order.runId
       const [inForce, owed, since] = [money.inForce(order), money.owed(order, report), business.world.now]
       const actions = yield* auditor.actions(runId)
@@ -306,7 +302,7 @@ export class Operator {
         // Only the action of a named operator is stored, which shows its fate if the answer is lost.
         Effect.provideService(
           act === "fork"
-            ? Durable.fork(Order, order.runId, { from: before, id: runId, force: true })
+            ? Durable.fork(Order, order.runId, { from: before, id: runId })
             : Durable.retry(Order, runId, options),
           OperatorName,
           "operator"

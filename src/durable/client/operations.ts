@@ -37,7 +37,6 @@ import {
   withoutIdleCalls
 } from "./owedSteps.ts"
 import { describeRepeated, describeShared } from "./repeatedWork.ts"
-import { refuseIfUndone } from "./skippedSteps.ts"
 
 type Failure = JournalUnavailable | RunNotFound
 
@@ -167,14 +166,12 @@ const isUnfinishedState = (part: Part): boolean => {
 export const rewind = (
   client: Client,
   id: string,
-  to: number,
-  force = false
+  to: number
 ): Effect.Effect<void, Failure | RunNotReady | VisitNotFound> =>
   Effect.gen(function* () {
     const run = yield* client.find(id)
     yield* refuseIfOwed(client, run)
     yield* refuseIfSpared(client, run, to)
-    if (!force) yield* refuseIfUndone(client, run, to)
     yield* goBack(client, run, "rewind", to, "a run that no process executes", resting)
   })
 
@@ -323,13 +320,11 @@ export const fork = (
   client: Client,
   id: string,
   from: number,
-  newId: string,
-  force = false
+  newId: string
 ): Effect.Effect<void, Failure | VisitNotFound | RunIdInUse> =>
   Effect.gen(function* () {
     const run = yield* client.find(id)
     const { cells, visit } = yield* past(client, run, from)
-    if (!force) yield* refuseIfUndone(client, run, from)
     const shared = yield* client.journal.toUndo(run.key, { seq: from, n: 0 }, 1)
     const now = yield* Clock.currentTimeMillis
     const { payload, place, version } = visit

@@ -277,19 +277,15 @@ const fork = Command.make(
   {
     run: id,
     from: Flag.Int("from").pipe(Flag.withDescription("Number of the step, as `show` lists it")),
-    force: Flag.Boolean("force").pipe(
-      Flag.withDescription("Forks although an earlier step was undone"),
-      Flag.withDefault(false)
-    ),
     id: newId,
     place,
     workflow,
     by
   },
-  Effect.fnUntraced(function* ({ by, force, from, id, place, run, workflow }) {
+  Effect.fnUntraced(function* ({ by, from, id, place, run, workflow }) {
     const { client } = yield* locate(yield* place.open, place, run, workflow)
     const forkId = Option.getOrElse(id, makeRunId)
-    const forking = Effect.provideService(operations.fork(client, run, from, forkId, force), Operator, by)
+    const forking = Effect.provideService(operations.fork(client, run, from, forkId), Operator, by)
     // A script reads the id from the output.
     yield* refusing(Effect.provideService(forking, Logger.LogToStderr, true))
     yield* Console.log(visible(forkId))

@@ -2,7 +2,6 @@
 import { Effect, Option, Result, Stream } from "effect"
 import { type HttpServerRequest, HttpServerResponse } from "effect/http"
 import type { AnyDefinition, ServiceOf } from "../../core/types/Table.ts"
-import { VisitUndone } from "../../durable/client/skippedSteps.ts"
 import * as Durable from "../../durable/index.ts"
 import { isForged, withinLimit } from "../http/middleware.ts"
 import { payloadText } from "../http/readRuns.ts"
@@ -46,10 +45,7 @@ export const answer = (
   return found.pipe(
     Effect.catchTags({
       RunNotFound: () => refuse(site, 404, "This run does not exist, or was deleted"),
-      VisitNotFound: (error) =>
-        error instanceof VisitUndone
-          ? refuse(site, 409, error.message)
-          : refuse(site, 404, "The run has no step of this number"),
+      VisitNotFound: () => refuse(site, 404, "The run has no step of this number"),
       RunNotReady: ({ message }) => refuse(site, 409, message),
       NotWaiting: ({ message }) => refuse(site, 409, message),
       RunIdInUse: () => refuse(site, 409, "Another run has this id: choose a different one"),

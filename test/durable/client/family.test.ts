@@ -153,8 +153,8 @@ describe.each(calls)("the retry of %s", (_, Ship, twice) => {
 
 it.effect.each<readonly [string, Operation, boolean]>([
   ["`from` after it", Durable.retry(Order, "o", { from: { Ship: undefined } }), true],
-  ["`visit` after it", Durable.retry(Order, "o", { visit: 1, force: true }), true],
-  ["a fork after it", Durable.fork(Order, "o", { from: 1, force: true }), true],
+  ["`visit` after it", Durable.retry(Order, "o", { visit: 1 }), true],
+  ["a fork after it", Durable.fork(Order, "o", { from: 1 }), true],
   ["`from` with it", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
   ["a plain retry", Durable.retry(Order, "o"), false]
 ])("a warning names an undone step only if it is skipped: %s", ([, operation, warns]) =>
@@ -182,20 +182,6 @@ const orderStatus = Effect.map(Durable.get(Order, "o"), ({ status }) => status)
 const caught = call.catch(({ to }) => to.Done.after("1 day"))
 
 describe.each(durableHosts)("in %s", (host) => {
-  it.effect("`visit` and `fork` refuse to skip a refunded step, also after a retry", () =>
-    play(host, call, function* (bank) {
-      for (const before of [ended, retried]) {
-        yield* before
-        const ofRetry = yield* Effect.flip(Durable.retry(Order, "o", { visit: 1 }))
-        const ofFork = yield* Effect.flip(Durable.fork(Order, "o", { from: 1 }))
-        for (const { message } of [ofRetry, ofFork]) assert.include(message, "has undone step 0 in state 'Pay'")
-      }
-      bank.isDown = false
-      yield* Effect.andThen(Durable.retry(Order, "o", { visit: 2 }), ended)
-      bank.check("goods", "postage")
-    })
-  )
-
   it.effect("a rollback leaves what a fork needs to `undoAgain`", () =>
     play(host, call, function* (bank) {
       bank.isDown = false
@@ -253,26 +239,6 @@ describe.each(durableHosts)("in %s", (host) => {
       true,
       { rollback: () => false }
     )
-  )
-})
-
-it.effect.each([true, false])("a fork after a call is refused only if its child was undone: %s", (hasStep) => {
-  const Pay = Parcel.task("Pay", ({ to }) => to.Ship())
-  const parcel = Parcel.implement({
-    Pay: hasStep ? Pay.compensate({ Ship: nothing }) : Pay,
-    Ship: ({ to }) => to.Done()
-  })
-  const order = Order.implement({
-    Pay: Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Ship() }),
-    Ship: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
-  })
-  const journal = Layer.succeed(Durable.Journal, make(new Memory()))
-  return Effect.gen(function* () {
-    yield* Effect.exit(Order.run(undefined, { id: "o" }))
-    assert.strictEqual(yield* Effect.isFailure(Durable.fork(Order, "o", { from: 1 })), hasStep)
-  }).pipe(
-    Effect.provide(Durable.layer(order).pipe(Layer.provide(Durable.layer(parcel)), Layer.provide(journal))),
-    passing
   )
 })
 

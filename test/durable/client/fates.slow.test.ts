@@ -206,7 +206,7 @@ describe.each([
   const approvals = [
     { failing: "Pay", retry: {}, isTaken: true },
     { failing: "the join", retry: {}, isTaken: true },
-    { failing: "Pay", retry: { visit: 1, force: true }, isTaken: true },
+    { failing: "Pay", retry: { visit: 1 }, isTaken: true },
     { failing: "Pay", retry: { from: { Approve: undefined } }, isTaken: false }
   ] as const
 
@@ -337,7 +337,7 @@ describe.each([
       { handler: "is refunded", retry: {}, isTaken: true, captured: 1 },
       { handler: "captures", retry: {}, isTaken: false, captured: 1 },
       { handler: "updates", retry: {}, isTaken: false, captured: 0 },
-      { handler: "updates", retry: { visit: 1, force: true }, isTaken: true, captured: 0 }
+      { handler: "updates", retry: { visit: 1 }, isTaken: true, captured: 0 }
     ] as const
 
     it.live.each(kind === "memory" || isLong ? cases : cases.slice(0, 1))(
