@@ -36,6 +36,7 @@ import {
   refuseIfUnfinished,
   withoutIdleCalls
 } from "./owedSteps.ts"
+import { readRollbacks } from "./pastRollbacks.ts"
 import { describeRepeated, describeShared } from "./repeatedWork.ts"
 
 type Failure = JournalUnavailable | RunNotFound
@@ -357,10 +358,14 @@ export const fork = (
 /** Returns a warning if a run continues after an undone step. */
 const describeSkipped = ({ graph, journal }: Client, run: LoadedRun, target: number | string, subject: string) =>
   Effect.gen(function* () {
-    const first = firstUndone(run)
-    if (first === run.visit.seq || graph.places.some(({ name, rollback }) => rollback && name === target))
+    const first = typeof target === "number" ? (yield* readRollbacks(journal, run))(target) : firstUndone(run)
+    if (
+      first === undefined ||
+      first === run.visit.seq ||
+      graph.places.some(({ name, rollback }) => rollback && name === target)
+    )
       return undefined
-    if ((typeof target === "number" ? target : yield* lastVisitTo(journal, run, target)) <= first) return undefined
+    if (typeof target === "string" && (yield* lastVisitTo(journal, run, target)) <= first) return undefined
     const [undone] = yield* journal.visits(run.key, first, 1)
     if (undone === undefined || undone.place === target) return undefined
     return `Run '${run.id}' of workflow '${run.workflow}' has undone its step in state '${undone.place}', and ${subject} continues after that step without repeating it. If that work is needed, do it by hand`

@@ -222,12 +222,14 @@ const drawSteps = (steps: ReadonlyArray<CompletedStep>): Html =>
   )}</ul>`
 
 /** Draws a form that starts another run from a visit. */
-export const forkForm = (seq: number): Html =>
+export const forkForm = (seq: number, undone: number | undefined, isShared: boolean): Html =>
   ask(
     "fork",
     "Fork",
     html`<p>A new run starts from step ${seq}, with the payload and the store of that time. This run does not change.</p>
 <p class="warning"><b>The work from this step on is done again, under new idempotency keys.</b> External services take it for new work: a payment that this run has made is made a second time.</p>
+${undone !== undefined && html`<p class="warning"><b>This run was rolled back to step ${undone}.</b> The new run continues as if nothing had been undone: a payment that was refunded is not made again. To repeat that work, fork from step ${undone}.</p>`}
+${isShared && html`<p class="warning"><b>If this run fails or is cancelled, it may undo earlier steps that the new run needs.</b> To keep them, end this run without undoing.</p>`}
 <input type="hidden" name="from" value="${seq}">${drawOnce()}
 <label for="fork-${seq}-id">Id of the new run <span class="soft">optional</span></label><input id="fork-${seq}-id" name="id" autocomplete="off">`,
     { id: `fork-${seq}` }

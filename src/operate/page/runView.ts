@@ -3,6 +3,7 @@ import { Clock, DateTime, Effect } from "effect"
 import { isEnded } from "../../core/base/status.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run, Visit } from "../../durable/client/DurableRun.ts"
+import { readRollbacks } from "../../durable/client/pastRollbacks.ts"
 import { using } from "../../durable/client/service.ts"
 import { describeAction, type OperatorAction } from "../../durable/encoding/actions.ts"
 import { failureDetails } from "../../durable/encoding/failureDetails.ts"
@@ -74,6 +75,9 @@ const drawRun = (
     const diagram = yield* drawDiagram(workflow.picture, { run: events, now })
     const loaded = yield* using(workflow, (client) => client.find(run.id, true))
     const relatives = yield* relativesOf(site, loaded, from)
+    const undoneBefore = yield* using(workflow, ({ journal }) => readRollbacks(journal, loaded))
+    const drawFork = (seq: number) =>
+      forkForm(seq, undoneBefore(seq), !isEnded(run.status) && toUndo.some((step) => step.seq < seq))
     return html`<nav aria-label="Path"><a href="${site.path}">Runs</a> / <a href="${addressOf(site, [name])}">${name}</a></nav>
 <h1 class="id">${short(run.id)}</h1>
 ${drawStanding(workflow, run, now)}
@@ -92,7 +96,7 @@ ${drawFailure(failureDetails(loaded) ?? (site.isReadOnly ? reasonOf(run) : undef
 ${yield* drawStream(workflow, loaded)}
 <section class="card" id="visits" data-live aria-labelledby="visits-title"><h2 id="visits-title">Steps</h2>
 ${from > 0 && html`<p class="soft">The last ${mostVisits} of ${run.seq + 1}.</p>`}
-${drawVisits(site, workflow, run, named, relatives)}</section>
+${drawVisits(site, workflow, run, named, relatives, drawFork)}</section>
 </div>
 <section class="card" id="facts" data-live aria-labelledby="facts-title"><h2 id="facts-title">Facts</h2>
 ${drawFacts(workflow, run, undone, actions, relatives, now)}</section>
@@ -202,7 +206,8 @@ const drawVisits = (
   workflow: Shown,
   run: Run<AnyDefinition>,
   visits: ReadonlyArray<NamedVisit>,
-  { ofStep }: Relatives
+  { ofStep }: Relatives,
+  drawFork: (seq: number) => Html
 ): Html => {
   const rows = visits.map(({ now, visit }, index) => {
     const { at, seq, version } = visit
@@ -215,7 +220,7 @@ const drawVisits = (
       html`<b>${placeOf(visit)}</b>${other}${drawPayload(site, workflow, run, visit)}${ofStep(seq)}`,
       took !== undefined && formatMillis(took),
       moment(at),
-      ...(site.canFork ? [forkForm(seq)] : [])
+      ...(site.canFork ? [drawFork(seq)] : [])
     ]
   })
   const titles = ["Step", "State", "Duration", "Started", ...(site.canFork ? ["Fork"] : [])]

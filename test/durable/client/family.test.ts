@@ -155,6 +155,9 @@ it.effect.each<readonly [string, Operation, boolean]>([
   ["`from` after it", Durable.retry(Order, "o", { from: { Ship: undefined } }), true],
   ["`visit` after it", Durable.retry(Order, "o", { visit: 1 }), true],
   ["a fork after it", Durable.fork(Order, "o", { from: 1 }), true],
+  ["`visit` after it, and after a retry", Effect.andThen(retried, Durable.retry(Order, "o", { visit: 1 })), true],
+  ["a fork after it, and after a retry", Effect.andThen(retried, Durable.fork(Order, "o", { from: 1 })), true],
+  ["a fork from its repetition", Effect.andThen(retried, Durable.fork(Order, "o", { from: 2 })), false],
   ["`from` with it", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
   ["a plain retry", Durable.retry(Order, "o"), false]
 ])("a warning names an undone step only if it is skipped: %s", ([, operation, warns]) =>
@@ -239,6 +242,35 @@ describe.each(durableHosts)("in %s", (host) => {
       true,
       { rollback: () => false }
     )
+  )
+})
+
+it.effect("a rollback refunds nothing under a fork that has failed after a final state", () => {
+  class Sale extends Workflow.define("Sale")
+    .failure(Schema.Unknown)
+    .state("Pay", Schema.Void, ["Ship"])
+    .state("Ship", Schema.Void, ["Thank"])
+    .state("Thank", Schema.Void, ["Done"], { final: true })
+    .exit("Done")
+    .start("Pay") {}
+  const bank = new Bank()
+  const sale = Sale.implement({
+    Pay: Sale.task("Pay", (context) =>
+      Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
+    ).compensate({
+      Ship: bank.refund
+    }),
+    Ship: ({ to }) => to.Thank(),
+    Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
+  })
+  return Effect.gen(function* () {
+    yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
+    yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
+    yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
+    bank.check("goods")
+  }).pipe(
+    Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new Memory())))),
+    passing
   )
 })
 

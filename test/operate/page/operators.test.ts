@@ -52,6 +52,23 @@ it.live("a run can be ended with and without undoing, and a fork warns of new ke
   }).pipe(Effect.provide(site()))
 )
 
+it.live("a fork warns of earlier steps that may be undone, or were, also after a retry", () =>
+  Effect.gen(function* () {
+    const stepsWith = (warning: string) =>
+      Effect.map(get("/runs/Payout/p"), (page) =>
+        [0, 1, 2, 3, 4].filter((seq) => textsIn(page, `#fork-${seq}`)[0]?.includes(warning))
+      )
+    yield* waiting("p", 100)
+    assert.deepStrictEqual(yield* stepsWith("may undo earlier steps"), [2])
+    assert.isEmpty(yield* stepsWith("was rolled back"))
+    yield* Effect.andThen(Durable.cancel(Payout, "p"), Effect.exit(Durable.wait(Payout, "p")))
+    assert.deepStrictEqual(yield* stepsWith("was rolled back to step 1"), [2])
+    yield* Durable.retry(Payout, "p")
+    yield* until(Durable.get(Payout, "p"), ({ status }) => status === "waiting")
+    assert.deepStrictEqual(yield* stepsWith("was rolled back to step 1"), [2])
+  }).pipe(Effect.provide(site()))
+)
+
 it.live("forking is turned off by itself", () =>
   Effect.gen(function* () {
     yield* waiting("p", 100)

@@ -3,6 +3,7 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../../core/base/status.ts"
 import type { CompletedStep } from "../../../core/engine/model.ts"
+import { beginning, readNotes } from "../../../core/engine/waits/notes.ts"
 import { hasCalledAgain } from "../../encoding/calledAgain.ts"
 import { calledRunOf } from "../../encoding/calleeSteps.ts"
 import type { Change, Journal, LoadedRun, Step } from "../../journal/Journal.ts"
@@ -36,7 +37,7 @@ export const stepsWithRelatives = Effect.fnUntraced(function* (
       yield* owner.write({ parts: retried.map((step) => (step.seq === seq ? { ...step, ...parts.newKey() } : step)) })
   }
   const steps = yield* parts.toUndo
-  return visit.loaded.isOrdered ? steps : yield* host.waitFor(keepingForForks(host.journal, loaded, relatives, steps))
+  return visit.loaded.isOrdered ? steps : yield* host.waitFor(keepingForForks(host, loaded, relatives, steps))
 })
 
 /** First number of these steps in a past visit. It is above those of the visit, and between those of added compensations. */
@@ -77,20 +78,34 @@ const stepsOfRetried = Effect.fnUntraced(function* (
   return [...steps.values()]
 })
 
-/** Lets the compensations of steps fail, if a fork has begun after them and is done. A deleted fork may have been done, too. */
+/** Whether a fork is done, or has entered a final state. A deleted one may have been done. */
+const hasLastingWork = Effect.fnUntraced(function* (
+  host: Host,
+  { id, workflow }: Relative
+): Effect.fn.Return<boolean, JournalUnavailable> {
+  const { code, journal } = host
+  const fork = yield* journal.find(workflow, id, true)
+  if (fork === undefined || fork.status === "done") return true
+  const finals = code.graph.places.flatMap(({ final, name }) => (final ? [name] : []))
+  const entered = finals.length === 0 ? undefined : yield* journal.firstVisit(fork.key, finals, 0)
+  // A delayed transition has its visit before its date.
+  const isDue = (readNotes(fork.notes).limits[beginning] ?? 0) <= (isEnded(fork.status) ? fork.since : host.now())
+  return entered !== undefined && (entered.seq < fork.visit.seq || isDue)
+})
+
+/** Lets the compensations of steps fail, if lasting work of a fork builds on them. */
 const keepingForForks = Effect.fnUntraced(function* (
-  journal: Journal,
+  host: Host,
   run: LoadedRun,
   relatives: ReadonlyArray<Relative>,
   steps: ReadonlyArray<CompletedStep>
 ): Effect.fn.Return<ReadonlyArray<CompletedStep>, JournalUnavailable> {
   const forks = yield* Effect.filter(
     relatives.filter(({ kind }) => kind === "fork"),
-    ({ id, workflow }) =>
-      Effect.map(journal.find(workflow, id, true), (fork) => fork === undefined || fork.status === "done")
+    (fork) => hasLastingWork(host, fork)
   )
   if (forks.length === 0) return steps
-  const withEffect = new Set((yield* stepsOf(journal, run)).map(({ n, seq }) => `${seq}/${n}`))
+  const withEffect = new Set((yield* stepsOf(host.journal, run)).map(({ n, seq }) => `${seq}/${n}`))
   return steps.map((step) => {
     // Each step of a journal has a key.
     const { n, seq } = step.storedAs!
