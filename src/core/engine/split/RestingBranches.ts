@@ -57,11 +57,12 @@ export class RestingBranches implements OpenSplit {
     }
     const { limit, tally } = this.split
     const given = branches.rest()
-    // A loser may have been at work beside the winner. Without `unfinished`, only its repetition gives its compensation a value.
+    // A loser may have been at work beside the winner. Without `unfinished`, only its repetition shows which of them to undo.
     const needsLosers =
       limit > 1 &&
       tally.rule.limit === undefined &&
-      given.some(({ kind, named }) => kind.undo && !kind.unfinished && !places.has(named.name))
+      given.some(({ kind }) => kind.undo) &&
+      given.some(({ kind, named }) => !kind.unfinished && !places.has(named.name))
     const all = needsLosers ? given : given.toSorted((one, other) => placeOf(one) - placeOf(other))
     return new Listed(all.length, (index) => all[index]!)
   }
