@@ -36,8 +36,7 @@ export const refit = (
 ): string => {
   if (convert !== undefined) return writeConverted(from, to, text, convert(readToConvert(from, text)))
   const value = from.decode(text)
-  // The new schema may have lost the codec.
-  if (givesEncoded(from.ast) && !differs(value, to.decode(text))) throw lackingCodec()
+  if (givesEncoded(from.ast) && mayLackCodec(value, to.decode(text))) throw lackingCodec()
   // A class encodes only its own instances, but decodes all data of the same shape.
   const written = Result.getOrUndefined(Result.try(() => writeAfter(from)(to, value)))
   if (written === text) return text
@@ -48,6 +47,15 @@ export const refit = (
     Result.try(() => to.rewrite(read)),
     () => text
   )
+}
+
+/** Whether the new schema reads some part of an encoded value as it is, and none as another value of its type. */
+const mayLackCodec = (encoded: unknown, read: unknown): boolean => !differs(encoded, read) && sharesPart(encoded, read)
+
+const sharesPart = (one: unknown, other: unknown): boolean => {
+  if (typeof one !== typeof other) return false
+  const parts = Predicate.isObjectKeyword(one) ? Object.entries(one) : []
+  return parts.length === 0 || parts.some(([key, part]) => sharesPart(part, partAt(other, [key])))
 }
 
 /**
