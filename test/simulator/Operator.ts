@@ -74,6 +74,7 @@ export class Operator {
       cluster.call(`${name} ${order.id}`, manner, (Order) => Durable[name](Order, order.runId))
     if (business.world.isOver.isOpen()) return Effect.void
     business.world.log(`-- ${act.act} ${act.change ?? ""} ${act.of ?? ""}`)
+    business.world.isDisturbed ||= ["kill", "stop", "deploy", "cutOff", "outage"].includes(act.act)
     switch (act.act) {
       case "kill":
       case "stop":

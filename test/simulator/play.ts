@@ -4,6 +4,7 @@ import { Auditor } from "./Auditor.ts"
 import { Cluster } from "./Cluster.ts"
 import { allSteps, type Life, type Moment } from "./life/Life.ts"
 import { Operator } from "./Operator.ts"
+import { judgeCalls } from "./oracle/calls.ts"
 import { judgeLimits } from "./oracle/limits.ts"
 import { judgeList } from "./oracle/lists.ts"
 import { Money } from "./oracle/Money.ts"
@@ -105,6 +106,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
       money.judge(order, report)
       judgeMessages(business, cluster.release, order, report.run)
       judgeList(business, cluster.release, order, report.run)
+      judgeCalls(world, order, report)
       judgeProgress(world, order, report, all)
     }
     judgeLimits(business, orders)

@@ -1,12 +1,12 @@
 /** The laws of a list in the store: it has each line once, loses none of a completed visit, and stays what the functions have seen. */
-import { stepOf } from "../program/businessIds.ts"
+import { orderOf, stepOf } from "../program/businessIds.ts"
 import { firstLine } from "../program/definitions.ts"
 import type { Business } from "../program/Program.ts"
 import type { Release } from "../program/releases.ts"
 import type { Run } from "../program/untyped.ts"
 import type { Order } from "./Order.ts"
 
-export const judgeList = ({ books, diary, world }: Business, release: Release, order: Order, run: Run): void => {
+export const judgeList = ({ bank, books, diary, world }: Business, release: Release, order: Order, run: Run): void => {
   if (!world.life.appends || run.state === undefined) return
   const [first, ...lines] = run.store.lines ?? []
   if (first !== firstLine) world.violate("list has lost its beginning", order.id)
@@ -22,6 +22,10 @@ export const judgeList = ({ books, diary, world }: Business, release: Release, o
       world.violate("list differs from what was read", line)
   }
   if (run.status !== "done" || order.isMoved) return
+  if (!world.isDisturbed && order.attempts.length === 1)
+    for (const [id, own] of diary.ofBranches)
+      if (orderOf(id) === order.id && bank.refused.has(id) && !own.some((line) => lines.includes(line)))
+        world.violate("line of a failed branch lost", id)
   const appending = new Set([...diary.lines.values()].map(({ visit }) => visit))
   const last = new Map(diary.decisions.filter(({ path }) => path === order.id).map(({ paid, visit }) => [visit, paid]))
   // A retry may take another way, and a deploy may remove a step before its decision is written.

@@ -28,6 +28,8 @@ export class Diary {
   readonly heard = new Map<string, number>()
   /** Lines that functions have added to the store, each with the list that its function has read then. */
   readonly lines = new Map<string, { readonly visit: string; readonly seen?: ReadonlyArray<string> }>()
+  /** Lines of branches, by the id of the payment that has followed each. */
+  readonly ofBranches = new Map<string, ReadonlyArray<string>>()
   /** Waits whose deadline has passed. */
   readonly expired: Array<Beginning> = []
   onBegin: (beginning: Beginning) => void = () => {}

@@ -45,7 +45,8 @@ const branch = (state: State, partOf: PartOf): unknown => {
     )
       world.violate("work beside its fallback", id)
     if (step.mutates && item) item.note = "sent"
-    yield* state.addLine(context)
+    const line = yield* state.addLine(context)
+    if (line !== undefined) diary.ofBranches.set(id, [...(diary.ofBranches.get(id) ?? []), line])
     const account = item?.account ?? (yield* state.account(context))
     const receipt = yield program.pay({ id, key: run.idempotencyKey, account, undo: undoOf(step) })
     return { receipt, fee: state.isRefused && partOf(context) === "1" ? 0.5 : 1 }

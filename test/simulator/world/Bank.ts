@@ -40,6 +40,8 @@ const mostPayments = 3000
 
 export class Bank {
   readonly payments: Array<Payment> = []
+  /** Ids of the requests that the bank has failed. */
+  readonly refused = new Set<string>()
   onPayment: (payment: Payment) => void = () => {}
   private readonly world: World
   private readonly failures = new Map<Fault, number>()
@@ -73,7 +75,8 @@ export class Bank {
       if (known.id !== id) this.world.violate("one key for two payments", `${id} and ${known.id}`)
       return known
     }
-    return Effect.flatMap(this.serve(id, "pay", by, book), (payment) =>
+    const served = Effect.tapError(this.serve(id, "pay", by, book), () => Effect.sync(() => this.refused.add(id)))
+    return Effect.flatMap(served, (payment) =>
       payment === undefined ? Effect.fail(new Down()) : Effect.succeed(this.answer(payment, by))
     )
   }

@@ -44,6 +44,8 @@ export class World {
   readonly isOver = Latch.makeUnsafe()
   /** Whether the faults of the bank and of the data are over. */
   isMended = false
+  /** Whether a process was replaced, or has lost its journal. */
+  isDisturbed = false
   /** Step that has begun last. Writes to the journal count as its moments. */
   step = ""
   onMoment: (moment: Moment, step: string, by?: Process) => void = () => {}
