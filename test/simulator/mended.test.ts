@@ -27,6 +27,23 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a request whose signal a migration has removed does not wake its run again and again": {
+    steps: [
+      { id: "S1", kind: "wait", undo: true, unfinished: true, request: "drop" },
+      { id: "S2", kind: "wait" }
+    ],
+    events: [{ act: "deploy", change: "remove", of: "S1", hard: true, step: "S1" }]
+  },
+  "a stop removes no unfinished branch whose value is not written yet": {
+    steps: [{ id: "S0" }, { id: "S3", kind: "split", undo: true, async: true, join: "any" }],
+    lag: 40,
+    grace: 0,
+    events: [
+      { act: "deploy", change: "unfinished", of: "S3", step: "S0" },
+      { act: "stop", step: "S3" }
+    ],
+    appends: "append"
+  },
   "a branch does not work again after its catch": {
     steps: [{ id: "S0", kind: "split", journal: true, fallback: true, joinPays: true, concurrency: 1 }],
     faults: [{ step: "S0", part: 0, times: 1 }],

@@ -194,7 +194,8 @@ export class Migrations {
   message(message: Message): Message | undefined {
     const { kind, name, payload } = message
     if ((kind !== "signal" && kind !== "ask") || this.steps.size === 0) return message
-    if (!this.signals.has(name)) return this.olderSignals.has(name) ? undefined : message
+    // The run has to refuse a request that it does not know, which would otherwise wake it again and again.
+    if (!this.signals.has(name)) return kind === "signal" && this.olderSignals.has(name) ? undefined : message
     // A schema ignores a field that has got another name, so the versions that know all fields come first.
     const knowsAll = (version: number) =>
       readsWhole(() => (this.steps.get(version)?.old ?? this.codecs).signal(name), payload)

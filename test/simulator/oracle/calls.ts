@@ -5,9 +5,11 @@ import { framesOf } from "../program/businessIds.ts"
 import { retries } from "../program/Program.ts"
 import type { World } from "../world/World.ts"
 import type { Order } from "./Order.ts"
+import { timesTooSlow } from "./progress.ts"
 
 export const judgeCalls = (world: World, order: Order, { children }: Report): void => {
-  if (world.isDisturbed || order.attempts.length > 1) return
+  // A call of `work` that cuts a step off is a stop of its process.
+  if (world.isDisturbed || timesTooSlow(world) > 0 || order.attempts.length > 1) return
   for (const [path, { length }] of Object.entries(Array.groupBy(children, ({ run }) => run.input!.path))) {
     const [frame, ...inner] = framesOf(path)
     const { each, guard, retry } = world.life.steps.find(({ id }) => id === frame!.step)!

@@ -2,7 +2,7 @@
  * The order of a run's signals and times. A wait, the functions of `.on` and `.after`, and branches that wait for signals all get theirs
  * from here: one turn at a time, signals in the order of arrival, and a time before the signals that were sent after it.
  */
-import { type Clock, DateTime, Effect, Option } from "effect"
+import { type Clock, DateTime, Duration, Effect, Option } from "effect"
 import type { Limit } from "../../base/numbersAndTimes.ts"
 import type { AnyEffect } from "../../graph/Spec.ts"
 import type { Draft } from "../../graph/storeChanges.ts"
@@ -190,7 +190,9 @@ export class SignalQueue {
       const turn = this.when(() => this.peek(receiver) !== undefined)
       const time = nextTimeOf(receiver)
       if (time === undefined || isDue(time, receiver)) return turn
-      const { limit = DateTime.makeUnsafe(time.at) } = time
+      // The handlers of earlier signals may have used up a part of the duration.
+      const left = Duration.millis(time.at - receiver.clock.currentTimeMillisUnsafe())
+      const limit = Duration.isDuration(time.limit) ? Duration.min(time.limit, left) : DateTime.makeUnsafe(time.at)
       time.limit = undefined
       const come = Effect.map(sleepUntil(limit), () => {
         time.hasCome = true

@@ -289,10 +289,10 @@ export class VisitParts implements PartJournal {
       this.replace(this.recovered?.takeRefused(generation))
       // The write of the value removes the unfinished work. With two writes, a crash would leave two compensations for one key.
       const begun = this.takeUnfinished(generation)
-      if (begun !== undefined) this.finished.remove(begun)
+      const settled = begun && [{ seq, n: begun.storedAs!.n }]
       if (taken) this.signals = [...this.signals, ...taken]
       const cells = taken && movingEntry(seq, none, this.signals)
-      return Effect.as(owner.write({ parts, taken, cells }, branch.named), { ...read, key: { seq, n } })
+      return Effect.as(owner.write({ parts, settled, taken, cells }, branch.named), { ...read, key: { seq, n } })
     })
   }
 
