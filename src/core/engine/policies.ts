@@ -25,6 +25,7 @@ import {
 } from "./undo/compensations.ts"
 import { begunAround, type Frame, guardStartOf } from "./undo/frame.ts"
 import { withConditions } from "../graph/withConditions.ts"
+import { IsCatchingUp } from "./waits/notes.ts"
 import { inTurns, type Start, Started, warnedIfRepeated } from "./work/concurrentStarts.ts"
 import { unlessFinal } from "./work/repeatedCalls.ts"
 
@@ -130,7 +131,11 @@ export const withPolicies = (work: Around, policies: ReadonlyArray<Placed>): Aro
 const undoingSpared = ({ named, node, runtime: run }: Visit, options: RetryOptions): RetryOptions =>
   (run.machine.shouldRollBack === undefined && node.callees.length === 0) || !node.compensates
     ? options
-    : { schedule: Schedule.tap(withConditions(options), () => run.undoSpared(named) ?? Effect.void) }
+    : {
+        schedule: Schedule.tap(withConditions(options), () =>
+          IsCatchingUp.use((isCatchingUp) => (isCatchingUp ? Effect.void : (run.undoSpared(named) ?? Effect.void)))
+        )
+      }
 
 /** Surrounds work with a catch, and also the rest of the work that is left for the fiber of the run. */
 const caught =

@@ -154,6 +154,26 @@ describe.each(["memory", ...durableHosts] as const)("in %s", (host) => {
       bank.check("card")
     })
   )
+
+  it.effect.each<readonly [what: string, pay: (bank: Bank) => Pay]>([
+    ["a split", (bank) => both(bank, down).retry(hourly)],
+    ["a task", (bank) => unsureTask(bank, down).retry(hourly)],
+    [
+      "a branch",
+      (bank) =>
+        Order.split("Pay", { card: unsure(bank, down) })
+          .journal({ card: Schema.Void })
+          .compensate({ card: bank.refund }, { unfinished: true })
+          .policy({ card: (branch) => branch.retry(hourly) })
+          .join(Join.all, done)
+    ]
+  ])("keeps the last attempt, hours after the first, of %s", ([, pay]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
+      bank.check("card")
+    })
+  )
 })
 
 it.effect.each([

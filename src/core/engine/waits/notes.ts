@@ -5,7 +5,7 @@
  * A run in memory has no notes: it waits in its fiber.
  */
 
-import { Record, type Schedule } from "effect"
+import { Context, Record, type Schedule } from "effect"
 import type { Limit } from "../../base/numbersAndTimes.ts"
 import type { Waiting } from "../../types/Event.ts"
 import type { FirstCall, KeyHolder } from "../keys/idempotencyKeys.ts"
@@ -35,6 +35,11 @@ export class Parked {
 }
 
 export type AnySchedule = Schedule.Schedule<unknown, unknown, unknown, unknown>
+
+/** Whether a schedule only repeats an earlier step after a restart. No attempt follows such a step. */
+export const IsCatchingUp: Context.Reference<boolean> = Context.Reference<boolean>("sluice/IsCatchingUp", {
+  defaultValue: () => false
+})
 
 /** Steps of a schedule so far. */
 export interface ScheduleProgress {

@@ -1,6 +1,6 @@
 /** Schedules that a durable run continues after a restart. */
 import { Clock, Duration, Effect, Schedule } from "effect"
-import type { AnySchedule, ScheduleProgress } from "../../../core/engine/waits/notes.ts"
+import { type AnySchedule, IsCatchingUp, type ScheduleProgress } from "../../../core/engine/waits/notes.ts"
 import type { AnyEffect } from "../../../core/graph/Spec.ts"
 
 /** Takes the place of the wait after a step. Returns `undefined` to leave the wait to the schedule. */
@@ -25,7 +25,9 @@ export const continued = (
         Effect.suspend(() => {
           if (count === 0) since = now
           count++
-          return Effect.flatMap(catchUp(since, input), () => step(now, input))
+          return Effect.flatMap(Effect.provideService(catchUp(since, input), IsCatchingUp, true), () =>
+            step(now, input)
+          )
         }).pipe(
           // A step may take time, and its wait begins after it.
           Effect.zip(Clock.currentTimeMillis),
