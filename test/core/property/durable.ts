@@ -25,6 +25,12 @@ const { cancel, client, layer, start, wait } = Durable as unknown as Untyped
 /** Nothing is deleted, and nobody looks whether it should be. */
 const keep = { done: "Infinity", undone: "Infinity", cancelled: "Infinity" }
 
+/**
+ * Up to three processes die for each write, and a visit may need four that complete no step: its items, its deadline, the start of its
+ * rollback, and its end. A run that repeats a write after each restart is still blocked.
+ */
+const maxRecoveries = 3 * 4
+
 /** Runs a scenario, and says what it did: its events are the states that were written. It needs a test clock of its own. */
 export const survive = (scenario: Scenario, diesAt: DiesAt): Effect.Effect<Observation> =>
   TestClock.testClockWith((clock) =>
@@ -36,7 +42,7 @@ export const survive = (scenario: Scenario, diesAt: DiesAt): Effect.Effect<Obser
       const memory = new Memory()
       const { compensationTimeout, input, interruptAt, signals, timeout } = scenario
       const run = Effect.gen(function* () {
-        yield* keepUp(memory, Layer.provide(layer(workflow, { keep }), called), recorder, diesAt)
+        yield* keepUp(memory, Layer.provide(layer(workflow, { keep, maxRecoveries }), called), recorder, diesAt)
         yield* start(definition, input, { id: runId, timeout, compensationTimeout })
         yield* Effect.forkScoped(Effect.delay(Effect.ignore(cancel(definition, runId)), interruptAt))
         for (const { at, name } of signals) {

@@ -630,6 +630,7 @@ class Interpreter {
 
   /** Undoes what a failure has let stay, before a catch or the next attempt. The result is that failure, unless the run ends. */
   private undoSpared({ at: start, result }: Ended, limit: number): Ended {
+    if (!this.rollback.hasSparedAt(start)) return { at: start, result }
     const at = this.rollback.undoSpared(start)
     if (at > limit) return { at, result: interrupted }
     return { at, result: this.rollback.isClean ? result : { _tag: "notUndone" } }

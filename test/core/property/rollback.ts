@@ -29,7 +29,7 @@ export class Rollback {
   private readonly timeline: Timeline
   private readonly limit: number | undefined
   private readonly kinds: ReadonlyArray<string> | undefined
-  private spared: { readonly kept: number; readonly why: Result } | undefined
+  private spared: { readonly kept: number; readonly why: Result; readonly at: number } | undefined
   /** Why what could not be undone first was to be undone. */
   reason: Result | undefined
 
@@ -64,8 +64,13 @@ export class Rollback {
   /** Undoes the steps after the first `kept` because of a failure, unless it is one that is not rolled back. */
   undo(kept: number, why: Result, start: number): number {
     if (this.isUndoneFor(why)) return this.unwind(kept, why, start)
-    if (this.size > kept) this.spared = { kept, why }
+    if (this.size > kept) this.spared = { kept, why, at: start }
     return start
+  }
+
+  /** Whether a failure has let steps stay by a time. The work of a state is played to its end before the functions beside it. */
+  hasSparedAt(time: number): boolean {
+    return this.spared !== undefined && this.spared.at <= time
   }
 
   /** Undoes the steps that the last failure has let stay, because the run continues. */
