@@ -15,7 +15,6 @@ import {
   despiteLimits,
   type Executor,
   failure,
-  idleTooLong,
   longestAnswer,
   longestStatement,
   mostAttempts,
@@ -53,7 +52,7 @@ const describe = `select ${identityOf("$1")} as identity, pg_backend_pid() as pi
   current_setting('transaction_read_only') = 'on' as only_reads, ${areUnfit} as is_unfit, current_setting('server_encoding') as encoding`
 
 /** Error codes of statements that have failed only because of other transactions or of the limits of the role, and have had no effect. */
-const passing = new Set(["40001", "40P01", "55P03", "57014", idleTooLong])
+const passing = new Set(["40001", "40P01", "55P03", "57014", "25P03"])
 
 /** Shortest time between two new connections that show where the address leads, in milliseconds. */
 const shortestLook = 500
@@ -218,19 +217,24 @@ export class Server implements Executor, Greeting, Pool {
       Effect.suspend(() => {
         const { connections } = this
         let used: Link | undefined
+        let isUnset = false
+        const noteUnset = Effect.sync(() => {
+          isUnset = true
+        })
         const executed = connections.use((link) => {
           if (connections.isGivenUp) return Effect.fail(connectionLost("The address leads to another server now"))
           used = link
           sent()
           const isPlain = (this.isOwn && this.hasSessions) || !(this.isUnfit || isLimited)
           const query = link.query(sql, parameters)
-          const answer = answered(isPlain ? query : this.withSettings(link, query), longest)
+          const answer = answered(isPlain ? query : this.withSettings(link, query, noteUnset), longest)
           return Effect.tapError(answer, (error) => (codeOf(error) === readOnly ? link.discard : Effect.void))
         })
         return Effect.catch(connections.whileUsed(executed), (error) => {
           const code = codeOf(error)
           const isStale = used === undefined ? connections.isGivenUp : code === readOnly && !used.isNew
-          return left > 1 && (isStale || passing.has(code)) ? attempt(left - 1, passing.has(code)) : Effect.fail(error)
+          const isPassing = isUnset || passing.has(code)
+          return left > 1 && (isStale || isPassing) ? attempt(left - 1, isPassing) : Effect.fail(error)
         })
       })
     return inMachineTime(
@@ -242,15 +246,22 @@ export class Server implements Executor, Greeting, Pool {
     )
   }
 
-  /** Executes a statement in a transaction that has the settings of the journal, and leaves none of them in the session. */
-  private withSettings<A>(link: Link, statement: Effect.Effect<A, SqlError>): Effect.Effect<A, SqlError> {
+  /**
+   * Executes a statement in a transaction that has the settings of the journal, and leaves none of them in the session. Until they are
+   * made, a limit of the role may end the connection, and older drivers do not say why. `whenUnset` follows any failure of the settings.
+   */
+  private withSettings<A>(
+    link: Link,
+    statement: Effect.Effect<A, SqlError>,
+    whenUnset: Effect.Effect<void>
+  ): Effect.Effect<A, SqlError> {
     // A process that freezes within the transaction must not keep its locks.
     const limit = constant(String(Math.ceil(Math.min(Math.max(this.options.lease, longestAnswer), longestStatement))))
     const settings = `select set_config('idle_in_transaction_session_timeout', ${limit}, true)
       from (select count(*) from (${setAll("transaction")}) as each) as made`
     const rollback = Effect.catch(answered(link.query("rollback", []), longestAnswer), () => link.discard)
     return link.query("begin isolation level read committed", []).pipe(
-      Effect.andThen(link.query(settings, [])),
+      Effect.andThen(Effect.tapError(link.query(settings, []), () => whenUnset)),
       Effect.andThen(statement),
       Effect.tap(() => link.query("commit", [])),
       Effect.tapError(() => rollback),

@@ -30,9 +30,6 @@ export const isBehind = (error: SqlError): boolean => codeOf(error) === wentBack
 /** Error code for a write to a server that only reads. */
 export const readOnly = "25006"
 
-/** Error code for a transaction that was idle for too long. The limit of the role holds until the second statement changes it. */
-export const idleTooLong = "25P03"
-
 /** Largest number of attempts of a statement that has failed without an effect. */
 export const mostAttempts = 6
 

@@ -14,17 +14,7 @@ import { isError } from "../../../core/base/errorLine.ts"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { oldestWriterName } from "../../journal/names.ts"
 import { oldestWriter, refusalOf } from "../../journal/oldestWriter.ts"
-import {
-  codeOf,
-  despiteLimits,
-  failure,
-  idleTooLong,
-  isForbidden,
-  isLocked,
-  mostAttempts,
-  type Pool,
-  refused
-} from "./connection.ts"
+import { despiteLimits, failure, isForbidden, isLocked, mostAttempts, type Pool, refused } from "./connection.ts"
 import { functions } from "./functions.ts"
 import { constant, identifier } from "./names.ts"
 import { onDisk, setAll } from "./settings.ts"
@@ -74,12 +64,18 @@ export const prepare = (
     return format === newest ? format : yield* prepareInTurn(client, schema, works)
   })
 
-const prepareInTurn = (client: Pool, schema: string, works: boolean): Effect.Effect<number, JournalUnavailable> =>
-  Effect.gen(function* () {
+const prepareInTurn = (client: Pool, schema: string, works: boolean): Effect.Effect<number, JournalUnavailable> => {
+  let ofSettings: SqlError | undefined
+  return Effect.gen(function* () {
     const query = yield* reserve(client)
     const rollback = Effect.ignore(despiteLimits(query("rollback")))
+    const settings = Effect.tapError(query(setAll("transaction")), (error) =>
+      Effect.sync(() => {
+        ofSettings = error
+      })
+    )
     // Each statement has to read the changes that others have committed before it.
-    const begin = Effect.andThen(query("begin isolation level read committed"), query(setAll("transaction")))
+    const begin = Effect.andThen(query("begin isolation level read committed"), settings)
     yield* despiteLimits(Effect.onError(begin, () => rollback))
     return yield* Effect.gen(function* () {
       yield* query(`set local idle_in_transaction_session_timeout = ${longestTurn}`)
@@ -91,13 +87,11 @@ const prepareInTurn = (client: Pool, schema: string, works: boolean): Effect.Eff
     }).pipe(Effect.onError(() => rollback))
   }).pipe(
     Effect.scoped,
-    Effect.retry({
-      while: (error) => error._tag === "SqlError" && codeOf(error) === idleTooLong,
-      times: mostAttempts - 1
-    }),
+    Effect.retry({ while: (error) => error === ofSettings, times: mostAttempts - 1 }),
     Effect.catchIf(isForbidden, ({ reason }) => new JournalUnavailable({ reason: whatIsMissing(schema, reason) })),
     Effect.catch(failure)
   )
+}
 
 /** Creates or upgrades the tables within a transaction, and returns their format. */
 const upgrade = (query: Query, schema: string, works: boolean): Effect.Effect<number, JournalUnavailable | SqlError> =>
