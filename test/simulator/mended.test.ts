@@ -27,6 +27,15 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a caught item of Join.all gets no new key with another payload": {
+    steps: [
+      { id: "S0", undo: true, receipt: true },
+      { id: "S1", kind: "forEach", undo: true, fallback: true },
+      { id: "S2" }
+    ],
+    faults: [{ step: "S1", how: "after" }, { step: "S2" }],
+    acts: [{ act: "retry" }]
+  },
   "a request whose signal a migration has removed does not wake its run again and again": {
     steps: [
       { id: "S1", kind: "wait", undo: true, unfinished: true, request: "drop" },

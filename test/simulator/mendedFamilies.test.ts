@@ -5,6 +5,25 @@ import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 const lives: Record<string, Life> = {
+  "a child whose undo was terminated with its parent counts as no cancelled branch": {
+    steps: [
+      {
+        id: "S0",
+        kind: "split",
+        child: { steps: [{ id: "S0a", undo: true, unfinished: true, guard: "hedge" }] },
+        join: "allSettled"
+      }
+    ],
+    events: [{ act: "suspend", step: "S0", on: "answer" }]
+  },
+  "a retry warns of a caught item that only the compensation of its state has covered": {
+    steps: [
+      { id: "S0", child: { steps: [{ id: "S0a", kind: "forEach", undo: true, joinPays: true, fallback: true }] } },
+      { id: "S1" }
+    ],
+    faults: [{ step: "S0a", how: "after" }, { step: "S1" }],
+    acts: [{ act: "retry" }]
+  },
   "a waking does not cancel the child of the second start of a hedge": {
     steps: [
       {

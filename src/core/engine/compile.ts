@@ -108,8 +108,16 @@ const hasCompensation = (spec: Spec, branch: string | undefined): boolean =>
     ? spec.policies.some(({ _tag }) => _tag === "compensate")
     : compensationOf(spec, branch) !== undefined
 
+/** Whether a state can only complete if the work of a branch succeeds. */
+const mustSucceed = ({ work }: Spec, branch: string): boolean => {
+  if (work._tag !== "split" && work._tag !== "forEach") return false
+  const policies =
+    work._tag === "forEach" ? work.policies : Object.hasOwn(work.policies, branch) ? work.policies[branch]! : []
+  return work.strategy._tag === "all" && policies.every(({ _tag }) => !_tag.startsWith("catch"))
+}
+
 const isUndoneWithOthers = (spec: Spec, branch: string | undefined): boolean =>
-  branch === undefined || ("strategy" in spec.work && spec.work.strategy._tag === "all")
+  branch === undefined || mustSucceed(spec, branch)
     ? hasCompensation(spec, branch)
     : compensationOf(spec, branch)?.unfinished !== undefined
 

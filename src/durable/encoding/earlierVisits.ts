@@ -188,6 +188,13 @@ export class EarlierVisits {
     return this.find(work, piece, () => true) !== undefined
   }
 
+  /** Whether a branch of earlier work has lost its key only because its whole state was undone. */
+  isUndoneByState({ undone }: EarlierWork, piece: WorkId): boolean {
+    if (undone === undefined) return false
+    const set = this.setOf(undone)
+    return set.has(pieces.state) && !set.has(pieces.branches) && !set.has(pieceOf(piece))
+  }
+
   /** Whether the join of the repeated visit, or its function for an outcome, has used its key for another input. */
   hadOtherInput(seq: number, input: number): boolean {
     const inputs = this.usesAt(seq).filter(([name]) => name === useName("input"))
@@ -277,10 +284,15 @@ export class EarlierVisits {
     return { state: 1, call, number: generations.numberOfCall(call) }
   }
 
-  private isAmong(names: ReadonlyArray<string> | undefined, piece: WorkId): boolean {
-    if (names === undefined) return false
+  private setOf(names: ReadonlyArray<string>): ReadonlySet<string> {
     const set = this.sets.get(names) ?? new Set(names)
     this.sets.set(names, set)
+    return set
+  }
+
+  private isAmong(names: ReadonlyArray<string> | undefined, piece: WorkId): boolean {
+    if (names === undefined) return false
+    const set = this.setOf(names)
     if (set.has(pieceOf(piece))) return true
     if (piece.call !== undefined) return set.has(pieces.times)
     return set.has(pieces.state) || (piece.branch !== undefined && set.has(pieces.branches))

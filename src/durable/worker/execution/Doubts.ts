@@ -33,8 +33,11 @@ export class Doubts {
   private readonly code: WorkflowCode
   private readonly owner: Doubted
   private readonly cancelled = new Map<EarlierWork, CancelledCalls>()
+  private readonly warn: (text: string) => void
+  private warnedAt: number | undefined
 
-  constructor(code: WorkflowCode, owner: Doubted) {
+  constructor(code: WorkflowCode, owner: Doubted, warn: (text: string) => void) {
+    this.warn = warn
     this.code = code
     this.owner = owner
   }
@@ -63,6 +66,22 @@ export class Doubts {
       this.block(
         `the last function of state '${run.state}' is about to get a new idempotency key, because it has other results than in step ${repeated!.seq}, where it was not undone. ${check}: the next state skips the function, and this state with its present payload repeats all its work under new keys`
       )
+    this.warnOfUncovered(generation)
+  }
+
+  /** The compensation of a state answers for all its branches. Beside compensations of branches, its author may have meant only the join. */
+  private warnOfUncovered(generation: WorkId): void {
+    const { earlier, run } = this.owner
+    const { branch } = generation
+    if (branch === undefined || this.warnedAt === run.seq) return
+    if (!run.node.hasCompensation(branch) || run.node.isUndoneWithOthers(branch)) return
+    const visits = [earlier!.workOf(run.seq), ...this.otherVisits().map(({ work }) => work)]
+    const work = visits.find((work) => work !== undefined && earlier!.isUndoneByState(work, generation))
+    if (work === undefined) return
+    this.warnedAt = run.seq
+    this.warn(
+      `Run '${run.id}' of workflow '${run.workflow}' may repeat work under a new idempotency key: state '${run.state}' was undone as a whole in step ${work.seq} of run '${work.id}', but branches that had not succeeded there, such as '${branch.name}', have not had their own compensation. Check whether they had taken effect, and give the branches \`unfinished\``
+    )
   }
 
   /** Throws if a piece of work may neither get a key, nor call a child, nor take a stored result. */

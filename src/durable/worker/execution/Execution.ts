@@ -122,7 +122,7 @@ export class Execution implements RunJournal {
     this.lists?.load(loaded.cells, cells, migrated !== undefined)
     this.values = new ReadBack(codecs, inputReader(codecs, graph.start, loaded.input), visit)
     this.earlier = readEarlier(loaded, cells, (earlier) => isWait(host.code, earlier))
-    this.doubts = new Doubts(host.code, this)
+    this.doubts = new Doubts(host.code, this, (text) => host.fork(Effect.logWarning(text)))
     this.payload = payload
     const timeout = deadline === undefined ? undefined : Duration.millis(deadline - startedAt)
     this.stream = loaded.stream !== undefined || hasStream(graph) ? new RunStream(host, this) : undefined
@@ -296,10 +296,12 @@ export class Execution implements RunJournal {
     const isAtExit = this.run.node.edges === undefined && !this.visit.notes.isPostponed
     const status = statusOfFailure(exit.cause, isAtExit, this.stop.isToEnd)
     const reason = this.host.code.codecs.cause.encode(exit.cause)
-    const wasCancelled = this.stop.isToEnd && isCallee(this.loaded) && exit.cause.reasons.some(isCompensationFailed)
+    const isWithCaller = stopped === "terminated" && !this.inbox.isEndedByOperator
+    const wasCancelled =
+      this.stop.isToEnd && !isWithCaller && isCallee(this.loaded) && exit.cause.reasons.some(isCompensationFailed)
     const { notesOfEnd } = this.visit
     const isTerminated = status === "cancelled" && stopped === "terminated"
-    const endedWithCaller = isTerminated && !this.inbox.isEndedByOperator
+    const endedWithCaller = isTerminated && isWithCaller
     const how = wasCancelled ? { wasCancelled } : endedWithCaller && { endedWithCaller }
     const notes = how ? JSON.stringify({ ...readNotes(notesOfEnd), ...how } satisfies NotesData) : notesOfEnd
     // No rollback has written these steps, and one may follow a retry.
