@@ -34,7 +34,7 @@ export interface Values {
   set(key: string, value: unknown): unknown
   delete(key: string): unknown
   /** Called before the function of an update receives the value of a key, which it may change in place. */
-  lend?(key: string): void
+  lend?: ((key: string) => void) | undefined
   /** Record of the changes; absent unless they may have to be merged with others. */
   log?: Recorder | undefined
 }
@@ -185,6 +185,7 @@ export class Revocable implements Values {
     this.lent = lent
     this.target = target
     target.log = this.others
+    target.lend = (key) => this.noteContents(key)
   }
 
   has(key: string): boolean {
@@ -207,12 +208,17 @@ export class Revocable implements Values {
 
   lend(key: string): void {
     this.note(key)
+    this.noteContents(key)
+  }
+
+  /** An update by the call or by the work may change objects that the earlier value has, too. */
+  private noteContents(key: string): void {
+    this.lent?.note(Option.getOrUndefined(this.before?.get(key) ?? Option.none()))
   }
 
   private note(key: string): void {
     if (this.before === undefined || this.before.has(key)) return
     this.before.set(key, valueIn(this.target, key))
-    this.lent?.note(this.target.get(key))
     this.others.changes.delete(key)
   }
 
@@ -233,6 +239,7 @@ export class Revocable implements Values {
   end(): void {
     this.before = undefined
     this.target.log = undefined
+    this.target.lend = undefined
   }
 }
 

@@ -49,3 +49,29 @@ it.effect.each(["retry", "timeout", "beside work"] as const)("an update in place
     expect((yield* Fiber.join(run.fiber)).payload).toEqual(add(empty()))
   })
 })
+
+it.effect(
+  "a handler beside the work copies nothing to set a value, and an update of the work still counts once",
+  () => {
+    let reads = 0
+    const cart = Object.defineProperty(empty(), "probe", { enumerable: true, get: () => reads++ })
+    const Open = Shop.task("Open", ({ store }) =>
+      store
+        .set("cart", cart)
+        .pipe(Effect.andThen(Effect.delay(store.update("cart", add), "2 seconds")), Effect.andThen(Effect.never))
+    )
+      .on({
+        Add: ({ store }) => Effect.andThen(store.set("cart", cart), Effect.delay(Effect.fail("busy"), "5 seconds"))
+      })
+      .catch(({ to }) => to.Done(undefined))
+    return Effect.gen(function* () {
+      const run = yield* Shop.implement({ Open }).fork()
+      yield* TestClock.adjust(1)
+      yield* run.signal("Add")
+      yield* TestClock.adjust("1 second")
+      expect(reads).toBe(0)
+      yield* TestClock.adjust("1 minute")
+      expect(cart.lines).toEqual(add(empty()).lines)
+    })
+  }
+)
