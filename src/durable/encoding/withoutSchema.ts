@@ -184,14 +184,14 @@ export const fallbackText = (codec: ValueCodec, value: unknown, limit: number): 
   return stored?.isWhole ? fallbackMark + JSON.stringify({ data: stored.data } satisfies Refused) : undefined
 }
 
-/** Of a model of an ORM, the declared properties are enough, as for the work. */
+/** Of a model of an ORM, the declared properties are enough, as for the work. A class of Effect or a tag tells the join that it is no such result. */
 const standsFor = (read: unknown, value: unknown): boolean =>
-  (isPlainObject(read) &&
-    Object.keys(read).length > 0 &&
-    Predicate.isObject(value) &&
-    !isPlainObject(value) &&
-    !Predicate.isError(value)) ||
-  identityOf(read) === identityOf(value)
+  isPlainObject(read) && Predicate.isObject(value) && !isPlainObject(value)
+    ? Object.keys(read).length > 0 &&
+      !Predicate.isError(value) &&
+      !("pipe" in value) &&
+      "_tag" in value === "_tag" in read
+    : identityOf(read) === identityOf(value)
 
 const isPlainObject = (value: unknown): value is object =>
   Predicate.isObject(value) && Object.getPrototypeOf(value) === Object.prototype

@@ -97,3 +97,25 @@ it.effect.each([
     expect(calls).toBe(expected)
   }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
 })
+
+class Skipped extends Schema.Class<Skipped>("Skipped")({ id: Schema.String }) {}
+
+class Declined {
+  readonly _tag = "Declined"
+  readonly id = "a"
+}
+
+it.effect.each([new Skipped({ id: "a" }), new Declined()])("a restart does not take %o for a result", (value) => {
+  const seen: Array<unknown> = []
+  const card = (): Effect.Effect<{ readonly id: string }, string> => Effect.fail("down")
+  const Pay = Payout.split("Pay", { card })
+    .policy({ card: (branch) => branch.catch(() => Effect.sync(() => value)) })
+    .journal({ card: Schema.Struct({ id: Schema.String }) })
+    .join(Join.all, ({ results, to }) => Effect.as(Effect.fail(seen.push(results.card)), to.Done()))
+  return Effect.gen(function* () {
+    yield* Effect.flip(Payout.run(undefined, { id: "p" }))
+    yield* Durable.retry(Payout, "p")
+    yield* Effect.flip(Durable.wait(Payout, "p"))
+    expect(seen).toStrictEqual([value, value])
+  }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
+})
