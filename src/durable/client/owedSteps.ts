@@ -1,7 +1,7 @@
 /** Steps that a stored run still has to undo. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { RunStatus } from "../../core/base/status.ts"
+import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import type { Codecs } from "../encoding/codecs.ts"
@@ -9,6 +9,7 @@ import { overOf, undoingParts } from "../encoding/overPart.ts"
 import { lastVisitTo } from "../encoding/signalsBehind.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun, Step } from "../journal/Journal.ts"
+import { readRelatives } from "../journal/relatives.ts"
 import { addedFor, readAdded } from "../versions/addedCompensations.ts"
 import { addedSteps } from "../versions/addedSteps.ts"
 import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
@@ -92,6 +93,10 @@ export const hasStepsToUndo = (journal: Journal, run: LoadedRun): Effect.Effect<
   Effect.gen(function* () {
     for (const step of yield* journal.toUndo(run.key, undefined, Number.MAX_SAFE_INTEGER))
       if (yield* needsUndo(journal, step)) return true
+    for (const { id, kind, seq, workflow } of yield* readRelatives(journal, run)) {
+      const retried = kind === "callee" && seq >= readSince(run) ? yield* journal.find(workflow, id) : undefined
+      if (retried !== undefined && (!isEnded(retried.status) || (yield* hasStepsToUndo(journal, retried)))) return true
+    }
     return addedFor(yield* addedTo(journal, run), run).length > 0
   })
 

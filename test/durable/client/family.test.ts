@@ -394,3 +394,36 @@ it.effect("a child that no code could read when its parent was cancelled continu
     assert.strictEqual((yield* inProcess(1, retried)).status, "done")
   }).pipe(passing)
 })
+
+it.effect("a grandchild that was retried alone is undone although its parent is done without steps", () => {
+  const bank = new Bank()
+  const parcel = Parcel.implement({
+    Pay: Parcel.task("Pay", (context) => Effect.as(bank.pay("postage", context), context.to.Ship())).compensate({
+      Ship: bank.refund
+    }),
+    Ship: ({ to }) => (bank.isDown ? Effect.fail("down") : Effect.succeed(to.Done()))
+  })
+  const agent = Agent.implement({
+    Pay: ({ to }) => to.Ship(),
+    Ship: Agent.task("Ship", Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() })).catch(({ to }) =>
+      to.Done.after("2 minutes")
+    )
+  })
+  const order = Order.implement({
+    Pay: ({ to }) => to.Ship(),
+    Ship: Workflow.call(Agent, nothing, { Done: ({ to }) => to.Done.after("1 day") })
+  })
+  const children = Layer.provideMerge(Durable.layer(agent), Durable.layer(parcel))
+  return Effect.gen(function* () {
+    yield* Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effect.sleep("1 minute"))
+    bank.isDown = false
+    yield* Effect.andThen(Durable.retry(Parcel, yield* firstParcel), Effect.sleep("5 minutes"))
+    bank.check("postage")
+    yield* cancelled
+    bank.check()
+  }).pipe(
+    Effect.provide(Layer.provideMerge(Durable.layer(order), children)),
+    Effect.provideService(Durable.Journal, make(new Memory())),
+    passing
+  )
+})
