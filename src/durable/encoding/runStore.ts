@@ -138,14 +138,14 @@ export class StoreBuffer extends Map<string, unknown> {
     return this.branches?.all(branch).some(({ changed }) => changed.size > 0) === true
   }
 
-  /** Branches whose failed attempts have unwritten changes. */
+  /** Branches whose failed attempts have changed the store. */
   get failedBranches(): ReadonlyArray<Named> {
     return [...(this.branches?.failed.keys() ?? [])]
   }
 
   /** Counts the changes of the failed attempts of some branches as written, and returns the values that the journal has to get for that. */
-  takeFailed(branches: ReadonlyArray<Named>): ReadonlyMap<string, Value> {
-    return this.take(branches.flatMap((branch) => this.branches?.failed.get(branch) ?? [])).values
+  takeFailed(branches: ReadonlyArray<Named>): TakenChanges {
+    return this.take(branches.flatMap((branch) => this.branches?.failed.get(branch) ?? []))
   }
 
   /** Present values of all keys with unwritten changes. */

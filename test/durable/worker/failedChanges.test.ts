@@ -51,6 +51,13 @@ const cases = [
     ["card", "catch", "mail"]
   ],
   [
+    "a failing catch within a retry",
+    split(downAtFirst)
+      .policy({ card: (branch) => branch.catch(noting("catch", declined)).retry(retry) })
+      .join(Join.allSettled, done),
+    ["card", "card", "catch", "mail"]
+  ],
+  [
     "a branch that has timed out",
     split(Effect.never)
       .policy({ card: (branch) => branch.timeout("1 second") })
@@ -88,7 +95,7 @@ describe.each(["one process", "processes that stop", "calls of work"] as const)(
   )
 })
 
-it.effect("a failed branch makes its changes again after a crash during the wait of its neighbour", () =>
+it.effect("the changes of a failed branch count once after a crash during the wait of its neighbour", () =>
   beside(Durable.client(Payout), Durable.layer(Payout.implement({ Pay: failed })), (up) =>
     Effect.gen(function* () {
       yield* Durable.start(Payout, undefined, { id: "p" })
@@ -97,3 +104,37 @@ it.effect("a failed branch makes its changes again after a crash during the wait
     })
   ).pipe(Effect.map((found) => expect(found).toEqual(["done", ["card", "mail"]])))
 )
+
+const fallingBack = split(downAtFirst)
+  .policy({ card: (branch) => branch.catch(noting("cheque")) })
+  .join(Join.all, done)
+
+it.effect.each([
+  ...cases.slice(1, -2),
+  ["a branch whose catch has paid", fallingBack, ["card", "cheque", "mail"]] as const
+])("a crash during a wait neither repeats nor forgets %s", ([, Pay, expected]) =>
+  beside(Durable.client(Payout), Durable.layer(Payout.implement({ Pay })), (up) =>
+    Effect.gen(function* () {
+      yield* Durable.start(Payout, undefined, { id: "p" })
+      yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 minute")))
+      yield* Effect.andThen(Effect.delay(up, "2 hours"), Effect.sleep("5 minutes"))
+      expect(yield* lines).toEqual(["done", expected])
+    })
+  )
+)
+
+it.effect("a warning names a key that a failed branch has derived from the change of its neighbour", () => {
+  const logs: Array<unknown> = []
+  const card = ({ store }: Pick<Context, "store">) =>
+    Effect.flatMap(store.get("lines"), (lines) => Effect.andThen(store.set("lines", [...lines, "card"]), declined))
+  const Pay = Payout.split("Pay", { mail: noting("mail"), card, slow: () => downAtFirst })
+    .policy({ slow: (branch) => branch.retry(retry) })
+    .join(Join.allSettled, done)
+  const logger = Logger.layer([Logger.make(({ message }) => logs.push(message))])
+  return Effect.gen(function* () {
+    yield* Durable.start(Payout, undefined)
+    yield* Effect.forkChild(Durable.work(Durable.layer(Payout.implement({ Pay }))))
+    yield* TestClock.adjust("1 minute")
+    expect(logs.join()).toContain("has read and set store key 'lines'")
+  }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), logger]))
+})

@@ -24,7 +24,11 @@ export class DurableTiming implements Timing {
 
   retry({ frame }: Visit, { branch, layer }: PolicyLayer, attempts: AnyEffect, options: RetryOptions): AnyEffect {
     const { visit, waits } = this.owner
-    const again = () => waits.retried(branch, layer)
+    const again = () => {
+      // A catch within the retry may have changed the store since the work has failed.
+      if (branch !== undefined) this.failed(branch)
+      waits.retried(branch, layer)
+    }
     if (branch !== undefined) {
       const retrying = resumedRetry(
         this.owner,

@@ -2,7 +2,7 @@
  * A durable run whose work only waits, in branches or in compensations. A call of `work` parks it. A process that stays keeps it, and writes
  * where it is. The next owner restarts the visit, and continues these waits.
  */
-import { Cause, Effect, Equal, Latch, Option, Result } from "effect"
+import { Cause, Effect, Equal, Latch, Option, Record, Result } from "effect"
 import { errorLine } from "../../../core/base/errorLine.ts"
 import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
@@ -10,6 +10,7 @@ import { isOfState, isOfWork, ofBranch, ofRollback } from "../../../core/engine/
 import { type NotesData, work } from "../../../core/engine/waits/notes.ts"
 import { RestNotes } from "../../../core/engine/waits/RestNotes.ts"
 import { WaitSet } from "../../../core/engine/waits/WaitSet.ts"
+import type { Value } from "../../../core/graph/storeChanges.ts"
 import type { RunEncoder } from "../../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
@@ -19,6 +20,7 @@ import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { Inbox } from "./Inbox.ts"
 import { statusRecord } from "./nextStatus.ts"
 import type { Stop } from "./Stop.ts"
+import { isDerived, warnOfBranch } from "./StoreWrites.ts"
 
 /** Time for which a run rests in its process before that is written, in milliseconds. */
 const untilWritten = 5_000
@@ -39,6 +41,7 @@ export interface IdleOwner {
   readonly isLeft: boolean
   /** Status of the run while it continues. */
   readonly continuing: StatusRecord
+  write(change: Pick<Change, "standing" | "parts" | "settled" | "cells">): Effect.Effect<void>
 }
 
 /** Write with which a run parks. */
@@ -91,16 +94,20 @@ export class IdleRun {
   private write(): Effect.Effect<void> {
     const { host, owner, visit } = this
     const { loaded, parts } = owner
-    // This write has no values of the store. After a crash, a failed branch has to make its changes again.
     const { failures } = this
-    for (const branch of owner.cells.failedBranches) failures.delete(nameOfWork(branch))
     visit.loaded = this.notesNow(failures)
     const failed = parts.undoProgress.takeFailed("retried")
     const settled = [...(failed.settled ?? []), parts.newKey()]
+    const change = { standing: owner.continuing, parts: failed.parts, settled }
+    // With a settled signal, the owner would begin its write later, and wait for `writing`.
+    const mayStore = change.standing.status === "running" && !owner.inbox.hasSettled
+    const texts = mayStore ? this.keep(this.takeFailed(failures)) : {}
+    const writing = Record.isEmptyRecord(texts)
+      ? Effect.asVoid(host.commit({ run: loaded.key, seq: visit.seq, ...change }))
+      : owner.write({ ...change, cells: { ...texts, ...owner.cells.takeMetadata() } })
     const written = Latch.makeUnsafe()
     this.writing = written.await
-    const change = { run: loaded.key, seq: visit.seq, standing: owner.continuing, parts: failed.parts, settled }
-    return Effect.onExitPrimitive(Effect.asVoid(host.commit(change)), () => {
+    return Effect.onExitPrimitive(writing, () => {
       this.writing = undefined
       return void written.openUnsafe()
     })
@@ -151,20 +158,33 @@ export class IdleRun {
 
   /** Adds to the next write what failed work has changed in the store, unless a restart with these `failures` repeats that work. */
   private keepFailedChanges(failures: ReadonlyMap<string, string>): void {
-    const { host, notes, owner, visit } = this
-    const { cells, encoder, run } = owner
+    const { host, owner, visit } = this
     const hasTimedOut = [...visit.notes.limits].some(([layer, end]) => layer > work && end <= host.now())
-    const isRepeated = (name: string) => notes.failures.all.has(name) && !failures.has(name)
-    const values =
-      hasTimedOut || [...failures.keys()].some(isOfState)
-        ? cells.changedValues
-        : cells.takeFailed(cells.failedBranches.filter((branch) => !isRepeated(nameOfWork(branch))))
+    const hasFailed = hasTimedOut || [...failures.keys()].some(isOfState)
+    owner.cells.addEntries(this.keep(hasFailed ? owner.cells.changedValues : this.takeFailed(failures)))
+  }
+
+  /** Returns the values with the changes of those failed attempts of branches that a restart does not repeat. */
+  private takeFailed(failures: ReadonlyMap<string, string>): ReadonlyMap<string, Value> {
+    const { cells, run } = this.owner
+    const isRepeated = (name: string) => this.notes.failures.all.has(name) && !failures.has(name)
+    const { mixed, values } = cells.takeFailed(cells.failedBranches.filter((branch) => !isRepeated(nameOfWork(branch))))
+    for (const key of new Set(mixed)) this.host.fork(warnOfBranch(run, isDerived(key)))
+    return values
+  }
+
+  /** Counts values of the store as written, and returns their texts. */
+  private keep(values: ReadonlyMap<string, Value>): Readonly<Record<string, string | null>> {
+    const { cells, encoder, run } = this.owner
+    const texts: Record<string, string | null> = {}
     for (const [name, value] of values) {
       const text = Result.try(() => (Option.isSome(value) ? encoder.value(name, value.value) : null))
-      if (Result.isSuccess(text)) cells.addEntries({ [name]: text.success })
-      else host.fork(warnOfDropped(run, name, text.failure))
+      if (Result.isSuccess(text)) texts[name] = text.success
+      else this.host.fork(warnOfDropped(run, name, text.failure))
     }
-    cells.noteChanges(values.keys(), false, visit.seq)
+    cells.keep(new Map([...values].filter(([name]) => Object.hasOwn(texts, name))))
+    cells.noteChanges(values.keys(), false, this.visit.seq)
+    return texts
   }
 
   /** Returns the write with which the resting run parks. The caller then interrupts it. */

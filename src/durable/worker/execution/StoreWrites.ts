@@ -73,10 +73,12 @@ export class StoreWrites {
     })
     if (problems.length === 0 || this.hasWarned) return written
     this.hasWarned = true
-    const where = `A branch of state '${run.state}' of run '${run.id}' (workflow '${run.workflow}')`
-    return Effect.andThen(written, Effect.logWarning(`${where} ${problems[0]}`))
+    return Effect.andThen(written, warnOfBranch(run, problems[0]!))
   }
 }
 
-const isDerived = (key: string): string =>
+export const warnOfBranch = ({ id, state, workflow }: Run, problem: string): Effect.Effect<void> =>
+  Effect.logWarning(`A branch of state '${state}' of run '${id}' (workflow '${workflow}') ${problem}`)
+
+export const isDerived = (key: string): string =>
   `has read and set store key '${key}', which unfinished work beside it has changed. After a crash, that change would count twice. Use \`store.update\` in the branch`
