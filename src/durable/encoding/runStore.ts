@@ -20,7 +20,7 @@ import { BranchAuthors } from "./BranchAuthors.ts"
 import { noteFunction, noteWork } from "./changedBySignals.ts"
 import type { Codecs } from "./codecs.ts"
 import { readValue } from "./lists/ListCache.ts"
-import { Author, DraftBesideWork, UnwrittenKey } from "./unwrittenChanges.ts"
+import { Author, DraftBesideWork, type Edit, UnwrittenKey } from "./unwrittenChanges.ts"
 
 /** Values of some store `keys` as texts, with their version and the number of their visit. A key without a value was removed. */
 export interface SeparateStore {
@@ -134,6 +134,10 @@ export class StoreBuffer extends Map<string, unknown> {
     this.branches?.endAttempt(branch)
   }
 
+  retryState(): void {
+    for (const record of this.changed.values()) record.retryState()
+  }
+
   hasChangesOf(branch: Named): boolean {
     return this.branches?.all(branch).some(({ changed }) => changed.size > 0) === true
   }
@@ -143,9 +147,12 @@ export class StoreBuffer extends Map<string, unknown> {
     return [...(this.branches?.failed.keys() ?? [])]
   }
 
-  /** Counts the changes of the failed attempts of some branches as written, and returns the values that the journal has to get for that. */
+  /** Counts the changes of the failed attempts of the state and of some branches as written, and returns the values for the journal. */
   takeFailed(branches: ReadonlyArray<Named>): TakenChanges {
-    return this.take(branches.flatMap((branch) => this.branches?.failed.get(branch) ?? []))
+    return this.take(
+      branches.flatMap((branch) => this.branches?.failed.get(branch) ?? []),
+      ({ isRetried }) => isRetried === true
+    )
   }
 
   /** Present values of all keys with unwritten changes. */
@@ -163,18 +170,22 @@ export class StoreBuffer extends Map<string, unknown> {
     return this.take(authors)
   }
 
-  private take(authors: ReadonlyArray<Author>): TakenChanges {
+  /** Takes the changes of some authors, and `also` others. */
+  private take(authors: ReadonlyArray<Author>, also?: (edit: Edit) => boolean): TakenChanges {
     const values = new Map<string, Value>()
     const mixed: Array<string> = []
+    const write = (name: string, isTaken: (edit: Edit) => boolean) => {
+      const record = this.changed.get(name)
+      if (record === undefined) return
+      const { edits, isMixed } = record.write(isTaken, valueIn(this, name))
+      values.set(name, record.written)
+      this.draft?.miss(name, edits, record.written)
+      if (isMixed) mixed.push(name)
+    }
+    if (also !== undefined)
+      for (const [name, { unwritten }] of this.changed) if (unwritten.some(also)) write(name, also)
     for (const author of authors) {
-      for (const name of author.changed) {
-        const record = this.changed.get(name)
-        if (record === undefined) continue
-        const { edits, isMixed } = record.write(author, valueIn(this, name))
-        values.set(name, record.written)
-        this.draft?.miss(name, edits, record.written)
-        if (isMixed) mixed.push(name)
-      }
+      for (const name of author.changed) write(name, ({ by }) => by === author)
       author.changed.clear()
     }
     return { values, mixed }

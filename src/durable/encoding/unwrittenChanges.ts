@@ -19,6 +19,8 @@ export interface Edit {
   by: Author | undefined
   readonly kind: "update" | "blind" | "derived"
   readonly apply: Update
+  /** Present if the state has been retried since. A run that parks does not make the change again. */
+  readonly isRetried?: true
 }
 
 /** A key with changes that the journal does not have. */
@@ -33,8 +35,15 @@ export class UnwrittenKey {
   }
 
   add(edit: Edit): void {
-    if (edit.kind !== "update") while (this.edits.length > 0 && this.edits.at(-1)!.by === edit.by) this.edits.pop()
+    const isReplaced = ({ by, isRetried }: Edit) => by === edit.by && isRetried === edit.isRetried
+    if (edit.kind !== "update") while (this.edits.length > 0 && isReplaced(this.edits.at(-1)!)) this.edits.pop()
     this.edits.push(edit)
+  }
+
+  /** Marks the changes so far. They are added again, so that replaced values do not pile up over many attempts. */
+  retryState(): void {
+    const first = this.edits.findLastIndex(({ isRetried }) => isRetried) + 1
+    for (const edit of this.edits.splice(first)) this.add({ ...edit, isRetried: true })
   }
 
   get unwritten(): ReadonlyArray<Edit> {
@@ -42,14 +51,18 @@ export class UnwrittenKey {
   }
 
   /**
-   * Counts the changes of an author as written, and returns them. `present` is the value with all changes. `isMixed` says that the author
+   * Counts some changes as written, and returns them. `present` is the value with all changes. `isMixed` says that one of them
    * has derived a value from changes of others, which the journal then has, too.
    */
-  write(author: Author, present: Value): { readonly edits: ReadonlyArray<Edit>; readonly isMixed: boolean } {
-    const last = this.edits.findLastIndex(({ by, kind }) => by === author && kind !== "update")
+  write(
+    isTaken: (edit: Edit) => boolean,
+    present: Value
+  ): { readonly edits: ReadonlyArray<Edit>; readonly isMixed: boolean } {
+    const isOwn = (edit: Edit) => edit.by !== undefined && isTaken(edit)
+    const last = this.edits.findLastIndex((edit) => isOwn(edit) && edit.kind !== "update")
     const replaced = this.edits.splice(0, Math.max(0, last))
-    const isMixed = this.edits[0]?.kind === "derived" && replaced.some(({ by }) => by !== undefined && by !== author)
-    const own = this.edits.filter(({ by }) => by === author)
+    const isMixed = this.edits[0]?.kind === "derived" && replaced.some((edit) => edit.by !== undefined && !isOwn(edit))
+    const own = this.edits.filter(isOwn)
     for (const edit of own) edit.by = undefined
     const counted = last < 0 ? own : this.edits.filter(({ by }) => by === undefined)
     this.written = this.unwritten.length === 0 ? present : repeat(updatesOf(counted), this.written)

@@ -41,6 +41,9 @@ const task = (end: Effect.Effect<void, string>) =>
 
 const failed = split(declined).join(Join.allSettled, done)
 
+const downForAMoment = Effect.clockWith((clock) => (clock.currentTimeMillisUnsafe() < 500 ? declined : Effect.void))
+const quickly = { times: 1, delay: "1 second" } as const
+
 const cases = [
   ["a failed branch", failed, ["card", "mail"]],
   [
@@ -71,6 +74,22 @@ const cases = [
       .policy({ card: (branch) => branch.retry(retry) })
       .join(Join.allSettled, done),
     ["card", "card", "mail"]
+  ],
+  [
+    "all branches before a quick retry of the state",
+    split(Effect.delay(downForAMoment, 1)).join(Join.all, done).retry(quickly),
+    ["card", "card", "mail", "mail"]
+  ],
+  [
+    "a branch that reads and sets, and a join, before a quick retry of the state",
+    Payout.split("Pay", {
+      mail: ({ store }) => Effect.flatMap(store.get("lines"), (lines) => store.set("lines", [...lines, "mail"])),
+      slow: () => Effect.matchEffect(downForAMoment, { onFailure: () => Effect.void, onSuccess: () => downAtFirst })
+    })
+      .policy({ slow: (branch) => branch.retry(retry) })
+      .join(Join.all, (context) => Effect.as(noting("join", downForAMoment)(context), done(context)))
+      .retry(quickly),
+    ["join", "join", "mail", "mail"]
   ],
   ["a failed task whose compensation waits", task(declined), ["card"]],
   ["a task that has timed out, and whose compensation waits", task(Effect.never), ["card"]]

@@ -27,6 +27,7 @@ export class DurableTiming implements Timing {
     const again = () => {
       // A catch within the retry may have changed the store since the work has failed.
       if (branch !== undefined) this.failed(branch)
+      else this.owner.cells.retryState()
       waits.retried(branch, layer)
     }
     if (branch !== undefined) {

@@ -164,7 +164,7 @@ export class IdleRun {
     owner.cells.addEntries(this.keep(hasFailed ? owner.cells.changedValues : this.takeFailed(failures)))
   }
 
-  /** Returns the values with the changes of those failed attempts of branches that a restart does not repeat. */
+  /** Returns the values with the changes of those failed attempts that a restart does not repeat. */
   private takeFailed(failures: ReadonlyMap<string, string>): ReadonlyMap<string, Value> {
     const { cells, run } = this.owner
     const isRepeated = (name: string) => this.notes.failures.all.has(name) && !failures.has(name)
