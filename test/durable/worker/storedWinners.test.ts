@@ -61,6 +61,29 @@ describe.each(["split", "list", "stream", "list with policies"] as const)("the s
   })
 })
 
+it.effect("no stored item starts after the deadline of its join", () => {
+  const bank = new Bank()
+  const Pay = Payout.forEach(
+    "Pay",
+    () => ["a", "b"],
+    ({ item, run }) =>
+      item === "a" && bank.isDown
+        ? Effect.fail("down")
+        : Effect.andThen(bank.pay(item, { run }), Effect.sleep("1 second"))
+  )
+    .journal(Schema.Void)
+    .join(Join.allSettled({ within: "1 minute" }), ({ to }) =>
+      bank.isDown ? Effect.never : Effect.succeed(to.Paid([]))
+    )
+  const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
+    bank.isDown = false
+    yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+    bank.check("b")
+  }).pipe(Effect.provide(MemoryJournal.layer))
+})
+
 it.effect("a loser whose success only a repetition shows is still undone", () => {
   const bank = new Bank()
   const Pay = Payout.forEach(

@@ -30,6 +30,7 @@ export class RestingBranches implements OpenSplit {
   readonly done: ReadonlyArray<string>
   /** Number of branches that had lost before the restart, and have not started again. */
   private lost = 0
+  private stored: ReadonlySet<string> | undefined
 
   constructor(split: Split, { parts, visit, waits }: RunJournal) {
     this.done = parts.doneBranches
@@ -111,6 +112,7 @@ export class RestingBranches implements OpenSplit {
   /** Starts a branch. If the run has rested while the branch was undone, it fails as before, or starts only if the join rule needs it. */
   begin(branch: Branch, work: BranchWork): AnyEffect {
     const { notes, waitSet } = this.waits
+    if (this.isTooLate(branch)) return Effect.never
     const cause = notes.hasRested ? this.lossOf(branch) : undefined
     if (cause === undefined) return work.begin(branch, this.fallbacks)
     if (!Cause.hasInterruptsOnly(cause)) return Effect.failCause(cause)
@@ -124,6 +126,13 @@ export class RestingBranches implements OpenSplit {
       notes.forget(ofLoser(branch.named.name))
       return work.begin(branch, this.fallbacks)
     })
+  }
+
+  /** Whether a branch has stored no value by the deadline, and would only be started to be interrupted, with nothing to undo its work. */
+  private isTooLate({ kind, named }: Branch): boolean {
+    if (!this.split.deadline?.wasMissed || this.waits.notes.hasRested) return false
+    this.stored ??= new Set(this.done)
+    return kind.isStored && !(kind.claim || kind.calls || kind.undo || this.stored.has(named.name))
   }
 
   private lossOf({ named: { name } }: Branch): Cause.Cause<unknown> | undefined {

@@ -18,6 +18,8 @@ export class JoinDeadline implements Receiver {
   readonly times: readonly [Time]
   /** Writes the first deadline of the visit. A restart repeats the later attempts anyway. `undefined` if there is nothing to write. */
   readonly write: Effect.Effect<void> | undefined
+  /** Whether the deadline had passed when the visit restarted. */
+  readonly wasMissed: boolean
 
   constructor(visit: Visit, limit: Duration.Duration, clock: Clock.Clock) {
     const { journal } = visit.runtime
@@ -27,6 +29,7 @@ export class JoinDeadline implements Receiver {
     this.limit = limit
     this.clock = clock
     this.times = [{ at, limit: journal === undefined ? limit : undefined }]
+    this.wasMissed = known !== undefined && known < clock.currentTimeMillisUnsafe()
     const isFirst = journal?.visit.notes.setDeadline(at)
     this.write = isFirst && Number.isFinite(at) ? journal?.inbox.write : undefined
   }
