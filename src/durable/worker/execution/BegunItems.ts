@@ -111,10 +111,13 @@ export class BegunItems implements ItemLog {
   }
 
   private include(name: string): void {
-    const { metadata, seq } = this.owner.run
+    const { metadata, node, seq } = this.owner.run
     this.begun.delete(name)
     this.unseen.delete(name)
-    if (++this.count > this.largestCount && this.list.needsAll) metadata.set(useEntry(seq, itemCount), this.count)
+    const { hasUndo, mayUseKey, needsAll } = this.list
+    // After a rollback, the count shows whether an item has had no compensation.
+    const isCounted = needsAll || (hasUndo && mayUseKey && !node.isUndoneWithOthers({ name }))
+    if (++this.count > this.largestCount && isCounted) metadata.set(useEntry(seq, itemCount), this.count)
   }
 
   private get largestCount(): number {

@@ -7,7 +7,7 @@ import type { Named, WorkId } from "../../../core/engine/keys/idempotencyKeys.ts
 import { isOfBranch, readItemUse, type UseKind, useName } from "../../../core/engine/keys/keyUses.ts"
 import type { Call } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
-import { isCallOfSignal, useEntry } from "../../../core/engine/storedNames.ts"
+import { isCallOfSignal, itemCount, useEntry } from "../../../core/engine/storedNames.ts"
 import { findUndo } from "../../../core/engine/undo/compensations.ts"
 import { type EarlierVisit, type EarlierVisits, type EarlierWork, usesOf } from "../../encoding/earlierVisits.ts"
 import { doubtedVisit, pieces } from "../../journal/names.ts"
@@ -33,6 +33,7 @@ export class Doubts {
   private readonly code: WorkflowCode
   private readonly owner: Doubted
   private readonly cancelled = new Map<EarlierWork, CancelledCalls>()
+  private readonly undoneItems = new Map<EarlierWork, number>()
   private readonly warn: (text: string) => void
   private warnedAt: number | undefined
 
@@ -76,7 +77,9 @@ export class Doubts {
     if (branch === undefined || this.warnedAt === run.seq) return
     if (!run.node.hasCompensation(branch) || run.node.isUndoneWithOthers(branch)) return
     const visits = [earlier!.workOf(run.seq), ...this.otherVisits().map(({ work }) => work)]
-    const work = visits.find((work) => work !== undefined && earlier!.isUndoneByState(work, generation))
+    const work = visits.find(
+      (work) => work !== undefined && earlier!.isUndoneByState(work, generation) && !this.hasUndoneAllItems(work)
+    )
     if (work === undefined) return
     this.warnedAt = run.seq
     this.warn(
@@ -181,7 +184,14 @@ export class Doubts {
     if (ended.includes(pieces.state) && hasUnfinished()) return false
     if (piece.branch === undefined) return true
     if (work.undone?.some(isOfBranch) && run.node.isUndoneWithOthers(piece.branch)) return false
+    if (this.hasUndoneAllItems(work)) return false
     return !(ended.some(isOfBranch) && hasUnfinished(piece.branch))
+  }
+
+  private hasUndoneAllItems(work: EarlierWork): boolean {
+    const count = this.undoneItems.get(work) ?? new Set(work.undone?.filter(isOfBranch)).size
+    this.undoneItems.set(work, count)
+    return count === work.uses?.[itemCount]
   }
 
   /** Returns a call as earlier work may have made it. An item may have had the name of one of the items that the work has noted. */
