@@ -326,7 +326,6 @@ export const fork = (
   Effect.gen(function* () {
     const run = yield* client.find(id)
     const { cells, visit } = yield* past(client, run, from)
-    const shared = yield* client.journal.toUndo(run.key, { seq: from, n: 0 }, 1)
     const now = yield* Clock.currentTimeMillis
     const { payload, place, version } = visit
     const { compensationTimeout, input, priority, queue, tags, workflow } = run
@@ -351,7 +350,7 @@ export const fork = (
       () => client.create({ ...copied, ...own }, now)
     )
     if (!isNew) yield* new RunIdInUse({ workflow, runId: newId })
-    if (shared.length > 0) yield* addRelative(client.journal, run, { kind: "fork", workflow, id: newId, seq: from })
+    yield* addRelative(client.journal, run, { kind: "fork", workflow, id: newId, seq: from })
     for (const warning of warnings) if (warning) yield* Effect.logWarning(warning)
   })
 

@@ -199,6 +199,19 @@ describe.each(durableHosts)("in %s", (host) => {
     })
   )
 
+  it.effect("a rollback leaves what the fork of a fork needs", () =>
+    play(host, call, function* (bank) {
+      yield* Durable.pause(Order, "o")
+      const fork = yield* Durable.fork(Order, "o", { from: 1 })
+      yield* Durable.cancel(Order, fork)
+      yield* Effect.exit(Durable.wait(Order, fork))
+      bank.isDown = false
+      yield* Durable.wait(Order, yield* Durable.fork(Order, fork, { from: 0 }))
+      yield* cancelled
+      bank.check("goods", "postage")
+    })
+  )
+
   it.effect("a rollback keeps nothing for a fork that was cancelled", () =>
     play(host, call, function* (bank) {
       yield* Durable.cancel(Order, yield* Durable.fork(Order, "o", { from: 1 }))

@@ -78,14 +78,22 @@ const stepsOfRetried = Effect.fnUntraced(function* (
   return [...steps.values()]
 })
 
-/** Whether a fork is done, or has entered a final state. A deleted one may have been done. */
+/** Whether a fork, or a fork of it, is done or has entered a final state. A deleted one may have been done, and its id used again. */
 const hasLastingWork = Effect.fnUntraced(function* (
   host: Host,
-  { id, workflow }: Relative
+  { id, workflow }: Relative,
+  above: ReadonlyArray<string> = []
 ): Effect.fn.Return<boolean, JournalUnavailable> {
   const { code, journal } = host
   const fork = yield* journal.find(workflow, id, true)
   if (fork === undefined || fork.status === "done") return true
+  for (const relative of yield* readRelatives(journal, fork))
+    if (
+      relative.kind === "fork" &&
+      !above.includes(relative.id) &&
+      (yield* hasLastingWork(host, relative, [...above, id]))
+    )
+      return true
   const finals = code.graph.places.flatMap(({ final, name }) => (final ? [name] : []))
   const entered = finals.length === 0 ? undefined : yield* journal.firstVisit(fork.key, finals, 0)
   // A delayed transition has its visit before its date.
