@@ -5,6 +5,16 @@ import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 const lives: Record<string, Life> = {
+  "a termination also names a Promise that may outlast its `unfinished`": {
+    steps: [{ id: "S1", kind: "split", child: { steps: [{ id: "S1a", undo: true, unfinished: true, async: true }] } }],
+    faults: [{ step: "S1", part: 1, how: "late" }, { step: "S1" }],
+    events: [{ act: "suspend", step: "S1", on: "refund" }]
+  },
+  "a termination names the Promise for which it does not wait": {
+    steps: [{ id: "S1", kind: "split", child: { steps: [{ id: "S1a", undo: true, async: true }] } }],
+    faults: [{ step: "S1", part: 1, how: "late" }, { step: "S1" }],
+    events: [{ act: "suspend", step: "S1", on: "refund" }]
+  },
   "a child whose undo was terminated with its parent counts as no cancelled branch": {
     steps: [
       {

@@ -1,4 +1,4 @@
-/** Parts for functions whose Promises had not settled when their process stopped. They are unfinished work that only a person can undo. */
+/** Parts for functions whose Promises had not settled at a stop or a termination. They are unfinished work that only a person can undo. */
 import type { Part } from "../journal/Journal.ts"
 
 export interface Unsettled {
@@ -14,4 +14,4 @@ export const readUnsettled = ({ kind, value }: Pick<Part, "kind" | "value">): Un
   kind === "unfinished" && value.startsWith(prefix) ? JSON.parse(value.slice(prefix.length, -1)) : undefined
 
 export const describeUnsettled = (state: string, { workKey }: Unsettled): string =>
-  `Check the work '${workKey}', undo it by hand, and call \`resolve\`. A process stopped before the Promise of state '${state}' settled, and no repetition has succeeded`
+  `Check the work '${workKey}', undo it by hand, and call \`resolve\`. The run was stopped before the Promise of state '${state}' settled, and no repetition has succeeded`

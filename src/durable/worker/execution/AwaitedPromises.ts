@@ -12,6 +12,7 @@ interface Awaiter {
   readonly loaded: LoadedRun
   readonly seq: number
   readonly stop: Stop
+  readonly parts: { writeUnsettled(calls: ReadonlyArray<CompensatedCall>): Effect.Effect<void> }
 }
 
 export class AwaitedPromises implements PromiseWatch {
@@ -36,9 +37,11 @@ export class AwaitedPromises implements PromiseWatch {
   show(what: string): Effect.Effect<void> {
     const { overdue, owner } = this
     const after = (change: () => unknown) => Effect.andThen(Effect.sync(change), this.write())
+    // The functions work on in this process, so they may take effect even after their `unfinished`.
+    const noted = Effect.suspend(() => owner.parts.writeUnsettled(this.compensated))
     return Effect.acquireUseRelease(
       after(() => overdue.push(what)),
-      () => owner.stop.whenTerminated,
+      () => Effect.andThen(owner.stop.whenTerminated, Effect.uninterruptible(Effect.asVoid(Effect.exit(noted)))),
       () => after(() => overdue.splice(overdue.indexOf(what), 1))
     )
   }

@@ -208,7 +208,8 @@ export class Execution implements RunJournal {
     return Effect.suspend(() => {
       if (this.over === undefined) return Effect.void
       this.stop.leave("suspended")
-      const noted = Effect.exit(this.parts.writeUnsettled(this.promises.compensated))
+      const uncovered = this.promises.compensated.filter(({ hasUnfinished }) => !hasUnfinished)
+      const noted = Effect.exit(this.parts.writeUnsettled(uncovered))
       return Effect.map(Effect.exit(Effect.andThen(noted, () => this.end(Exit.interrupt()))), () => {
         this.leaveWorker()
         this.stop.leave("lost")

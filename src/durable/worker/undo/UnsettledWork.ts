@@ -1,5 +1,5 @@
 /**
- * Compensated functions that a stopping process has not waited for. Each has a part until work with its key succeeds. These parts lie in no
+ * Compensated functions that a stop or a termination has not waited for. Each has a part until work with its key succeeds. These parts lie in no
  * frame, so a retry keeps the key. The end of the visit, or a rollback, fails to undo those that are left.
  */
 import type { CompensatedCall } from "../../../core/engine/model.ts"

@@ -371,10 +371,10 @@ export class VisitParts implements PartJournal {
     else if (!isRemoved) this.finished.remove(step)
   }
 
-  /** Writes the calls whose Promises a stopping process does not wait for, also those of callees in memory. */
+  /** Writes the calls whose Promises a stop or a termination does not wait for, also those of callees in memory. */
   writeUnsettled(calls: ReadonlyArray<CompensatedCall>): Effect.Effect<void> {
     const { owner } = this
-    for (const call of calls) if (!call.hasUnfinished) call.run.undoLog?.abandon(call)
+    for (const call of calls) call.run.undoLog?.abandon(call)
     const parts = this.unsettled.takeUnwritten()
     const own = parts.length === 0 ? Effect.void : owner.write({ parts, cells: owner.cells.takeMetadata() })
     // A callee that still waits for one branch has not written the late results of its others.
