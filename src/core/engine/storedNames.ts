@@ -98,6 +98,9 @@ export const itemUses = { name: "named.", value: "value.", content: "item." } as
 /** Name of the use with the largest number of items that an attempt of a forEach has had. */
 export const itemCount = "count"
 
+/** Use of a visit whose list was read before. The readings together may have had more items than `itemCount`. */
+export const readAgain = "reread"
+
 /** Beginning of the uses with the number of items that have had one name, if there were several. That name follows. */
 export const equalPrefix = "equal."
 

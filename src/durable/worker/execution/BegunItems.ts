@@ -20,7 +20,7 @@ import {
 import { itemUse, readItemUse, usesIn } from "../../../core/engine/keys/keyUses.ts"
 import { describeMissing, type EarlierItem, MissingItems } from "../../../core/engine/keys/MissingItems.ts"
 import type { ItemList, ItemLog, Label } from "../../../core/engine/model.ts"
-import { itemCount, useEntry } from "../../../core/engine/storedNames.ts"
+import { itemCount, readAgain, useEntry } from "../../../core/engine/storedNames.ts"
 import { hasItem, type KeptItem, nameOfBranch, readItem, storedItems } from "../../encoding/keptItems.ts"
 import { readData } from "../../encoding/withoutSchema.ts"
 import type { LoadedRun, Part } from "../../journal/Journal.ts"
@@ -66,6 +66,7 @@ export class BegunItems implements ItemLog {
     const repeated = earlier?.workOf(run.seq)
     const [before, own] = [earlier?.usesAt(run.seq) ?? [], usesIn(run.metadata, run.seq)]
     this.repeatedCount = before.findLast(([use]) => use === itemCount)?.[1] ?? 0
+    if (list.hasUndo && this.largestCount + this.repeatedCount > 0) run.metadata.set(useEntry(run.seq, readAgain), 1)
     const outdated = list.nameOf === undefined ? [] : outdatedNames(list.nameOf, [...before, ...own])
     const noted = ({ name, naming }: Named & { readonly naming: Naming }, fingerprint: number): EarlierItem => ({
       naming: outdated.includes(name) ? "other" : naming,

@@ -7,7 +7,7 @@ import type { Named, WorkId } from "../../../core/engine/keys/idempotencyKeys.ts
 import { isOfBranch, readItemUse, type UseKind, useName } from "../../../core/engine/keys/keyUses.ts"
 import type { Call } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
-import { isCallOfSignal, itemCount, useEntry } from "../../../core/engine/storedNames.ts"
+import { isCallOfSignal, itemCount, readAgain, useEntry } from "../../../core/engine/storedNames.ts"
 import { findUndo } from "../../../core/engine/undo/compensations.ts"
 import { type EarlierVisit, type EarlierVisits, type EarlierWork, usesOf } from "../../encoding/earlierVisits.ts"
 import { doubtedVisit, pieces } from "../../journal/names.ts"
@@ -191,7 +191,7 @@ export class Doubts {
   private hasUndoneAllItems(work: EarlierWork): boolean {
     const count = this.undoneItems.get(work) ?? new Set(work.undone?.filter(isOfBranch)).size
     this.undoneItems.set(work, count)
-    return count === work.uses?.[itemCount]
+    return count === work.uses?.[itemCount] && work.uses[readAgain] === undefined
   }
 
   /** Returns a call as earlier work may have made it. An item may have had the name of one of the items that the work has noted. */
