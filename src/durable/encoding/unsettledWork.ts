@@ -14,4 +14,4 @@ export const readUnsettled = ({ kind, value }: Pick<Part, "kind" | "value">): Un
   kind === "unfinished" && value.startsWith(prefix) ? JSON.parse(value.slice(prefix.length, -1)) : undefined
 
 export const describeUnsettled = (state: string, { workKey }: Unsettled): string =>
-  `Check the work '${workKey}', undo it by hand, and call \`resolve\`. The run was stopped before the Promise of state '${state}' settled, and no repetition has succeeded`
+  `Check the work '${workKey}', undo by hand what is left, and call \`resolve\`. The run was stopped before the Promise of state '${state}' settled, and no repetition has succeeded`
