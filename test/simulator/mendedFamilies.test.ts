@@ -5,6 +5,18 @@ import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 const lives: Record<string, Life> = {
+  "a child that a parent in memory has called again is not retried beside its successor": {
+    steps: [
+      {
+        id: "S1",
+        child: {
+          steps: [{ id: "S1a", child: { steps: [{ id: "S1aa", back: "S1aa", refused: true }] }, guard: "hedge" }],
+          inMemory: true
+        }
+      }
+    ],
+    acts: [{ act: "resolveChild" }, { act: "retryChild" }]
+  },
   "a termination also names a Promise that may outlast its `unfinished`": {
     steps: [{ id: "S1", kind: "split", child: { steps: [{ id: "S1a", undo: true, unfinished: true, async: true }] } }],
     faults: [{ step: "S1", part: 1, how: "late" }, { step: "S1" }],

@@ -1,5 +1,5 @@
 /** Callees that an operator continues after their callers have received their failures. */
-import { Effect } from "effect"
+import { Effect, Struct } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
 import { visitOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
@@ -7,7 +7,30 @@ import { hasCalledAgain } from "../encoding/calledAgain.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import { elsewhere, type Journal, type LoadedRun } from "../journal/Journal.ts"
+import { successorCell } from "../journal/names.ts"
 import { addRelative } from "../journal/relatives.ts"
+
+/**
+ * Notes in a callee without an outcome that the run `id` repeats its work, unless the visits of its caller tell that. Returns false if an operator has
+ * changed the callee meanwhile.
+ */
+export const noteSuccessor = (
+  journal: Journal,
+  run: LoadedRun,
+  id: string
+): Effect.Effect<boolean, JournalUnavailable> => {
+  const { caller, key, status, visit } = run
+  if (status === "done" || (caller !== undefined && caller !== elsewhere)) return Effect.succeed(true)
+  const standing = Struct.pick(run, ["status", "since", "wakeAt", "waitsFor", "notes", "reason"])
+  const cells = { [successorCell]: JSON.stringify([key, id]) }
+  return journal.revise({ run: key, seq: visit.seq, cells, standing }, [status])
+}
+
+const successorOf = (run: LoadedRun | undefined): string | undefined => {
+  // A fork has the entries of its original.
+  const [key, id]: [number?, string?] = JSON.parse(run?.cells[successorCell] ?? "[]")
+  return key === run?.key ? id : undefined
+}
 
 /** Fails if another run has taken the place of an ended callee, or of one of its callers. Both would do the work that was undone. */
 export const refuseIfReplaced = Effect.fnUntraced(function* (
@@ -15,13 +38,19 @@ export const refuseIfReplaced = Effect.fnUntraced(function* (
   run: LoadedRun
 ): Effect.fn.Return<void, JournalUnavailable | RunNotReady> {
   const { id: runId, status, workflow } = run
+  const refusal = (why: string): RunNotReady => {
+    const needs = `\`retry\` would do its work twice, because ${why}. Retry that run or its latest child, or use \`fork\` to repeat the work on purpose`
+    return new RunNotReady({ workflow, runId, status, needs })
+  }
   for (let callee = run; ; ) {
     const caller = yield* callerOf(journal, callee)
-    if (caller === undefined) return
-    if (yield* hasCalledAgain(journal, caller, callee)) {
-      const needs = `\`retry\` would do its work twice, because run '${caller.id}' of workflow '${caller.workflow}' has repeated its call. Retry that run or its latest child, or use \`fork\` to repeat the work on purpose`
-      return yield* new RunNotReady({ workflow, runId, status, needs })
+    if (caller === undefined) {
+      const successor = successorOf(callee === run ? run : yield* journal.find(callee.workflow, callee.id))
+      if (successor === undefined) return
+      return yield* refusal(`run '${successor}' of workflow '${callee.workflow}' has repeated it`)
     }
+    if (yield* hasCalledAgain(journal, caller, callee))
+      return yield* refusal(`run '${caller.id}' of workflow '${caller.workflow}' has repeated its call`)
     callee = caller
   }
 })

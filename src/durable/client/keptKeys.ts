@@ -25,6 +25,7 @@ import { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun, Over, Visit } from "../journal/Journal.ts"
 import { doubtedVisit, handlersName, metadataCell, pieces, putBackSignal, unclaimedWait } from "../journal/names.ts"
 import { readGeneration } from "../versions/completedParts.ts"
+import { noteSuccessor } from "./formerCallees.ts"
 import { type Starter, wasStartedWith } from "./repeatedStart.ts"
 
 /** Returns the earlier visits for a retry that goes back to the visit `from`. It fails if work might be repeated under another key. */
@@ -68,7 +69,10 @@ export const entriesOfCallee = (
         if (run === undefined || (isSame && !(yield* wasStartedWith(client, run, { input })))) continue
         // The caller continues after a wait or a crash.
         if ((yield* find(id)) !== undefined) return undefined
-        while (run !== undefined && !isEnded(run.status)) run = yield* Effect.andThen(awaitEnd(run), find(earlier))
+        for (; run !== undefined; run = yield* find(earlier)) {
+          if (!isEnded(run.status)) yield* awaitEnd(run)
+          else if (!isSame || (yield* noteSuccessor(client.journal, run, id))) break
+        }
         if (run === undefined) continue
         const { visits } = yield* readVisits(client, run, 0)
         if (isSame) {

@@ -48,6 +48,9 @@ export const requestCell = "start request"
 /** Entry with the key of a run, the number of a visit, and the interrupted function for which that visit waits. */
 export const overdueCell = "overdue function"
 
+/** Entry with the key of a callee whose caller is not in the journal, and the id of the run that repeats its work. */
+export const successorCell = "repeated by"
+
 /** Entry with the last payload of a kept event. */
 export const eventCell = (name: string): string => `event ${name}`
 
@@ -73,6 +76,7 @@ export const isReservedCell = (name: string): boolean =>
     movingCell,
     behindCell,
     overdueCell,
+    successorCell,
     requestCell
   ].includes(name) ||
   name.startsWith(finalCallCell("")) ||

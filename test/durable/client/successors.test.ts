@@ -1,0 +1,58 @@
+/** A parent in memory repeats the call of a durable child. No journal has its visits. */
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Logger, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { memoryJournal, sqliteJournal } from "../kinds.ts"
+import { postgresJournal, serverOfTests } from "../postgres.ts"
+
+const define = <const Name extends string>(name: Name) =>
+  Workflow.define(name).failure(Schema.Unknown).state("Ship", Schema.Void, ["Done"]).exit("Done")
+
+class Order extends define("Order").start("Ship") {}
+class Agent extends define("Agent").start("Ship") {}
+class Parcel extends define("Parcel").start("Ship") {}
+
+const nothing = () => undefined
+const agent = Agent.implement({ Ship: Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() }) })
+const callsAgent = Order.task("Ship", Workflow.call(Agent, nothing, { Done: ({ to }) => to.Done() }))
+const order = Order.implement({ Ship: callsAgent.retry({ times: 1 }) })
+const agentInMemory = Agent.layer({ Ship: Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() }) })
+const orderInMemory = Order.layer({ Ship: callsAgent.retry({ times: 1 }) })
+
+const families = [
+  ["a parent in memory", Layer.provide(Durable.layer(order), agentInMemory)],
+  ["a grandparent in memory", Layer.provide(orderInMemory, Durable.layer(agent))],
+  ["both in memory", Layer.provide(orderInMemory, agentInMemory)]
+] as const
+
+const server = serverOfTests()
+
+describe.each([
+  ["memory", memoryJournal],
+  ["SQLite", sqliteJournal],
+  ["PostgreSQL", postgresJournal(() => server().url)]
+] as const)("after a further attempt, in %s", (_, kind) => {
+  it.live.each(families)("only the latest child of %s, and a fork, can be retried", ([, parents]) => {
+    let isDown = true
+    const parcel = Parcel.implement({ Ship: ({ to }) => (isDown ? Effect.fail("down") : Effect.succeed(to.Done())) })
+    const live = parents.pipe(
+      Layer.provideMerge(Durable.layer(parcel)),
+      Layer.provide(Layer.effect(Durable.Journal, Effect.flatten(kind))),
+      Layer.provideMerge(Logger.layer([]))
+    )
+    return Effect.gen(function* () {
+      yield* Effect.flip(Order.run(undefined))
+      const [latest, first] = yield* Durable.list(Parcel)
+      assert.include((yield* Effect.flip(Durable.retry(Parcel, first!.id))).message, "would do its work twice")
+      assert.strictEqual(yield* Effect.flip(Durable.wait(Parcel, first!.id)), "down")
+      yield* Durable.fork(Parcel, first!.id, { from: 0, id: "fork" })
+      yield* Effect.flip(Durable.wait(Parcel, "fork"))
+      isDown = false
+      for (const id of [latest!.id, "fork"]) {
+        yield* Durable.retry(Parcel, id)
+        assert.strictEqual((yield* Durable.wait(Parcel, id))._tag, "Done")
+      }
+    }).pipe(Effect.provide(live))
+  })
+})
