@@ -136,7 +136,7 @@ export class Branches {
   }
 
   /** Notes that a branch has begun that is undone unless it gives something. */
-  private begins(index: number): void {
+  private begins(index: number, at: number): void {
     const { input, key, payload, state } = this.visit
     const undo = unfinishedOf(this.fan, index)
     if (undo === undefined) return
@@ -148,6 +148,7 @@ export class Branches {
       unfinished: true,
       payload,
       undo,
+      at,
       given: [payload, input, key, ...(isItem ? [itemName(index), index] : [])]
     }
     this.unfinished.set(index, step)
@@ -202,7 +203,7 @@ export class Branches {
       this.running.push({ ...begun, ends: at, completes, settles: at, result })
       return
     }
-    this.begins(index)
+    this.begins(index, now)
     this.timeline.begin(now, who, given)
     const ends = this.timeline.due(now, endOf(work, now))
     const settles = work.release === undefined ? ends : this.timeline.due(ends, ends + work.release.delay)
@@ -260,6 +261,7 @@ export class Branches {
       branch: this.told(index).branch,
       payload: result.value,
       undo,
+      at: branch.completes,
       given: [payload, input, result.value, ...(isItem ? [itemName(index), index] : [])]
     }
     this.rollback.complete(step)

@@ -1,28 +1,14 @@
 /**
  * The engine against the reference interpreter, on random workflows.
  */
-import { Effect } from "effect"
-import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { patientClock } from "../../support/processes.ts"
 import { seeds } from "../../support/seeds.ts"
 import { check } from "./cases.ts"
+import { compare } from "./comparisons.ts"
 import { describe } from "./describe.ts"
-import { observe } from "./engine.ts"
 import { endOfTime, keptEvents, type Scenario } from "./model.ts"
-import { differences } from "./observation.ts"
 import { predict } from "./reference.ts"
 import { scenario } from "./scenarios.ts"
-
-const compare = async (scenario: Scenario): Promise<ReadonlyArray<string>> => {
-  const predicted = predict(scenario)
-  fc.pre(!predicted.ambiguous)
-  // Of a run that tells more than its handle keeps, only an observer knows all.
-  const watched = predicted.told > keptEvents ? { ...scenario, observed: true } : scenario
-  const observed = await Effect.runPromise(Effect.provide(observe(watched), patientClock))
-  // A workflow that a branch calls says itself where it has failed.
-  return differences(predicted, scenario.calls ? { ...observed, failedIn: predicted.failedIn } : observed)
-}
 
 /** Its policies multiply to 1,024 attempts, each with events of its own. */
 const talkative: Scenario = {

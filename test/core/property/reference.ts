@@ -36,6 +36,7 @@ import {
 } from "./model.ts"
 import { type Observation, show } from "./observation.ts"
 import {
+  defectsOf,
   describeCause,
   describeDefects,
   describeResult,
@@ -82,6 +83,8 @@ interface Visit {
   heard: { readonly signal: Signal; readonly isReplied: boolean } | undefined
   /** From when until when its wait has called functions for signals. */
   readonly answered: Array<readonly [from: number, to: number]>
+  /** From when until when it has waited in a journal to try or to ask again. */
+  readonly parked: Array<readonly [from: number, to: number]>
 }
 
 /** A policy with which a state hears something: its own, or one that all share. */
@@ -119,6 +122,10 @@ const isAwaited = ({ cases }: Wait, name: string): boolean => cases.some(({ sign
 
 /** Whether the work of a state waits for a signal. */
 const waitsFor = ({ work }: State, name: string): boolean => work._tag === "wait" && isAwaited(work, name)
+
+/** A forEach has its function even without items. */
+const hasBranchFunction = ({ work }: State): boolean =>
+  work._tag === "forEach" || (work._tag === "split" && work.branches.length > 0)
 
 /** All signals that a state hears: those that its work waits for, and those that it hears whatever that does. */
 const hearsOf = ({ work }: State, ears: Names): Names =>
@@ -194,7 +201,8 @@ class Interpreter {
       return this.prediction(endedAt, describeResult(final), final._tag === "interrupted" ? "" : this.location())
     }
     const error = rollback.failed(this.place)
-    const outcome = isInterrupted ? describeDefects([show(error)]) : describeResult(failed(error))
+    const beside = (result._tag === "notUndone" && result.beside) || []
+    const outcome = isInterrupted ? describeDefects([...beside, show(error)]) : describeResult(failed(error))
     return this.prediction(endedAt, outcome, this.location())
   }
 
@@ -253,6 +261,7 @@ class Interpreter {
         acquired: [],
         taken: [],
         answered: [],
+        parked: [],
         heard: undefined
       }
       const ears = this.earsOf(state)
@@ -359,18 +368,21 @@ class Interpreter {
       const isOver = Math.max(now, next.at) >= worked.at && !Number.isFinite(cutOff)
       if (isOver || next.at > limit) break
       const before = rollback.size
-      const chosen = this.call(visit, next, Math.max(now, next.at), limit)
-      this.checkTurns(visit, Math.max(now, next.at), chosen.at)
+      const called = Math.max(now, next.at)
+      const chosen = this.call(visit, next, called, limit)
+      this.checkTurns(visit, called, chosen.at)
       now = chosen.at
       if (chosen.result === refused) continue
       const own = rollback.takeSince(before)
       const at = Math.max(now, worked.at)
       if (isCutOff(chosen.result)) {
-        for (const step of own) rollback.complete(step)
+        rollback.putBack(own)
         return { at, result: interrupted }
       }
-      if (worked.at > now && cutOff !== now) {
-        this.ends.set(number, now)
+      // Work that waits in a journal does not continue during the function and its catches.
+      const stops = visit.parked.some(([from, to]) => from < called && called < to) ? called : now
+      if (worked.at > stops && cutOff !== stops) {
+        this.ends.set(number, stops)
         throw new EndsEarlier()
       }
       for (const { at } of alarms) timeline.cancel(at)
@@ -378,7 +390,7 @@ class Interpreter {
       if (own.length > 0 && isUninterruptible(visit.state)) timeline.ambiguous = true
       this.inbox.putBack(visit.taken.splice(0))
       if (at > limit) {
-        for (const step of own) rollback.complete(step)
+        rollback.putBack(own)
         return { at, result: interrupted }
       }
       const undone = rollback.isClean
@@ -386,8 +398,9 @@ class Interpreter {
           ? rollback.unwind(kept, interrupted, at)
           : rollback.undo(kept, chosen.result, at)
         : at
-      for (const step of own) rollback.complete(step)
-      return within(limit, { at: undone, result: rollback.isClean ? chosen.result : { _tag: "notUndone" } })
+      rollback.putBack(own)
+      const beside = rollback.reason === chosen.result ? [] : defectsOf(chosen.result)
+      return within(limit, { at: undone, result: rollback.isClean ? chosen.result : { _tag: "notUndone", beside } })
     }
     for (const { at } of alarms) if (at > worked.at) timeline.cancel(at)
     return { at: Math.max(now, worked.at), result: isCutOff(worked.result) ? interrupted : worked.result }
@@ -545,7 +558,7 @@ class Interpreter {
     if (!this.isShared(state)) return own
     // On both sides of the shared policies something handles what a workflow could not undo that is called.
     const handled = (run: Run): Run =>
-      this.scenario.calls && "branches" in state.work ? (start, limit) => pastHandler(run(start, limit)) : run
+      this.scenario.calls && hasBranchFunction(state) ? (start, limit) => pastHandler(run(start, limit)) : run
     return handled(
       shared.policies.reduce((run, policy, index) => this.sharedPolicy(visit, policy, index, run), handled(own))
     )
@@ -570,7 +583,7 @@ class Interpreter {
     return (start, limit) => {
       const kept = this.rollback.size
       const given = [payload, this.scenario.input, this.key]
-      const begun = { who: `${state}.unfinished`, state, unfinished: true, payload, undo, given } as const
+      const begun = { who: `${state}.unfinished`, at: start, state, unfinished: true, payload, undo, given } as const
       this.rollback.complete(begun)
       const ended = run(start, limit)
       if (ended.result._tag === "done") this.rollback.forget(begun)
@@ -650,8 +663,16 @@ class Interpreter {
         const what = { attempt: visit.attempts + 1, duration: at - failedAt, cause: describeCause(why) }
         this.timeline.tell(at, "Retried", visit.state.name, what)
       },
-      (ended, limit) => this.undoSpared(ended, limit)
+      (ended, limit) => {
+        const undone = this.undoSpared(ended, limit)
+        if (undone.result === ended.result) this.pause(visit, undone.at, spacing, limit)
+        return undone
+      }
     )
+  }
+
+  private pause({ parked }: Visit, start: number, spacing: number, limit: number): void {
+    if (this.scenario.stored && spacing >= long) parked.push([start, Math.min(start + spacing, limit)])
   }
 
   private work(visit: Visit, start: number, limit: number): Ended {
@@ -677,16 +698,16 @@ class Interpreter {
   /** What a state does itself: what it completes can be undone, and it may be uninterruptible. */
   private remembered({ state }: Visit, undos: State["undos"], limit: number, work: (limit: number) => Ended): Ended {
     const ended = work(undos.some((undo) => undo.uninterruptible) ? Number.POSITIVE_INFINITY : limit)
-    if (ended.result._tag === "done") this.complete(state, undos, ended.result.value as Transition)
+    if (ended.result._tag === "done") this.complete(state, undos, ended.result.value as Transition, ended.at)
     return within(limit, ended)
   }
 
   /** Remembers what undoes a step, in the moment in which it has chosen where to go. */
-  private complete({ name }: State, undos: State["undos"], { payload, to }: Transition): void {
+  private complete({ name }: State, undos: State["undos"], { payload, to }: Transition, at: number): void {
     const undo = undos.find(({ target }) => target === to)
     const given = [payload, this.scenario.input]
     const who = `${name}.undo ${to}`
-    if (undo !== undefined) this.rollback.complete({ who, state: name, target: to, payload, undo, given })
+    if (undo !== undefined) this.rollback.complete({ who, at, state: name, target: to, payload, undo, given })
   }
 
   /** Whether the shared policies stand around a state. */
@@ -836,7 +857,8 @@ class Interpreter {
       }
       const ended = this.timeline.call(call, time, limit)
       // It has chosen, whatever it still has to release.
-      if (ended.result._tag === "done") this.complete(visit.state, visit.state.undos, ended.result.value as Transition)
+      if (ended.result._tag === "done")
+        this.complete(visit.state, visit.state.undos, ended.result.value as Transition, ended.at)
       const { at, result } = pastHandler(within(limit, { ...ended, at: this.timeline.close(acquired, ended.at) }))
       const isBorne = result._tag === "failed" && failures < poll.failures
       if (!isBorne && result._tag !== "nothing") return { at, result }
@@ -845,6 +867,7 @@ class Interpreter {
       time = at
       if (asked > poll.times) break
       time = this.timeline.due(at, at + poll.spacing)
+      this.pause(visit, at, poll.spacing, limit)
       const borne = isBorne ? { cause: describeCause(result) } : {}
       this.tell(at, "Waiting", visit, { for: "answer", until: time, ...borne })
       if (time > limit) return { at: limit, result: interrupted }

@@ -22,7 +22,12 @@ export type Result =
   /** It interrupted itself, or was interrupted at its limit. */
   | { readonly _tag: "interrupted"; readonly by: "itself" | "limit" }
   /** What was completed for something that has failed could not be undone: nothing retries or catches that. */
-  | { readonly _tag: "notUndone"; readonly late?: true }
+  | {
+      readonly _tag: "notUndone"
+      readonly late?: true
+      /** What a handler has failed with besides. An interrupted run dies of that, too. */
+      readonly beside?: ReadonlyArray<string>
+    }
   /** What was completed could not be undone at an exit: it has not failed otherwise. */
   | { readonly _tag: "nothing" }
 
@@ -36,6 +41,12 @@ export const interrupted: Result = { _tag: "interrupted", by: "limit" }
 export const failed = (error: Failure & Record<string, unknown>): Result => ({ _tag: "failed", error })
 
 export const died = (who: string): Result => ({ _tag: "died", defects: [`defect of ${who}`] })
+
+/** What something has failed with, as defects. */
+export const defectsOf = (result: Result): ReadonlyArray<string> => {
+  if (result._tag === "failed") return [result.error._tag]
+  return result._tag === "died" ? result.defects : []
+}
 
 /** What ends after its limit has been interrupted there. A failure stays one, and so does what could not be undone. */
 export const within = (limit: number, { at, result }: Ended): Ended => {

@@ -10,6 +10,8 @@ const describeWhy = (why: Result): string =>
 /** A step that was completed. */
 export interface Completed {
   readonly who: string
+  /** When it was completed; of unfinished work, when it began. */
+  readonly at: number
   readonly state: string
   readonly target?: string
   readonly branch?: string | number
@@ -54,6 +56,11 @@ export class Rollback {
   /** Takes out the steps after the first so many: they are not undone with those before them. */
   takeSince(kept: number): ReadonlyArray<Completed> {
     return this.steps.splice(kept)
+  }
+
+  /** Puts such steps back among the others, in the order of completion. */
+  putBack(taken: ReadonlyArray<Completed>): void {
+    for (const step of taken) this.steps.splice(this.steps.findLastIndex(({ at }) => at <= step.at) + 1, 0, step)
   }
 
   /** Forgets work that has finished. */

@@ -1,0 +1,149 @@
+/** Rare scenarios that random seeds have found. */
+import { expect, it } from "vitest"
+import { compare, compareStored } from "./comparisons.ts"
+import {
+  type Alarm,
+  type Branch,
+  type End,
+  endOfTime,
+  type Fan,
+  type Release,
+  type Scenario,
+  type Script,
+  type State,
+  type Step,
+  type Strategy,
+  type Undo,
+  type Work
+} from "./model.ts"
+
+const work = (end: End, delay = 0, release?: Release): Work => ({ form: "lazy", end, delay, release })
+const scope = (delay: number): Release => ({ how: "scope", delay })
+const ensuring = (delay: number): Release => ({ how: "ensuring", delay })
+const step = (...script: Script): Step => ({ script, picks: [0], after: undefined })
+const undo = (...script: Script): Undo => ({ script, retries: 0, timeout: undefined, uninterruptible: false })
+const branch = (does: Work, undoes: Work): Branch => ({
+  script: [does],
+  undo: undo(undoes),
+  unfinished: undefined,
+  policies: []
+})
+const after = (duration: number, does: Work): Alarm => ({
+  _tag: "after",
+  duration,
+  step: step(does),
+  since: "first",
+  stays: [false],
+  again: undefined
+})
+const split = (strategy: Strategy, ...branches: ReadonlyArray<Branch>): Fan => ({
+  _tag: "split",
+  branches,
+  concurrency: "unbounded",
+  strategy,
+  join: step(work("succeed")),
+  named: false
+})
+const empty = split({ _tag: "partialTimeout", duration: 10 })
+
+const scenarioOf = (state: Pick<State, "work"> & Partial<State>, rest: Partial<Scenario>): Scenario => ({
+  states: [{ name: "S0", targets: ["Done"], policies: [], undos: [], unfinished: undefined, ...state }],
+  exits: [{ name: "Done", rollback: false }],
+  shared: { policies: [], fallback: [] },
+  rollback: undefined,
+  input: { budget: 0, value: 0 },
+  timeout: undefined,
+  compensationTimeout: undefined,
+  signals: [],
+  interruptAt: endOfTime,
+  forked: false,
+  observed: false,
+  traced: false,
+  computed: false,
+  stored: false,
+  calls: false,
+  ...rest
+})
+
+it.each(["split", "forEach"] as const)(
+  "a shared catch of an empty %s fails, and is interrupted in its finalizer",
+  async (_tag) => {
+    const policies = [{ _tag: "catch", tags: [], step: step(work("Blue", 0, ensuring(3))) }] as const
+    const scenario = scenarioOf(
+      { work: { ...empty, _tag } },
+      { shared: { policies, fallback: ["Done"] }, interruptAt: 2, calls: true }
+    )
+    expect(await compare(scenario)).toEqual([])
+  }
+)
+
+it("the steps of a handler and of the work beside it are undone in reverse order of completion", async () => {
+  const scenario = scenarioOf(
+    {
+      work: split(
+        { _tag: "partialTimeout", duration: 39 },
+        branch(work("succeed", 19), work("succeed", 1)),
+        branch(work("succeed", 38, scope(2)), work("Red", 4))
+      ),
+      policies: [after(1, work("succeed", 0, scope(41)))],
+      undos: [{ ...undo(work("succeed")), target: "Done", position: 1 }]
+    },
+    {}
+  )
+  expect(await compare(scenario)).toEqual([])
+})
+
+it.each(["Red", "die", "succeed"] as const)(
+  "a handler ends with %s after a failed compensation, and the run is interrupted",
+  async (end) => {
+    const scenario = scenarioOf(
+      {
+        work: {
+          ...split({ _tag: "all" }, branch(work("succeed", 5), work("Blue", 10))),
+          join: step(work("Blue", 1, scope(10)))
+        },
+        policies: [after(10, work(end, 20))]
+      },
+      { interruptAt: 35 }
+    )
+    expect(await compare(scenario)).toEqual([])
+  }
+)
+
+it("a retry that waits in a journal does not start during the catch of a handler", async () => {
+  const policies = [
+    { _tag: "retry", times: 1, spacing: 5000 },
+    { _tag: "catch", tags: [], step: step(work("succeed", 0, ensuring(5000))) }
+  ] as const
+  const scenario = scenarioOf(
+    { work: empty, policies: [after(1, work("Red"))] },
+    { shared: { policies, fallback: ["Done"] }, stored: true }
+  )
+  expect(await compareStored({ scenario, deaths: [false] })).toEqual([])
+})
+
+it.each(["Red", "die"] as const)(
+  "a handler ends with %s after a failed compensation, and the rest of the rollback is interrupted",
+  async (end) => {
+    const late = branch(work("succeed", 8, scope(2)), work("Blue", 4))
+    const scenario = scenarioOf(
+      {
+        work: split({ _tag: "partialTimeout", duration: 9 }, branch(work("succeed", 5), work("succeed", 20)), late),
+        policies: [after(1, work(end, 20))]
+      },
+      { interruptAt: 35 }
+    )
+    expect(await compare(scenario)).toEqual([])
+  }
+)
+
+it("a poll that waits in a journal does not ask during the catch of a handler", async () => {
+  const scenario = scenarioOf(
+    {
+      work: { _tag: "poll", ask: step(work("succeed")), answersEvery: 2, spacing: 5000, times: 1, failures: 0 },
+      policies: [after(1, work("Red")), { _tag: "catch", tags: [], step: step(work("succeed", 6000)) }]
+    },
+    { stored: true }
+  )
+  expect(await compareStored({ scenario, deaths: [false] })).toEqual([])
+})
