@@ -20,7 +20,8 @@ export const noteSuccessor = (
   id: string
 ): Effect.Effect<boolean, JournalUnavailable> => {
   const { caller, key, status, visit } = run
-  if (status === "done" || (caller !== undefined && caller !== elsewhere)) return Effect.succeed(true)
+  const isKnown = (caller !== undefined && caller !== elsewhere) || successorOf(run) !== undefined
+  if (isKnown || status === "done") return Effect.succeed(true)
   const standing = Struct.pick(run, ["status", "since", "wakeAt", "waitsFor", "notes", "reason"])
   const cells = { [successorCell]: JSON.stringify([key, id]) }
   return journal.revise({ run: key, seq: visit.seq, cells, standing }, [status])
@@ -61,7 +62,11 @@ export const reattach = Effect.fnUntraced(function* (
   run: LoadedRun
 ): Effect.fn.Return<string | undefined, JournalUnavailable> {
   const caller = yield* callerOf(journal, run)
-  if (caller === undefined) return undefined
+  // Only a callee has its id as its origin.
+  if (caller === undefined)
+    return run.origin === run.id
+      ? `Run '${run.id}' of workflow '${run.workflow}' continues without its parent, which is not in this journal. If the parent has repeated the call, the work is done twice: cancel this run then`
+      : undefined
   const seq = visitOfCallee(run.id)
   const isOpen = !isEnded(caller.status) && caller.status !== "undoing"
   if (isOpen) yield* addRelative(journal, caller, { kind: "callee", workflow: run.workflow, id: run.id, seq })

@@ -66,7 +66,11 @@ export const entriesOfCallee = (
       for (const earlier of callee.ids) {
         const isSame = "isSame" in callee
         let run = yield* find(earlier)
-        if (run === undefined || (isSame && !(yield* wasStartedWith(client, run, { input })))) continue
+        if (run === undefined) continue
+        if (isSame && !(yield* wasStartedWith(client, run, { input }))) {
+          if (isEnded(run.status)) yield* noteSuccessor(client.journal, run, id)
+          continue
+        }
         // The caller continues after a wait or a crash.
         if ((yield* find(id)) !== undefined) return undefined
         for (; run !== undefined; run = yield* find(earlier)) {

@@ -11,16 +11,28 @@ const define = <const Name extends string>(name: Name) =>
 
 class Order extends define("Order").start("Ship") {}
 class Agent extends define("Agent").start("Ship") {}
-class Parcel extends define("Parcel").start("Ship") {}
+class Parcel extends Workflow.define("Parcel")
+  .failure(Schema.Unknown)
+  .state("Ship", Schema.Number, ["Done"])
+  .exit("Done")
+  .start("Ship") {}
 
 const nothing = () => undefined
-const agent = Agent.implement({ Ship: Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() }) })
+const agent = Agent.implement({ Ship: Workflow.call(Parcel, () => 0, { Done: ({ to }) => to.Done() }) })
 const callsAgent = Order.task("Ship", Workflow.call(Agent, nothing, { Done: ({ to }) => to.Done() }))
 const order = Order.implement({ Ship: callsAgent.retry({ times: 1 }) })
-const agentInMemory = Agent.layer({ Ship: Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() }) })
+const agentInMemory = Agent.layer({ Ship: Workflow.call(Parcel, () => 0, { Done: ({ to }) => to.Done() }) })
 const orderInMemory = Order.layer({ Ship: callsAgent.retry({ times: 1 }) })
 
+const byAttempt = Order.layer({
+  Ship: Order.task(
+    "Ship",
+    Workflow.call(Parcel, ({ attempt }) => attempt, { Done: ({ to }) => to.Done() })
+  ).retry({ times: 1 })
+})
+
 const families = [
+  ["a parent with another input for each attempt", byAttempt],
   ["a parent in memory", Layer.provide(Durable.layer(order), agentInMemory)],
   ["a grandparent in memory", Layer.provide(orderInMemory, Durable.layer(agent))],
   ["both in memory", Layer.provide(orderInMemory, agentInMemory)]
@@ -35,11 +47,12 @@ describe.each([
 ] as const)("after a further attempt, in %s", (_, kind) => {
   it.live.each(families)("only the latest child of %s, and a fork, can be retried", ([, parents]) => {
     let isDown = true
+    const logs: Array<string> = []
     const parcel = Parcel.implement({ Ship: ({ to }) => (isDown ? Effect.fail("down") : Effect.succeed(to.Done())) })
     const live = parents.pipe(
       Layer.provideMerge(Durable.layer(parcel)),
       Layer.provide(Layer.effect(Durable.Journal, Effect.flatten(kind))),
-      Layer.provideMerge(Logger.layer([]))
+      Layer.provideMerge(Logger.layer([Logger.make(({ message }) => logs.push(String(message)))]))
     )
     return Effect.gen(function* () {
       yield* Effect.flip(Order.run(undefined))
@@ -52,6 +65,10 @@ describe.each([
       for (const id of [latest!.id, "fork"]) {
         yield* Durable.retry(Parcel, id)
         assert.strictEqual((yield* Durable.wait(Parcel, id))._tag, "Done")
+        assert.strictEqual(
+          logs.join().includes(`Run '${id}' of workflow 'Parcel' continues without its parent`),
+          id !== "fork"
+        )
       }
     }).pipe(Effect.provide(live))
   })
