@@ -110,13 +110,16 @@ it.each(["Red", "die", "succeed"] as const)(
   }
 )
 
-it("a retry that waits in a journal does not start during the catch of a handler", async () => {
+it.each([
+  ["before", empty],
+  ["after", split({ _tag: "all" }, { ...branch(work("Blue", 2), work("succeed")), undo: undefined })]
+])("a retry that is parked %s the call of a handler does not start during its catch", async (_, fan) => {
   const policies = [
     { _tag: "retry", times: 1, spacing: 5000 },
-    { _tag: "catch", tags: [], step: step(work("succeed", 0, ensuring(5000))) }
+    { _tag: "catch", tags: [], step: step(work("succeed", 0, ensuring(5010))) }
   ] as const
   const scenario = scenarioOf(
-    { work: empty, policies: [after(1, work("Red"))] },
+    { work: fan, policies: [after(1, work("Red"))] },
     { shared: { policies, fallback: ["Done"] }, stored: true }
   )
   expect(await compareStored({ scenario, deaths: [false] })).toEqual([])

@@ -380,7 +380,8 @@ class Interpreter {
         return { at, result: interrupted }
       }
       // Work that waits in a journal does not continue during the function and its catches.
-      const stops = visit.parked.some(([from, to]) => from < called && called < to) ? called : now
+      const [parkedAt = now] = visit.parked.find(([, to]) => called < to) ?? []
+      const stops = Math.min(now, Math.max(called, parkedAt + 1))
       if (worked.at > stops && cutOff !== stops) {
         this.ends.set(number, stops)
         throw new EndsEarlier()
