@@ -5,6 +5,15 @@ import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 const lives: Record<string, Life> = {
+  "a stream may begin with a join whose branches were deleted with their visit": {
+    steps: [
+      { id: "S0", kind: "split" },
+      { id: "S1", child: { steps: [{ id: "S1b" }] } },
+      { id: "S2", kind: "wait" }
+    ],
+    keepVisits: true,
+    stream: true
+  },
   "a child that a parent in memory has called again is not retried beside its successor": {
     steps: [
       {

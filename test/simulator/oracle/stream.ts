@@ -29,7 +29,12 @@ export const judgeStream = (world: World, run: Run, { entries, states }: StreamR
     })
 
   const ofBranches = kept.flatMap(({ receipt }) => receipt ?? []).sort()
-  const counted = kept.flatMap(({ counted }) => counted).sort()
+  // The last batch of a stream outlasts its deleted visit. It may have a join without its branches.
+  const isCut = keepVisits && entries[0]?.n !== 0
+  const firstJoin = isCut ? kept.find(({ receipt }) => receipt === undefined) : undefined
+  const counted = kept
+    .flatMap((call) => call.counted.filter((one) => call !== firstJoin || ofBranches.includes(one)))
+    .sort()
   if (String(ofBranches) !== String(counted))
     world.violate("kept branches are not the counted ones", `[${ofBranches}], and [${counted}]`)
   if (keepVisits) return
