@@ -1,10 +1,21 @@
 /** Shrunk lives with child workflows that have shown a fault. */
 import { expect, it } from "vitest"
-import type { Life } from "./life/Life.ts"
+import type { Life, Step } from "./life/Life.ts"
 import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
+const cancelledAndTerminated = (step: Partial<Step>): Life => ({
+  steps: [{ id: "S1", child: { steps: [{ id: "S1a", undo: true, async: true }] }, ...step }],
+  events: [
+    { act: "cancelChild", step: "S1a" },
+    { act: "suspend", step: "S1" }
+  ]
+})
+
 const lives: Record<string, Life> = {
+  "a cancelled child that is terminated with its parent is undone after a retry": cancelledAndTerminated({}),
+  "so is one in a split": cancelledAndTerminated({ kind: "split" }),
+  "so is one whose sibling wins": cancelledAndTerminated({ kind: "forEach", join: "any" }),
   "a stream may begin with a join whose branches were deleted with their visit": {
     steps: [
       { id: "S0", kind: "split" },

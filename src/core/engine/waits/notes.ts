@@ -103,7 +103,7 @@ export interface NotesData {
   readonly failures?: string | undefined
   /** Present if the run has parked in its rollback, and has taken its cancellation. */
   readonly isCancelled?: true | undefined
-  /** Present if a callee was cancelled, and has ended as `failed` because of a compensation. */
+  /** Present if a callee was cancelled, and a failed compensation or its caller's termination has kept it from being undone. */
   readonly wasCancelled?: true | undefined
   /** Present if a callee was terminated only because its caller was. That caller may continue it, or undo it. */
   readonly endedWithCaller?: true | undefined

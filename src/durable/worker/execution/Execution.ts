@@ -29,6 +29,7 @@ import { stores } from "../../journal/features.ts"
 import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
 import { awaitingDecision, isCallee, isWorkedOn } from "../../journal/runStatus.ts"
 import type { ReadableRun } from "../../versions/Reader.ts"
+import { notesForCaller } from "../undo/terminated.ts"
 import type { Host } from "../Host.ts"
 import { reportLeftOver, warnOfRemoved } from "../leftOver.ts"
 import { markRecorded } from "../once/OnceResults.ts"
@@ -297,13 +298,12 @@ export class Execution implements RunJournal {
     const isAtExit = this.run.node.edges === undefined && !this.visit.notes.isPostponed
     const status = statusOfFailure(exit.cause, isAtExit, this.stop.isToEnd)
     const reason = this.host.code.codecs.cause.encode(exit.cause)
-    const isWithCaller = stopped === "terminated" && !this.inbox.isEndedByOperator
+    const isWithCaller = stopped === "terminated" && this.inbox.operatorsEnd === undefined
     const wasCancelled =
       this.stop.isToEnd && !isWithCaller && isCallee(this.loaded) && exit.cause.reasons.some(isCompensationFailed)
     const { notesOfEnd } = this.visit
     const isTerminated = status === "cancelled" && stopped === "terminated"
-    const endedWithCaller = isTerminated && isWithCaller
-    const how = wasCancelled ? { wasCancelled } : endedWithCaller && { endedWithCaller }
+    const how = wasCancelled ? { wasCancelled } : isTerminated && notesForCaller(this.inbox.operatorsEnd)
     const notes = how ? JSON.stringify({ ...readNotes(notesOfEnd), ...how } satisfies NotesData) : notesOfEnd
     // No rollback has written these steps, and one may follow a retry.
     const parts = isTerminated ? this.parts.writeCompleted() : undefined

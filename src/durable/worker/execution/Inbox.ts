@@ -17,7 +17,7 @@ import type { RunEncoder } from "../../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import { movingEntry } from "../../encoding/signalsBehind.ts"
 import type { Change, LoadedRun, Message, Part } from "../../journal/Journal.ts"
-import { byCaller } from "../../journal/names.ts"
+import { type OperatorsEnd, operatorsEndAfter } from "../undo/terminated.ts"
 import type { Host } from "../Host.ts"
 import { OnceResults } from "../once/OnceResults.ts"
 import type { Finality } from "../undo/Finality.ts"
@@ -61,8 +61,8 @@ export class Inbox implements JournalInbox {
   commands: ReadonlyArray<number> = []
   /** Time at which the first cancellation was sent, in milliseconds since the epoch. */
   cancelledAt: number | undefined
-  /** Whether an operator has cancelled or terminated this very run. */
-  isEndedByOperator = false
+  /** How an operator has ended this very run. */
+  operatorsEnd: OperatorsEnd
   /** Ids of the callees whose ends have arrived, by the number of the message. Those that were loaded with the run are empty. */
   private ends: Map<number, string> | undefined
   /** Numbers of the messages that have arrived. The same message may arrive twice: with the inbox, and by a delivery. */
@@ -151,7 +151,7 @@ export class Inbox implements JournalInbox {
     const { cells, isLeft, stop } = this.owner
     this.commands = [...this.commands, n]
     if (kind === "cancel") this.cancelledAt = Math.min(this.cancelledAt ?? message.at, message.at)
-    if (kind === "cancel" || kind === "terminate") this.isEndedByOperator ||= message.name !== byCaller
+    this.operatorsEnd = operatorsEndAfter(this.operatorsEnd, message)
     if (kind === "ended") this.ends = (this.ends ?? new Map<number, string>()).set(n, message.name)
     cells.addEntries(cellOfMessage(message))
     // The process that continues the run gets this message, too.

@@ -2,7 +2,7 @@
 import { Cause, Effect } from "effect"
 import { CompensationFailed } from "../../../core/base/Errors.ts"
 import { type NotesData, readNotes } from "../../../core/engine/waits/notes.ts"
-import type { LoadedRun, StatusRecord } from "../../journal/Journal.ts"
+import type { LoadedRun, Message, StatusRecord } from "../../journal/Journal.ts"
 import { byCaller } from "../../journal/names.ts"
 import { statusRecord } from "../execution/nextStatus.ts"
 import type { Host } from "../Host.ts"
@@ -11,11 +11,20 @@ import type { Host } from "../Host.ts"
 export const rollbackOf = ({ notes, reason, status }: LoadedRun): NotesData["undoing"] =>
   status === "undoing" ? { reason } : readNotes(notes).undoing
 
-/** Returns the notes with which a callee can continue with its caller, unless an operator has ended this very run. */
-const notesOfEnd = ({ inbox, notes }: LoadedRun): string | undefined =>
-  inbox.some(({ kind, name }) => (kind === "cancel" || kind === "terminate") && name !== byCaller)
-    ? undefined
-    : JSON.stringify({ ...readNotes(notes), endedWithCaller: true } satisfies NotesData)
+export type OperatorsEnd = "cancel" | "terminate" | undefined
+
+/** Returns how an operator has ended a run after one more message. A termination overrules a cancellation. */
+export const operatorsEndAfter = (end: OperatorsEnd, { kind, name }: Pick<Message, "kind" | "name">): OperatorsEnd =>
+  (kind === "cancel" || kind === "terminate") && name !== byCaller && end !== "terminate" ? kind : end
+
+/** Returns what a terminated callee notes for its caller. Only an operator's termination of this very run lets its steps stay. */
+export const notesForCaller = (end: OperatorsEnd): Partial<NotesData> | undefined =>
+  end === "terminate" ? undefined : { endedWithCaller: true, wasCancelled: end === "cancel" || undefined }
+
+const notesOfEnd = ({ inbox, notes }: LoadedRun): string | undefined => {
+  const how = notesForCaller(inbox.reduce(operatorsEndAfter, undefined))
+  return how && JSON.stringify({ ...readNotes(notes), ...how } satisfies NotesData)
+}
 
 /** Returns the last status of a terminated run that the present code cannot read. */
 export const statusOfUnread = (host: Host, run: LoadedRun, since: number): Effect.Effect<StatusRecord> => {
