@@ -13,6 +13,14 @@ const cancelledAndTerminated = (step: Partial<Step>): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "work that was undone as unfinished and then repeated is not done once more for another input": {
+    steps: [
+      { id: "S1", undo: true, receipt: true },
+      { id: "S2", child: { steps: [{ id: "S2a", child: { steps: [{ id: "S2aa", undo: true, unfinished: true }] } }] } }
+    ],
+    events: [{ act: "cancelChild", step: "S2a" }],
+    acts: [{ act: "retryChild" }]
+  },
   "a cancelled child that is terminated with its parent is undone after a retry": cancelledAndTerminated({}),
   "so is one in a split": cancelledAndTerminated({ kind: "split" }),
   "so is one whose sibling wins": cancelledAndTerminated({ kind: "forEach", join: "any" }),

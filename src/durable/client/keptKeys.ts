@@ -237,6 +237,8 @@ const shortened = (work: EarlierWork, handler: GraphWork | undefined): EarlierWo
   if (own.lives?.[pieces.state] !== undefined || own.undone?.includes(pieces.state)) return own
   if (before.isRenewed && before.before === undefined) return own
   if (before.isRenewed || before.uses !== undefined || before.undone?.length || before.signal !== undefined) return work
+  // By itself, the earlier work would count as undone, although this visit has done it again.
+  if (before.lives !== undefined) return work
   return before.once && own.once ? { ...before, once: joinRecords(before.once, own.once) } : work
 }
 
