@@ -29,7 +29,6 @@ import { stores } from "../../journal/features.ts"
 import type { Change, LoadedRun, StatusRecord } from "../../journal/Journal.ts"
 import { awaitingDecision, isCallee, isWorkedOn } from "../../journal/runStatus.ts"
 import type { ReadableRun } from "../../versions/Reader.ts"
-import { notesForCaller } from "../undo/terminated.ts"
 import type { Host } from "../Host.ts"
 import { reportLeftOver, warnOfRemoved } from "../leftOver.ts"
 import { markRecorded } from "../once/OnceResults.ts"
@@ -37,7 +36,7 @@ import { recoverCommitted } from "../once/onceRecovered.ts"
 import { RunStream } from "../stream/RunStream.ts"
 import { Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
 import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
-import { rollbackOf } from "../undo/terminated.ts"
+import { notesForCaller, rollbackOf } from "../undo/terminated.ts"
 import { VisitParts } from "../undo/VisitParts.ts"
 import { VisitUndoLog } from "../undo/VisitUndoLog.ts"
 import { stepsWithRelatives } from "../undo/withRelatives.ts"
@@ -300,7 +299,8 @@ export class Execution implements RunJournal {
     const reason = this.host.code.codecs.cause.encode(exit.cause)
     const isWithCaller = stopped === "terminated" && this.inbox.operatorsEnd === undefined
     const wasCancelled =
-      this.stop.isToEnd && !isWithCaller && isCallee(this.loaded) && exit.cause.reasons.some(isCompensationFailed)
+      (status === "failed" && this.visit.loaded.wasCancelled) ||
+      (this.stop.isToEnd && !isWithCaller && isCallee(this.loaded) && exit.cause.reasons.some(isCompensationFailed))
     const { notesOfEnd } = this.visit
     const isTerminated = status === "cancelled" && stopped === "terminated"
     const how = wasCancelled ? { wasCancelled } : isTerminated && notesForCaller(this.inbox.operatorsEnd)
