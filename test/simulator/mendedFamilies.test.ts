@@ -13,6 +13,19 @@ const cancelledAndTerminated = (step: Partial<Step>): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a run names each refunded item that has left the unpaid ones of its child in memory": {
+    steps: [
+      {
+        id: "S0",
+        child: {
+          steps: [{ id: "S0a", kind: "forEach", undo: true, source: "stream", list: "unpaid" }, { id: "S0b" }],
+          inMemory: true
+        }
+      }
+    ],
+    grace: 0,
+    events: [{ act: "deploy", of: "S0b", step: "S0b" }]
+  },
   "work that was undone as unfinished and then repeated is not done once more for another input": {
     steps: [
       { id: "S1", undo: true, receipt: true },
@@ -22,8 +35,11 @@ const lives: Record<string, Life> = {
     acts: [{ act: "retryChild" }]
   },
   "a cancelled child that is terminated with its parent is undone after a retry": cancelledAndTerminated({}),
-  "so is one in a split": cancelledAndTerminated({ kind: "split" }),
-  "so is one whose sibling wins": cancelledAndTerminated({ kind: "forEach", join: "any" }),
+  "a cancelled child in a split is undone after a termination and a retry": cancelledAndTerminated({ kind: "split" }),
+  "a cancelled child whose sibling wins is undone after a termination and a retry": cancelledAndTerminated({
+    kind: "forEach",
+    join: "any"
+  }),
   "a stream may begin with a join whose branches were deleted with their visit": {
     steps: [
       { id: "S0", kind: "split" },

@@ -76,17 +76,17 @@ export class Money {
     for (const payment of own)
       if (own.find(({ id }) => id === payment.id) !== payment && !this.isWarnedOf(payment) && !losers.includes(payment))
         world.violate("paid twice", payment.id)
-    const isPaid = (id: string) => bank.inForce(id).length > 0
+    const isAccountedFor = (id: string) => bank.inForce(id).length > 0 || this.isRefundedAloud(id)
     if (!order.isMoved)
       for (const id of this.wishes.permanent)
-        if (orderOf(id) === order.id && !isPaid(id)) world.violate("final payment refunded", id)
+        if (orderOf(id) === order.id && !isAccountedFor(id)) world.violate("final payment refunded", id)
     if (!endedStatuses.has(status)) return
 
     const isDone = status === "done"
     const { gap, ids } = this.wishes.along(order.id)
     if (isDone && !order.isMoved) {
       if (gap !== undefined) world.violate("done, and a step was left out", gap)
-      for (const id of ids) if (!isPaid(id)) world.violate("done, and not paid", id)
+      for (const id of ids) if (!isAccountedFor(id)) world.violate("done, and not paid", id)
     }
     for (const payment of own) {
       if (!this.isOwed(order, payment)) continue
@@ -115,6 +115,14 @@ export class Money {
   private isWarnedOf({ id }: Payment): boolean {
     const names = framesOf(id).map(({ step }) => `under a new idempotency key: state '${step}' `)
     return this.business.world.warnings.some((text) => names.some((name) => text.includes(name)))
+  }
+
+  /** Whether a child in memory has passed over a paid row, and a warning has named the key of the payment that was undone for that. */
+  private isRefundedAloud(id: string): boolean {
+    const { bank, world } = this.business
+    const last = bank.payments.findLast((payment) => payment.id === id)
+    const isOfUnpaid = framesOf(id).some(({ step }) => this.wishes.original(step)?.list === "unpaid")
+    return isOfUnpaid && world.warnings.some((text) => text.includes(`undoes the work with the key '${last?.key}'`))
   }
 
   /** Returns the payments of a run that has not ended, or that the option `rollback` has kept, if the run has a step to undo for each. */

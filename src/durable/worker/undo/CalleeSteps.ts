@@ -11,6 +11,7 @@ import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { Change, Part, PartKey } from "../../journal/Journal.ts"
 import { finalStep, finishedStep, inMemory, usedParts } from "../../journal/names.ts"
 import type { Stop } from "../execution/Stop.ts"
+import { workOf } from "./RecoveredParts.ts"
 import type { UnsettledWork } from "./UnsettledWork.ts"
 
 /** The durable run that calls. */
@@ -52,6 +53,8 @@ export class CalleeSteps {
   private writes = 0
   /** Calls of which earlier processes have left steps. */
   private readonly left = new Set<string>()
+  /** Work keys of these steps, by the name of their part. */
+  private readonly leftWork = new Map<string, string>()
   /** Steps with values that the journal could not store. */
   private readonly incomplete = new Set<CompletedStep>()
 
@@ -67,7 +70,8 @@ export class CalleeSteps {
   }
 
   /** Notes a step that an earlier process has left. */
-  recover({ path }: CalleeStep, branch: Named | undefined): void {
+  recover(name: string, { path, workKey }: CalleeStep, branch: Named | undefined): void {
+    this.leftWork.set(name, workKey)
     for (let length = 1; length <= path.length; length++) this.left.add(nameOfCall(path.slice(0, length), branch))
   }
 
@@ -80,6 +84,17 @@ export class CalleeSteps {
   /** Whether an earlier process has left steps of the last workflow of a path of calls. */
   hasEarlier(path: ReadonlyArray<string>, branch: Named | undefined): boolean {
     return this.left.size > 0 && this.left.has(nameOfCall(path, branch))
+  }
+
+  /** Names the left steps among those about to be undone: a callee may have passed over their work because it has found it done. */
+  warnOfUnrepeated(steps: ReadonlyArray<CompletedStep>): Effect.Effect<void> {
+    const { id, state, workflow } = this.caller.run
+    const keys = new Set(steps.flatMap((step) => this.leftWork.get(workOf(step)) ?? []))
+    const warn = (key: string) =>
+      Effect.logWarning(
+        `Run '${id}' of workflow '${workflow}' undoes the work with the key '${key}', which a child in memory of state '${state}' has not repeated after a restart. If the child has taken it for done, do it again, and make the child durable`
+      )
+    return Effect.forEach(keys, warn, { discard: true })
   }
 
   get areLeft(): boolean {

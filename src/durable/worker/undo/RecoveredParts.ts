@@ -142,5 +142,5 @@ export const nameOfGeneration = ({ branch, call, number }: WorkId = first): stri
   JSON.stringify([branch?.name, call, number])
 
 /** Returns a name that distinguishes steps: the id of a called run, or the kind and the generation of other work. */
-const workOf = (step: CompletedStep): string =>
+export const workOf = (step: CompletedStep): string =>
   step.undo.kind === "run" ? nameOf(step)! : `${step.undo.kind} ${nameOfGeneration(step.generation)}`

@@ -124,7 +124,7 @@ export class VisitParts implements PartJournal {
     this.recovered ??= new RecoveredParts()
     this.count = Math.max(this.count, n + 1)
     const ofCallee = kind === "run" && !isCalledRun(part) ? readCalleeStep(part) : undefined
-    if (ofCallee !== undefined) this.ofCallees.recover(ofCallee, readGeneration(part).branch)
+    if (ofCallee !== undefined) this.ofCallees.recover(part.name, ofCallee, readGeneration(part).branch)
     if (kind === "over" || kind === "reply" || kind === "aside" || kind === "called") return
     if (undoProgress.value?.parts.includes(n)) return
     const unsettled = ofCallee?.unsettled ?? readUnsettled(part)
@@ -244,7 +244,9 @@ export class VisitParts implements PartJournal {
     const left = this.recovered?.takeCalled(branch, isOfCallee) ?? none
     for (const step of left) this.owner.run.steps.finish(step)
     const keys = left.map(({ storedAs }) => storedAs!)
-    return keys.length === 0 ? undefined : this.undo(keys, Cause.interrupt())
+    return keys.length === 0
+      ? undefined
+      : Effect.andThen(this.ofCallees.warnOfUnrepeated(left), this.undo(keys, Cause.interrupt()))
   }
 
   get doneBranches(): ReadonlyArray<string> {
@@ -481,7 +483,11 @@ export class VisitParts implements PartJournal {
     for (const step of abandoned) owner.run.steps.finish(step)
     const left = [...abandoned.map(({ storedAs }) => storedAs!), ...unasked, ...this.unsettled.takeOpen()]
     this.isLeaving = left.length > 0
-    return this.isLeaving ? this.undo(left, Cause.interrupt()) : undefined
+    if (!this.isLeaving) return undefined
+    return Effect.andThen(
+      this.calleeSteps?.warnOfUnrepeated(abandoned) ?? Effect.void,
+      this.undo(left, Cause.interrupt())
+    )
   }
 
   /** Undoes the remaining steps of an undo during which an earlier process has died; `undefined` if there are none. */
