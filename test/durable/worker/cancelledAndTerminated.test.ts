@@ -39,7 +39,7 @@ const terminatedAfter = (
         Clear: (context) =>
           partner.isRefusing ? Effect.fail("refused") : Effect.delay(bank.refund(context), "10 seconds")
       }),
-      Clear: () => Effect.ensuring(Effect.never, Effect.sleep("10 seconds"))
+      Clear: ({ to }) => Effect.ensuring(Effect.as(Effect.never, to.Paid()), Effect.sleep("10 seconds"))
     })
     const batch = Batch.implement({ Pay: Workflow.call(Payout, () => undefined, { Paid: ({ to }) => to.Done() }) })
     const journal = yield* serve("one process", Layer.provide(Durable.layer(batch), Durable.layer(payout)))
