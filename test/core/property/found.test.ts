@@ -150,3 +150,21 @@ it("a poll that waits in a journal does not ask during the catch of a handler", 
   )
   expect(await compareStored({ scenario, deaths: [false] })).toEqual([])
 })
+
+it.each([
+  ["catch", { _tag: "catch", tags: [], step: step(work("succeed", 30)) }],
+  ["pause before its retry", { _tag: "retry", times: 1, spacing: 30 }]
+] as const)(
+  "the deadline of a parked wait that has timed out holds back no signal during the %s",
+  async (_, policy) => {
+    const ears = { _tag: "on", cases: [{ signal: "Ask", step: step(work("succeed")) }], refuses: false } as const
+    const scenario = scenarioOf(
+      {
+        work: { _tag: "wait", cases: [], refuses: false, early: "keep", limit: after(20, work("succeed")) },
+        policies: [{ _tag: "timeout", duration: 10 }, policy, ears]
+      },
+      { signals: [{ at: 30, name: "Ask" }], stored: true }
+    )
+    expect(await compareStored({ scenario, deaths: [false] })).toEqual([])
+  }
+)

@@ -87,6 +87,11 @@ export class SignalQueue {
   /** Adds a receiver of the work, until `leave`. */
   enter(receiver: Receiver): void {
     this.work.add(receiver)
+    this.noteWorkWaited()
+  }
+
+  /** From now on, the deadline that the work had stored before a restart holds back nothing. */
+  noteWorkWaited(): void {
     this.hasWorkWaited = true
     this.notify()
   }
