@@ -118,14 +118,19 @@ export const liftedCancellations = (
   return failure && { [metadataCell]: JSON.stringify(withoutCancelled(metadataIn(cells), visit.seq, failure.runId)) }
 }
 
-/** Returns the entry that names the work of a failed visit which an operator undoes by hand, and whose key no rollback has ended. */
-export const resolvedEntries = (run: LoadedRun): Entries | undefined => {
+/** Returns the pieces of the last visit of a run that have a step to undo, and whose key no rollback has ended. */
+const standingPieces = (run: LoadedRun): ReadonlyArray<string> => {
   const generations = new Generations(overOf(run)?.lives)
-  const marks = run.parts
+  return run.parts
     .filter(({ kind, undo }) => undo && ["branch", "item", "target", "unfinished"].includes(kind))
     .map(readGeneration)
     .filter((generation) => generation.call === undefined && generations.remains(generation))
-    .map((generation) => [useEntry(run.visit.seq, resolvedPrefix + pieceOf(generation)), 1])
+    .map(pieceOf)
+}
+
+/** Returns the entry that names these pieces when an operator undoes them by hand. */
+export const resolvedEntries = (run: LoadedRun): Entries | undefined => {
+  const marks = standingPieces(run).map((piece) => [useEntry(run.visit.seq, resolvedPrefix + piece), 1])
   if (marks.length === 0) return undefined
   return { [metadataCell]: JSON.stringify({ ...metadataIn(run.cells), ...Object.fromEntries(marks) }) }
 }
@@ -199,7 +204,7 @@ const readVisits = (client: Starter, run: LoadedRun, from: number) =>
         uses: usesOf(seq, metadata, left.how === "moved" && undone ? ended : []),
         before: earlier?.workOf(seq)
       }
-      const isComplete = seq < present.seq && left.how === undefined
+      const isComplete = seq < present.seq ? left.how === undefined : standingPieces(run).length > 0
       const own = {
         place,
         payload,

@@ -27,7 +27,7 @@ export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
   readonly seq: number
   /** Generations that had ended within the visit. */
   readonly lives?: EndedGenerations | undefined
-  /** Whether work has chosen the transition after that; only if generations have ended. */
+  /** Whether later work has chosen the transition, or still had a step to undo at the end of its run; only if generations have ended. */
   readonly isComplete?: boolean
   /** Pieces that were undone after the visit. */
   readonly undone?: ReadonlyArray<string> | undefined
