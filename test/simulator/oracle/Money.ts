@@ -122,7 +122,13 @@ export class Money {
     const { bank, world } = this.business
     const last = bank.payments.findLast((payment) => payment.id === id)
     const isOfUnpaid = framesOf(id).some(({ step }) => this.wishes.original(step)?.list === "unpaid")
-    return isOfUnpaid && world.warnings.some((text) => text.includes(`undoes the work with the key '${last?.key}'`))
+    const isNamedIn = (text: string) => {
+      const run = /undoes the steps of run '(.+?)'/.exec(text)?.[1]
+      return run === undefined
+        ? text.includes(`undoes the work with the key '${last?.key}'`)
+        : last?.key.startsWith(`${run}/`)
+    }
+    return isOfUnpaid && world.warnings.some(isNamedIn)
   }
 
   /** Returns the payments of a run that has not ended, or that the option `rollback` has kept, if the run has a step to undo for each. */

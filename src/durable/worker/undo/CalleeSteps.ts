@@ -53,7 +53,7 @@ export class CalleeSteps {
   private writes = 0
   /** Calls of which earlier processes have left steps. */
   private readonly left = new Set<string>()
-  /** Work keys of these steps, by the name of their part. */
+  /** How a warning names these steps, by the name of their part. */
   private readonly leftWork = new Map<string, string>()
   /** Steps with values that the journal could not store. */
   private readonly incomplete = new Set<CompletedStep>()
@@ -70,8 +70,11 @@ export class CalleeSteps {
   }
 
   /** Notes a step that an earlier process has left. */
-  recover(name: string, { path, workKey }: CalleeStep, branch: Named | undefined): void {
-    this.leftWork.set(name, workKey)
+  recover(part: string, { callee, name, path, workKey }: CalleeStep, branch: Named | undefined): void {
+    this.leftWork.set(
+      part,
+      callee === undefined ? `the work with the key '${workKey}'` : `the steps of run '${name}' of workflow '${callee}'`
+    )
     for (let length = 1; length <= path.length; length++) this.left.add(nameOfCall(path.slice(0, length), branch))
   }
 
@@ -89,12 +92,12 @@ export class CalleeSteps {
   /** Names the left steps among those about to be undone: a callee may have passed over their work because it has found it done. */
   warnOfUnrepeated(steps: ReadonlyArray<CompletedStep>): Effect.Effect<void> {
     const { id, state, workflow } = this.caller.run
-    const keys = new Set(steps.flatMap((step) => this.leftWork.get(workOf(step)) ?? []))
-    const warn = (key: string) =>
+    const left = new Set(steps.flatMap((step) => this.leftWork.get(workOf(step)) ?? []))
+    const warn = (what: string) =>
       Effect.logWarning(
-        `Run '${id}' of workflow '${workflow}' undoes the work with the key '${key}', which a child in memory of state '${state}' has not repeated after a restart. If the child has taken it for done, do it again, and make the child durable`
+        `Run '${id}' of workflow '${workflow}' undoes ${what}, which a child in memory of state '${state}' has not repeated after a restart. If the child has taken that work for done, repeat what is undone, and make the child durable`
       )
-    return Effect.forEach(keys, warn, { discard: true })
+    return Effect.forEach(left, warn, { discard: true })
   }
 
   get areLeft(): boolean {

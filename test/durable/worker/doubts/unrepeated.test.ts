@@ -4,7 +4,7 @@ import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Context } from "../../Bank.ts"
-import { type End, ends, Failure, minute, Office, options } from "./office.ts"
+import { type End, ends, Failure, minute, Office, options, Transfer } from "./office.ts"
 
 class Payroll extends Workflow.define("Payroll")
   .failure(Failure)
@@ -75,3 +75,26 @@ describe.each(["state", "item"] as const)("a child in memory of one %s", (caller
     })
   )
 })
+
+it.effect("the warning names a durable run that a child in memory does not call again", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const payroll = Payroll.implement({
+      Pay: Payroll.forEach(
+        "Pay",
+        () => (office.paid.has("a") ? [] : ["a"]),
+        Workflow.call(Transfer, ({ item }) => ({ to: item }))
+      ).join(Join.all, ({ to }) => to.Report()),
+      Report: (c) => Effect.as(office.pay("report", c), c.to.Done())
+    })
+    const layer = Durable.layer(Month.implement({ Close: callers.state }), options).pipe(
+      Layer.provide(Workflow.layer(payroll)),
+      Layer.provideMerge(Durable.layer(office.transfer(), options))
+    )
+    office.hanging.add("report")
+    yield* office.process(layer, Durable.start(Month, undefined), "crash")
+    const [transfer] = yield* office.process(layer, Effect.andThen(minute, Durable.list(Transfer)))
+    assert.include(office.warnings.join(), `undoes the steps of run '${transfer!.id}' of workflow 'Transfer'`)
+    office.bank.check("fee a", "report")
+  })
+)
