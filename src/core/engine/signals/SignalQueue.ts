@@ -87,13 +87,13 @@ export class SignalQueue {
   /** Adds a receiver of the work, until `leave`. */
   enter(receiver: Receiver): void {
     this.work.add(receiver)
-    this.noteWorkWaited()
-  }
-
-  /** From now on, the deadline that the work had stored before a restart holds back nothing. */
-  noteWorkWaited(): void {
     this.hasWorkWaited = true
     this.notify()
+  }
+
+  /** Lets parked work that has timed out hold back nothing new. What it holds already, after a late restart, must not cut off its catch. */
+  noteTimeout(): void {
+    if (this.beside !== undefined && !this.hasCome(this.beside)) this.hasWorkWaited = true
   }
 
   /** Adds the receiver beside the work, until `leave`. */

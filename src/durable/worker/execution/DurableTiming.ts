@@ -62,7 +62,7 @@ export class DurableTiming implements Timing {
       if (left !== undefined) return work(left)
       // The attempt that reaches its timeout here was parked in the journal.
       run.attempt = notes.begun
-      run.signals.queue.noteWorkWaited()
+      run.signals.queue.noteTimeout()
       return timedOut()
     })
   }
