@@ -56,7 +56,7 @@ export class BatchWriter {
   /** Ends the wait for that time; `undefined` unless such a batch is planned. */
   private planned: Latch.Latch | undefined
   private isReleased = false
-  /** Oldest of the discarded groups whose parts stay. */
+  /** Oldest of the discarded groups whose parts stay, or of the left groups until they are read: a stop may end that read. */
   private oldestToRepeat: number | undefined
 
   constructor(host: Host, owner: StreamOwner, open: Groups) {
@@ -66,12 +66,14 @@ export class BatchWriter {
     this.owner = owner
     this.open = open
     this.written = { next: stream?.next ?? 0, oldest, links }
+    this.oldestToRepeat = oldest
   }
 
   recover(): Effect.Effect<void> | undefined {
     const { host, owner } = this
     if (this.written.oldest === undefined) return undefined
     return Effect.flatMap(host.waitFor(leftGroups(host.journal, owner.loaded)), (left) => {
+      this.oldestToRepeat = undefined
       for (const { discarded, id, part } of left) {
         const group: Group = { branch: part?.name, frame: undefined, state: "unused", part }
         if (part === undefined) this.push({ ...group, id }, endText(false))
