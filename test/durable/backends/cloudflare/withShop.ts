@@ -29,7 +29,7 @@ export const startShop = async (options: Partial<Options> = {}) => {
     /** Calls a method of the runs of a workflow, such as `Order/start`. */
     call: async (path: string, ...given: ReadonlyArray<unknown>) => {
       const response = await workerd.fetch(`/${path}`, { method: "POST", body: JSON.stringify(given) })
-      if (!response.ok) throw new Error(await response.text())
+      if (!response.ok) throw new Error(await response.text(), { cause: workerd.logs().slice(-4000) })
       return response.json()
     },
     /** Waits until the mock has had so many requests of a kind. Sends nothing to the Worker. */
