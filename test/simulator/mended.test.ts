@@ -27,6 +27,31 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a cancelled run whose rollback is switched off lists both payments of its hedge": {
+    steps: [{ id: "S1", undo: true, unfinished: true, async: true, guard: "hedge" }],
+    rollback: "never",
+    events: [{ act: "cancel", step: "S1", on: "written" }]
+  },
+  "a job owes no tick from before its first process has stored it": {
+    steps: [{ id: "S2", child: { steps: [{ id: "S2a" }] } }],
+    job: {},
+    events: [{ act: "deploy", of: "S2", down: 10000, step: "start" }],
+    slowReads: 3
+  },
+  "a stop during the read of a stream loses no events of stored branches": {
+    steps: [
+      { id: "S0", retry: "long" },
+      { id: "S1", kind: "split", journal: true }
+    ],
+    database: "SQLite",
+    faults: [{ step: "S0" }],
+    events: [
+      { act: "tip", transaction: "commit", step: "S0" },
+      { act: "suspend", step: "S1" }
+    ],
+    stream: true,
+    slowReads: 7
+  },
   "a caught item of Join.all gets no new key with another payload": {
     steps: [
       { id: "S0", undo: true, receipt: true },

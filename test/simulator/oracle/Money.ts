@@ -134,7 +134,7 @@ export class Money {
   /** Returns the payments of a run that has not ended, or that the option `rollback` has kept, if the run has a step to undo for each. */
   private kept(order: Order, report: Report): ReadonlyArray<Payment> {
     const { status } = report.run
-    const isKept = this.business.world.life.rollback !== undefined && status === "failed"
+    const isKept = this.business.world.life.rollback !== undefined && (status === "failed" || status === "cancelled")
     if (!isKept && endedStatuses.has(status)) return []
     const named = this.named(order, report)
     return named.filter(

@@ -17,10 +17,12 @@ export const judgeTicks = ({ bank, diary, world }: Business, { missed, runs }: J
   if (resumed !== undefined && job?.overlap !== "cancel") world.violate("two runs of a job at once", resumed)
   if (timesTooSlow(world) > 0) return
   const without = ticks.filter((tick) => statusesOf(tick).length === 0)
-  if (without.length > missed)
-    world.violate("tick without a run, and not counted as missed", `${without}, with ${missed} missed`)
+  // The first process may have ended before it has stored the job. The next one then takes the job for a new one.
+  const owed = without.filter((tick) => !world.isDisturbed || tick >= (world.jobStoredAt ?? 0))
+  if (owed.length > missed)
+    world.violate("tick without a run, and not counted as missed", `${owed}, with ${missed} missed`)
   if (without.length < missed)
     world.violate("tick counted as missed, and run", `${missed} missed, and ${without.length} without a run`)
-  if (without.length > 0 && job?.missed === "all" && job.overlap === "queue")
-    world.violate("queued tick dropped", String(without))
+  if (owed.length > 0 && job?.missed === "all" && job.overlap === "queue")
+    world.violate("queued tick dropped", String(owed))
 }

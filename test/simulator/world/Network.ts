@@ -50,6 +50,8 @@ export class Network {
       const wrapped = (...args: ReadonlyArray<unknown>) => {
         // The members of a journal are Effects without services, functions that return one, or records of these.
         const call = (member as Method)(...args)
+        if (name === "replaceNote" && String(args[0]).includes(`Jobs${this.world.suffix}`))
+          return this.read(process, Effect.tap(call, this.noteJob))
         return writes.has(name) ? this.write(process, name, args[0], call) : this.read(process, call)
       }
       return Object.assign(wrapped, member)
@@ -170,6 +172,10 @@ export class Network {
       Effect.tap(this.query(call), () => this.answer(process))
     )
   }
+
+  private readonly noteJob = Effect.sync(() => {
+    this.world.jobStoredAt ??= this.world.now
+  })
 
   /** Takes the time in which the answer to a read travels. */
   private answer(process: Process | undefined): Effect.Effect<void> {

@@ -46,6 +46,8 @@ export class World {
   isMended = false
   /** Whether a process was replaced, or has lost its journal. */
   isDisturbed = false
+  /** Time at which the journal has first stored the job. */
+  jobStoredAt: number | undefined
   /** Step that has begun last. Writes to the journal count as its moments. */
   step = ""
   onMoment: (moment: Moment, step: string, by?: Process) => void = () => {}
