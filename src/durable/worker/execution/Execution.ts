@@ -378,6 +378,7 @@ export class Execution implements RunJournal {
     const isNext = transition.after === undefined && !isPaused
     const heard = isNext ? node.acceptedSignals : node.policySignals
     run.signalsIfAny?.forget(node, heard)
+    this.inbox.heardNext = heard.size === 0 || node === run.node ? undefined : { from: run.state, names: heard }
     // A cancellation between the write and this code would undo the previous visit. The journal would reject that.
     const { parts: completed, taken } = this.inbox.withTurns(parts.takeCompleted(), commands)
     return this.writeThen({ next, standing, taken, parts: completed, forgotten }, () => {

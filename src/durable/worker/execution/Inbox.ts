@@ -75,6 +75,8 @@ export class Inbox implements JournalInbox {
   private readonly lastLoaded: number
   /** Time until which the run has all signals that were sent, in milliseconds since the epoch. */
   private readAt: number
+  /** Signals that the state after `from` hears. A sender may see that state in the journal before the run enters it here. */
+  heardNext: { readonly from: string; readonly names: ReadonlySet<string> } | undefined
   private settled: Settled | undefined
   /** Numbers of the untaken signals whose handlers have used their idempotency keys. */
   private used: Set<number> | undefined
@@ -166,7 +168,8 @@ export class Inbox implements JournalInbox {
     const declared = host.code.graph.signals.find((signal) => signal.name === name)
     // A signal that this code does not know stays in the inbox for newer code. The run does not wait for it, so it wakes nothing.
     if (declared === undefined && kind === "signal") return true
-    const isWanted = declared !== undefined && (kind === "signal" || signals.keeps(name))
+    const isHeardNext = this.heardNext?.from === owner.run.state && this.heardNext.names.has(name)
+    const isWanted = declared !== undefined && (kind === "signal" || isHeardNext || signals.keeps(name))
     const read = isWanted ? Result.try(() => readSignal(textCodec(declared.payload), payload)) : undefined
     const signal = { name, payload: read && Result.getOrUndefined(read), number: n, at, isForLater: kind === "signal" }
     if (declared === undefined || read === undefined) {
