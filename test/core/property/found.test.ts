@@ -168,3 +168,21 @@ it.each([
     expect(await compareStored({ scenario, deaths: [false] })).toEqual([])
   }
 )
+
+it("work that waits in a journal for its date does not start during the catch of a handler", async () => {
+  const ears = { _tag: "on", cases: [{ signal: "Skip", step: step(work("Blue")) }], refuses: false } as const
+  const later = scenarioOf(
+    {
+      name: "S1",
+      work: split({ _tag: "all" }),
+      policies: [ears, { _tag: "catch", tags: [], step: step(work("succeed", 30)) }]
+    },
+    { signals: [{ at: 90, name: "Skip" }], stored: true }
+  )
+  const first = scenarioOf(
+    { targets: ["S1"], work: { ...split({ _tag: "all" }), join: { ...step(work("succeed")), after: 100 } } },
+    {}
+  )
+  const scenario = { ...later, states: [...first.states, ...later.states] }
+  expect(await compareStored({ scenario, deaths: [false] })).toEqual([])
+})

@@ -83,7 +83,7 @@ interface Visit {
   heard: { readonly signal: Signal; readonly isReplied: boolean } | undefined
   /** From when until when its wait has called functions for signals. */
   readonly answered: Array<readonly [from: number, to: number]>
-  /** From when until when it has waited in a journal to try or to ask again. */
+  /** From when until when it has waited in a journal to begin, to try again or to ask again. */
   readonly parked: Array<readonly [from: number, to: number]>
 }
 
@@ -421,6 +421,7 @@ class Interpreter {
   /** Begins the work of a state, which may have been entered before that. */
   private begin(visit: Visit, work: Run, start: number, begins: number, limit: number): Ended {
     if (begins > start) this.tell(start, "Waiting", visit, { for: "transition", until: begins })
+    if (begins > start && this.scenario.stored) visit.parked.push([start, begins])
     const at = Math.max(start, begins)
     if (at > limit) return { at: limit, result: interrupted }
     this.inbox.hear(at, hearsOf(visit.state, this.earsOf(visit.state)))
