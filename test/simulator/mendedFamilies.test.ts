@@ -13,6 +13,26 @@ const cancelledAndTerminated = (step: Partial<Step>): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a run whose `once` fails through nested retries for minutes is no stalled run": {
+    steps: [
+      {
+        id: "S1",
+        child: {
+          steps: [
+            {
+              id: "S1a",
+              child: { steps: [{ id: "S1aa", kind: "once", retry: "long" }], inMemory: true },
+              retry: "long",
+              guard: "again"
+            }
+          ],
+          inMemory: true
+        },
+        retry: "short"
+      }
+    ],
+    faults: [{ step: "S1a", times: 99 }]
+  },
   "a run names each refunded item that has left the unpaid ones of its child in memory": {
     steps: [
       {

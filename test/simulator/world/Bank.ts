@@ -95,7 +95,7 @@ export class Bank {
       const isSlow = fault?.how === "slow" || fault?.how === "late"
       return Effect.andThen(
         Effect.sleep(isSlow ? 12_000 : 100),
-        fault && !isSlow ? Effect.fail(new Down()) : Effect.void
+        fault && !isSlow ? Effect.suspend(() => this.fail(`the attempt to ${kind} ${id} fails`)) : Effect.void
       )
     })
   }
