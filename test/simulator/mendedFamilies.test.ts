@@ -15,6 +15,7 @@ const cancelledAndTerminated = (step: Partial<Step>): Life => ({
 const lives: Record<string, Life> = {
   "a run whose `once` fails through nested retries for minutes is no stalled run": {
     steps: [
+      { id: "S0" },
       {
         id: "S1",
         child: {
