@@ -27,6 +27,15 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a termination during the read of a stream gives the key of a cut-off request to no other one": {
+    steps: [{ id: "S0", kind: "wait", async: "aborts", request: "keep" }],
+    lag: 5,
+    events: [
+      { act: "kill", step: "S0", on: "pay" },
+      { act: "suspend", step: "S0", on: "write" }
+    ],
+    stream: true
+  },
   "a cancelled run whose rollback is switched off lists both payments of its hedge": {
     steps: [{ id: "S1", undo: true, unfinished: true, async: true, guard: "hedge" }],
     rollback: "never",

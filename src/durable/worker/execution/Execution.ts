@@ -175,7 +175,7 @@ export class Execution implements RunJournal {
     if (clearing !== undefined) this.host.fork(clearing)
     const beginning = Effect.suspend(() => {
       const recovering = this.stream?.recover()
-      return recovering === undefined ? this.begin() : Effect.flatMap(recovering, () => this.begin())
+      return recovering === undefined ? this.begin() : this.beginAfter(recovering)
     })
     // The context of the Layer has the services that handlers need.
     const begun = Effect.provideService(beginning, PromiseWatch, this.promises) as Effect.Effect<unknown, unknown>
@@ -230,14 +230,13 @@ export class Execution implements RunJournal {
     if (status === "undoing")
       return reason === undefined ? start(run, payload) : startUnwinding(run, host.code.codecs.cause.decode(reason))
     const isOver = timeLeft !== undefined && !Duration.isPositive(timeLeft)
-    if ((stopped !== undefined || isOver) && this.loaded.recoveries > 0) run.signalsIfAny?.presumeFirstCall()
+    if (stopped !== undefined || isOver) this.presumeFirstCall()
     if (stopped !== undefined && stopped !== "paused") return startUnwinding(run, Cause.interrupt())
     if (stopped === undefined && !isOver && this.visit.hasMovedTimer) {
       this.stop.block(describeMovedTimer(run.state), {})
       return Effect.interrupt
     }
-    if (stopped === undefined && this.inbox.mayMiss(run.node))
-      return Effect.flatMap(this.inbox.readSignals, () => this.begin())
+    if (stopped === undefined && this.inbox.mayMiss(run.node)) return this.beginAfter(this.inbox.readSignals)
     // While a run waits, its state still hears the signals and times of its policies. It handles them at once.
     const hasNews = () =>
       run.signalsIfAny?.mailbox.has(run.node.policySignals) || notes!.hearsAt <= host.now() || notes!.hasNewTimer
@@ -246,6 +245,16 @@ export class Execution implements RunJournal {
       return notes?.restartsTimeouts ? Effect.andThen(warnOfTimeouts(run), start(run, payload)) : start(run, payload)
     }
     return Effect.as(this.waits.parkAgain(), new Parked({ for: "time" }))
+  }
+
+  private beginAfter(reading: Effect.Effect<void>): Effect.Effect<unknown, unknown, unknown> {
+    const read = Effect.onInterrupt(reading, () => Effect.sync(() => this.presumeFirstCall()))
+    return Effect.flatMap(read, () => this.begin())
+  }
+
+  /** For a run that is stopped before it can repeat the call of a process that has died. */
+  private presumeFirstCall(): void {
+    if (this.loaded.recoveries > 0) this.run.signalsIfAny?.presumeFirstCall()
   }
 
   private endWithCallees(exit: Exit.Exit<unknown, unknown>): Effect.Effect<void> {
