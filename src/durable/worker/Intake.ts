@@ -167,8 +167,14 @@ export class Intake implements RunConsumer {
   }
 
   private execute(read: ReadableRun, migrated?: Migrated): void {
-    if (this.isStopping) this.leave(read.run, woken(read.run, this.now()))
-    else this.worker.execute(read, migrated)
+    if (!this.isStopping) this.worker.execute(read, migrated)
+    else if (read.run.recoveries > 0) this.worker.fork(this.transfer(this.putBack(read.run)))
+    else this.leave(read.run, woken(read.run, this.now()))
+  }
+
+  /** Returns a run to the journal with its recoveries, from which the next process knows that a call may have been cut off. */
+  private putBack({ key }: LoadedRun): Effect.Effect<void> {
+    return this.waitFor(this.worker.journal.putOff([key], this.now()))
   }
 
   /** Returns a run to its queue. Logs a warning if the run is a callee that can never get a slot. */
@@ -204,8 +210,7 @@ export class Intake implements RunConsumer {
   private beginWithCommitted(run: LoadedRun): void {
     const begun = Effect.gen({ self: this }, function* () {
       const parts = yield* committedSteps(this.worker, run)
-      // The run keeps its recoveries, so that the next process looks again.
-      if (parts === undefined) return yield* this.waitFor(this.worker.journal.putOff([run.key], this.now()))
+      if (parts === undefined) return yield* this.putBack(run)
       if (parts.length > 0 && (yield* this.worker.commit({ run: run.key, seq: run.visit.seq, parts })) === "Lost")
         return
       this.begin({ ...run, parts: [...run.parts, ...parts] })
