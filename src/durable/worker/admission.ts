@@ -18,7 +18,7 @@ export type Admission =
   | { readonly _tag: "Delay"; readonly until: number }
   /** The present code cannot continue the run, or the run may kill its process. */
   | { readonly _tag: "Block"; readonly reason: string; readonly needsDecision?: true }
-  /** A migration or a recovery has to see all signals of the run. */
+  /** A migration has to see all signals of the run. */
   | { readonly _tag: "LoadSignals" }
   /** A migration has moved the run to another state while none of its work was in progress. `change` begins the visit to that state. */
   | { readonly _tag: "Move"; readonly change: Omit<Change, "run" | "seq"> }
@@ -53,8 +53,6 @@ export const decide = (
   if (Result.isFailure(result)) return { _tag: "Block", reason: result.failure }
   const read = result.success
   const { hasMoreSignals, run } = read
-  // A process that has died may have called the handler of any signal, also of one that is not loaded yet.
-  if (recoveries > 0 && hasMoreSignals && !isWhole) return { _tag: "LoadSignals" }
   if (run.version === loaded.version) return { _tag: "Execute", read }
   const cells = migratedCells(loaded.cells, run.cells, code.graph)
   const { edges, rollsBack } = code.machine.nodes.get(run.visit.place)!

@@ -174,7 +174,8 @@ export class Execution implements RunJournal {
     const clearing = this.promises.forgetEarlier()
     if (clearing !== undefined) this.host.fork(clearing)
     const beginning = Effect.suspend(() => {
-      const recovering = this.stream?.recover()
+      const [signals, stream] = [this.inbox.recover(), this.stream?.recover()]
+      const recovering = signals && stream ? Effect.andThen(signals, stream) : (signals ?? stream)
       return recovering === undefined ? this.begin() : this.beginAfter(recovering)
     })
     // The context of the Layer has the services that handlers need.
@@ -236,7 +237,8 @@ export class Execution implements RunJournal {
       this.stop.block(describeMovedTimer(run.state), {})
       return Effect.interrupt
     }
-    if (stopped === undefined && this.inbox.mayMiss(run.node)) return this.beginAfter(this.inbox.readSignals)
+    if (stopped === undefined && this.inbox.mayMiss(run.node))
+      return Effect.flatMap(this.inbox.readSignals, () => this.begin())
     // While a run waits, its state still hears the signals and times of its policies. It handles them at once.
     const hasNews = () =>
       run.signalsIfAny?.mailbox.has(run.node.policySignals) || notes!.hearsAt <= host.now() || notes!.hasNewTimer
