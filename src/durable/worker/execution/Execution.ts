@@ -174,7 +174,7 @@ export class Execution implements RunJournal {
     const clearing = this.promises.forgetEarlier()
     if (clearing !== undefined) this.host.fork(clearing)
     const beginning = Effect.suspend(() => {
-      const [signals, stream] = [this.inbox.recover(), this.stream?.recover()]
+      const [signals, stream] = [this.recoverSignals(), this.stream?.recover()]
       const recovering = signals && stream ? Effect.andThen(signals, stream) : (signals ?? stream)
       return recovering === undefined ? this.begin() : this.beginAfter(recovering)
     })
@@ -247,6 +247,20 @@ export class Execution implements RunJournal {
       return notes?.restartsTimeouts ? Effect.andThen(warnOfTimeouts(run), start(run, payload)) : start(run, payload)
     }
     return Effect.as(this.waits.parkAgain(), new Parked({ for: "time" }))
+  }
+
+  /**
+   * Loads all signals after the death of a process, which may have called the handler of any of them. Until then, a stop returns the run
+   * to the journal as it was, with its recoveries.
+   */
+  private recoverSignals(): Effect.Effect<void> | undefined {
+    const { host, inbox, key, loaded, stop } = this
+    if (loaded.recoveries === 0 || !inbox.hasMoreSignals || this.status === "undoing") return undefined
+    return Effect.onInterrupt(inbox.readSignals, () => {
+      if (stop.reason === "lost") return Effect.void
+      this.releasedUntil = host.now()
+      return host.waitFor(host.journal.putOff([key], this.releasedUntil))
+    })
   }
 
   private beginAfter(reading: Effect.Effect<void>): Effect.Effect<unknown, unknown, unknown> {

@@ -207,13 +207,6 @@ export class Inbox implements JournalInbox {
     })
   }
 
-  /** Loads all signals after the death of a process, which may have called the handler of any of them. A stop has to know which. */
-  recover(): Effect.Effect<void> | undefined {
-    return this.hasMoreSignals && this.owner.loaded.recoveries > 0
-      ? Effect.uninterruptible(this.readSignals)
-      : undefined
-  }
-
   /** Loads all signals of the run. */
   get readSignals(): Effect.Effect<void> {
     return Effect.suspend(() => {

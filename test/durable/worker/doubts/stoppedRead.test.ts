@@ -93,3 +93,15 @@ describe.each(["cancel", "terminate"] as const)("after `%s` and a retry", (name)
     })
   )
 })
+
+it.effect("a process stops without waiting for the read, and leaves the key to a signal that it has not read", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    office.hanging.add("Ann")
+    yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
+    yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.void)
+    const run = yield* office.process(tillOf(office), Effect.andThen(minute, Durable.get(Till, "t")))
+    assert.strictEqual(run.status, "done")
+    office.bank.check("Ann")
+  })
+)
