@@ -26,6 +26,8 @@ type Fixed = "start" | "list" | "get" | "history" | "visit" | "events" | "cancel
 expectType<IsEqual<keyof Client["Payout"], Fixed | Signals>>(true)
 expectType<IsEqual<keyof Client["Some"], "get" | "history" | "visit" | "signalWithdrawal">>(true)
 expectType<IsEqual<keyof Client["Hidden"], "start" | "history" | "visit" | "events" | Signals>>(true)
+const webhooks = HttpApi.make("Hooks").add(Http.group(Payout, { endpoints: ["startBySignal", "signals"] }))
+expectType<IsEqual<keyof HttpApiClient.ForApi<typeof webhooks>["Payout"], Signals>>(true)
 expectError(Http.group(Payout, { endpoints: ["signalRefusal"] }))
 expectError(Http.group(Payout, { endpoints: ["visit"] }))
 

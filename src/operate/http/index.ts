@@ -29,7 +29,8 @@ export type { HttpOptions } from "./middleware.ts"
  * `security` scheme, or an error with the status 401 or 403. Give `retry` only to operators: it continues a run in any state with any
  * payload.
  *
- * `terminate` ends a run or its rollback, and `undoAgain` retries its compensations. A group has these two only if `endpoints` names them.
+ * A group has three more only if `endpoints` names them. `terminate` ends a run or its rollback, and `undoAgain` retries its compensations.
+ * `startBySignal` lets each signal of the group start a run with any input, by the query parameter `start`.
  *
  * With `showData: false`, responses and events contain no input, payload, progress or store of a run. Default: `true`.
  *

@@ -10,9 +10,10 @@ import { hasLatest, NewRunId } from "./requestSchemas.ts"
 
 /** Returns why the endpoint of a signal starts no run; `undefined` if it does. */
 export const whyNotOffered = (graph: Graph, signal: GraphSignal, exposure: Exposure): string | undefined =>
-  exposedEndpoints(graph, exposure).has("start")
-    ? whyNoStart(signal, hasLatest(graph))
-    : "these endpoints start no runs: remove `start`"
+  whyNoStart(signal, hasLatest(graph)) ??
+  (exposedEndpoints(graph, exposure).has("startBySignal")
+    ? undefined
+    : 'these signals start no runs: remove `start`, or add "startBySignal" to `endpoints` on the server')
 
 /** Returns a function that reads the parameter from a URL. A value that is no object belongs to the client, as in the URL of a webhook. */
 export const startReader = (

@@ -5,7 +5,7 @@ import { talk } from "../../durable/client/talk.ts"
 
 it("starts a run for a signal only with a valid `start`, and where runs may be started", async () => {
   await using talks = await open(talk, { journal: MemoryJournal.layer })
-  const all = talks.handler({ api: "/talks", endpoints: ["start", "signals"] })
+  const all = talks.handler({ api: "/talks", endpoints: ["startBySignal", "signals"] })
   const post = async (start: string, { handler = all, id = "t", signal = "Say" } = {}) => {
     const url = `http://localhost/talks/${id}/signals/${signal}?${new URLSearchParams({ start })}`
     const headers = { "content-type": "application/json", "idempotency-key": "k" }
@@ -24,4 +24,23 @@ it("starts a run for a signal only with a valid `start`, and where runs may be s
   expect(await talks.wait("t")).toEqual({ _tag: "Heard", payload: 7 })
   expect(await post(valid)).toBe("202 ")
   expect(await talks.list()).toMatchObject([{ id: "t", input: "é" }])
+})
+
+it.each([
+  [["start", "get", "signals"], 400],
+  [["start", "signalSay"], 400],
+  [undefined, 400],
+  [["startBySignal", "signalKnock"], 404],
+  [["startBySignal", "signalSay"], 202]
+] as const)("`?start=` of a signal, with the endpoints %j, gets %i", async (endpoints, status) => {
+  await using talks = await open(talk, { journal: MemoryJournal.layer })
+  const handler = talks.handler({ api: "/talks", endpoints })
+  const url = `http://localhost/talks/t/signals/Say?${new URLSearchParams({ start: '{"input":""}' })}`
+  const headers = { "content-type": "application/json" }
+  const response = await handler(new Request(url, { method: "POST", headers, body: "7" }))
+  expect(response.status).toBe(status)
+  expect((await response.text()).includes("startBySignal")).toBe(status === 400)
+  expect(await talks.list()).toHaveLength(status === 202 ? 1 : 0)
+  const document = await (await handler(new Request("http://localhost/talks/openapi.json"))).text()
+  expect(document.includes("query parameter `start`")).toBe(status === 202)
 })
