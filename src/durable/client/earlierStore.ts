@@ -4,6 +4,7 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isAboutSignal } from "../../core/engine/storedNames.ts"
 import { changedIn } from "../encoding/changedBySignals.ts"
 import { type EarlierVisit, repeatingFirst, writeEarlier } from "../encoding/earlierVisits.ts"
+import { isLateWork } from "../encoding/lateWork.ts"
 import { type Entries, markOfLeft, metadataIn } from "../encoding/metadata.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
@@ -18,7 +19,10 @@ const withMetadata = (cells: Entries, metadata: Readonly<Record<string, number>>
 export const forAnotherRun = (cells: Entries): Entries =>
   withMetadata(
     Record.remove(cells, earlierCell),
-    Record.filter(metadataIn(cells), (_, name) => !isAboutSignal(name) && !isAboutStore(name) && !isAboutKeys(name))
+    Record.filter(
+      metadataIn(cells),
+      (_, name) => ![isAboutSignal, isAboutStore, isAboutKeys, isLateWork].some((is) => is(name))
+    )
   )
 
 /**
@@ -37,8 +41,8 @@ export const forSameRun = (
   // A later retry may go behind the visit that the run leaves.
   const cells = { ...past, ...Record.filter(run.cells, (_, name) => name === onceCell) }
   const metadata = {
-    ...Record.filter(metadataIn(cells), (_, name) => !isAboutKeys(name)),
-    ...Record.filter(present, (_, name) => isAboutSignal(name)),
+    ...Record.filter(metadataIn(cells), (_, name) => !isAboutKeys(name) && !isLateWork(name)),
+    ...Record.filter(present, (_, name) => isAboutSignal(name) || isLateWork(name)),
     ...markOfLeft(run)
   }
   if (visits !== undefined)

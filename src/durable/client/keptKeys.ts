@@ -18,6 +18,7 @@ import {
   writeEarlier
 } from "../encoding/earlierVisits.ts"
 import { readLeft } from "../encoding/leftVisit.ts"
+import { isLateWork } from "../encoding/lateWork.ts"
 import { type Entries, metadataIn } from "../encoding/metadata.ts"
 import { joinRecords, recordOf } from "../encoding/onceRecords.ts"
 import { overOf } from "../encoding/overPart.ts"
@@ -131,8 +132,10 @@ const standingPieces = (run: LoadedRun): ReadonlyArray<string> => {
 /** Returns the entry that names these pieces when an operator undoes them by hand. */
 export const resolvedEntries = (run: LoadedRun): Entries | undefined => {
   const marks = standingPieces(run).map((piece) => [useEntry(run.visit.seq, resolvedPrefix + piece), 1])
-  if (marks.length === 0) return undefined
-  return { [metadataCell]: JSON.stringify({ ...metadataIn(run.cells), ...Object.fromEntries(marks) }) }
+  const all = Object.entries(metadataIn(run.cells))
+  const kept = all.filter(([name]) => !isLateWork(name))
+  if (marks.length === 0 && kept.length === all.length) return undefined
+  return { [metadataCell]: JSON.stringify(Object.fromEntries([...kept, ...marks])) }
 }
 
 const resolvedPieces = ({ cells, visit }: LoadedRun): ReadonlyArray<string> | undefined => {

@@ -25,12 +25,14 @@ import { metadataFor } from "../worker/execution/repeatedVisits.ts"
 import { workerOf } from "../worker/Worker.ts"
 import type { Client } from "./Client.ts"
 import { Door } from "./Door.ts"
+import type { CompletedStep } from "./DurableRun.ts"
 import { forAnotherRun, forSameRun, keysOfSignals } from "./earlierStore.ts"
 import { reattach, refuseIfReplaced } from "./formerCallees.ts"
 import { liftedCancellations, resolvedEntries, visitsOfRetry } from "./keptKeys.ts"
 import {
   addedStepsOf,
   isOwing,
+  lateStepsOf,
   refuseIfOwed,
   refuseIfSpared,
   refuseIfUnfinished,
@@ -203,10 +205,18 @@ const goBack = (
     }))
   })
 
-/** Reads the steps that a rollback would undo. The journal may still have the steps before a place that has become final in a deploy. */
-export const stepsLeft = (client: Client, id: string): Effect.Effect<ReadonlyArray<Step>, Failure> =>
+/** Reads the steps that a rollback would undo, and those that only a person can, the last first. */
+export const toUndo = (client: Client, id: string): Effect.Effect<ReadonlyArray<CompletedStep>, Failure> =>
   Effect.gen(function* () {
     const run = yield* client.find(id, true)
+    const steps = (yield* stepsLeft(client, run)).map(({ kind, name, seq, state }) => ({ kind, name, seq, state }))
+    const late = Array.difference(lateStepsOf(run), steps)
+    return [...steps, ...late].sort((one, other) => other.seq - one.seq)
+  })
+
+/** Reads the steps that a rollback would undo. The journal may still have the steps before a place that has become final in a deploy. */
+const stepsLeft = (client: Client, run: LoadedRun): Effect.Effect<ReadonlyArray<Step>, Failure> =>
+  Effect.gen(function* () {
     const stored = yield* allToUndo(client, run.key)
     const added = beforeRollback.includes(run.status) ? yield* addedStepsOf(client, run) : []
     const all = [...stored, ...added].sort((one, other) => other.seq - one.seq || other.n - one.n)
@@ -307,7 +317,8 @@ export const resolve = (client: Client, id: string, why: string): Effect.Effect<
       standing: going(now, { status: "undone", wakeAt: undefined, reason })
     })
     // Releases up to e4a4cf55 have given this status to a run that was terminated in its rollback.
-    const from = run.status === "cancelled" && (yield* isOwing(client, run)) ? "cancelled" : "failed"
+    const owes = run.status === "cancelled" && (lateStepsOf(run).length > 0 || (yield* isOwing(client, run)))
+    const from = owes ? "cancelled" : "failed"
     const hasSteps = ({ key }: LoadedRun) => Effect.map(allToUndo(client, key), ({ length }) => length > 0)
     if (run.status === from)
       yield* reviseCallees(client, run, "resolve", hasSteps, (callee, now) =>

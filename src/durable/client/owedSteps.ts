@@ -5,6 +5,8 @@ import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import { readNotes } from "../../core/engine/waits/notes.ts"
 import { calledRunOf } from "../encoding/calleeSteps.ts"
 import type { Codecs } from "../encoding/codecs.ts"
+import { lateWorkIn } from "../encoding/lateWork.ts"
+import { metadataIn } from "../encoding/metadata.ts"
 import { overOf, undoingParts } from "../encoding/overPart.ts"
 import { lastVisitTo } from "../encoding/signalsBehind.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
@@ -15,6 +17,7 @@ import { addedSteps } from "../versions/addedSteps.ts"
 import { isCompensationFailed } from "../worker/execution/nextStatus.ts"
 import { readSince } from "../worker/undo/Finality.ts"
 import { workerOf } from "../worker/Worker.ts"
+import type { CompletedStep } from "./DurableRun.ts"
 
 type Reading = { readonly journal: Journal; readonly codecs: Codecs }
 
@@ -73,6 +76,12 @@ export const refuseIfSpared = (
 /** Reads the stored steps of a run whose undo may call a compensation. */
 export const stepsOf = (journal: Journal, { key }: LoadedRun): Effect.Effect<ReadonlyArray<Step>, JournalUnavailable> =>
   Effect.flatMap(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER), (steps) => withoutIdleCalls(journal, steps))
+
+/** Returns the steps that may have taken effect after `unfinished` had undone them, the last first. */
+export const lateStepsOf = ({ cells }: LoadedRun): ReadonlyArray<CompletedStep> =>
+  lateWorkIn(Object.entries(metadataIn(cells)))
+    .map(({ name, seq, state }): CompletedStep => ({ kind: "unfinished", name, seq, state }))
+    .reverse()
 
 /** Leaves out the calls of runs that are done, and have nothing to undo. */
 export const withoutIdleCalls = (

@@ -138,6 +138,9 @@ export const finalStep = (seq: number, workKey: string): string => useEntry(seq,
 /** Name of the mark that the step of a child in memory whose part had this name needs no undo any more. */
 export const finishedStep = (seq: number, part: string): string => useEntry(seq, `step over ${part}`)
 
+/** Beginning of the name of a `LateWork`, which follows in JSON. Its number is that of the visit. */
+export const lateWorkPrefix = "late/"
+
 // Parts, and lists of their pieces
 
 /** `life` of a part of the kind `run` that is the step of a child in memory. Earlier releases undo nothing for it. */

@@ -32,7 +32,7 @@ const abandon = (execution: Execution): Effect.Effect<void> => {
   const { id, state, workflow } = execution.run
   return Effect.andThen(
     Effect.logWarning(
-      `Run '${id}' of workflow '${workflow}' is left to the next process, although a Promise of state '${state}' has not settled. That process repeats the work with its key. If compensated work does not succeed there, and has no \`unfinished\`, the run fails and lists it in \`toUndo\``
+      `Run '${id}' of workflow '${workflow}' is left to the next process, although a Promise of state '${state}' has not settled. Compensated work stays in \`toUndo\` until a repetition succeeds`
     ),
     execution.abandon()
   )

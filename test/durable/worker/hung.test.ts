@@ -52,7 +52,7 @@ const pass = Effect.fnUntraced(function* (seconds: number) {
 })
 
 /** A program whose requests hang until `answer` is called. */
-const program = () => {
+const program = (hasUnfinished = false) => {
   const seen = { keys: [] as Array<string>, warnings: [] as Array<string>, refunds: 0 }
   let answer = () => {}
   const answered = new Promise<void>((resolve) => (answer = resolve))
@@ -67,19 +67,23 @@ const program = () => {
   }
   const refund = async () => void seen.refunds++
   const firm = { uninterruptible: true } as const
+  const [ofState, ofBranch] = hasUnfinished ? ([{ unfinished: refund }, { unfinished: true }] as const) : [{}, {}]
   const payment = Payment.implement({
-    Pay: Payment.task("Pay", async (_) => (_.payload ? _.to.Undone() : ask(_).then(() => _.to.Paid()))).compensate({
-      Paid: refund,
-      Undone: ask
-    })
+    Pay: Payment.task("Pay", async (_) => (_.payload ? _.to.Undone() : ask(_).then(() => _.to.Paid()))).compensate(
+      {
+        Paid: refund,
+        Undone: ask
+      },
+      ofState
+    )
   })
   const order = Order.implement({
     Choose: ({ payload, to }) => to[payload](),
-    Task: Order.task("Task", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }),
+    Task: Order.task("Task", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }, ofState),
     Firm: Order.task("Firm", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }, firm),
     Branch: Order.split("Branch", { card: ask })
       .journal({ card: Schema.Void })
-      .compensate({ card: refund })
+      .compensate({ card: refund }, ofBranch)
       .join(Join.all, ({ to }) => to.Done()),
     FirmBranch: Order.split("FirmBranch", { card: ask })
       .journal({ card: Schema.Void })
@@ -87,9 +91,12 @@ const program = () => {
       .join(Join.all, ({ to }) => to.Done()),
     Items: Order.forEach("Items", () => ["a", "b"], ask, { concurrency: 2 })
       .journal(Schema.Void)
-      .compensate(refund)
+      .compensate(refund, ofBranch)
       .join(Join.all, ({ to }) => to.Done()),
-    Handler: Order.wait("Handler", { Card: (_) => ask(_).then(() => _.to.Done()) }).compensate({ Done: refund }),
+    Handler: Order.wait("Handler", { Card: (_) => ask(_).then(() => _.to.Done()) }).compensate(
+      { Done: refund },
+      ofState
+    ),
     Child: Order.call("Child", Payment, () => false, { Paid: ({ to }) => to.Done(), Undone: ({ to }) => to.Done() }),
     ChildUndo: Order.call("ChildUndo", Payment, () => true, {
       Paid: ({ to }) => to.Done(),
@@ -97,22 +104,22 @@ const program = () => {
     }),
     Limited: Order.task("Limited", (_) => ask(_).then(() => _.to.Done()))
       .timeout("1 second")
-      .compensate({ Done: refund })
+      .compensate({ Done: refund }, ofState)
       .catch(({ to }) => to.Done()),
     Left: Order.task("Left", (_) => ask(_).then(() => _.to.Done()))
-      .compensate({ Done: refund })
+      .compensate({ Done: refund }, ofState)
       .on({ Card: ({ to }) => to.Done() }),
     Race: Order.split("Race", { cash: () => Effect.sleep(100), card: ask })
       .journal({ cash: Schema.Void, card: Schema.Void })
-      .compensate({ card: refund })
+      .compensate({ card: refund }, ofBranch)
       .join(Join.any, ({ to }) => to.Done())
       .catch(({ to }) => to.Done()),
     Busy: Order.task("Busy", (_) => askBusy(_).then(() => _.to.Done()))
-      .compensate({ Done: refund })
+      .compensate({ Done: refund }, ofState)
       .retry({ times: 1 }),
     Caught: Order.task("Caught", (_) => askBusy(_).then(() => _.to.Done()))
       .catch(async ({ to }) => to.Done())
-      .compensate({ Done: refund }),
+      .compensate({ Done: refund }, ofState),
     Undo: Order.task("Undo", ({ to }) => to.Undone()).compensate({ Undone: ask }),
     Finalizer: ({ to }) => Effect.as(Effect.ensuring(Effect.never, Effect.sleep("6 seconds")), to.Done())
   })
@@ -125,8 +132,8 @@ const program = () => {
   return { answer, order, seen, services: Layer.provideMerge(Workflow.layer(payment), logger) }
 }
 
-const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second") {
-  const { answer, order, seen, services } = program()
+const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second", hasUnfinished = false) {
+  const { answer, order, seen, services } = program(hasUnfinished)
   const journal = make(new Memory())
   // Another workflow keeps the process an owner, so no run is freed by the end of its turn.
   yield* journal.own(() => {})
@@ -300,3 +307,62 @@ it.effect("a run in memory warns, and undoes the late success", () =>
     expect(seen).toMatchObject({ refunds: 1, warnings: [waits] })
   })
 )
+
+describe("a stop during a Promise with `unfinished`", () => {
+  const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
+  const checks = ({ warnings }: { warnings: Array<string> }) =>
+    warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
+
+  it.effect.each(covered)("keeps a cancelled %s in `toUndo` until `resolve`, and names its key", (kind) =>
+    Effect.gen(function* () {
+      const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
+      const { cancel, close } = yield* boot
+      yield* Effect.all([cancel(true), close, pass(2), boot])
+      expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", seen.keys.length])
+      expect(checks(seen).sort()).toEqual(seen.keys)
+      const toUndo = asClient(Durable.toUndo(Order, "o-1"))
+      expect(yield* toUndo).toMatchObject(seen.keys.map(() => ({ kind: "unfinished", state: kind })))
+      yield* asClient(Durable.resolve(Order, "o-1", "refunded"))
+      expect(yield* toUndo).toEqual([])
+    })
+  )
+
+  it.effect.each(covered)("leaves nothing of a %s whose repetition succeeds", (kind) =>
+    Effect.gen(function* () {
+      const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
+      yield* Effect.andThen((yield* boot).close, pass(2))
+      yield* Effect.andThen((yield* boot).cancel(true), pass(1))
+      answer()
+      yield* pass(1)
+      expect([(yield* get).status, yield* asClient(Durable.toUndo(Order, "o-1")), checks(seen)]).toEqual([
+        "cancelled",
+        [],
+        []
+      ])
+    })
+  )
+
+  it.effect.each(["Race", "Busy"] as const)("lets a run continue after %s, and lists the first request", (kind) =>
+    Effect.gen(function* () {
+      const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
+      yield* Effect.andThen((yield* boot).close, pass(2))
+      answer()
+      yield* Effect.andThen(boot, pass(1))
+      expect([(yield* get).status, checks(seen)]).toEqual(["done", [seen.keys[0]]])
+      expect(yield* asClient(Durable.toUndo(Order, "o-1"))).toContainEqual(
+        expect.objectContaining({ kind: "unfinished" })
+      )
+    })
+  )
+
+  it.effect("does not keep `retry` from repeating the cancelled step under a new key", () =>
+    Effect.gen(function* () {
+      const { answer, asClient, boot, get, seen } = yield* started("Task", undefined, true)
+      const { cancel, close } = yield* boot
+      yield* Effect.all([cancel(true), close, pass(2), boot])
+      answer()
+      yield* Effect.andThen(asClient(Durable.retry(Order, "o-1")), pass(2))
+      expect([(yield* get).status, new Set(seen.keys).size]).toEqual(["done", 2])
+    })
+  )
+})

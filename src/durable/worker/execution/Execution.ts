@@ -37,6 +37,7 @@ import { RunStream } from "../stream/RunStream.ts"
 import { Finality, type Forgotten, forgetting } from "../undo/Finality.ts"
 import { stepsToUndo, terminateCallees } from "../undo/stepsToUndo.ts"
 import { notesForCaller, rollbackOf } from "../undo/terminated.ts"
+import { noteLate } from "../undo/UnsettledWork.ts"
 import { VisitParts } from "../undo/VisitParts.ts"
 import { VisitUndoLog } from "../undo/VisitUndoLog.ts"
 import { stepsWithRelatives } from "../undo/withRelatives.ts"
@@ -209,8 +210,9 @@ export class Execution implements RunJournal {
     return Effect.suspend(() => {
       if (this.over === undefined) return Effect.void
       this.stop.leave("suspended")
-      const uncovered = this.promises.compensated.filter(({ hasUnfinished }) => !hasUnfinished)
-      const noted = Effect.exit(this.parts.writeUnsettled(uncovered))
+      const calls = this.promises.compensated
+      for (const call of calls) if (call.hasUnfinished) noteLate(this.cells.metadata, this.run, call)
+      const noted = Effect.exit(this.parts.writeUnsettled(calls.filter(({ hasUnfinished }) => !hasUnfinished)))
       return Effect.map(Effect.exit(Effect.andThen(noted, () => this.end(Exit.interrupt()))), () => {
         this.leaveWorker()
         this.stop.leave("lost")
@@ -336,11 +338,12 @@ export class Execution implements RunJournal {
     return status === "failed" ? Effect.andThen(ended, reportFailed(this.run, exit.cause)) : ended
   }
 
-  /** Logs the signals that are left over. A completed run that its caller undoes has logged them at its first end. */
+  /** Logs late work, and the signals that are left over. A completed run that its caller undoes has logged them at its first end. */
   private reportEnd(): Effect.Effect<void> {
     const { host, loaded, run } = this
     const hadEnded = loaded.status === "undoing" && run.node.edges === undefined && loaded.reason !== undefined
-    return this.isOver && !hadEnded ? reportLeftOver(host, loaded, run) : Effect.void
+    if (!this.isOver || hadEnded) return Effect.void
+    return Effect.andThen(this.parts.unsettled.reportLate(run) ?? Effect.void, reportLeftOver(host, loaded, run))
   }
 
   /** Time at which the parked run is due again. If messages have arrived here meanwhile, it may be due at once. */

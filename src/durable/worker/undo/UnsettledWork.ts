@@ -1,8 +1,12 @@
 /**
  * Compensated functions that a stop or a termination has not waited for. Each has a part until work with its key succeeds. These parts lie in no
  * frame, so a retry keeps the key. The end of the visit, or a rollback, fails to undo those that are left.
+ *
+ * At a stop, a function with `unfinished` gets a `LateWork` in place of a part, so its run continues.
  */
-import type { CompensatedCall } from "../../../core/engine/model.ts"
+import { Effect } from "effect"
+import type { CompensatedCall, Run } from "../../../core/engine/model.ts"
+import { type LateWork, lateWorkIn, lateWorkName } from "../../encoding/lateWork.ts"
 import type { Unsettled } from "../../encoding/unsettledWork.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
 import type { FinishedWork } from "./FinishedWork.ts"
@@ -11,17 +15,35 @@ export class UnsettledWork {
   private readonly finished: FinishedWork
   private open: ReadonlyArray<Unsettled & { readonly storedAs: PartKey }> = []
   private readonly unwritten: Array<Part> = []
+  /** Late work of the present visit that no repetition has settled, and the metadata that have it. */
+  private late: { readonly open: Set<LateWork>; readonly metadata: Map<string, number> } | undefined
 
   constructor(finished: FinishedWork) {
     this.finished = finished
   }
 
   get isEmpty(): boolean {
-    return this.open.length === 0
+    return this.open.length === 0 && this.late === undefined
   }
 
   recover(work: Unsettled, { n, seq }: PartKey): void {
     this.open = [...this.open, { ...work, storedAs: { seq, n } }]
+  }
+
+  recoverLate(metadata: Map<string, number>, seq: number): void {
+    const open = new Set(lateWorkIn(metadata).filter((work) => work.seq === seq))
+    if (open.size > 0) this.late = { open, metadata }
+  }
+
+  /** Warns of the late work of a visit that has ended; `undefined` if there is none. */
+  reportLate({ id, workflow }: Run): Effect.Effect<void> | undefined {
+    const { late } = this
+    this.late = undefined
+    const warn = ({ state, workKey }: LateWork): Effect.Effect<void> =>
+      Effect.logWarning(
+        `Run '${id}' of workflow '${workflow}' keeps a step of state '${state}' in \`toUndo\`: its process stopped before its Promise settled, so it may take effect after \`unfinished\`. Check the work '${workKey}', and undo by hand what is left`
+      )
+    return late && Effect.forEach(late.open, warn, { discard: true })
   }
 
   /** Adds the part for a call, unless it has one, or `partOf` finds that it needs none. */
@@ -39,6 +61,11 @@ export class UnsettledWork {
     const work = workOf(call)
     for (const open of this.open) if (standsFor(work, open)) this.finished.remove(open)
     this.open = this.open.filter((open) => !standsFor(work, open))
+    for (const late of this.late?.open ?? []) {
+      if (!standsFor(work, late)) continue
+      this.late?.open.delete(late)
+      this.late?.metadata.delete(lateWorkName(late))
+    }
   }
 
   takeUnwritten(): ReadonlyArray<Part> {
@@ -51,6 +78,10 @@ export class UnsettledWork {
     return keys
   }
 }
+
+/** Notes a call of a run, or of its child in memory, as late work. */
+export const noteLate = (metadata: Map<string, number>, { seq, state }: Run, call: CompensatedCall): void =>
+  void metadata.set(lateWorkName({ ...workOf(call), seq, state, name: call.named?.name ?? "" }), seq)
 
 const workOf = ({ frame, isCatch, named, run: { keys, seq } }: CompensatedCall): Unsettled => ({
   workKey: keys.keyAt(seq, keys.generationOf(named, frame)),

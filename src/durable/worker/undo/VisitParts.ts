@@ -103,8 +103,11 @@ export class VisitParts implements PartJournal {
    * So the owner calls it after it has set them.
    */
   recover({ cells, parts, visit }: Pick<LoadedRun, "cells" | "parts" | "visit">): void {
-    if (cells[metadataCell] !== undefined)
-      this.count = Math.max(this.count, this.owner.cells.metadata.get(usedParts(visit.seq)) ?? 0)
+    if (cells[metadataCell] !== undefined) {
+      const { metadata } = this.owner.cells
+      this.count = Math.max(this.count, metadata.get(usedParts(visit.seq)) ?? 0)
+      this.unsettled.recoverLate(metadata, visit.seq)
+    }
     if (parts.length > 0) this.signals = signalsOfBranches({ cells, visit })
     for (const part of parts) this.recoverPart(part, visit)
   }
@@ -155,6 +158,8 @@ export class VisitParts implements PartJournal {
 
   /** Removes the parts of the ended visit, because the next one has started. */
   clear(): void {
+    const warning = this.unsettled.reportLate(this.owner.run)
+    if (warning !== undefined) this.host.fork(warning)
     this.count = 0
     this.isChosenAside = false
     this.isLeaving = false
