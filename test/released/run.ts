@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { execute } from "../support/children.ts"
 
 /** Examples that need the internet, that do not end by themselves, or whose output depends on the speed of the machine. */
-const others = ["link-checker", "observability", "onboarding", "ad-exchange", "support-agent"]
+const others = ["link-checker", "observability", "onboarding", "ad-exchange", "starter", "support-agent"]
 
 /** Gives a project the packages of this repository that it lacks: examples and pages use many of them. */
 export const linkPackages = (project: string): void => {
