@@ -4,6 +4,7 @@ import { type Choices, generate } from "./life/generate.ts"
 import type { Life } from "./life/Life.ts"
 import { featuresOf, shrink } from "./life/shrink.ts"
 import { play } from "./play.ts"
+import { row, someSeeds } from "./rows.ts"
 import type { Storages } from "./world/storages.ts"
 
 /** Failing lives with one signature: the law, and the features of the shrunk life. One cause may have several signatures. */
@@ -27,6 +28,8 @@ export class Search {
   readonly journals: Array<string> = []
   /** The reason of each life that has ended blocked. */
   readonly blocked: Array<string> = []
+  /** The lives whose only violations were announced by a warning, each with the first law. */
+  readonly warned: Array<{ readonly seed: number; readonly law: string }> = []
   payments = 0
   private readonly storages: Storages
   private readonly choices: Choices
@@ -39,10 +42,11 @@ export class Search {
   /** Plays the life of a seed. Returns a finding if its signature is new. */
   async try(seed: number): Promise<Finding | undefined> {
     const life = generate(seed, this.choices)
-    const { blocked, payments, violation } = await play(life, this.storages)
+    const { blocked, payments, violation, warnedOf } = await play(life, this.storages)
     this.journals.push(life.noJournal ? "none" : (life.database ?? "memory"))
     this.payments += payments
     if (blocked !== undefined) this.blocked.push(blocked)
+    if (violation === undefined && warnedOf[0]) this.warned.push({ seed, law: warnedOf[0].law })
     if (violation === undefined) return undefined
     const { law } = violation
     let lines = 0
@@ -61,7 +65,7 @@ export class Search {
   }
 
   get summary(): string {
-    const { blocked, findings, journals, payments } = this
+    const { blocked, findings, journals, payments, warned } = this
     const failing = findings.reduce((sum, { count }) => sum + count, 0)
     const reasons = blocked.map((reason) =>
       reason
@@ -69,15 +73,18 @@ export class Search {
         .replace(/\d+/g, "n")
         .slice(0, 140)
     )
-    const row = (count: number, text: string) => `${String(count).padStart(6)}  ${text}`
     return [
       `${journals.length} lives (${tally(journals)
         .map(([name, count]) => `${count} ${name}`)
         .join(", ")}), ${payments} payments`,
-      `${failing} with a fault, in ${findings.length} signatures`,
+      `${failing} with a silent fault, in ${findings.length} signatures`,
       ...findings
         .toSorted((one, other) => one.law.localeCompare(other.law))
         .map(({ count, features, law }) => row(count, `${law}: ${features.join(" ")}`)),
+      `${warned.length} wrong with a warning`,
+      ...Object.entries(Array.groupBy(warned, ({ law }) => law)).map(([law, lives]) =>
+        row(lives.length, `${law} ${someSeeds(lives.map(({ seed }) => seed))}`)
+      ),
       `${blocked.length} ended blocked (${((100 * blocked.length) / journals.length).toFixed(1)} %)`,
       ...tally(reasons)
         .slice(0, 5)

@@ -1,9 +1,17 @@
 /**
- * `npm run simulate`: plays lives from the seed `--seed` on, for `--minutes`. `--journal` is `none`, `memory`, `SQLite` or `PostgreSQL` for all
- * lives. `--without` leaves out features, with commas between them. `--life` prints the trace of one life, from its JSON or its seed.
+ * `npm run simulate`: plays lives from the seed `--seed` on, for `--minutes` or as many as `--lives`. `--journal` is `none`, `memory`, `SQLite`
+ * or `PostgreSQL` for all lives. `--without` leaves out features, with commas between them. `--life` prints the trace of one life, from its JSON
+ * or its seed. `--beside` plays each life on that commit, too, and fails if one is worse or newly blocked here.
  */
 import { parseArgs } from "node:util"
-import { generate, journals } from "./life/generate.ts"
+import { extract, hashOf } from "../support/commits.ts"
+import { Comparison } from "./beside/Comparison.ts"
+import { changeOf, isRegression } from "./beside/change.ts"
+import { missingFeatures } from "./beside/features.ts"
+import { OtherBuild } from "./beside/OtherBuild.ts"
+import { keepingResults } from "./beside/results.ts"
+import { type Choices, generate, journals } from "./life/generate.ts"
+import type { Life } from "./life/Life.ts"
 import { play } from "./play.ts"
 import { describeFinding, Search } from "./Search.ts"
 import { type Storages, withStorages } from "./world/storages.ts"
@@ -11,23 +19,36 @@ import { type Storages, withStorages } from "./world/storages.ts"
 const { values } = parseArgs({
   options: {
     seed: { type: "string", default: String(Math.floor(Math.random() * 2 ** 30)) },
-    minutes: { type: "string", default: "1" },
+    minutes: { type: "string" },
+    lives: { type: "string" },
     journal: { type: "string" },
     without: { type: "string" },
-    life: { type: "string" }
+    life: { type: "string" },
+    beside: { type: "string" }
   }
 })
 
-const [first, minutes] = [Number(values.seed), Number(values.minutes)]
+const first = Number(values.seed)
+const lives = Number(values.lives ?? Number.MAX_SAFE_INTEGER)
+const minutes = Number(values.minutes ?? (values.lives === undefined ? 1 : Number.POSITIVE_INFINITY))
 const journal = journals.find((name) => name === values.journal)
 if (journal !== values.journal)
   throw new Error(`There is no journal '${values.journal}': use one of ${journals.join(", ")}`)
 if (!Number.isInteger(first) || !(minutes > 0))
   throw new Error("`--seed` must be a whole number, and `--minutes` a number above 0")
+if (!Number.isInteger(lives) || lives < 1) throw new Error("`--lives` must be a whole number above 0")
 const choices = { journal, without: values.without?.split(",") ?? [] }
 
-const replay = async (text: string, storages: Storages): Promise<boolean> => {
-  const life = /^\d+$/.test(text) ? generate(Number(text), choices) : JSON.parse(text)
+function* seeds(): Generator<number> {
+  console.log(`From seed ${first}`)
+  const end = Date.now() + minutes * 60_000
+  for (let played = 0; played < lives && Date.now() < end; played++) yield first + played
+}
+
+const lifeOf = (text: string, choices: Choices): Life =>
+  /^\d+$/.test(text) ? generate(Number(text), choices) : JSON.parse(text)
+
+const replay = async (life: Life, storages: Storages): Promise<boolean> => {
   const { trace, violation } = await play(life, storages)
   console.log([JSON.stringify(life), ...trace].join("\n"))
   return violation === undefined
@@ -35,8 +56,7 @@ const replay = async (text: string, storages: Storages): Promise<boolean> => {
 
 const search = async (storages: Storages): Promise<boolean> => {
   const search = new Search(storages, choices)
-  console.log(`From seed ${first}`)
-  for (let [seed, end] = [first, Date.now() + minutes * 60_000]; Date.now() < end; seed++) {
+  for (const seed of seeds()) {
     const finding = await search.try(seed)
     if (finding !== undefined) console.log(describeFinding(finding))
   }
@@ -44,7 +64,41 @@ const search = async (storages: Storages): Promise<boolean> => {
   return search.findings.length === 0
 }
 
-const isLawful = await withStorages((storages) =>
-  values.life === undefined ? search(storages) : replay(values.life, storages)
-)
-process.exitCode = isLawful ? 0 : 1
+const replayOnBoth = async (life: Life, release: OtherBuild, storages: Storages): Promise<boolean> => {
+  const [there, here] = await Promise.all([release.play(life), play(life, storages)])
+  const change = changeOf(there, here)
+  console.log([JSON.stringify(life), `\nOn ${values.beside}:`, ...there.trace, "\nHere:", ...here.trace].join("\n"))
+  console.log(`\n${change.kind}${change.why ? `: ${change.why}` : ""}`)
+  return !isRegression(change)
+}
+
+const compare = async (comparison: Comparison): Promise<boolean> => {
+  const options = (["beside", "journal", "without"] as const)
+    .flatMap((name) => (values[name] ? `--${name} ${values[name]}` : []))
+    .join(" ")
+  for (const seed of seeds()) {
+    const change = await comparison.try(seed)
+    if (isRegression(change))
+      console.log(`seed ${seed} is ${change.kind}: ${change.why}\n  npm run simulate -- ${options} --life ${seed}`)
+  }
+  console.log(`\nBeside ${values.beside}: ${comparison.summary}`)
+  return comparison.passes
+}
+
+const beside = async (commit: string, storages: Storages): Promise<boolean> => {
+  await using release = new OtherBuild((folder) => extract(commit, ["src", "package.json"], folder))
+  const there = keepingResults(commit, release)
+  const missing = await missingFeatures(there)
+  if (missing.length > 0) console.log(`Without ${missing.join(", ")}, which ${values.beside} does not have`)
+  const shared = { journal, without: [...choices.without, ...missing] }
+  return await (values.life === undefined
+    ? compare(new Comparison(there, (life) => play(life, storages), shared))
+    : replayOnBoth(lifeOf(values.life, shared), release, storages))
+}
+
+const commit = values.beside === undefined ? undefined : hashOf(values.beside)
+const passes = await withStorages((storages) => {
+  if (commit !== undefined) return beside(commit, storages)
+  return values.life === undefined ? search(storages) : replay(lifeOf(values.life, choices), storages)
+})
+process.exitCode = passes ? 0 : 1

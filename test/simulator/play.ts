@@ -1,6 +1,6 @@
 /** Plays one life, and judges it each time that its runs have come to rest. */
 import { Cause, Effect, Exit } from "effect"
-import { Auditor } from "./Auditor.ts"
+import { Auditor, type Report } from "./Auditor.ts"
 import { Cluster } from "./Cluster.ts"
 import { allSteps, type Life, type Moment } from "./life/Life.ts"
 import { Operator } from "./Operator.ts"
@@ -27,9 +27,15 @@ import { type Process, type Violation, World } from "./world/World.ts"
 
 export interface Outcome {
   readonly violation: Violation | undefined
+  /** Violations that a warning has announced. */
+  readonly warnedOf: ReadonlyArray<Violation>
   /** Reason for which a run was blocked at the end. */
   readonly blocked: string | undefined
+  /** Reason of each blocked order, each time that the runs were at rest. */
+  readonly blocks: ReadonlyArray<string>
   readonly payments: number
+  /** Each payment with its account and its fate, and how each order has ended. It has no times and no keys. */
+  readonly ledger: ReadonlyArray<string>
   readonly trace: ReadonlyArray<string>
 }
 
@@ -44,6 +50,25 @@ const longestWork = 3_600_000
 
 /** Number of turns without time passing after which the fibers spin. */
 const mostTurns = 5000
+
+const outcomeOf = (world: World, { payments }: Bank, rests: ReadonlyArray<ReadonlyArray<Report>>): Outcome => {
+  const last = rests.at(-1) ?? []
+  const blocksOf = (reports: ReadonlyArray<Report>) => reports.flatMap((report) => whyBlocked(report) ?? [])
+  return {
+    violation: world.violation,
+    warnedOf: [...world.warnedOf],
+    blocked: blocksOf(last)[0],
+    blocks: rests.flatMap(blocksOf),
+    payments: payments.length,
+    ledger: [
+      ...payments.map(
+        ({ account, id, refundedBy }) => `${id} to ${account} is ${refundedBy === undefined ? "paid" : "refunded"}`
+      ),
+      ...last.map(({ run }) => `${run.id} is ${endedStatuses.has(run.status) ? run.status : "open"}`)
+    ],
+    trace: [...world.trace]
+  }
+}
 
 export const play = async (life: Life, storages: Storages): Promise<Outcome> => {
   const world = new World(life)
@@ -63,7 +88,8 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
   const money = new Money(business, () => cluster.release, orders)
   const operator = new Operator({ business, network, cluster, auditor, money, orders })
   const post = life.letters && new Post(world, network)
-  let blocked: string | undefined
+  /** The reports of each time that the runs were at rest. */
+  const rests: Array<ReadonlyArray<Report>> = []
 
   const counts = new Map<string, number>()
   world.time.hasPromises = allSteps(life.steps).some(({ async }) => async)
@@ -111,7 +137,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
     }
     judgeLimits(business, orders)
     if (life.stream) for (const { run } of all) judgeStream(world, run, yield* auditor.stream(run))
-    blocked = all.map(whyBlocked).find((reason) => reason !== undefined)
+    rests.push(all)
   })
 
   const story = Effect.gen(function* () {
@@ -134,7 +160,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
   const exit = await world.time.run(Effect.raceFirst(Effect.timeout(story, "1 day"), world.isOver.await), mostTurns)
   if (exit === undefined) world.violate("spins", "no time passes")
   else if (Exit.isFailure(exit)) world.violate("the simulator fails", Cause.pretty(exit.cause))
-  const outcome = { violation: world.violation, blocked, payments: bank.payments.length, trace: [...world.trace] }
+  const outcome = outcomeOf(world, bank, rests)
   world.isOver.openUnsafe()
   await world.time.run(cluster.end)
   business.books.close()

@@ -1,21 +1,25 @@
 /** For `node --import`: what imports "sluice" has the sources instead of the build, and `it.effect` has a patient clock. */
 import { readFileSync } from "node:fs"
 import { registerHooks } from "node:module"
+import { pathToFileURL } from "node:url"
 
 const root = new URL("../../", import.meta.url)
-const { exports } = JSON.parse(readFileSync(new URL("package.json", root), "utf8"))
+
+/** `SLUICE_SOURCES` is a folder with the `src` and the `package.json` of another commit. */
+const library = process.env.SLUICE_SOURCES ? pathToFileURL(`${process.env.SLUICE_SOURCES}/`) : root
+const { exports } = JSON.parse(readFileSync(new URL("package.json", library), "utf8"))
 
 /** The source of what the package exports under a name; `undefined` for anything else. */
 const sourceOf = (specifier) => {
   const built = /^sluice(\/|$)/.test(specifier) ? exports[specifier.replace("sluice", ".")]?.default : undefined
-  return built && new URL(built.replace("./dist/", "src/").replace(/\.js$/, ".ts"), root).href
+  return built && new URL(built.replace("./dist/", "src/").replace(/\.js$/, ".ts"), library).href
 }
 
 /**
  * Folders of many modules which name each other by their files, and are all there. Node would look for each of them, and for its package:
  * that took a third of the start of a process.
  */
-const known = ["src/", "node_modules/effect/dist/"].map((folder) => new URL(folder, root).href)
+const known = [new URL("src/", library).href, new URL("node_modules/effect/dist/", root).href]
 
 registerHooks({
   resolve: (specifier, context, next) => {

@@ -3,13 +3,14 @@
  * When it is killed is random, and so are the answers that its runs are given.
  */
 import { spawn } from "node:child_process"
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs"
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Effect } from "effect"
 import { rolldown } from "rolldown"
-import { executeSync, hasEnded, limited } from "../../support/children.ts"
+import { hasEnded, limited } from "../../support/children.ts"
+import { extract } from "../../support/commits.ts"
 import { check, type Findings } from "./check.ts"
 import { fileLedger } from "./ledger.ts"
 import { boundaries, filesOf, type Orders } from "./orders.ts"
@@ -40,10 +41,7 @@ export const bundle = async (commit?: string): Promise<{ readonly program: strin
   const root = join(import.meta.dirname, "../../..")
   const sources = commit === undefined ? root : join(folder, "sources")
   if (commit !== undefined) {
-    mkdirSync(sources)
-    const archive = join(folder, "sources.tar")
-    executeSync("git", ["archive", "--output", archive, commit, "src", "test", "tsconfig.json"], { cwd: root })
-    executeSync("tar", ["xf", archive, "-C", sources])
+    extract(commit, ["src", "test", "tsconfig.json"], sources)
     symlinkSync(join(root, "node_modules"), join(sources, "node_modules"))
   }
   const input = join(sources, "test/durable/torture/worker.ts")

@@ -74,19 +74,20 @@ export class Money {
       this.isHedged(payment)
     )
     for (const payment of own)
-      if (own.find(({ id }) => id === payment.id) !== payment && !this.isWarnedOf(payment) && !losers.includes(payment))
-        world.violate("paid twice", payment.id)
-    const isAccountedFor = (id: string) => bank.inForce(id).length > 0 || this.isRefundedAloud(id)
+      if (own.find(({ id }) => id === payment.id) !== payment && !losers.includes(payment))
+        world.violateUnlessWarned(this.isWarnedOf(payment), "paid twice", payment.id)
+    const expectPaid = (id: string, law: string) => {
+      if (bank.inForce(id).length === 0) world.violateUnlessWarned(this.isRefundedAloud(id), law, id)
+    }
     if (!order.isMoved)
-      for (const id of this.wishes.permanent)
-        if (orderOf(id) === order.id && !isAccountedFor(id)) world.violate("final payment refunded", id)
+      for (const id of this.wishes.permanent) if (orderOf(id) === order.id) expectPaid(id, "final payment refunded")
     if (!endedStatuses.has(status)) return
 
     const isDone = status === "done"
     const { gap, ids } = this.wishes.along(order.id)
     if (isDone && !order.isMoved) {
       if (gap !== undefined) world.violate("done, and a step was left out", gap)
-      for (const id of ids) if (!isAccountedFor(id)) world.violate("done, and not paid", id)
+      for (const id of ids) expectPaid(id, "done, and not paid")
     }
     for (const payment of own) {
       if (!this.isOwed(order, payment)) continue

@@ -21,10 +21,10 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   const { limit } = world.life
   const reason = whyBlocked(report)
   if (reason === "") world.violate("blocked without a reason", order.id)
-  if (endedStatuses.has(status) || reason !== undefined || timesTooSlow(world) > 0) return
+  if (endedStatuses.has(status) || reason !== undefined) return
   const ahead = all.filter(({ run }) => !endedStatuses.has(run.status) && run.status !== "queued").length
   const isInLine = status === "queued" && queuedFor !== undefined && typeof limit === "number" && ahead >= limit
   const wantsApproval = (status === "waiting" || status === "running") && waitsFor.some((name) => name.startsWith("Ok"))
   if (order.attempt.cancelledAt !== undefined || !(isInLine || wantsApproval))
-    world.violate("never ends", `${order.id} is ${status} in ${state}`)
+    world.violateUnlessWarned(timesTooSlow(world) > 0, "never ends", `${order.id} in ${state}`)
 }

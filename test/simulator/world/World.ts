@@ -41,6 +41,8 @@ export class World {
   readonly trace: Array<string> = []
   readonly warnings: Array<string> = []
   violation: Violation | undefined
+  /** Violations that a warning has announced. */
+  readonly warnedOf: Array<Violation> = []
   readonly isOver = Latch.makeUnsafe()
   /** Whether the faults of the bank and of the data are over. */
   isMended = false
@@ -79,6 +81,15 @@ export class World {
     this.log(`VIOLATION ${law}: ${detail}`)
     this.violation ??= { law, detail }
     this.isOver.openUnsafe()
+  }
+
+  /** Ends the life, unless a warning has announced the violation. Then the life is wrong, too, but continues. */
+  violateUnlessWarned(isWarned: boolean, law: string, detail: string): void {
+    if (!isWarned) this.violate(law, detail)
+    else if (!this.warnedOf.some((known) => known.law === law && known.detail === detail)) {
+      this.log(`WRONG WITH A WARNING ${law}: ${detail}`)
+      this.warnedOf.push({ law, detail })
+    }
   }
 
   /** Starts a fiber of a process, or one that outlives all processes. */

@@ -1,0 +1,87 @@
+/** `npm run simulate -- --beside` sees what has become worse, and nothing else. */
+import { cpSync, renameSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it } from "vitest"
+import { hashOf } from "../support/commits.ts"
+import { Comparison } from "./beside/Comparison.ts"
+import { type Change, changeOf, isRegression, type Result } from "./beside/change.ts"
+import { OtherBuild, root } from "./beside/OtherBuild.ts"
+import { play } from "./play.ts"
+import { withStorages } from "./world/storages.ts"
+
+/** Writes a library that blocks a run at its first recovery. That breaks no law. */
+const withNeedlessBlock = (folder: string): void => {
+  for (const path of ["src", "package.json"]) cpSync(join(root, path), join(folder, path), { recursive: true })
+  const index = join(folder, "src/durable/index.ts")
+  renameSync(index, join(index, "../original.ts"))
+  writeFileSync(
+    index,
+    `import * as Durable from "./original.ts"
+    export * from "./original.ts"
+    export const layer = (workflow, options) => Durable.layer(workflow, { ...options, maxRecoveries: 0 })`
+  )
+}
+
+it("a comparison fails for a build with a needless block, and names only the lives that meet it", () =>
+  withStorages(async (storages) => {
+    await using broken = new OtherBuild(withNeedlessBlock)
+    const comparison = new Comparison(
+      (life) => play(life, storages),
+      (life) => broken.play(life),
+      { journal: "memory", without: ["letters"] }
+    )
+    for (let seed = 1; seed <= 10; seed++) await comparison.try(seed)
+    expect(comparison.passes).toBe(false)
+    for (const change of comparison.changes.filter(isRegression))
+      expect(change).toMatchObject({ kind: "blocked", why: expect.stringContaining("Poison run") })
+  }))
+
+const twice = { law: "paid twice", detail: "a" }
+const right: Result = {
+  violation: undefined,
+  warnedOf: [],
+  blocked: undefined,
+  blocks: [],
+  payments: 2,
+  ledger: ["a", "b"]
+}
+const results = {
+  right,
+  "in another order": { ...right, ledger: ["b", "a"] },
+  "with one more payment": { ...right, ledger: ["a", "b", "b"] },
+  "with one payment less": { ...right, ledger: ["a"] },
+  blocked: { ...right, blocks: ["in doubt"] },
+  "blocked twice": { ...right, blocks: ["in doubt", "in doubt"] },
+  warned: { ...right, warnedOf: [twice] },
+  "warned of more": { ...right, warnedOf: [twice, { ...twice, detail: "b" }] },
+  wrong: { ...right, violation: twice }
+} satisfies Record<string, Result>
+
+it.each<[keyof typeof results, keyof typeof results, Change["kind"]]>([
+  ["right", "in another order", "right on both"],
+  ["right", "with one more payment", "worse"],
+  ["right", "with one payment less", "worse"],
+  ["right", "blocked", "blocked"],
+  ["right", "warned", "worse"],
+  ["right", "wrong", "worse"],
+  ["blocked", "with one more payment", "mended"],
+  ["blocked", "blocked", "blocked on both"],
+  ["blocked", "blocked twice", "blocked"],
+  ["blocked", "warned", "worse"],
+  ["blocked", "wrong", "worse"],
+  ["warned", "right", "mended"],
+  ["warned", "blocked", "wrong there, blocked here"],
+  ["warned", "warned", "wrong with a warning"],
+  ["warned", "warned of more", "worse"],
+  ["warned", "wrong", "worse"],
+  ["wrong", "right", "mended"],
+  ["wrong", "blocked", "wrong there, blocked here"],
+  ["wrong", "warned", "wrong with a warning"],
+  ["wrong", "wrong", "wrong on both"]
+])("a life that is %s there and %s here counts as '%s'", (there, here, kind) => {
+  expect(changeOf(results[there], results[here]).kind).toBe(kind)
+})
+
+it("an unknown commit is refused by its name", () => {
+  expect(() => hashOf("no-release")).toThrow("no commit 'no-release': ")
+})

@@ -1,0 +1,53 @@
+/** Says what has become of a life between a release ("there") and this build ("here"). */
+import type { Outcome } from "../play.ts"
+import type { Violation } from "../world/World.ts"
+
+export type Result = Omit<Outcome, "trace">
+
+export const kinds = [
+  "mended",
+  "worse",
+  "blocked",
+  "wrong with a warning",
+  "wrong on both",
+  "wrong there, blocked here",
+  "blocked on both",
+  "right on both"
+] as const
+
+export interface Change {
+  readonly kind: (typeof kinds)[number]
+  readonly why?: string
+}
+
+export const isRegression = ({ kind }: Change): boolean => kind === "worse" || kind === "blocked"
+
+const describe = ({ detail, law }: Violation): string => `${law}: ${detail}`
+
+/** Returns the lines that one list has more often than the other. */
+const surplus = (lines: ReadonlyArray<string>, others: ReadonlyArray<string>): ReadonlyArray<string> =>
+  others.reduce((left, line) => (left.includes(line) ? left.toSpliced(left.indexOf(line), 1) : left), lines)
+
+export const changeOf = (there: Result, here: Result): Change => {
+  if (here.violation) return { kind: there.violation ? "wrong on both" : "worse", why: describe(here.violation) }
+  const warned = here.warnedOf.map(describe)
+  const [added] = surplus(warned, there.warnedOf.map(describe))
+  if (added !== undefined && !there.violation) return { kind: "worse", why: `${added}, with a warning` }
+  if (warned[0] !== undefined) return { kind: "wrong with a warning", why: warned[0] }
+
+  const wasWrong = there.violation !== undefined || there.warnedOf.length > 0
+  const block = here.blocks.at(-1)
+  if (block !== undefined) {
+    if (wasWrong) return { kind: "wrong there, blocked here", why: block }
+    return { kind: here.blocks.length > there.blocks.length ? "blocked" : "blocked on both", why: block }
+  }
+  if (wasWrong || there.blocks.length > 0) return { kind: "mended" }
+
+  const differences = [
+    ...surplus(there.ledger, here.ledger).map((line) => `only there: ${line}`),
+    ...surplus(here.ledger, there.ledger).map((line) => `only here: ${line}`)
+  ]
+  return differences.length === 0
+    ? { kind: "right on both" }
+    : { kind: "worse", why: ["another ledger", ...differences].join("\n    ") }
+}

@@ -1,0 +1,27 @@
+/** Finds the features whose API a release does not have yet. Lives with them could not be compared. */
+import type { Life } from "../life/Life.ts"
+import type { Player } from "./Comparison.ts"
+
+/** No release before e4a4cf55 has streams. */
+const plain: Life = { steps: [{ id: "S0" }], stream: true }
+
+/** Features that are newer than e4a4cf55, as `--without` names them. Each has a life, and a line of its ledger if the feature works. */
+const newer: Record<string, readonly [Life, string]> = {
+  undoOnce: [
+    { steps: [{ id: "S0", kind: "once", undo: true, undoOnce: true }, { id: "S1" }], faults: [{ step: "S1" }] },
+    "o-1/S0:/x to books is refunded"
+  ]
+}
+
+const refuse = (cause: unknown): never => {
+  throw new Error("The simulator cannot play a life of one step on that commit: use e4a4cf55 or a later one", { cause })
+}
+
+export const missingFeatures = async (release: Player): Promise<ReadonlyArray<string>> => {
+  const { violation } = await release(plain).catch(refuse)
+  if (violation) refuse(violation)
+  const missing: Array<string> = []
+  for (const [name, [life, line]] of Object.entries(newer))
+    if (!(await release(life)).ledger.includes(line)) missing.push(name)
+  return missing
+}

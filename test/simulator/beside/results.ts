@@ -1,0 +1,26 @@
+/** Keeps the results of a commit on disk, for as long as the simulator, Node and the packages stay the same. */
+import { hash } from "node:crypto"
+import { existsSync, globSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { Struct } from "effect"
+import type { Player } from "./Comparison.ts"
+import { cache, type OtherBuild, root } from "./OtherBuild.ts"
+
+const sources = ["test/simulator/**/!(*.test).ts", "test/laws/Simulation.ts", "test/support/streams.ts", "package.json"]
+
+export const keepingResults = (commit: string, build: OtherBuild): Player => {
+  const texts = globSync(sources, { cwd: root })
+    .sort()
+    .map((file) => readFileSync(join(root, file), "utf8"))
+  const folder = join(cache, `${commit}-${hash("sha1", [process.version, ...texts].join())}`)
+  mkdirSync(folder, { recursive: true })
+  return async (life) => {
+    const file = join(folder, `${hash("sha1", JSON.stringify(life))}.json`)
+    if (!existsSync(file)) {
+      const draft = `${file}.${process.pid}`
+      writeFileSync(draft, JSON.stringify(Struct.omit(await build.play(life), ["trace"])))
+      renameSync(draft, file)
+    }
+    return JSON.parse(readFileSync(file, "utf8"))
+  }
+}
