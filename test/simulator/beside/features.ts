@@ -2,11 +2,13 @@
 import type { Life } from "../life/Life.ts"
 import type { Player } from "./Comparison.ts"
 
-/** No release before e4a4cf55 has streams. */
-const plain: Life = { steps: [{ id: "S0" }], stream: true }
+const plain: Life = { steps: [{ id: "S0" }] }
+const done = "o-1 is done"
 
 /** Features that are newer than e4a4cf55, as `--without` names them. Each has a life, and a line of its ledger if the feature works. */
 const newer: Record<string, readonly [Life, string]> = {
+  stream: [{ ...plain, stream: true }, done],
+  letters: [{ ...plain, letters: "alone" }, done],
   undoOnce: [
     { steps: [{ id: "S0", kind: "once", undo: true, undoOnce: true }, { id: "S1" }], faults: [{ step: "S1" }] },
     "o-1/S0:/x to books is refunded"
@@ -21,7 +23,9 @@ export const missingFeatures = async (release: Player): Promise<ReadonlyArray<st
   const { violation } = await release(plain).catch(refuse)
   if (violation) refuse(violation)
   const missing: Array<string> = []
-  for (const [name, [life, line]] of Object.entries(newer))
-    if (!(await release(life)).ledger.includes(line)) missing.push(name)
+  for (const [name, [life, line]] of Object.entries(newer)) {
+    const { ledger, violation } = await release(life)
+    if (violation || !ledger.includes(line)) missing.push(name)
+  }
   return missing
 }
