@@ -2,13 +2,13 @@
 export class Contents {
   private readonly restorers = new Map<object, () => void>()
 
-  /** Notes the objects of a value that are not noted yet. */
-  note(value: unknown): void {
+  /** Notes the objects of a value that are not noted yet. `isData` chooses instances of classes that count as plain objects. */
+  note(value: unknown, isData?: (instance: object) => boolean): void {
     const open = [value]
     for (const part of open) {
       if (typeof part !== "object" || part === null || this.restorers.has(part)) continue
+      if (!(plain.includes(Object.getPrototypeOf(part)) || part instanceof Date || isData?.(part))) continue
       const noted = contentsOf(part)
-      if (noted === undefined) continue
       this.restorers.set(part, noted.restore)
       for (const inner of noted.inner) if (typeof inner === "object") open.push(inner)
     }
@@ -24,13 +24,13 @@ export class Contents {
   }
 }
 
-const contentsOf = (value: object): { readonly inner: Iterable<unknown>; restore(): void } | undefined => {
+const plain = [Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]
+
+const contentsOf = (value: object): { readonly inner: Iterable<unknown>; restore(): void } => {
   if (value instanceof Date) {
     const time = value.getTime()
     return { inner: [], restore: () => value.setTime(time) }
   }
-  if (![Object.prototype, Array.prototype, Map.prototype, Set.prototype, null].includes(Object.getPrototypeOf(value)))
-    return undefined
   if (value instanceof Map || value instanceof Set) {
     const entries = [...value.entries()]
     const restore = () => {

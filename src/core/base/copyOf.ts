@@ -3,6 +3,14 @@ import { Function, Predicate } from "effect"
 /** Depth to which an item is kept for later. A row with a link to the next one must not bring all others with it. */
 export const itemDepth = 32
 
+/** Lets a copy have objects of an earlier one. */
+export interface Reuse {
+  /** Receives the new objects, by those of the value. */
+  readonly copies: Map<object, object>
+  /** Returns the object that takes the place of a part, if there is one. `isMember` says that a list, a Set or a Map has the part. */
+  readonly known: (part: object, isMember: boolean) => object | undefined
+}
+
 /**
  * Returns a deep copy of data: plain objects, lists, Dates, Maps, Sets and bytes. `other` decides what takes the place of any other object,
  * such as an instance of a class. By default, it stays as it is. So does what is within more than `mostDepth` objects.
@@ -10,19 +18,22 @@ export const itemDepth = 32
 export const copyOf = <A>(
   value: A,
   other: (value: object) => unknown = Function.identity,
-  mostDepth = Number.POSITIVE_INFINITY
+  mostDepth = Number.POSITIVE_INFINITY,
+  reuse?: Reuse
 ): A => {
   if (typeof value !== "object") return value
   // An object may occur several times, and may contain itself.
-  const copies = new Map<object, object>()
+  const copies = reuse?.copies ?? new Map<object, object>()
   let depth = 0
-  const copy = (part: unknown): unknown => {
+  const copy = (part: unknown, isMember = false): unknown => {
     if (typeof part !== "object" || part === null) return part
     const prototype: unknown = Object.getPrototypeOf(part)
-    if (prototype === Date.prototype && part instanceof Date) return new Date(part)
-    if (prototype === Uint8Array.prototype && part instanceof Uint8Array) return part.slice()
-    const known = copies.get(part)
+    const known = reuse?.known(part, isMember)
     if (known !== undefined) return known
+    const flat = copyIfFlat(part, prototype)
+    if (flat !== undefined) copies.set(part, flat)
+    const copied = copies.get(part)
+    if (copied !== undefined) return copied
     if (depth >= mostDepth) return part
     const made = emptyLike(part, prototype)
     if (made === undefined) return other(part)
@@ -37,12 +48,18 @@ export const copyOf = <A>(
 }
 
 /** Returns a deep copy of a value if all of it is data, and otherwise what `otherwise` makes. */
-export const copyOrElse = (value: unknown, otherwise: () => unknown): unknown => {
+export const copyOrElse = (value: unknown, otherwise: () => unknown, reuse?: Reuse): unknown => {
   let isData = true
-  const copy = copyOf(value, () => {
+  const other = () => {
     isData = false
-  })
+  }
+  const copy = copyOf(value, other, undefined, reuse)
   return isData ? copy : otherwise()
+}
+
+const copyIfFlat = (value: object, prototype: unknown): object | undefined => {
+  if (prototype === Date.prototype && value instanceof Date) return new Date(value)
+  return prototype === Uint8Array.prototype && value instanceof Uint8Array ? value.slice() : undefined
 }
 
 /** Returns the object that becomes the copy; `undefined` if the value is no data. Its parts are those of the value so far, or missing. */
@@ -57,10 +74,11 @@ const emptyLike = (value: object, prototype: unknown): object | undefined => {
 /** An object with a method, such as a client or a counter, is no data. */
 const hasMethod = (value: object): boolean => Object.values(value).some(Predicate.isFunction)
 
-const fill = (made: object, value: object, copyPart: (inner: unknown) => unknown): void => {
-  if (made instanceof Map && value instanceof Map) for (const [key, inner] of value) made.set(key, copyPart(inner))
-  else if (made instanceof Set && value instanceof Set) for (const inner of value) made.add(copyPart(inner))
-  else if (Array.isArray(made)) for (let at = 0; at < made.length; at++) made[at] = copyPart(made[at])
+const fill = (made: object, value: object, copyPart: (inner: unknown, isMember?: boolean) => unknown): void => {
+  if (made instanceof Map && value instanceof Map)
+    for (const [key, inner] of value) made.set(key, copyPart(inner, true))
+  else if (made instanceof Set && value instanceof Set) for (const inner of value) made.add(copyPart(inner, true))
+  else if (Array.isArray(made)) for (let at = 0; at < made.length; at++) made[at] = copyPart(made[at], true)
   else {
     // Any other copy is a plain object.
     const record = made as Record<string, unknown>

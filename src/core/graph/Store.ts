@@ -1,10 +1,19 @@
 /** Store of a run. */
 
-import { Effect, Exit, Option } from "effect"
+import { Effect, Exit, Function, Option } from "effect"
 import { StoreKeyMissing } from "../base/Errors.ts"
 import type { AnyStore, Cell, CellRecord, CellSchema } from "../types/Store.ts"
 import { operation } from "./Operation.ts"
-import { type Copies, initialOf, initialValues, putValue, type Values, valueIn } from "./storeChanges.ts"
+import {
+  type Copies,
+  initialOf,
+  initialValues,
+  type Modify,
+  putValue,
+  type ValueCopies,
+  type Values,
+  valueIn
+} from "./storeChanges.ts"
 
 // Declaration files of earlier releases name these types by this file.
 export type * from "../types/Store.ts"
@@ -38,9 +47,15 @@ export const mirrored = (store: AnyStore, other: AnyStore): AnyStore => ({
   clear: Effect.andThen(other.clear, store.clear)
 })
 
-const same = (_key: string, value: unknown): unknown => value
+const same: ValueCopies = {
+  readBack: Function.identity,
+  keep: Function.identity,
+  read: Function.identity,
+  modify: (kept, f) => f(kept),
+  repeat: (kept, f) => f(kept)[1]
+}
 
-const byReference: Copies = { kept: same, fresh: same }
+const byReference: Copies = { of: () => same }
 
 /** Makes a store with the keys of a definition, over some values. */
 export const makeStore = (
@@ -58,18 +73,22 @@ export const makeStore = (
   }
   const reset = (key: string): void => {
     const cell = cells[key]
-    replace(key, cell !== undefined && isCell(cell) ? Option.some(copies.kept(key, initialOf(cell))) : Option.none())
+    replace(
+      key,
+      cell !== undefined && isCell(cell) ? Option.some(copies.of(key).readBack(initialOf(cell))) : Option.none()
+    )
   }
-  const modify = (key: string, f: (value: unknown) => readonly [unknown, unknown]) =>
+  const modify = (key: string, f: Modify) =>
     operation(() => {
       if (!values.has(key)) return Exit.fail(new StoreKeyMissing({ key }))
       values.lend?.(key)
-      const [result, value] = f(copies.fresh(key, values.get(key)))
+      const own = copies.of(key)
+      const [result, kept] = own.modify(values.get(key), f)
       values.log?.updated(
         key,
-        Option.map((other) => copies.kept(key, f(copies.fresh(key, other))[1]))
+        Option.map((other) => own.repeat(other, f))
       )
-      values.set(key, copies.kept(key, value))
+      values.set(key, kept)
       return Exit.succeed(result)
     })
   return {
@@ -77,11 +96,11 @@ export const makeStore = (
       operation(() => {
         values.log?.read(key)
         return values.has(key)
-          ? Exit.succeed(copies.fresh(key, values.get(key)))
+          ? Exit.succeed(copies.of(key).read(values.get(key)))
           : Exit.fail(new StoreKeyMissing({ key }))
       }),
-    getOption: (key) => operation(() => Exit.succeed(Option.map(read(key), (value) => copies.fresh(key, value)))),
-    set: (key, value) => operation(() => done(replace(key, Option.some(copies.kept(key, value))))),
+    getOption: (key) => operation(() => Exit.succeed(Option.map(read(key), (value) => copies.of(key).read(value)))),
+    set: (key, value) => operation(() => done(replace(key, Option.some(copies.of(key).keep(value))))),
     update: (key, f) =>
       modify(key, (value) => {
         const next = f(value)
@@ -90,7 +109,7 @@ export const makeStore = (
     modify,
     append: (key, ...items) =>
       operation(() => {
-        const kept = copies.kept(key, items)
+        const kept = copies.of(key).readBack(items)
         // A schema may convert its list as a whole, and so may add or drop items.
         const own = Array.isArray(kept) && kept.length === items.length ? kept : items
         const longer = (list: unknown) => (Array.isArray(list) ? [...list, ...own] : own)

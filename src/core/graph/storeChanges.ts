@@ -21,10 +21,21 @@ export interface Recorder {
 
 /** Copies that the store of a durable run makes. So only its operations change it, as only these are written. */
 export interface Copies {
+  of(key: string): ValueCopies
+}
+
+export type Modify = (value: unknown) => readonly [result: unknown, value: unknown]
+
+export interface ValueCopies {
+  /** Returns a value as it would be read from the journal. */
+  readBack(value: unknown): unknown
   /** Returns what the store keeps of a value that it is given. */
-  kept(key: string, value: unknown): unknown
+  keep(value: unknown): unknown
   /** Returns the copy of a kept value for a function of the program. */
-  fresh(key: string, value: unknown): unknown
+  read(kept: unknown): unknown
+  modify(kept: unknown, f: Modify): readonly [result: unknown, kept: unknown]
+  /** Makes a change again, to another kept value. */
+  repeat(kept: unknown, f: Modify): unknown
 }
 
 /** Values of a store, by key. Empty keys are absent. */
@@ -40,14 +51,18 @@ export interface Values {
 }
 
 /** Returns a copy of the initial value of a key, so that no two runs share it. */
-export const initialOf = ({ initial }: { readonly initial: unknown }): unknown => copyOf(initial, copyOfInstance)
+export const initialOf = ({ initial }: { readonly initial: unknown }): unknown => copyWithInstances(initial)
+
+export const copyWithInstances = (value: unknown): unknown => copyOf(value, copyOfInstance)
+
+export const isCopiedInstance = (value: object): boolean => Option.isOption(value) || Schema.isSchema(value.constructor)
 
 /** An instance of a `Schema.Class` is made anew. Any other one cannot be copied. */
 const copyOfInstance = (value: object): unknown => {
-  if (Option.isOption(value)) return Option.map(value, (inner) => copyOf(inner, copyOfInstance))
+  if (Option.isOption(value)) return Option.map(value, copyWithInstances)
   const { constructor } = value
   if (!Schema.isSchema(constructor)) return value
-  const made = Result.try(() => Reflect.construct(constructor, [copyOf({ ...value }, copyOfInstance)]))
+  const made = Result.try(() => Reflect.construct(constructor, [copyWithInstances({ ...value })]))
   return Result.getOrElse(made, () => value)
 }
 

@@ -76,6 +76,7 @@ export class BranchWork {
   ended(branch: Branch, exit: Exit.Exit<unknown, unknown>, isLate: boolean): void {
     const begun = this.unfinished.get(branch)
     this.hasLate ||= isLate
+    this.visit.runtime.stored?.endBranch(branch.named)
     if (isLate || Exit.isFailure(exit)) this.visit.runtime.stream?.discardBranch(this.visit.frame, branch.named)
     if (begun === undefined) return
     // A cancelled callee has undone its steps, or shows itself what it owes. That is no reason to undo the other branches.

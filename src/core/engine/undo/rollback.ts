@@ -481,7 +481,7 @@ export class Rollback implements Steps {
           run: { id: origin.id, idempotencyKey: key, key, workKey },
           payload: branch === undefined ? produced : branch.payload,
           cause,
-          store: completed.frame?.call?.store ?? storeOf(origin, branch?.named),
+          store: completed.frame?.call?.store ?? storeOf(origin, branch?.named, branch && origin.stored?.ofHandler()),
           ...(branch && { value: branch.value, ...branch.label }),
           ...(undo.kind === "unfinished" && { workKey })
         })

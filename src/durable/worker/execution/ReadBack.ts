@@ -2,12 +2,13 @@
  * Values of a durable run. The run sees only what is read from their stored texts, so a restart makes no difference. Each attempt and each
  * handler has objects of its own, because the one before may have changed its objects.
  */
-import { Result } from "effect"
-import { copyOf, copyOrElse } from "../../../core/base/copyOf.ts"
+import { copyOrElse } from "../../../core/base/copyOf.ts"
+import type { Named } from "../../../core/engine/keys/idempotencyKeys.ts"
 import type { StoredValues } from "../../../core/engine/model.ts"
+import type { Copies } from "../../../core/graph/storeChanges.ts"
 import type { Codecs } from "../../encoding/codecs.ts"
-import { readBack } from "../../encoding/lists/itemCodec.ts"
 import type { Visit } from "../../journal/Journal.ts"
+import { LentRows } from "./LentRows.ts"
 
 type Place = Pick<Visit, "place" | "payload">
 
@@ -28,6 +29,8 @@ export class ReadBack implements StoredValues {
   /** Objects of the present attempt. Each is `undefined` until it is read. */
   private ownInput: { readonly input: unknown } | undefined
   private ownPayload: { readonly payload: unknown } | undefined
+  private rows: Map<string, LentRows> | undefined
+  private branches: WeakMap<Named, Map<string, LentRows>> | undefined
 
   constructor(codecs: Codecs, readInput: () => unknown, present: Place) {
     this.codecs = codecs
@@ -45,6 +48,8 @@ export class ReadBack implements StoredValues {
     this.present = next
     this.ownInput = undefined
     this.ownPayload = undefined
+    this.rows = undefined
+    this.branches = undefined
   }
 
   nextAttempt(): unknown {
@@ -62,16 +67,27 @@ export class ReadBack implements StoredValues {
     return new ReadBack(this.codecs, this.readInput, this.present)
   }
 
-  /** A value that cannot be stored stays as it is, and fails the run when it is written. */
-  kept(key: string, value: unknown): unknown {
-    const codec = this.codecs.cell(key)
-    return Result.getOrElse(
-      Result.try(() => readBack(codec, value)),
-      () => copyOf(value)
-    )
+  of(key: string): LentRows {
+    this.rows ??= new Map()
+    const rows = this.rows.get(key) ?? new LentRows(this.codecs.cell(key))
+    this.rows.set(key, rows)
+    return rows
   }
 
-  fresh(key: string, value: unknown): unknown {
-    return copyOrElse(value, () => this.kept(key, value))
+  ofBranch(branch: Named, item: unknown): Copies {
+    return {
+      of: (key) => {
+        this.branches ??= new WeakMap()
+        const all = this.branches.get(branch) ?? new Map<string, LentRows>()
+        const rows = all.get(key) ?? new LentRows(this.codecs.cell(key), { state: this.of(key), item })
+        this.branches.set(branch, all.set(key, rows))
+        return rows
+      }
+    }
+  }
+
+  endBranch(branch: Named): void {
+    for (const rows of this.branches?.get(branch)?.values() ?? []) rows.release()
+    this.branches?.delete(branch)
   }
 }

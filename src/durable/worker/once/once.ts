@@ -4,7 +4,6 @@
 
 import { Clock, Effect, Random } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
-import { copyOf } from "../../../core/base/copyOf.ts"
 import { isPromise } from "../../../core/engine/call/Awaiting.ts"
 import { innerStoreOf } from "../../../core/engine/call/callStore.ts"
 import { StayResult } from "../../../core/engine/contexts.ts"
@@ -44,7 +43,7 @@ import {
   slotOf,
   slotsOf
 } from "./onceRows.ts"
-import { isChanged, restore, restoredOnFailure } from "./onceStore.ts"
+import { isChanged, restore, restoredOnFailure, snapshotOf } from "./onceStore.ts"
 import { checkUse, countFunction } from "./onceTwice.ts"
 import { undoOnce } from "./onceUndo.ts"
 import { withVersion } from "./onceVersions.ts"
@@ -376,8 +375,7 @@ export const once = <Context extends object, Out = Unchecked>(
       }
       if (journal !== undefined && noted !== "unknown" && noted?.stored !== undefined)
         noted = yield* converting(journal, noted.stored, noted.before)
-      // In memory, the function may change the objects that it reads, and then set them.
-      const before = copyOf(new Map(yield* valuesOf(store)))
+      const before = yield* snapshotOf(store, running)
       if (ofWork !== undefined) ofWork.base = before
       const done: Effect.Effect<Done | undefined, unknown, unknown> = Effect.catch(
         withTransaction(sql, working(sql, before, noted)),

@@ -1,5 +1,6 @@
 /** Changes that a function of `once` makes to the store of its run. They take effect only with its transaction. */
 import { Effect, Exit } from "effect"
+import { copyOf, copyOrElse } from "../../../core/base/copyOf.ts"
 import { identityOf } from "../../../core/base/sameValue.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { valuesOf } from "../../../core/graph/Store.ts"
@@ -7,6 +8,14 @@ import type { AnyStore } from "../../../core/types/Store.ts"
 import type { Codecs } from "../../encoding/codecs.ts"
 
 type Values = ReadonlyMap<string, unknown>
+
+/** Returns copies of the values of a store, as a function may change the objects that it reads, and then set them. */
+export const snapshotOf = (store: AnyStore, { stored }: Run): Effect.Effect<Map<string, unknown>> =>
+  Effect.map(valuesOf(store), (values) =>
+    stored === undefined
+      ? copyOf(new Map(values))
+      : new Map(Array.from(values, ([key, value]) => [key, copyOrElse(value, () => stored.of(key).readBack(value))]))
+  )
 
 /** Whether a key of the store has another value than before. The store of a durable run gives copies, so these are compared as they are stored. */
 export const isChanged = (codecs: Codecs, name: string, before: Values, now: Values): boolean => {

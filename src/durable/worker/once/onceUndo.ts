@@ -4,7 +4,6 @@
  */
 import { Effect } from "effect"
 import { SqlClient } from "effect/sql"
-import { copyOf } from "../../../core/base/copyOf.ts"
 import { innerStoreOf } from "../../../core/engine/call/callStore.ts"
 import { invalidResult, isUsable } from "../../../core/engine/result.ts"
 import { runOf } from "../../../core/engine/run/Run.ts"
@@ -17,7 +16,7 @@ import type { Changes } from "../../encoding/onceResult.ts"
 import { keptNameOf } from "../../journal/names.ts"
 import { withTransaction } from "../../journal/transaction.ts"
 import { onceTable, readRows, replaceRow, rowNameOf } from "./onceRows.ts"
-import { isChanged, restore } from "./onceStore.ts"
+import { isChanged, restore, snapshotOf } from "./onceStore.ts"
 
 /** Executes a compensation in a transaction, unless its row shows that it has been committed. */
 export const undoOnce = (
@@ -32,7 +31,7 @@ export const undoOnce = (
     const key = run.idempotencyKey
     const name = yield* rowNameOf(sql, keptNameOf(key))
     const reading = readRows(sql, [name])
-    const before = copyOf(new Map(yield* valuesOf(store)))
+    const before = yield* snapshotOf(store, running)
     const writing = Effect.gen(function* () {
       const result = yield* undo
       if (!isUsable(result)) throw invalidResult(workflow, state, "the function of `Durable.once`", result)

@@ -1,0 +1,83 @@
+/** Walks the objects within a value, alone or beside those of its copy. */
+import { Predicate, Result } from "effect"
+import { itemDepth, type Reuse } from "../../../core/base/copyOf.ts"
+import { identityOf } from "../../../core/base/sameValue.ts"
+
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null
+
+export const isCollection = (value: object): value is Array<unknown> | Set<unknown> | Map<unknown, unknown> =>
+  Array.isArray(value) || value instanceof Set || value instanceof Map
+
+/** A Map has its keys and values in turn. */
+const partsOf = (value: object): ReadonlyArray<unknown> => {
+  if (Array.isArray(value)) return value
+  if (value instanceof Map) return [...value].flat()
+  if (value instanceof Set) return [...value]
+  return ArrayBuffer.isView(value) ? [] : Object.values(value)
+}
+
+/** Returns a value and the objects within it, down to a depth. */
+export const partsIn = (value: unknown, depth: number): ReadonlyArray<object> =>
+  isObject(value) ? [value, ...(depth === 0 ? [] : partsOf(value).flatMap((part) => partsIn(part, depth - 1)))] : []
+
+/** Notes in `copies` which object of a copy is in the place of each one of a value. `known` replaces objects of the copy. Returns the copy. */
+export const pair = (
+  value: unknown,
+  copy: unknown,
+  copies: Reuse["copies"],
+  known?: Reuse["known"],
+  isMember = false
+): unknown => {
+  if (!isObject(value) || !isObject(copy) || value === copy || copies.has(value)) return copy
+  const row = known?.(value, isMember)
+  if (row !== undefined) return row
+  copies.set(value, copy)
+  if (isCollection(value) && isCollection(copy)) {
+    const given = partsOf(value)
+    const members = partsOf(copy).map((part, at) => pair(given[at], part, copies, known, true))
+    if (known !== undefined && !Object.isFrozen(copy)) refill(copy, members)
+  } else if (!ArrayBuffer.isView(copy))
+    for (const key of Object.keys(copy)) {
+      const part = copy[key]
+      if (!isObject(part)) continue
+      const paired = pair(value[key], part, copies, known)
+      if (paired !== part) Reflect.set(copy, key, paired)
+    }
+  return copy
+}
+
+const refill = (made: Array<unknown> | Set<unknown> | Map<unknown, unknown>, parts: ReadonlyArray<unknown>): void => {
+  if (Array.isArray(made)) for (let at = 0; at < parts.length; at++) made[at] = parts[at]
+  else {
+    made.clear()
+    if (made instanceof Set) for (const part of parts) made.add(part)
+    else for (let at = 0; at < parts.length; at += 2) made.set(parts[at], parts[at + 1])
+  }
+}
+
+/** Whether a copy has the contents of a value in their order, and each of its objects passes a test. */
+export const isAlike = (
+  copy: unknown,
+  value: unknown,
+  passes: (copy: object, value: object) => boolean,
+  depth = 0
+): boolean => {
+  if (!isObject(copy) || !isObject(value) || copy === value) return Object.is(copy, value)
+  if (depth > itemDepth || !passes(copy, value)) return false
+  if (copy instanceof Date && value instanceof Date) return copy.getTime() === value.getTime()
+  // A DateTime of Effect, say, changes its properties when it is read.
+  if (ArrayBuffer.isView(value) || Predicate.isFunction(value.toJSON))
+    return Result.getOrElse(
+      Result.try(() => identityOf(copy) === identityOf(value)),
+      () => false
+    )
+  if (isCollection(value)) {
+    const [copied, given] = [partsOf(copy), partsOf(value)]
+    return copied.length === given.length && given.every((part, at) => isAlike(copied[at], part, passes, depth + 1))
+  }
+  const [copied, keys] = [Object.keys(copy), Object.keys(value)]
+  return (
+    copied.length === keys.length &&
+    keys.every((key, at) => key === copied[at] && isAlike(copy[key], value[key], passes, depth + 1))
+  )
+}
