@@ -143,8 +143,12 @@ export class EarlierVisits {
 
   /** Returns the work that a visit repeats. */
   workOf(seq: number): EarlierWork | undefined {
+    return this.repeatedBy(seq)?.work
+  }
+
+  repeatedBy(seq: number): EarlierVisit | undefined {
     const row = this.rows.findLast((row) => row.seq <= seq)
-    return row && seq < row.seq + row.count ? this.visits[row.index + seq - row.seq]?.work : undefined
+    return row && seq < row.seq + row.count ? this.visits[row.index + seq - row.seq] : undefined
   }
 
   /** Lets the next visit, `seq`, repeat the first earlier one that is the same, and that no other visit repeats. */

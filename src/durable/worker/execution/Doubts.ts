@@ -14,7 +14,7 @@ import { doubtedVisit, pieces } from "../../journal/names.ts"
 import type { VisitParts } from "../undo/VisitParts.ts"
 import type { WorkflowCode } from "../WorkflowCode.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
-import { presentVisitOf } from "./repeatedVisits.ts"
+import { isSameAs, presentVisitOf } from "./repeatedVisits.ts"
 import type { Stop } from "./Stop.ts"
 
 /** The execution whose work may be in doubt. */
@@ -67,7 +67,20 @@ export class Doubts {
       this.block(
         `the last function of state '${run.state}' is about to get a new idempotency key, because it has other results than in step ${repeated!.seq}, where it was not undone. ${check}: the next state skips the function, and this state with its present payload repeats all its work under new keys`
       )
+    this.warnOfOtherPayload(generation)
     this.warnOfUncovered(generation)
+  }
+
+  private warnOfOtherPayload(generation: WorkId): void {
+    const { earlier, run, visit } = this.owner
+    const repeated = earlier!.repeatedBy(run.seq)
+    // The first visit of a child repeats only that of a child with the same input.
+    if (repeated === undefined || generation.branch !== undefined || run.seq === 0 || this.warnedAt === run.seq) return
+    if (isSameAs(this.code, run.seq, visit.transition)(repeated) || !this.remains(repeated.work, generation)) return
+    this.warnedAt = run.seq
+    this.warn(
+      `Run '${run.id}' of workflow '${run.workflow}' repeats the unfinished work of state '${run.state}' under its earlier idempotency key, but with another payload. If that work had taken effect, its first result stays. To undo such work and get a new key, give the state \`unfinished\``
+    )
   }
 
   /** The compensation of a state answers for all its branches. Beside compensations of branches, its author may have meant only the join. */

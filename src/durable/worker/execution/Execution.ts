@@ -115,7 +115,7 @@ export class Execution implements RunJournal {
     this.loaded = loaded
     this.status = loaded.status
     this.reason = loaded.reason
-    this.visit = new CurrentVisit(visit.seq, visit.at, node, { run: loaded, isNew, now: host.now(), migrated })
+    this.visit = new CurrentVisit(visit.seq, visit, node, { run: loaded, isNew, now: host.now(), migrated })
     this.resumed = whyResumed(loaded, this.visit)
     this.cells = cells
     const mayAppend = machine.hasStore && stores(host.journal, "appends")
@@ -410,7 +410,7 @@ export class Execution implements RunJournal {
     // A cancellation between the write and this code would undo the previous visit. The journal would reject that.
     const { parts: completed, taken } = this.inbox.withTurns(parts.takeCompleted(), commands)
     return this.writeThen({ next, standing, taken, parts: completed, forgotten }, () => {
-      this.visit = new CurrentVisit(this.seq + 1, at, node)
+      this.visit = new CurrentVisit(this.seq + 1, next, node)
       this.values.enter(next)
       parts.clear()
       run.commit()

@@ -1,13 +1,16 @@
 /** Notes with each transition which earlier visit the next one repeats, and what a later retry or rollback has to know of the visit that ends. */
 import { Result } from "effect"
+import { reaches } from "../../../core/base/reaches.ts"
+import { first } from "../../../core/engine/keys/idempotencyKeys.ts"
 import { useName } from "../../../core/engine/keys/keyUses.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
 import { readUse } from "../../../core/engine/storedNames.ts"
+import { findUndo } from "../../../core/engine/undo/compensations.ts"
 import { type Entries, markOfLeft, metadataIn } from "../../encoding/metadata.ts"
 import { type EarlierVisit, type EarlierVisits, readEarlier } from "../../encoding/earlierVisits.ts"
 import { storedIdentityOf } from "../../encoding/storedIdentity.ts"
 import type { Change, LoadedRun } from "../../journal/Journal.ts"
-import { compensatedVisit, metadataCell, newWork, putBackSignal, unclaimedWait } from "../../journal/names.ts"
+import { compensatedVisit, metadataCell, newWork, pieces, putBackSignal, unclaimedWait } from "../../journal/names.ts"
 import { undecidedOf } from "../../journal/runStatus.ts"
 import { markOfCompensated } from "../../versions/addedCompensations.ts"
 import type { WorkflowCode } from "../WorkflowCode.ts"
@@ -29,7 +32,34 @@ export const noteRepeats = (
   if (mark !== undefined) run.metadata.set(compensatedVisit, mark)
   const { hasStayed, signal } = run.signalsIfAny?.waitNotes.firstCall ?? {}
   if (signal !== undefined && !hasStayed && !taken?.includes(signal)) run.metadata.set(putBackSignal(run.seq), signal)
-  if (earlier !== undefined) repeatSame(code, earlier, run.seq + 1, next)
+  if (earlier === undefined) return
+  repeatSame(code, earlier, run.seq + 1, next)
+  if (earlier.workOf(run.seq + 1) === undefined) repeatLastTask(code, earlier, run.seq + 1, next.place)
+}
+
+/**
+ * Lets the next visit, `seq`, repeat the task in which the run had ended, whatever its payload: a shipment that has failed is the same one
+ * with the receipt of a new charge. In a loop, it might be the shipment of another parcel.
+ */
+const repeatLastTask = (code: WorkflowCode, earlier: EarlierVisits, seq: number, state: string): void => {
+  const { nodes, specs } = code.machine
+  const spec = specs.get(state)
+  if (spec?.work._tag !== "task") return
+  const { rest } = earlier
+  const [last, second] = rest.filter((visit) => presentVisitOf(code, visit).place === state)
+  if (!last || second || last.isOther || presentVisitOf(code, last).identity === undefined) return
+  if (
+    !earlier.keeps(last.work, first) ||
+    (last.work.lives?.[pieces.state] && findUndo(state, spec, "unfinished", undefined))
+  )
+    return
+  const visited = rest.map((visit) => presentVisitOf(code, visit).place)
+  const targetsOf = (place: string) => [...(nodes.get(place)?.edges?.keys() ?? [])]
+  // The state is among the visited ones, so this also finds a loop. A state that is gone may have been a later one.
+  const leadsToVisited = targetsOf(state).some((target) =>
+    reaches(target, targetsOf, (place) => visited.includes(place))
+  )
+  if (!leadsToVisited && visited.every((place) => nodes.has(place))) earlier.repeat(seq, (visit) => visit === last)
 }
 
 type Texts = Pick<WorkflowCode, "codecs" | "migrations">
@@ -39,14 +69,19 @@ type Texts = Pick<WorkflowCode, "codecs" | "migrations">
  * has chosen repeats one of a run with another input.
  */
 const repeatSame = (code: Texts, earlier: EarlierVisits, seq: number, next: Next, isChosen = false): void => {
+  const isSame = isSameAs(code, seq, next)
+  earlier.repeat(seq, (visit) => (isChosen || !visit.isOther) && isSame(visit))
+}
+
+/** Returns a test of whether an earlier visit has the state and the payload of the visit `seq`. */
+export const isSameAs = (code: Texts, seq: number, next: Next): ((visit: EarlierVisit) => boolean) => {
   let present: PresentVisit | undefined
-  earlier.repeat(seq, (visit) => {
-    if (visit.isOther && !isChosen) return false
+  return (visit) => {
     // A retry may go back to a visit of an older version, which a client without the migrations cannot read.
     if (visit.version === next.version && visit.place === next.place && visit.payload === next.payload) return true
     present ??= presentVisitOf(code, { ...next, work: { seq } })
     return present.identity !== undefined && presentVisitOf(code, visit).identity === present.identity
-  })
+  }
 }
 
 /**

@@ -94,7 +94,7 @@ it.effect.each(Object.entries(compensated))("%s that was undone is repeated with
   })
 })
 
-it.effect.each([false, true])("a step that has failed is in doubt unless `unfinished` has undone it: %s", (undoes) => {
+it.effect.each([false, true])("a task that has failed is paid once, with `unfinished`: %s", (undoes) => {
   const office = new Office()
   const { refund } = office.bank
   office.failing.add("seller")
@@ -103,7 +103,7 @@ it.effect.each([false, true])("a step that has failed is in doubt unless `unfini
     yield* failed
     office.failing.clear()
     yield* Durable.retry(Order, "o")
-    assert.strictEqual((yield* settled).status, undoes ? "done" : "blocked")
+    assert.strictEqual((yield* settled).status, "done")
     office.bank.check("seller")
   })
   return office.process(layerOf(office, Pay), steps)

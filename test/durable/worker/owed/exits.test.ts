@@ -8,7 +8,7 @@ import { Down, layerOf, Order, openShop, type Shop, start } from "./shop.ts"
 
 class Sale extends Workflow.define("Sale")
   .state("Reserve", Schema.Void, ["Pay"])
-  .state("Pay", Schema.Int, ["Sold", "Settled", "Declined"])
+  .state("Pay", Schema.Int, ["Sold", "Settled", "Declined", "Pay"])
   .exit("Sold", Schema.String)
   .exit("Settled", Schema.String, { final: true })
   .exit("Declined", Schema.String, { rollback: true })
@@ -16,7 +16,7 @@ class Sale extends Workflow.define("Sale")
   .failure(Down)
   .start("Reserve") {}
 
-/** The payment takes effect, and fails. After a retry it has another payload, so the run is blocked, with a new reservation. */
+/** The payment takes effect, and fails. After a retry it has another payload and lies in a loop, so the run is blocked, with a new reservation. */
 const sale = (shop: Shop) => {
   let holds = 0
   return Durable.layer(
@@ -27,7 +27,7 @@ const sale = (shop: Shop) => {
       Pay: (c) =>
         Effect.as(
           Effect.andThen(shop.bank.pay("card", c), Effect.fail(new Down())),
-          [c.to.Sold(""), c.to.Settled(""), c.to.Declined("")][0]!
+          [c.to.Sold(""), c.to.Settled(""), c.to.Declined(""), c.to.Pay(0)][0]!
         )
     })
   )
