@@ -24,6 +24,7 @@ export const copyOf = <A>(
   if (typeof value !== "object") return value
   // An object may occur several times, and may contain itself.
   const copies = reuse?.copies ?? new Map<object, object>()
+  let maps: Array<Map<unknown, unknown>> | undefined
   let depth = 0
   const copy = (part: unknown, isMember = false): unknown => {
     if (typeof part !== "object" || part === null) return part
@@ -38,13 +39,36 @@ export const copyOf = <A>(
     const made = emptyLike(part, prototype)
     if (made === undefined) return other(part)
     copies.set(part, made)
+    if (prototype === Map.prototype && made instanceof Map) {
+      maps ??= []
+      maps.push(made)
+    }
     depth++
     fill(made, part, copy)
     depth--
     return made
   }
   // The copy has the form of the value.
-  return copy(value) as A
+  const whole = copy(value) as A
+  if (maps !== undefined) for (const map of maps) followKeys(map, copies)
+  return whole
+}
+
+/**
+ * Replaces each key that is also a part of the value by its copy, as in `{ lines: [lamp], discounts: new Map([[lamp, 5]]) }`. The
+ * original still finds the entry, because it may be a constant of the program.
+ */
+const followKeys = (map: Map<unknown, unknown>, copies: ReadonlyMap<unknown, object>): void => {
+  if (![...map.keys()].some((key) => copies.has(key))) return
+  const entries = [...map]
+  const keys = new Map(entries.map(([key]) => [key, copies.get(key)]))
+  map.clear()
+  for (const name of ["get", "has", "set", "delete"] as const) {
+    const value = (key: unknown, inner: unknown) =>
+      Reflect.apply(Map.prototype[name], map, [keys.get(key) ?? key, inner])
+    Object.defineProperty(map, name, { value, configurable: true, writable: true })
+  }
+  for (const [key, inner] of entries) map.set(key, inner)
 }
 
 /** Returns a deep copy of a value if all of it is data, and otherwise what `otherwise` makes. */

@@ -244,6 +244,16 @@ describe("a copy", () => {
     expect(one).toBe(other)
   })
 
+  it.each([{ sku: "lamp" }, new Date(1), [1]])("of a Map finds a key by its copy and by the original: %o", (line) => {
+    const other = { sku: "desk" }
+    const discounts = new Map<object, number>().set(line, 5).set(other, 7)
+    const copy = copyOf({ discounts, lines: [line] })
+    expect(copy.lines[0]).not.toBe(line)
+    expect([copy.lines[0]!, line, other].map((key) => copy.discounts.get(key))).toEqual([5, 5, 7])
+    expect([...copy.discounts.keys()].indexOf(copy.lines[0]!)).toBe(0)
+    expect(copy.discounts).toStrictEqual(discounts)
+  })
+
   it("keeps what is no data", () => {
     const parts = [Option.some(1), new URL("https://example.com"), { query: () => 1 }]
     for (const [n, part] of copyOf(parts).entries()) expect(part).toBe(parts[n])
