@@ -1,5 +1,5 @@
 /** Finds what a value would lose on its way through JSON, for schemas of every library. */
-import { Function, Predicate, Result } from "effect"
+import { Function, Predicate, Record, Result } from "effect"
 
 /** Reason why a part of a value cannot be stored. */
 export interface Loss {
@@ -113,11 +113,21 @@ const cycleIn = (value: unknown, within: Set<unknown>, seen: Set<unknown>): Loss
   return undefined
 }
 
-/** Returns what a value of the type `unknown` would lose as JSON. */
-export const lossAsJson = (value: unknown): Loss | undefined =>
+/** Returns what a value of the type `unknown` would lose as JSON. With `takesDates`, a Date in plain data equals its text. */
+export const lossAsJson = (value: unknown, takesDates = false): Loss | undefined =>
   isJson(value, deepest)
     ? undefined
-    : Result.match(throughJson(value), { onFailure: (loss) => loss, onSuccess: (json) => lossOf(value, json, true) })
+    : Result.match(throughJson(value), {
+        onFailure: (loss) => loss,
+        onSuccess: (json) => lossOf(takesDates ? datesAsTexts(value) : value, json, true)
+      })
+
+const datesAsTexts = (value: unknown): unknown => {
+  if (value instanceof Date) return value.toJSON() ?? value
+  if (!Predicate.isObjectKeyword(value) || hasJson(value)) return value
+  if (Array.isArray(value)) return value.map(datesAsTexts)
+  return isOrdinary(value) && dataOf(value) === value ? Record.map(value, datesAsTexts) : value
+}
 
 /** Depth at which the quick test gives up, as the value may contain itself. */
 const deepest = 64

@@ -23,13 +23,17 @@ type Codec = Schema.Codec<unknown, unknown>
 /** Returns a schema that writes what a codec for JSON writes, and refuses a value that would be read as another one. It does not read. */
 export const withLossChecks = (json: Codec): Codec => Schema.make<Codec>(checked.value(json.ast))
 
-/** What the encoded side of a part becomes: JSON, a property of JSON that may be missing, or the input of a further conversion. */
-type Role = "value" | "optional" | "converted"
+/**
+ * What the encoded side of a part becomes: JSON, JSON that a conversion reads, a property of JSON that may be missing, or the input of a
+ * further conversion.
+ */
+type Role = "value" | "exact" | "optional" | "converted"
 
 const checker = (role: Role) => Function.memoize((ast: AST): AST => withChecks(ast, role))
 
 const checked: Readonly<Record<Role, (ast: AST) => AST>> = {
   value: checker("value"),
+  exact: checker("exact"),
   optional: checker("optional"),
   converted: checker("converted")
 }
@@ -42,7 +46,7 @@ const withChecks = (ast: AST, role: Role): AST => {
   if (isUnknownAsJson(ast)) return withBody(withChanges(ast, { encoding: undefined }), role)
   const [first, ...rest] = encoding.map(({ to, transformation }, index) => {
     if (index < encoding.length - 1) return new SchemaAST.Link(checked.converted(to), transformation)
-    const part = checked[role](to)
+    const part = checked[role === "value" ? "exact" : role](to)
     return new SchemaAST.Link(isNullish(to) ? after(part, nullIfSame(ast, encoding)) : part, transformation)
   })
   const body = withBody(withChanges(ast, { encoding: undefined }), "converted")
@@ -73,10 +77,13 @@ const nullIfSame = (ast: AST, encoding: SchemaAST.Encoding): Check => {
 /** Adds checks to a part without an encoding of its own. */
 const withBody = (ast: AST, role: Role): AST => {
   const inner = checked[role === "converted" ? role : "value"]
-  if (isUntyped(ast))
-    return role === "converted"
-      ? ast
-      : after(ast, (value) => (value === undefined && role === "optional" ? omitted : unless(lossAsJson(value), value)))
+  if (isUntyped(ast)) {
+    if (role === "converted") return ast
+    const takesDates = SchemaAST.isAny(ast) && ast.checks === undefined && role !== "exact"
+    return after(ast, (value) =>
+      value === undefined && role === "optional" ? omitted : unless(lossAsJson(value, takesDates), value)
+    )
+  }
   switch (ast._tag) {
     case "Suspend":
       return withChanges(ast, { thunk: () => checked[role](ast.thunk()) })
@@ -102,6 +109,8 @@ const withBody = (ast: AST, role: Role): AST => {
       const lossIn = unionLoss(ast.types, role !== "converted")
       const mayOmit = role === "optional" && has(ast, SchemaAST.isUndefined)
       const isOnlyNull = overlapsOnlyInNull(ast.types)
+      // A schema with both `null` and `undefined` reads either as the first of them.
+      if (isOnlyNull && role === "value" && isNullish(ast)) return union
       return after(union, (value) => {
         const loss = isOnlyNull && Predicate.isNotNullish(value) ? undefined : lossIn(value)
         // `optional(NullOr(...))` would read `undefined` as `null`.

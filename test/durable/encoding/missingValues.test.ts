@@ -45,3 +45,26 @@ it("a conversion that tells `null` from `undefined` is refused", () => {
   const schema = Schema.OptionFromUndefinedOr(Schema.NullOr(Schema.String))
   expect(() => readBack(schema, Option.none())).toThrow("an earlier member")
 })
+
+const Coupon = Schema.NullishOr(Schema.String)
+
+it.each<readonly [Schema.Top, unknown, unknown]>([
+  [Coupon, undefined, null],
+  [Schema.Struct({ coupon: Coupon }), { coupon: undefined }, { coupon: null }],
+  [Schema.Array(Schema.UndefinedOr(Schema.NullOr(Schema.Date))), [undefined], [null]],
+  [Schema.NullOr(Schema.UndefinedOr(Schema.String)), null, undefined]
+])("a schema of Effect with `null` and `undefined` reads both as the first: %#", (schema, value, read) => {
+  expect(readBack(schema, value)).toStrictEqual(read)
+})
+
+it("`Schema.Any` stores a Date as its text, unless it is invalid or has to be read as a Date", () => {
+  const at = new Date(0)
+  expect(readBack(Schema.Any, { log: [{ at, by: undefined }] })).toEqual({ log: [{ at: at.toJSON() }] })
+  expect(() => textCodec(Schema.Any).encode(new Date(Number.NaN))).toThrow("another one")
+  const isDate = (value: unknown) => value instanceof Date
+  for (const schema of [
+    Schema.Any.check(Schema.makeFilter(isDate)),
+    Schema.Any.pipe(Schema.decodeTo(Schema.declare(isDate)))
+  ])
+    expect(() => textCodec(schema).encode(at)).toThrow("another one")
+})

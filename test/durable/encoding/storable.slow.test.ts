@@ -233,13 +233,19 @@ const refused: ReadonlyArray<readonly [name: string, kind: keyof Kinds, value: u
   ["undefined beside null", "nullish", [undefined], ""]
 ]
 
+/** Cases that a library stores in the form of JSON, with the value that it reads. */
+const asJson: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
+  Effect: { "undefined beside null": [null] },
+  "Effect with Any": { "undefined beside null": [null], "a Date": { at: at.toJSON() } }
+}
+
 const together = { concurrency: 8 }
 
 describe.each([
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
 ] as const)("in %s", (_, kind) => {
-  it.live.each(libraries)("a run has a value of %s whole, or fails with its path", ([, schemaOf]) =>
+  it.live.each(libraries)("a run has a value of %s whole, or fails with its path", ([library, schemaOf]) =>
     Effect.gen(function* () {
       const cases = [...accepted, ...refused]
       const exits = Object.fromEntries(cases.map(([, kind]) => [kind, { payload: schemaOf(kind) }]))
@@ -261,7 +267,12 @@ describe.each([
       const ended = yield* Effect.provide(ends, layer, { local: true })
       for (const [index, [name, _tag, , value]] of accepted.entries())
         expect.soft(ended[index], name).toEqual({ _tag, payload: { value } })
-      for (const [index, [name, , , path]] of refused.entries()) {
+      for (const [index, [name, _tag, , path]] of refused.entries()) {
+        const value = asJson[library]?.[name]
+        if (value !== undefined) {
+          expect.soft(ended[accepted.length + index], name).toEqual({ _tag, payload: { value } })
+          continue
+        }
         const text = String(ended[accepted.length + index])
         expect.soft(text, name).toContain("PayloadNotStorable")
         expect.soft(text, name).toContain(`["value"]${path}`)
@@ -383,7 +394,7 @@ describe("a stored value", () => {
     ["a key that fails a check", Schema.Record(Schema.NonEmptyString, Schema.Int), { "": 1 }, '[""]'],
     ["a Map in Json", Schema.Struct({ a: Schema.Json }), { a: new Map() }, '["a"]'],
     ["a Date in a struct without fields", Schema.Struct({}), { at }, '["at"]'],
-    ["a Date in Any of a class", Schema.Option(Note), Option.some(new Note({ about: at })), '["about"]'],
+    ["NaN in Any of a class", Schema.Option(Note), Option.some(new Note({ about: Number.NaN })), '["about"]'],
     ["undefined in a required Any", Schema.Struct({ a: Schema.Any }), { a: undefined }, '["a"]']
   ])("is refused: %s", (_, schema, value, problem) => {
     expect(() => codecOf(schema).encode(value)).toThrow(problem)
