@@ -17,7 +17,7 @@ import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.t
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell, onceEvents } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
-import { readsWhole, readToConvert, refit, writeConverted } from "./refit.ts"
+import { readsWhole, readToConvert, refit, UnknownCodec, writeConverted } from "./refit.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */
 export interface MigratedUndo {
@@ -416,7 +416,14 @@ class VersionStep {
 
   private cell(name: string, text: string): string {
     const convert = converting("value", caseOf(this.migration.cases.cells, name))
-    return refit(this.old.cell(name), this.next.cell(name), text, convert)
+    try {
+      return refit(this.old.cell(name), this.next.cell(name), text, convert)
+    } catch (error) {
+      const isInitial = convert === undefined && text === this.old.initialTexts?.[name]
+      const initial = isInitial && !(error instanceof UnknownCodec) ? this.next.initialTexts?.[name] : undefined
+      if (initial === undefined) throw error
+      return initial
+    }
   }
 }
 

@@ -1,0 +1,44 @@
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Logger } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { z } from "zod"
+import { Memory, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { passing } from "../../support/processes.ts"
+
+const Old = Workflow.define("Job")
+  .store({ batch: z.int() }, { batch: 0 })
+  .state("Begin", z.int().nullable(), ["Report"])
+  .state("Report", z.void(), ["Done"])
+  .exit("Done")
+  .start("Begin")
+
+const old = Old.implement({
+  *Begin({ payload, store, to }) {
+    if (payload !== null) yield* store.set("batch", payload)
+    return to.Report.after("5 seconds")
+  },
+  Report: ({ to }) => to.Done()
+})
+
+it.effect.each([
+  ["replaces an initial value that the new schema refuses", 10, null, { status: "done", store: { batch: 50 } }],
+  ["keeps an initial value that still fits", 0, null, { status: "done", store: { batch: 0 } }],
+  ["blocks a run that has set a refused value", 10, 5, { status: "blocked" }]
+] as const)("a migration without a function %s", ([, least, input, expected]) =>
+  Effect.gen(function* () {
+    const Next = Workflow.define("Job", { version: 2 })
+      .store({ batch: z.int().min(least) }, { batch: 50 })
+      .state("Begin", z.int().nullable(), ["Report"])
+      .state("Report", z.void(), ["Done"])
+      .exit("Done")
+      .start("Begin")
+    const next = Next.implement({ Begin: ({ to }) => to.Report(), Report: ({ to }) => to.Done() })
+    const journal = Layer.succeed(Durable.Journal, make(new Memory()))
+    const starting = Effect.andThen(Durable.start(Old, input, { id: "j" }), Effect.sleep("1 second"))
+    yield* Effect.provide(starting, Layer.provide(Durable.layer(old), journal))
+    const layer = Durable.layer(next, { migrations: [Durable.migrate(Old, Next, {})] })
+    const reading = Effect.delay(Durable.get(Next, "j"), "1 minute")
+    expect(yield* Effect.provide(reading, Layer.provide(layer, journal))).toMatchObject(expected)
+  }).pipe(Effect.provide(Logger.layer([])), passing)
+)
