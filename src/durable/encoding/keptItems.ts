@@ -5,8 +5,9 @@
 import { generationOfCallee } from "../../core/engine/keys/idempotencyKeys.ts"
 import type { StoredItem } from "../../core/engine/keys/itemNames.ts"
 import type { CompletedBranch } from "../../core/engine/model.ts"
+import type { Added } from "../../core/engine/undo/addedProperties.ts"
 import type { Part } from "../journal/Journal.ts"
-import { isFallbackText, isRefusedText, type StoredData, writeData } from "./withoutSchema.ts"
+import { isFallbackText, isRefusedText, readData, type StoredData, writeData } from "./withoutSchema.ts"
 
 /** Whether a part is a branch or an item whose work is complete, and need not be executed again. */
 export const isDone = (part: Part): boolean => hasValue(part) && !isRefused(part)
@@ -36,6 +37,8 @@ export interface KeptItem {
   readonly stored?: StoredData | undefined
   /** Identity of an item that is named by its content. Releases up to e4a4cf55 neither write nor read it. */
   readonly identity?: string | undefined
+  /** Properties that the work has added. Releases up to fd202bc2 neither write nor read them. */
+  readonly added?: StoredData | undefined
   readonly value?: string
 }
 
@@ -44,7 +47,7 @@ export const smallItem = 8192
 
 /** `limit` is the largest size of an item that is not plain JSON, in bytes. */
 export const writeItem = (
-  { label: { index = 0, item }, named }: Pick<CompletedBranch, "label" | "named">,
+  { added, label: { index = 0, item }, named }: Pick<CompletedBranch, "added" | "label" | "named">,
   value: string | undefined,
   limit: number
 ): string =>
@@ -54,8 +57,17 @@ export const writeItem = (
     index,
     ...(isPlain(item) ? { item } : { stored: writeData(item, limit) }),
     identity: named?.identity,
+    added: added?.length
+      ? writeData(
+          added.filter((one) => writeData(one, smallItem)?.isWhole),
+          limit
+        )
+      : undefined,
     ...(value === undefined ? {} : { value })
   } satisfies KeptItem)
+
+// `writeItem` has written these.
+export const readAdded = ({ added }: KeptItem): Added | undefined => added && (readData(added.data) as Added)
 
 export const readItem = (text: string): KeptItem => JSON.parse(text)
 

@@ -18,7 +18,16 @@ import type { AnyFunction } from "../../core/types/Result.ts"
 import { acceptedBy } from "../encoding/AcceptedValues.ts"
 import { isCalledRun, readCalleeStep } from "../encoding/calleeSteps.ts"
 import { type Codecs, textCodec, type ValueCodec, withName } from "../encoding/codecs.ts"
-import { hasValue, isDone, type KeptItem, readItem, smallItem, textOf, writeItem } from "../encoding/keptItems.ts"
+import {
+  hasValue,
+  isDone,
+  type KeptItem,
+  readAdded,
+  readItem,
+  smallItem,
+  textOf,
+  writeItem
+} from "../encoding/keptItems.ts"
 import { describeUnsettled, readUnsettled } from "../encoding/unsettledWork.ts"
 import {
   fallbackText,
@@ -264,7 +273,11 @@ export class Parts {
   }
 
   /** Name and label of a branch. An item that is not stored whole is read again from the `items` of its state. */
-  private branchOf({ name, state, value }: Part, payload: unknown, run: Run): Pick<CompletedBranch, "named" | "label"> {
+  private branchOf(
+    { name, state, value }: Part,
+    payload: unknown,
+    run: Run
+  ): Pick<CompletedBranch, "added" | "named" | "label"> {
     const named = { name }
     const work = this.specs.get(state)?.work
     if (work?._tag !== "forEach") return { named, label: { branch: name } }
@@ -280,7 +293,7 @@ export class Parts {
     const labelled = Result.try(() => labelItem(visit, work.name, item, index))
     // The function `name` may read what is not stored.
     const label = item instanceof Unreadable ? undefined : Result.getOrUndefined(labelled)
-    return { named, label: label ?? { index, item, name } }
+    return { named, label: label ?? { index, item, name }, added: readAdded(kept) }
   }
 
   private codecOf(state: string, name: string | number): ValueCodec {

@@ -7,6 +7,7 @@ import { isExit } from "../effectInternals.ts"
 import type { StepKey, Visit } from "../model.ts"
 import { isUsable, tapEffect, toEffect } from "../result.ts"
 import { ofBranch } from "../storedNames.ts"
+import { type Added, addedTo } from "../undo/addedProperties.ts"
 import { allOrNothing, needsWatching, undoneUnless, watched } from "../undo/compensations.ts"
 import { begunAround, type Frame } from "../undo/frame.ts"
 import { failedBefore } from "../waits/failuresBefore.ts"
@@ -157,7 +158,8 @@ export class BranchWork {
       // Completed work and unfinished work are undone for different reasons, so each has its own frame.
       const frame = run.frame(visit.frame)
       this.done.push({ branch, frame })
-      run.steps.complete(undo, { named, value, payload, label }, frame, run.keys.generationOf(named, visit.frame), key)
+      const completed = { named, value, payload, label, added: addedBy(branch) }
+      run.steps.complete(undo, completed, frame, run.keys.generationOf(named, visit.frame), key)
     }
     if (unfinished === undefined && !calls) return this.produce(branch, visit, complete)
     this.unfinished.set(branch, { frame: own, cause: Cause.empty })
@@ -217,7 +219,8 @@ export class BranchWork {
       const undone = kind.calls ? parts.undoUnrepeated(named) : undefined
       if (undone !== undefined) return Effect.flatMap(undone, () => keep({ signal, value }))
       const generation = run.keys.generationOf(named, visit.frame)
-      const kept = parts.keep(visit.node.name, { named, value, payload, label }, generation, signal)
+      const completed = { named, value, payload, label, added: addedBy(branch) }
+      const kept = parts.keep(visit.node.name, completed, generation, signal)
       return Effect.flatMap(kept, ({ key, refusal, value }) => {
         complete(value, key)
         check?.(value)
@@ -239,6 +242,8 @@ export class BranchWork {
       : Effect.map(claim(this.claims!, visit, branch), ({ value }) => value)
   }
 }
+
+const addedBy = ({ label, original }: Branch): Added | undefined => original && addedTo(original.item, label.item)
 
 const isCancellation = (reason: Cause.Reason<unknown>): boolean =>
   Cause.isFailReason(reason) && reason.error instanceof RunCancelled

@@ -23,6 +23,7 @@ import type {
   Undone
 } from "../model.ts"
 import { keyOfUndo } from "../storedNames.ts"
+import { showAdded } from "./addedProperties.ts"
 import { type Fields, fieldsFor, warnOfChange } from "./changedPayload.ts"
 import { compensating } from "./compensating.ts"
 import type { Discarded, Frame } from "./frame.ts"
@@ -474,6 +475,7 @@ export class Rollback implements Steps {
     const { generation, seq } = completed
     const workKey =
       undo.kind === "unfinished" ? origin.keys.keyOfUnfinished(seq, generation) : origin.keys.keyAt(seq, generation)
+    if (branch?.added !== undefined) showAdded(branch.label.item, branch.added)
     const contextOf = () =>
       withInput(
         origin,

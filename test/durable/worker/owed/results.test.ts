@@ -218,6 +218,18 @@ describe("a streamed item", () => {
     )
   )
 
+  it.live.each([{ id: "a" }, { due: new Date(7) }])(
+    "lets its compensation read a property that its work has added: %o",
+    (row) =>
+      Effect.map(
+        undoing<object & { note?: string }>(
+          () => ({ ...row }),
+          (item) => [item.note, { ...item }]
+        ),
+        (result) => assert.deepStrictEqual(result, ["cancelled", 0, ["sent", row]])
+      )
+  )
+
   it.live("gives what is stored of it, and fails the compensation that reads more", () =>
     Effect.gen(function* () {
       const nested = () => ({ id: "a", row: new Row() })
