@@ -1,4 +1,4 @@
-import { Function, Predicate } from "effect"
+import { Function } from "effect"
 
 /** Depth to which an item is kept for later. A row with a link to the next one must not bring all others with it. */
 export const itemDepth = 32
@@ -96,7 +96,10 @@ const emptyLike = (value: object, prototype: unknown): object | undefined => {
 }
 
 /** An object with a method, such as a client or a counter, is no data. */
-const hasMethod = (value: object): boolean => Object.values(value).some(Predicate.isFunction)
+const hasMethod = <A extends object>(value: A): boolean => {
+  for (const key in value) if (typeof value[key] === "function" && Object.hasOwn(value, key)) return true
+  return false
+}
 
 const fill = (made: object, value: object, copyPart: (inner: unknown, isMember?: boolean) => unknown): void => {
   if (made instanceof Map && value instanceof Map)

@@ -19,7 +19,7 @@ const isUnchanged = (row: object, kept: object): boolean => isAlike(row, kept, a
 export class LentRows implements ValueCopies {
   private readonly codec: ValueCodec
   /** The object that the program has, by its ancestor. */
-  private given = new WeakMap<object, object>()
+  private given: WeakMap<object, object> | undefined
   /** Copies of the last reading, by the kept objects. They are not in `given` yet, as most functions read only once. */
   private last: ReadonlyMap<object, object> | undefined
   /** Objects within the item of a branch, and rows that its updates have taken out. An update may be repeated after the branch has ended. */
@@ -35,7 +35,7 @@ export class LentRows implements ValueCopies {
 
   read(kept: unknown): unknown {
     return this.copy(kept, (part, isMember) => {
-      const row = this.given.get(ancestorOf(part))
+      const row = this.given?.get(ancestorOf(part))
       return row !== undefined && (isMember || this.pinned?.has(row)) && isUnchanged(row, part) ? row : undefined
     })
   }
@@ -52,14 +52,10 @@ export class LentRows implements ValueCopies {
     return this.keepWithAncestors(value, new Set())
   }
 
-  modify(
-    kept: unknown,
-    f: Modify,
-    given: WeakMap<object, object> = this.given
-  ): readonly [result: unknown, kept: unknown] {
+  modify(kept: unknown, f: Modify, lender: LentRows = this): readonly [result: unknown, kept: unknown] {
     const lent = new Map<object, object>()
     const copy = this.copy(kept, (part, isMember) => {
-      const row = isMember || !isCollection(part) ? given.get(ancestorOf(part)) : undefined
+      const row = isMember || !isCollection(part) ? lender.given?.get(ancestorOf(part)) : undefined
       if (row === undefined || !isUnchanged(row, part)) return undefined
       lent.set(row, part)
       return row
@@ -87,13 +83,13 @@ export class LentRows implements ValueCopies {
     if (typeof kept !== "object") return this.keep(f(kept)[1])
     this.noteLast()
     // The program does not get the copies of a repetition, so they must not replace those that it has.
-    return new LentRows(this.codec).modify(kept, f, this.given)[1]
+    return new LentRows(this.codec).modify(kept, f, this)[1]
   }
 
   /** Forgets the copies of a branch that has ended. */
   release(): void {
     this.last = undefined
-    this.given = new WeakMap(Array.from(this.pinned ?? [], (row) => [ancestorOf(row), row]))
+    this.given = this.pinned?.size ? new WeakMap(Array.from(this.pinned, (row) => [ancestorOf(row), row])) : undefined
   }
 
   /** Returns the result of an update that has changed lent rows, with other objects for them. */
@@ -118,6 +114,7 @@ export class LentRows implements ValueCopies {
   private noteLast(): void {
     this.last?.forEach((row, part) => {
       descend(row, part)
+      this.given ??= new WeakMap()
       this.given.set(ancestorOf(part), row)
     })
     this.last = undefined

@@ -55,15 +55,13 @@ const refill = (made: Array<unknown> | Set<unknown> | Map<unknown, unknown>, par
   }
 }
 
+type Test = (copy: object, value: object) => boolean
+
 /** Whether a copy has the contents of a value in their order, and each of its objects passes a test. */
-export const isAlike = (
-  copy: unknown,
-  value: unknown,
-  passes: (copy: object, value: object) => boolean,
-  depth = 0
-): boolean => {
+export const isAlike = (copy: unknown, value: unknown, passes: Test, depth = 0): boolean => {
   if (!isObject(copy) || !isObject(value) || copy === value) return Object.is(copy, value)
   if (depth > itemDepth || !passes(copy, value)) return false
+  if (value.constructor === Object) return haveAlikeProperties(copy, value, passes, depth)
   if (copy instanceof Date && value instanceof Date) return copy.getTime() === value.getTime()
   // A DateTime of Effect, say, changes its properties when it is read.
   if (ArrayBuffer.isView(value) || Predicate.isFunction(value.toJSON))
@@ -75,9 +73,22 @@ export const isAlike = (
     const [copied, given] = [partsOf(copy), partsOf(value)]
     return copied.length === given.length && given.every((part, at) => isAlike(copied[at], part, passes, depth + 1))
   }
-  const [copied, keys] = [Object.keys(copy), Object.keys(value)]
-  return (
-    copied.length === keys.length &&
-    keys.every((key, at) => key === copied[at] && isAlike(copy[key], value[key], passes, depth + 1))
-  )
+  return haveAlikeProperties(copy, value, passes, depth)
+}
+
+const haveAlikeProperties = (
+  copy: Record<string, unknown>,
+  value: Record<string, unknown>,
+  passes: Test,
+  depth: number
+): boolean => {
+  const keys = Object.keys(value)
+  let at = 0
+  for (const key in copy) {
+    if (key === keys[at]) {
+      if (!isAlike(copy[key], value[key], passes, depth + 1)) return false
+      at++
+    } else if (Object.hasOwn(copy, key)) return false
+  }
+  return at === keys.length
 }
