@@ -2,12 +2,13 @@
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { assert, describe, it, layer } from "@effect/vitest"
-import { Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
+import { Effect, Exit, Fiber, Layer, Schema, Scope, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { bundleForBrowser, Chrome, open } from "../../support/chrome.ts"
+import * as chats from "../formats/chats.ts"
 import { Counter, counter, Job, jobWith } from "./counter.ts"
 import { Form, formWith } from "./form.ts"
 
@@ -169,6 +170,33 @@ describe("an item of a storage", () => {
       )
       assert.deepStrictEqual(outcome, { _tag: "Sent", payload: { name: "Ada", changes: 1 } })
     }).pipe(Effect.scoped)
+  )
+
+  it.effect("of format 2 is continued with its appends, its stream and the signal that starts the next run", () =>
+    Effect.gen(function* () {
+      const { Chat, live } = chats
+      const browser = new Browser()
+      browser.texts.set("form", readFileSync(new URL("../formats/storage-2.json", import.meta.url), "utf8"))
+      yield* TestClock.setTime(Date.parse("2027-01-01"))
+      const close = Effect.andThen(Durable.signal(Chat, "c", { signal: "Close" }), TestClock.adjust(1))
+      const found = yield* Effect.gen(function* () {
+        yield* close
+        yield* close
+        return yield* Effect.forEach(yield* Durable.list(Chat), ({ id }) =>
+          Effect.gen(function* () {
+            const entries = yield* Stream.runCollect(Durable.stream(Chat, id))
+            return [
+              (yield* Durable.wait(Chat, id)).payload,
+              ...entries.flatMap((one) => ("payload" in one ? one.payload : []))
+            ]
+          })
+        )
+      }).pipe(Effect.provide(Layer.provide(live, browser.journal())))
+      assert.deepStrictEqual(found, [
+        ["again.", "again."],
+        ["one two three.", "one", "two", "three."]
+      ])
+    })
   )
 
   it.effect.each(["{", "[]", "null", '{"format":1}', '{"format":99,"runs":[]}'])(

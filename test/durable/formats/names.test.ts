@@ -1,10 +1,9 @@
-/** Runs of e4a4cf55 that hold each name that Sluice stores, and each form of a key. */
+/** Runs of e4a4cf55 and fd202bc2 that hold each name that e4a4cf55 stores, and each form of a key. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Schedule } from "effect"
-import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { Effect, Layer, Schedule } from "effect"
 import {
   actionCell,
   actionCellPattern,
@@ -15,9 +14,9 @@ import {
 } from "../../../src/durable/journal/names.ts"
 import { newFile } from "../files.ts"
 import { serverOfTests } from "../postgres.ts"
+import { continuedBy, quietly } from "./continued.ts"
 import { copyOf, inFile, inServer, type Stored } from "./copies.ts"
 import { leave, resume } from "./names/runs.ts"
-import { service } from "./names/service.ts"
 import { journalAt } from "./place.ts"
 
 const stored: Stored = { name: "format-6-names", written: "2026-12-26T16:37:00Z" }
@@ -25,53 +24,35 @@ const stored: Stored = { name: "format-6-names", written: "2026-12-26T16:37:00Z"
 /** After this time, each wait of 20 days is over, and no timeout of 30 days is. */
 const age = "25 days"
 
-/** Number of the last stored message. Later ones have other numbers in a server than in a file. */
-const lastMessage = 16
-
-const withoutNewNumber = (request: string): string =>
-  request.replace(/signal\/(\d+)/, (stored, n) => (Number(n) > lastMessage ? "signal/new" : stored))
-
-const quietly = Effect.provide(Logger.layer([]))
-
-/**
- * Continues the stored runs, and describes the end of each, followed by its requests. `~` stands for exactly the text with which the
- * keys of that run have begun before.
- */
-const continued = Effect.gen(function* () {
-  const journal = yield* Journal
-  const all = journal.list({}, undefined, 1000)
-  const parents = (yield* all).filter(({ id }) => !id.includes("/")).toSorted((a, b) => (a.id < b.id ? -1 : 1))
-  yield* resume
-  const lines: Array<string> = []
-  for (const { id, origin, workflow } of parents) {
-    const { status, visit } = (yield* journal.find(workflow, id))!
-    const own = service.requests.filter((request) => request.startsWith(`${id}/`))
-    lines.push(`${id.slice(0, 30)}: ${status} at ${visit.place} ${visit.payload}`)
-    lines.push(...own.map((request) => `  ${withoutNewNumber(request.replaceAll(origin!, "~"))}`).sort())
-  }
-  return lines
-}).pipe(quietly)
+const continued = continuedBy(resume)
 
 /**
  * What e4a4cf55 does when it continues these runs, except where it repeats work under another key. It had named the items of the lists `extra`
  * and `reordered` as they were passed. Where it has not stored such an item, nothing can find that name, and the run is blocked. So are the
  * repairs whose results differ after a retry, until an operator decides.
  */
-const expected = readFileSync(join(import.meta.dirname, "names/continued.txt"), "utf8")
-  .trimEnd()
-  .split("\n")
+const format6 = { ...stored, ledger: "names/continued.txt" }
 
-describe("the runs continue under the keys that the external service knows", () => {
-  const server = serverOfTests()
-  it.live.each([
-    ["a file", inFile(stored, age)],
-    ["a server", Effect.suspend(() => inServer(stored, age, server().url))]
-  ] as const)("in %s", ([, copy]) =>
-    Effect.gen(function* () {
-      expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
-    }).pipe(Effect.scoped)
-  )
-})
+/** The same runs as fd202bc2 has left them, and what it does when it continues them. */
+const format7 = { name: "format-7-names", written: "2026-12-28T19:04:40Z", ledger: "names/continued-7.txt" }
+
+describe.each([format6, format7])(
+  "the runs of $name continue under the keys that the external service knows",
+  (stored) => {
+    const expected = readFileSync(join(import.meta.dirname, stored.ledger), "utf8")
+      .trimEnd()
+      .split("\n")
+    const server = serverOfTests()
+    it.live.each([
+      ["a file", inFile(stored, age)],
+      ["a server", Effect.suspend(() => inServer(stored, age, server().url))]
+    ] as const)("in %s", ([, copy]) =>
+      Effect.gen(function* () {
+        expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
+      }).pipe(Effect.scoped)
+    )
+  }
+)
 
 /** Queries for the names in a file, each with the id of its run. */
 const queries = {

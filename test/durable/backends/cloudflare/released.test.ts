@@ -29,3 +29,14 @@ it("continues the runs of format 6, and answers the calls of protocol 1", async 
   ])
     expect(await call("object/journal", newer)).toEqual({ unavailable: expect.stringContaining("deploy the class") })
 })
+
+it("continues the lists and streams of format 7, and answers the calls of protocol 2", async () => {
+  await using shop = await startShop({ entry: join(import.meta.dirname, "chats.ts"), objects: { CHATS: "Chats" } })
+  const { call } = shop
+  await call("query", read("format-7.sql"))
+  const { batches, send } = JSON.parse(read("protocol-2.json"))
+  expect(await call("journal", batches.call)).toEqual(batches.answer)
+  expect(await call("journal", send.call)).toMatchObject({ value: { _tag: send.answer.value._tag } })
+  expect(await call("close", "c")).toEqual(["one two three.", "one", "two", "three."])
+  expect(await call("close", "new")).toEqual(["hello.", "hello."])
+})

@@ -1,0 +1,31 @@
+import { Effect, Logger } from "effect"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { service } from "./names/service.ts"
+
+/** Number of the last stored message. Later ones have other numbers in a server than in a file. */
+const lastMessage = 16
+
+const withoutNewNumber = (request: string): string =>
+  request.replace(/signal\/(\d+)/, (stored, n) => (Number(n) > lastMessage ? "signal/new" : stored))
+
+export const quietly = Effect.provide(Logger.layer([]))
+
+/**
+ * Continues the stored runs, and describes the end of each, followed by its requests. `~` stands for exactly the text with which the
+ * keys of that run have begun before.
+ */
+export const continuedBy = <E, R>(resume: Effect.Effect<void, E, R>) =>
+  Effect.gen(function* () {
+    const journal = yield* Journal
+    const all = journal.list({}, undefined, 1000)
+    const parents = (yield* all).filter(({ id }) => !id.includes("/")).toSorted((a, b) => (a.id < b.id ? -1 : 1))
+    yield* resume
+    const lines: Array<string> = []
+    for (const { id, origin, workflow } of parents) {
+      const { status, visit } = (yield* journal.find(workflow, id))!
+      const own = service.requests.filter((request) => request.startsWith(`${id}/`))
+      lines.push(`${id.slice(0, 30)}: ${status} at ${visit.place} ${visit.payload}`)
+      lines.push(...own.map((request) => `  ${withoutNewNumber(request.replaceAll(origin!, "~"))}`).sort())
+    }
+    return lines
+  }).pipe(quietly)

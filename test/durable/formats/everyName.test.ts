@@ -1,0 +1,53 @@
+import { readdirSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { Predicate } from "effect"
+import { expect, it } from "vitest"
+import * as ofEngine from "../../../src/core/engine/storedNames.ts"
+import * as ofJournal from "../../../src/durable/journal/names.ts"
+
+/** The stored rows, and the keys under which their runs continue. */
+const stored = readdirSync(import.meta.dirname, { encoding: "utf8", recursive: true })
+  .filter((file) => /-(names|marks)\.sql$|\.txt$/.test(file))
+  .flatMap((file) => readFileSync(join(import.meta.dirname, file), "utf8").match(/^(INSERT| {2}~).*/gm) ?? [])
+  .join("\n")
+
+/** Returns the names that an export stands for, with `*` for the arguments of a function. */
+const namesOf = (value: unknown): ReadonlyArray<string> => {
+  const names = Predicate.isFunction(value) ? value("*", "*", "*") : value
+  return (Predicate.isObject(names) ? Object.values(names) : [names]).filter(Predicate.isString)
+}
+
+const isStored = (name: string): boolean =>
+  new RegExp(`['"/]${name.replaceAll(".", "\\.").replaceAll("*", "[^']{1,60}")}`).test(stored)
+
+it("each reserved name is in a stored run, except for these", () => {
+  const all = {
+    ...ofEngine,
+    ...ofJournal,
+    callOfTime: ofEngine.callOfTime(1, "*", 1),
+    ofBranch: ofEngine.ofBranch("*", "work", 0),
+    onceRow: ofJournal.onceRow("*", true, undefined)
+  }
+  const missing = Object.values(all)
+    .flatMap(namesOf)
+    .filter((name) => !isStored(name))
+  expect(missing.sort()).toMatchInlineSnapshot(`
+    [
+      "cancelled ",
+      "keys/use/*/doubted",
+      "keys/use/*/new work",
+      "late/",
+      "lost visits of *",
+      "overdue function",
+      "piece",
+      "relatives of run * since *",
+      "repeated by",
+      "reread",
+      "resolved ",
+      "signal/*/used",
+      "stale",
+      "start request",
+      "undo/branches",
+    ]
+  `)
+})

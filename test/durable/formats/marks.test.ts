@@ -1,0 +1,57 @@
+/** Runs of fd202bc2 whose next step depends on a mark of format 7. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { DatabaseSync } from "node:sqlite"
+import { describe, expect, it } from "@effect/vitest"
+import { Effect } from "effect"
+import { serverOfTests } from "../postgres.ts"
+import { continuedBy } from "./continued.ts"
+import { copyOf, inFile, inServer, type Stored } from "./copies.ts"
+import { resume } from "./marks/runs.ts"
+import { journalAt } from "./place.ts"
+
+const stored: Stored = { name: "format-7-marks", written: "2026-12-28T19:04:30Z" }
+const age = "25 days"
+const continued = continuedBy(resume)
+
+/** What fd202bc2 does when it continues these runs. */
+const expected = readFileSync(join(import.meta.dirname, "marks/continued.txt"), "utf8")
+  .trimEnd()
+  .split("\n")
+
+describe("the runs continue under the keys that the external service knows, or are blocked before a second payment", () => {
+  const server = serverOfTests()
+  it.live.each([
+    ["a file", inFile(stored, age)],
+    ["a server", Effect.suspend(() => inServer(stored, age, server().url))]
+  ] as const)("in %s", ([, copy]) =>
+    Effect.gen(function* () {
+      expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
+    }).pipe(Effect.scoped)
+  )
+})
+
+it.live.each([
+  "/item.",
+  "/value.",
+  "/named.",
+  "/sample ",
+  "/equal.",
+  '/callee [\\"item',
+  "moving signals",
+  "signals behind",
+  "endedWithCaller"
+])("the runs continue otherwise without the mark %s", (mark) =>
+  Effect.gen(function* () {
+    const filename = yield* copyOf(stored, age)
+    const db = new DatabaseSync(filename)
+    for (const [table, column] of [
+      ["cell", "name"],
+      ["cell", "value"],
+      ["run", "notes"]
+    ])
+      db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
+    db.close()
+    expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
+  }).pipe(Effect.scoped)
+)

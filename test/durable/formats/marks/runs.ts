@@ -1,0 +1,119 @@
+/** Runs whose next step depends on a mark of format 7: how they are left, and how they are continued. */
+import { Effect, Layer, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { later, refuse, request, service } from "../names/service.ts"
+
+const Failure = Schema.Union([Schema.String, CompensationFailed])
+
+const changed = <A>(before: A, after: A): A => (service.isLeaving ? before : after)
+
+/** All of these have the same JSON. */
+const alike = (...owners: ReadonlyArray<string>) => owners.map((owner) => ({ owners: new Set([owner]) }))
+
+const rows = () => [{ id: 1, note: changed("old", "new") }]
+
+class Batch extends Workflow.define("Batch")
+  .failure(Failure)
+  .state("Pay", Schema.String, ["Done"])
+  .exit("Done")
+  .start("Pay") {}
+
+const batch = Batch.implement({
+  Pay: Batch.forEach(
+    "Pay",
+    ({ payload }): ReadonlyArray<object> => (payload === "rows" ? rows() : alike(...payload)),
+    (c) => request(c, `pay ${c.index}`),
+    { concurrency: 1 }
+  ).join(Join.all, ({ to }) => Effect.as(refuse, to.Done()))
+})
+
+class Courier extends Workflow.define("Courier")
+  .failure(Failure)
+  .signal("Arrived")
+  .state("Book", Schema.Void, ["Drive"])
+  .state("Drive", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Book") {}
+
+const courier = Courier.implement({
+  Book: Courier.task("Book", (c) => Effect.as(request(c, "book"), c.to.Drive())).compensate({
+    Drive: (c) => request(c, "unbook")
+  }),
+  Drive: Courier.wait("Drive", { Arrived: ({ to }) => to.Done() })
+})
+
+const ways = ["Content", "Value", "Named", "Equal", "Child", "Call", "Hold"] as const
+
+class Mark extends Workflow.define("Mark")
+  .failure(Failure)
+  .signal("Approval")
+  .state("Plan", Schema.Literals(ways), ways)
+  .state("Content", Schema.Void, ["Done"])
+  .state("Value", Schema.Void, ["Done"])
+  .state("Named", Schema.Void, ["Done"])
+  .state("Equal", Schema.Void, ["Done"])
+  .state("Child", Schema.Void, ["Done"])
+  .state("Call", Schema.Void, ["Done"])
+  .state("Hold", Schema.Void, ["Approve"])
+  .state("Approve", Schema.Void, ["Ship"])
+  .state("Ship", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Plan") {}
+
+const pay = (c: Parameters<typeof request>[0]) => request(c, "pay")
+
+const finish = <T>({ to }: { readonly to: { readonly Done: () => T } }) => Effect.as(refuse, to.Done())
+
+const mark = Mark.implement({
+  Plan: ({ payload, to }) => to[payload](),
+  Content: Mark.forEach("Content", rows, pay)
+    .join(Join.all, (c) => finish(c))
+    .retry(later),
+  Value: Mark.forEach("Value", () => [changed<unknown>(1, { id: 1 })], pay)
+    .join(Join.all, (c) => finish(c))
+    .retry(later),
+  Named: Mark.forEach("Named", rows, pay, { name: ({ item }) => `${changed("row", "line")}-${item.id}` })
+    .join(Join.all, (c) => finish(c))
+    .retry(later),
+  Equal: Mark.forEach("Equal", () => changed([50, 50], [50]), pay)
+    .join(Join.all, (c) => finish(c))
+    .retry(later),
+  Child: Mark.call("Child", Batch, ({ run }) => run.id.slice("child-".length), { Done: ({ to }) => to.Done() }).retry(
+    later
+  ),
+  Call: Mark.call("Call", Courier, () => undefined, { Done: ({ to }) => to.Done() }).retry(later),
+  Hold: Mark.task("Hold", (c) => Effect.as(request(c, "hold"), c.to.Approve())).compensate({
+    Approve: (c) => request(c, "release")
+  }),
+  Approve: Mark.wait("Approve", { Approval: ({ to }) => to.Ship() }),
+  Ship: (c) => finish(c)
+})
+
+const live = Layer.provideMerge(Durable.layer(mark), Layer.merge(Workflow.layer(batch), Durable.layer(courier)))
+const clients = Layer.merge(Durable.client(Mark), Durable.client(Courier))
+
+const approve = Effect.forEach(["failed", "retried"], (id) =>
+  Durable.signal(Mark, id, { signal: "Approval", id: "mail" })
+)
+
+export const leave = Effect.gen(function* () {
+  service.isLeaving = true
+  for (const way of ["Content", "Value", "Named", "Equal"] as const) yield* Durable.start(Mark, way, { id: way })
+  for (const list of ["rows", "aab", "abab", "aabc"]) yield* Durable.start(Mark, "Child", { id: `child-${list}` })
+  for (const id of ["failed", "retried"]) yield* Durable.start(Mark, "Hold", { id })
+  yield* Durable.start(Mark, "Call", { id: "terminated" })
+  yield* approve
+  yield* Durable.work(live)
+  yield* Durable.terminate(Mark, "terminated")
+  yield* Durable.retry(Mark, "retried")
+  yield* Durable.work(live)
+}).pipe(Effect.provide(clients))
+
+export const resume = Effect.gen(function* () {
+  service.isLeaving = false
+  service.requests = []
+  for (const id of ["failed", "terminated"]) yield* Effect.ignore(Durable.retry(Mark, id))
+  yield* Effect.ignore(approve)
+  yield* Durable.work(live)
+}).pipe(Effect.provide(clients))
