@@ -48,7 +48,17 @@ describe("an id", () => {
     }
   })
 
-  it.each(["", ".", ".."])("that no URL can have is refused: '%s'", async (id) => {
+  it.each([".", ".."])("that names a folder is accepted by `start` and `fork`: '%s'", async (id) => {
+    await using tickets = await open(ticket, { journal })
+    await tickets.start("help", { id })
+    const fork = await tickets.fork(id, { from: 0, id: id === "." ? ".." : "." })
+    for (const each of [id, fork]) {
+      await tickets.signal(each, { signal: "Close" })
+      expect(await tickets.wait(each)).toMatchObject({ _tag: "Closed" })
+    }
+  })
+
+  it.each([""])("that no URL can have is refused: '%s'", async (id) => {
     await using tickets = await open(ticket, { journal })
     await expect(tickets.start("help", { id })).rejects.toThrow("cannot be part of a URL")
     const other = await tickets.start("help")

@@ -81,7 +81,7 @@ const writeList = (list: ReadonlyArray<unknown>, writing: Writing): Schema.Json 
 }
 
 const writeObject = (value: object, writing: Writing, linked: ReadonlyArray<string>): Schema.Json | undefined => {
-  const own = { ...flatFields(value, linked), ...wordsOf(value, writing.hasStacks) }
+  const own = { ...flatFields(value, linked), ...statusOfResponse(value), ...wordsOf(value, writing.hasStacks) }
   const json: Record<string, Schema.Json> | undefined = fitting(own, writing)
   if (json === undefined) return undefined
   const isListing = listingTags.includes(json._tag)
@@ -96,6 +96,16 @@ const writeObject = (value: object, writing: Writing, linked: ReadonlyArray<stri
     if (written !== undefined) json[name] = written
   }
   return json
+}
+
+/** HTTP clients such as axios, ky and got have the status in `error.response`. */
+const statusOfResponse = (error: object): Schema.JsonObject => {
+  const response = readProperty(error, "response")
+  const fields = ["status", "statusCode"].flatMap((name) => {
+    const status = readProperty(response, name)
+    return typeof status === "number" ? [[name, status] as const] : []
+  })
+  return fields.length === 0 ? {} : { response: Object.fromEntries(fields) }
 }
 
 const isErrorOrItsJson = (value: unknown): boolean =>

@@ -26,13 +26,28 @@ export type Transitions<D extends AnyDefinition, N extends string> = {
 
 /** Function that makes the transition to `Target` from its payload, or without arguments for `Schema.Void`. */
 export type To<D extends AnyDefinition, Target extends string> = Make<
-  Payload<D, Target> | ReadonlyValue<PayloadSchemaOf<D, Target>>,
+  Payload<D, Target>,
+  ReadonlyValue<PayloadSchemaOf<D, Target>>,
   Transition<D, Target>
 >
 
 // `any` and `never` would count as `void` in a plain `extends [void]`. They are therefore checked first.
-type Make<P, Made> =
-  IsAny<P> extends true ? ToPayload<P, Made> : IsEqual<P, void> extends true ? ToVoid<Made> : ToPayload<P, Made>
+// Only a call accepts `Also`. `Parameters<typeof to.Done>` makes `Call` unknown, and so gives `P`, whose arrays a program can fill.
+type Make<P, Also, Made> =
+  IsAny<P> extends true
+    ? ToPayload<P, Made>
+    : IsEqual<P, void> extends true
+      ? ToVoid<Made>
+      : [Also] extends [never]
+        ? ToPayload<P, Made>
+        : {
+            <Call = never>(payload: P | (unknown extends Call ? never : Also)): Made
+            /** Makes a transition that takes effect after a duration, or at a point in time. The run waits until then. */
+            readonly after: <Text extends string = never, Call = never>(
+              limit: ShortDuration<Text> | Duration.Input | DateTime.DateTime | Date,
+              payload: P | (unknown extends Call ? never : Also)
+            ) => Made
+          }
 
 // Function types instead of call signatures, which an editor would show as a second declaration of the name.
 type OfPayload<P, Made> = (payload: P) => Made
@@ -72,7 +87,8 @@ export type SignalTargets<D extends AnyDefinition, Names extends string, Reply> 
 /** As `Targets`, for a signal with a reply. */
 export type AnsweringTargets<D extends AnyDefinition, Names extends AnyPlaceKey<D>, Reply> = {
   readonly [Target in Names]: Make<
-    Payload<D, Target & string> | ReadonlyValue<PayloadSchemaOf<D, Target & string>>,
+    Payload<D, Target & string>,
+    ReadonlyValue<PayloadSchemaOf<D, Target & string>>,
     Unanswered<D, Target & string, Reply>
   >
 }

@@ -23,13 +23,15 @@ export class Door {
     }
   }
 
-  /** Throws if no journal can store an id. The refusal of an id that no URL can have waits for `pass`. */
+  /** Throws if no journal can store an id. The refusal of an empty id, which may mean no id, waits for `pass`. */
   checkId(id: string): void {
     const invalid = (problem: string): InvalidOptions => new InvalidOptions({ of: "a run", problems: [problem] })
     // No database stores such a text unchanged, so two runs could get the same id.
     if (/\p{Surrogate}/u.test(id)) throw invalid("`id` has half of an emoji: cut texts between characters")
-    if (id === "" || id === "." || id === "..")
-      this.refusal ??= { error: invalid(`\`id\` is "${id}", which cannot be part of a URL: give it a prefix`) }
+    if (id === "")
+      this.refusal ??= {
+        error: invalid("`id` is empty, and cannot be part of a URL: leave it out, or give it a prefix")
+      }
   }
 
   /** Continues with `next`, or dies with the first refusal. */

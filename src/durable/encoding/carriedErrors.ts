@@ -2,7 +2,7 @@
 import { Function, Predicate, Schema, type SchemaAST } from "effect"
 import { errorFromJson, errorToJson, limits } from "../../core/base/errorJson.ts"
 import { isError } from "../../core/base/errorLine.ts"
-import { withoutSecrets } from "../../core/base/secrets.ts"
+import { isHiddenName, withoutSecrets } from "../../core/base/secrets.ts"
 import { isBare, isOrdinary } from "../../core/graph/losses.ts"
 
 /**
@@ -22,7 +22,7 @@ export const withStoredErrors = (
         // Without an encoding, the schema is also that of ordinary data.
         if (ast.encoding === undefined && !isFailure) return inData(value, [])
         found(value)
-        if (ast.encoding !== undefined || !isPlainJson(value)) return errorToJson(value)
+        if (!isPlainJson(value) || (ast.encoding !== undefined && !isHarmless(value))) return errorToJson(value)
         // `Schema.Unknown` does not write a property that is `undefined`.
         return isJson(value) ? value : JSON.parse(JSON.stringify(value))
       case "Declaration": {
@@ -108,6 +108,14 @@ const isPlainJson = (value: unknown, within: ReadonlyArray<unknown> = []): boole
   if (!isOrdinary(value) || !isBare(value)) return false
   return Object.values(value).every((part) => part === undefined || isPlainJson(part, path))
 }
+
+/** Whether plain JSON is small, and has neither a secret nor a part of a request, such as `{ decline: { code: 65 } }`. */
+const isHarmless = (json: unknown): boolean => JSON.stringify(json).length <= limits.message && !hasHidden(json)
+
+const hasHidden = (json: unknown): boolean =>
+  Predicate.isObjectKeyword(json)
+    ? Object.entries(json).some(([name, part]) => isHiddenName(name) || hasHidden(part))
+    : Predicate.isString(json) && withoutSecrets(json, limits.field) !== json
 
 const guardOf = Function.memoize((ast: SchemaAST.AST) => Schema.is(Schema.make<Schema.Top>(ast)))
 

@@ -105,6 +105,19 @@ describe("a server that wants TLS, and has its own authority", () => {
     expect(found).not.toContain("secret4711")
   })
 
+  it("gets one warning that names `verify-full`, and only if its certificate is not checked", async () => {
+    const warningsOf = async (url: string) => {
+      const lines: Array<string> = []
+      const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+      expect(await outcome(Layer.provide(PostgresJournal.layer({ url }), logger))).toBe("works")
+      return lines.filter((line) => line.includes("verify-full")).length
+    }
+    expect(await warningsOf(urlOf("127.0.0.1/postgres?sslmode=verify-ca&sslrootcert=~/ca.crt"))).toBe(0)
+    expect(await warningsOf(`${plain().url}?sslmode=prefer`)).toBe(0)
+    expect(await warningsOf(urlOf("127.0.0.1/postgres?sslmode=prefer"))).toBe(1)
+    expect(await warningsOf(urlOf("127.0.0.1/postgres?sslmode=allow"))).toBe(0)
+  })
+
   it("is reached with `ssl`, and no journal gets the connections of one with other certificates", async () => {
     const [ca, cert, key, other] = ["ca.crt", "postgres.crt", "postgres.key", "other.crt"].map((name) =>
       readFileSync(join(cwd, name))

@@ -19,7 +19,7 @@ it.effect("refuses a `start` that could not take effect, and stores nothing", ()
       Durable.signal(Talk, "t", { signal, payload: 1, start: { input } })
     expect(yield* refusal(send("Knock", ""))).toContain("a new run would drop this signal")
     expect(yield* refusal(send("Say", "x".repeat(2 ** 21)))).toContain("PayloadTooLarge")
-    expect(yield* refusal(say(1, ".."))).toContain("cannot be part of a URL")
+    expect(yield* refusal(say(1, ""))).toContain("cannot be part of a URL")
     expect(yield* refusal(say(1), { ...journal, send: (...given) => journal.send(...given) })).toContain(
       "does not store `start`"
     )

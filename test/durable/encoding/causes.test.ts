@@ -251,3 +251,24 @@ it.each([Schema.Any, Schema.Unknown])("stores an error within declared data with
     details: { order: 7, tries: [{ why: { message: expect.stringContaining("POST https://bank.test/pay") } }] }
   })
 })
+
+it.each([
+  [{ status: 402, config: request, data: secret }, { status: 402 }],
+  [new Response(secret, { status: 402 }), { status: 402 }],
+  [{ statusCode: 402, status: secret }, { statusCode: 402 }]
+])("the `response` of an undeclared error is stored with only its status: %#", (response, kept) => {
+  const error = new Rejected({ cause: Object.assign(new Error("Request failed"), { response }) })
+  expect(readBack(readBack(error))).toHaveProperty("cause.response", kept)
+})
+
+describe("a declared error with plain JSON in `Schema.Defect`", () => {
+  it("is stored whole, with the link in its message", () => {
+    const fields = { message: "Confirm at https://bank.test/confirm?payment=17", cause: { declines: [{ code: 65 }] } }
+    expect(readBack(declared(fields))).toMatchObject(fields)
+  })
+
+  it.each([{ config: request }, { sent: { body: { card: secret } } }, { tried: [`/pay?key=${secret}`] }])(
+    "is stored without the secret in %j",
+    (cause) => expect(stored(declared({ message: `/pay?key=${secret}`, cause }))).not.toContain(secret)
+  )
+})

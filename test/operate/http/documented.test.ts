@@ -50,11 +50,34 @@ it.live.each<readonly [string, StandardSchema, allowed: ReadonlyArray<unknown>, 
     inObject([...dates, "2099-03-04t00:00:00z"]),
     inObject([...noDates, "2099-02-30T00:00:00Z", "2099-03-04T00:00:00"])
   ],
+  [
+    "a coerced date with one meaning",
+    z.coerce.date(),
+    [
+      "2099-03-04",
+      "2099-03-04T00:00Z",
+      "2099-03-04T01:00:00.000+0100",
+      "2099-03-04 01:00:00+01",
+      "Wed, 04 Mar 2099 00:00:00 GMT",
+      Date.UTC(2099, 2, 4)
+    ],
+    ["2099-02-30", "2099-03-04 01:00", "03/04/2099", "2", Date.UTC(2099, 2, 4) / 1000]
+  ],
+  [
+    "a coerced number in a text",
+    z.coerce.number().int().optional(),
+    ["2", "-2", " 02 ", "1e3"],
+    [" ", "0x10", "1.5", "1,5"]
+  ],
+  ["a coerced text from a number", z.coerce.string(), [1, true], [[1]]],
+  ["a coerced bigint from a number", z.coerce.bigint(), [12], [2 ** 60]],
+  ["a coerced boolean from a form", z.coerce.boolean(), ["true", "on", 1, 0], ["0", "no"]],
+  ["a coerced date beside a plain text", z.union([z.coerce.date(), z.string()]), ["soon"], [0]],
   ["a date as the whole value", z.coerce.date(), dates, noDates],
   ["a date or null", z.array(z.coerce.date().nullable()), [[null, dates[0]]], [[0], ["04.03.2099"]]],
-  ["a number", z.object({ a: z.coerce.number() }), [{ a: 1.5, more: 1 }], inObject([null, "", "1", true, []])],
+  ["a number", z.object({ a: z.coerce.number() }), [{ a: 1.5, more: 1 }], inObject([null, "", true, []])],
   ["a boolean", z.record(z.string(), z.coerce.boolean()), [{ a: false }], inObject(["false", null])],
-  ["a text", z.coerce.string(), ["a"], [null, {}, 1]],
+  ["a text", z.coerce.string(), ["a"], [null, {}]],
   ["a bigint", z.tuple([z.coerce.bigint()]), [["-12"]], [[""], [true], ["0x10"]]],
   ["a fallback", z.object({ a: z.int().min(1).catch(1) }), [{}, ...inObject([2, 0, 1.5, "2"])], [1]],
   ["a fallback of Valibot", v.object({ a: v.fallback(v.picklist(["x"]), "x") }), inObject(["x", "y", 1]), [1]],
@@ -72,7 +95,7 @@ it.live.each<readonly [string, StandardSchema, allowed: ReadonlyArray<unknown>, 
       b: z.coerce.number()
     }),
     [{ b: 1 }, { a: "x", b: 1 }],
-    [{ a: "x", b: "1" }, { a: 1, b: 1 }, { a: "x" }]
+    [{ a: "x", b: "" }, { a: 1, b: 1 }, { a: "x" }]
   ],
   [
     "defaults",

@@ -6,11 +6,27 @@ import { read } from "./storedJson.ts"
 
 const optionKey = "sluice/documented"
 
-/** Parse option by which `z.coerce` accepts only the type that its JSON Schema has. */
+/** Parse option by which `z.coerce` accepts only the type that its JSON Schema has, and values with one meaning in that type. */
 export const asDocumented = { [optionKey]: true } as const
 
 /** Marks a `z.preprocess` or a `.catch`. Its document describes the value after the conversion, so it says nothing about a request. */
 const convertsKey = "sluice/converts"
+
+/** Marks a `z.coerce`, with its type. */
+const coercesKey = "sluice/coerces"
+
+/** Values of another type that have one meaning, by the type of a `z.coerce`. */
+const unambiguous: Readonly<Record<string, (json: unknown) => boolean>> = {
+  number: (json) => Predicate.isString(json) && /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(json.trim()),
+  bigint: Number.isSafeInteger,
+  string: (json) => Predicate.isNumber(json) || Predicate.isBoolean(json),
+  // Zod reads "false" and "0" as true.
+  boolean: (json) => [0, 1, "1", "true", "on"].some((one) => one === json),
+  // A time before March 1973 in milliseconds may as well be one in seconds.
+  date: (json) => (Predicate.isNumber(json) ? Math.abs(json) > 1e11 : isHttpDate(json))
+}
+
+const isHttpDate = (json: unknown): boolean => Predicate.isString(json) && new Date(json).toUTCString() === json
 
 const override = (part: ZodPart): void => {
   describeZod(part)
@@ -18,6 +34,7 @@ const override = (part: ZodPart): void => {
   // The first part of a pipe is a schema.
   const first = def.type === "pipe" ? (def.in as ZodPart["zodSchema"])._zod.def : def
   if (first.type === "catch" || first.type === "transform") part.jsonSchema[convertsKey] = true
+  if (Predicate.hasProperty(def, "coerce") && def.coerce) part.jsonSchema[coercesKey] = def.type
 }
 
 const documentOf = Function.memoize((schema: Foreign) => withoutReferences(schema, { override }))
@@ -53,7 +70,7 @@ const expecting = (expected: string): Mismatch => ({ expected, path: [] })
 
 /** Returns the first part of a value that a document does not allow. It leaves patterns and sizes to Zod, which may trim a text first. */
 const mismatch = (node: unknown, json: unknown): Mismatch | undefined => {
-  if (!Predicate.isObject(node) || converts(node)) return undefined
+  if (!Predicate.isObject(node) || converts(node) || unambiguous[String(node[coercesKey])]?.(json)) return undefined
   const alternatives = listOf(node.anyOf ?? node.oneOf).map((member) => mismatch(member, json))
   if (alternatives.length > 0 && alternatives.every(Predicate.isNotUndefined))
     return (
@@ -101,7 +118,7 @@ const wrongType = (node: Node, json: unknown): string | undefined => {
   return isOther ? literals.map((literal) => JSON.stringify(literal)).join(" or ") : undefined
 }
 
-const dateTime = /^(\d{4}-\d\d-\d\d)T([01]\d|2[0-3]):\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/i
+const dateTime = /^(\d{4}-\d\d-\d\d)([T ]([01]\d|2[0-3]):\d\d(:\d\d(\.\d+)?)? ?(Z|UTC|[+-]\d\d(:?\d\d)?))?$/i
 
 /** Checks the texts by which the document describes a Date and a bigint of Zod. Its own formats have a pattern, and it checks them itself. */
 const wrongText = ({ format, pattern }: Node, json: unknown): string | undefined => {
@@ -111,5 +128,5 @@ const wrongText = ({ format, pattern }: Node, json: unknown): string | undefined
   const day = dateTime.exec(json)?.[1]
   // `Date` reads 30 February as a day in March.
   const isDay = day !== undefined && new Date(day).toJSON()?.startsWith(day)
-  return isDay ? undefined : "a date and a time with a zone, such as 2099-03-04T09:00:00Z"
+  return isDay ? undefined : "a day, or a date and a time with a zone, such as 2099-03-04T09:00:00Z"
 }

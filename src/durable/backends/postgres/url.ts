@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { type ConnectionOptions, createSecureContext } from "node:tls"
 import type { PgClientConfig } from "@effect/sql-pg/PgClient"
-import { Effect, Exit, Function, Predicate, Record, Redacted, Scope } from "effect"
+import { Effect, Exit, Function, Logger, Predicate, Record, Redacted, Scope } from "effect"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 
 type Tls = false | ConnectionOptions
@@ -28,7 +28,12 @@ export const connectBy = <A>(
     // The client does not know all modes.
     url.searchParams.delete("sslmode")
     const keepAlive = Number(parameters.keepalives_idle) * 1000 || undefined
-    const attempt = (ssl: Tls) => releasedOnError(connect({ url: Redacted.make(url.href), ssl, keepAlive }))
+    const attempt = (ssl: Tls) =>
+      releasedOnError(connect({ url: Redacted.make(url.href), ssl, keepAlive })).pipe(
+        Effect.tap(() => warnIfUnchecked(url, ssl)),
+        // A login that fails has sent its password, too.
+        Effect.tapError(({ reason }) => (beforeTls.test(reason) ? Effect.void : warnIfUnchecked(url, ssl)))
+      )
     return yield* Effect.catch(attempt(first), (error) =>
       second !== undefined && (first ? refusesTls : wantsTls).test(error.reason)
         ? Effect.mapError(attempt(second), (next) => (refusesTls.test(next.reason) ? error : next))
@@ -39,6 +44,18 @@ export const connectBy = <A>(
 // Poolers and hosts have their own words and codes for these.
 const refusesTls = /does not support TLS|pg_hba/
 const wantsTls = /pg_hba|ssl|tls|encrypt|insecure/i
+const beforeTls = /does not support TLS|ECONNREFUSED|ENOTFOUND/
+
+/** Servers that have had their warning. Each call of `work` connects again. */
+const unchecked = new Set<string>()
+
+const warnIfUnchecked = ({ host }: URL, tls: Tls): Effect.Effect<void> => {
+  if (!tls || tls.rejectUnauthorized !== false || unchecked.has(host)) return Effect.void
+  unchecked.add(host)
+  const warning = `The certificate of the PostgreSQL server '${host}' is not checked, so another server could take its place. Write \`sslmode=verify-full\` in the URL, with \`sslrootcert\` if the host has its own authority`
+  // The output of the CLI may be JSON.
+  return Effect.provideService(Effect.logWarning(warning), Logger.LogToStderr, true)
+}
 
 const modes = ["disable", "allow", "prefer", "no-verify", "require", "verify-ca", "verify-full"]
 
