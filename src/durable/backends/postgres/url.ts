@@ -50,7 +50,7 @@ const beforeTls = /does not support TLS|ECONNREFUSED|ENOTFOUND/
 const unchecked = new Set<string>()
 
 const warnIfUnchecked = ({ host }: URL, tls: Tls): Effect.Effect<void> => {
-  if (!tls || tls.rejectUnauthorized !== false || unchecked.has(host)) return Effect.void
+  if (tls === false || tls.rejectUnauthorized !== false || unchecked.has(host)) return Effect.void
   unchecked.add(host)
   const warning = `The certificate of the PostgreSQL server '${host}' is not checked, so another server could take its place. Write \`sslmode=verify-full\` in the URL, with \`sslrootcert\` if the host has its own authority`
   // The output of the CLI may be JSON.
