@@ -42,12 +42,12 @@ export interface AddedSteps {
 /** Parts never change, so these steps have numbers above all others. That of a target is the highest, as it is undone first. */
 const [ofStored, ofUnstored, ofTarget] = [1_000_000_000, 1_900_000_000, 2_000_000_000]
 
-/** Reads the missing steps of a run whose rollback has not begun, in its visits from `since` on. */
+/** Reads the missing steps of a run whose rollback has not begun, back to its last final visit: `storedFinal`, or a later one. */
 export const addedSteps = (
   reading: Reading,
   run: LoadedRun,
   compensations: AddedCompensations,
-  since: number
+  storedFinal: number
 ): Effect.Effect<AddedSteps, JournalUnavailable> =>
   Effect.gen(function* () {
     const { journal, migrations } = reading
@@ -56,16 +56,19 @@ export const addedSteps = (
     const parts: Array<Step> = []
     const settled: Array<PartKey> = []
     if (all.length === 0) return { parts, settled }
-    const visits = yield* journal.visits(key, since, Number.MAX_SAFE_INTEGER)
+    const overParts = yield* journal.over?.(key) ?? Effect.undefined
+    const overs = new Map(overParts?.map(({ seq, value }): [number, Over] => [seq, JSON.parse(value)]))
+    const rollbacks = [...overs].filter(([seq, { from }]) => from < seq)
+    const isRolledBackIn = (seq: number) => rollbacks.some(([end]) => end === seq)
+    const stored = yield* journal.visits(key, storedFinal, Number.MAX_SAFE_INTEGER)
+    const ended = stored.filter(({ seq }) => seq < run.visit.seq && !isRolledBackIn(seq))
+    const since = (yield* lastFinal(reading, key, ended)) ?? storedFinal
+    const visits = stored.filter(({ seq }) => seq >= since)
     const steps = byVisit(yield* journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER, since))
     const past = all.some(({ kind }) => kind.endsWith("branch"))
       ? yield* journal.past?.(key) ?? Effect.undefined
       : undefined
     const branches = byVisit(past?.parts ?? [])
-    const overParts = yield* journal.over?.(key) ?? Effect.undefined
-    const overs = new Map(overParts?.map(({ seq, value }): [number, Over] => [seq, JSON.parse(value)]))
-    const rollbacks = [...overs].filter(([seq, { from }]) => from < seq)
-    const isRolledBackIn = (seq: number) => rollbacks.some(([end]) => end === seq)
     /** Whether a visit has stored, owes or has undone a branch. For the items of a forEach, one that is unfinished or undone counts. */
     const hasMet = (seq: number, name: string) =>
       [...(steps[seq] ?? []), ...(branches[seq] ?? [])].some((part) =>
@@ -181,6 +184,25 @@ export const addedSteps = (
       settled: settled.filter((key) => !isBehind(key))
     }
   })
+
+/**
+ * Finds the last visit to a state that is final now, and that the run has surely entered. After `to.Keep.after("14 days")`, an operator or
+ * a signal for `.on` may have ended the visit before its date.
+ */
+const lastFinal = Effect.fnUntraced(function* (
+  { graph, journal, migrations }: Reading,
+  key: number,
+  visits: ReadonlyArray<Visit>
+): Effect.fn.Return<number | undefined, JournalUnavailable> {
+  for (const visit of visits.toReversed()) {
+    const place = graph.places.find(({ final, name }) => final && name === placeOf(migrations, visit, "inPlace"))
+    if (place === undefined) continue
+    const { how } = readLeft(key, visit.seq, yield* journal.cellsAt(key, visit.seq + 1))
+    const hasOn = place.work?.policies.some(({ kind }) => kind === "on") ?? true
+    if (how === undefined || (how === "aside" && !hasOn)) return visit.seq
+  }
+  return undefined
+})
 
 /** Returns a function that gives the later visits that repeat a visit, or repeat the same one as it does. */
 const readRepeats = (
