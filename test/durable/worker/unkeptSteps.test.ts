@@ -55,3 +55,32 @@ it.live("does not warn if all or none are durable, or if the callee has nothing 
       assert.deepStrictEqual(log, ["charge", "charge"])
   })
 )
+
+class Plan extends Workflow.define("Plan")
+  .failure(CompensationFailed)
+  .signal("Note")
+  .state("Charge", Schema.Void, ["Renew"])
+  .state("Renew", Schema.Void, ["Done"], { final: true })
+  .exit("Done")
+  .start("Charge") {}
+
+class Bill extends Workflow.define("Bill")
+  .failure(CompensationFailed)
+  .state("Charge", Schema.Void, ["Paid"])
+  .exit("Paid")
+  .start("Charge") {}
+
+it.live("a delayed transition to a final state with `.on` makes the steps of a child in memory final", () =>
+  Effect.gen(function* () {
+    let refunds = 0
+    const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
+    const plan = Plan.implement({
+      Charge: Plan.call("Charge", Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
+      Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
+    })
+    const layer = Durable.layer(plan).pipe(
+      Layer.provide([Bill.layer({ Charge }), Layer.succeed(Durable.Journal, make()), Logger.layer([])])
+    )
+    assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
+  })
+)

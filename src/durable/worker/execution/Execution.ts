@@ -396,10 +396,12 @@ export class Execution implements RunJournal {
     const warning = host.code.payloads.note(run, place, text, host.options.payloadLimit)
     if (warning !== undefined) host.fork(Effect.logWarning(warning))
     const next = { place, payload: text, at, version: graph.version }
+    const callee = run.rollback?.adopted
     // Only a delayed transition has notes. It makes the steps final when it takes effect.
-    const forgotten = standing?.notes === undefined ? toForget : undefined
-    const callee = forgotten === undefined ? run.rollback?.adopted : undefined
-    if (callee !== undefined) throw new StepsNotKept({ workflow: run.workflow, callee })
+    // The steps of a callee in memory cannot wait for that. A state with `.on` starts at once, so they are final at once.
+    const isAtOnce = standing?.notes === undefined || (callee !== undefined && node.policySignals.size > 0)
+    const forgotten = isAtOnce ? toForget : undefined
+    if (callee !== undefined && forgotten === undefined) throw new StepsNotKept({ workflow: run.workflow, callee })
     // A cancellation or termination is taken only when the run has ended. Until then, it applies to every process.
     const commands = this.stop.isToEnd ? [] : this.inbox.commands
     if (commands.length > 0) this.inbox.commands = []
