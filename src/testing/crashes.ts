@@ -21,6 +21,7 @@ import type { Journal } from "../durable/journal/Journal.ts"
 import { AssertionError } from "./AssertionError.ts"
 import { isSame, show } from "./compareValues.ts"
 import { type Moment, type Played, play, type Settings } from "./playCrash.ts"
+import { quietRepeats } from "./quietRepeats.ts"
 import type { RecordedStep } from "./recordSteps.ts"
 import type { TestRunOptions } from "./run.ts"
 
@@ -150,8 +151,10 @@ export const crashes = <
 > => {
   // Only the types of a workflow contain its errors and services, so the options lose theirs here.
   const settings = { ...options } as unknown as Settings
-  const playAgain = (moment?: Moment) => play(workflow as unknown as AnyWorkflow, input, settings, moment)
   const report = Effect.gen(function* () {
+    const quiet = quietRepeats()
+    const playAgain = (moment?: Moment) =>
+      quiet(play(workflow as unknown as AnyWorkflow, input, settings, moment), moment !== undefined)
     const calm = yield* playAgain()
     const played = yield* Effect.forEach(momentsOf(calm), playAgain)
     const crashes = played.flatMap(({ death, effects, replies, run, steps }) => {

@@ -1,6 +1,6 @@
 /** Report of the test kit on the death of processes. */
 import { describe, expect, it } from "@effect/vitest"
-import { Clock, Context, Duration, Effect, Layer, Redacted, Schema } from "effect"
+import { Clock, Console, Context, Duration, Effect, Layer, Logger, Redacted, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
@@ -217,6 +217,48 @@ describe("the examples survive", () => {
       )
       expect(report.run).toMatchObject({ status: "done", state: "Delivered" })
       Testing.assertSurvives(report)
+    })
+  )
+})
+
+describe("the log of Testing.crashes", () => {
+  class Note extends Workflow.define("Note").state("Write", Schema.Int, ["Done"]).exit("Done").start("Write") {}
+
+  /** Its step logs twice, and a third time if a crash has made it start again. */
+  const crashes = Effect.suspend(() => {
+    let starts = 0
+    const note = Note.implement({
+      *Write({ to }) {
+        if (++starts > 1) yield* Effect.logWarning("written twice")
+        yield* Effect.logInfo("writing")
+        yield* Effect.logWarning("little ink")
+        return to.Done()
+      }
+    })
+    return Testing.crashes(note, 1, {
+      reset: () => {
+        starts = 0
+      }
+    })
+  })
+
+  it.effect("prints the run without a crash, and once each warning that only a crash causes", () =>
+    Effect.gen(function* () {
+      const lines: Array<unknown> = []
+      const log = (_prefix: string, message: unknown) => void lines.push(message)
+      yield* Effect.provideService(crashes, Console.Console, { ...console, log })
+      expect(lines).toEqual(["writing", "little ink", "written twice"])
+    })
+  )
+
+  it.effect("reaches a logger of the test from every run", () =>
+    Effect.gen(function* () {
+      const lines: Array<string> = []
+      const report = yield* Effect.provide(
+        crashes,
+        Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+      )
+      expect(lines.filter((line) => line === "writing").length).toBeGreaterThan(report.crashes.length)
     })
   )
 })
