@@ -20,6 +20,7 @@ import { live, program } from "../../examples/ad-exchange/program.ts"
 import { Devices, Geo, LookupFailed, Profiles, Sites, Tracking } from "../../examples/ad-exchange/services.ts"
 import { readSvg } from "../observe/diagram/read.ts"
 import { readTimeline } from "../observe/timeline/read.ts"
+import { blocksOf } from "../support/blocks.ts"
 import { long } from "../support/long.ts"
 
 const example = fileURLToPath(new URL("../../examples/ad-exchange/", import.meta.url))
@@ -484,6 +485,16 @@ describe("the market", () => {
         ["loss at 1.1 to Agency2 (102)", "win at 1.1 to Agency1"]
       ])
       expect(printed).toContain("revenue per thousand of each impression: 8.4325 USD")
+    })
+  )
+
+  it.effect("prints the lines that the README shows, apart from their times", () =>
+    Effect.gen(function* () {
+      const { printed } = yield* trade(samples.filter((file) => file.includes("6.3.2")))
+      const page = yield* Effect.promise(() => readFile(join(example, "../../README.md"), "utf8"))
+      const { code } = blocksOf("README.md", page).find(({ info }) => info === "text auction")!
+      const withoutTime = (line: string) => line.replace(/^ *\d+ ms/, "")
+      expect(printed.map(withoutTime)).toEqual(expect.arrayContaining(code.map(withoutTime)))
     })
   )
 

@@ -68,7 +68,7 @@ describe.each([...new Set(programs.map(({ page }) => page))])("%s", (page) => {
   const { blocks } = own[0]!
 
   it("has its program in both forms", () => {
-    const forms = page.endsWith("effect.md") ? ["Effect"] : ["Effect", "async functions"]
+    const forms = ["README.md", "docs/guide/effect.md"].includes(page) ? ["Effect"] : ["Effect", "async functions"]
     expect(own.map(({ form }) => form).sort()).toEqual(forms)
   })
 
