@@ -16,9 +16,13 @@ it.each(programs.filter(({ page }) => page === "docs/guide/testing.md"))(
     copyFileSync(join(root, "examples/starter/tsconfig.json"), join(cwd, "tsconfig.json"))
 
     const test = blocks.find((block) => nameOf(block) === "order.test-d.ts")!.code.join("\n")
+    const skips = files
+      .get("order.ts")!
+      .replace('["Approve"]', '["Approve", "Shipped"]')
+      .replace("return to.Approve", "return payload < 100 ? to.Shipped() : to.Approve")
     const all = new Map(files)
       .set("order.test-d.ts", test)
-      .set("skips.ts", files.get("order.ts")!.replace('["Approve"]', '["Approve", "Shipped"]'))
+      .set("skips.ts", skips)
       .set("skips.test-d.ts", test.replace("./order.ts", "./skips.ts"))
     for (const [name, text] of all) writeFileSync(join(cwd, name), text)
 
