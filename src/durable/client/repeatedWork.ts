@@ -47,5 +47,5 @@ export const describeShared = (
   Effect.map(stepsOf(journal, run), (steps) => {
     const step = steps.find(({ seq }) => seq < from)
     if (step === undefined || run.status === "done") return undefined
-    return `Run '${run.id}' of workflow '${run.workflow}' keeps its step in state '${step.state}'. Until its fork '${forkId}' is done, its rollback undoes that step also if the fork needs it. The rollback of the fork does not. To end '${run.id}' without a rollback, cancel it with \`{ compensate: false }\``
+    return `Run '${run.id}' of workflow '${run.workflow}' keeps its step in state '${step.state}', and its rollback would undo that step while its fork '${forkId}' needs it. To prevent that, cancel '${run.id}' with \`{ compensate: false }\``
   })

@@ -17,6 +17,7 @@ import { isRefusedText, lostText, readResult } from "../encoding/withoutSchema.t
 import type { Step as Kept, LoadedRun, Message, Visit } from "../journal/Journal.ts"
 import { isReservedCell, metadataCell, separateCell, onceEvents } from "../journal/names.ts"
 import type { AnyMigration } from "./Migration.ts"
+import { migrationsOption } from "./migrationsOption.ts"
 import { readsWhole, readToConvert, refit, UnknownCodec, writeConverted } from "./refit.ts"
 
 /** Compensation for a step of a removed state, with the payload of the step's target. For a branch, it has the value of the branch. */
@@ -34,6 +35,7 @@ export class Migrations {
   private readonly olderSignals: ReadonlySet<string>
   private readonly places: ReadonlySet<string>
   private readonly codecs: Codecs
+  private readonly graph: Graph
 
   constructor(graph: Graph, migrations: ReadonlyArray<AnyMigration>, codecs: Codecs) {
     this.steps = new Map(migrations.map((migration) => [migration.from.version, new VersionStep(migration)]))
@@ -42,6 +44,7 @@ export class Migrations {
     this.olderSignals = new Set(migrations.flatMap(({ from }) => from.signals.map(({ name }) => name)))
     this.places = new Set(graph.places.map(({ name }) => name))
     this.codecs = codecs
+    this.graph = graph
   }
 
   /**
@@ -258,7 +261,7 @@ export class Migrations {
   private leadingFrom(version: number): ReadonlyArray<VersionStep> {
     if (this.versions.includes(version)) return this.from(version)
     throw new Error(
-      `No migration from version ${version} to ${this.versions[0]}: add one to \`migrations\` of \`Durable.layer\``
+      `No migration from version ${version} to ${this.versions[0]}: add one to ${migrationsOption(this.graph)}`
     )
   }
 

@@ -133,7 +133,7 @@ const refuseRecoded = (changes: ReadonlyArray<Change>, to: ValueCodec, written: 
 
 const unknownForm = ({ path }: Change): Error =>
   new UnknownCodec(
-    `The new schema has a codec for ${path.length === 0 ? "a value" : `'${path.join(".")}'`}, and the old definition does not show whether the stored value is encoded already. Give \`Durable.migrate\` a copy of the old definition that has its codecs, in the schema library of the new one`
+    `The new schema has a codec for ${path.length === 0 ? "a value" : `'${path.join(".")}'`}, which may be encoded already. Give \`Durable.migrate\` the old definition with its codecs, in the new schema's library`
   )
 
 /** Whether a codec exists, and reads a text without ignoring one of its fields. */

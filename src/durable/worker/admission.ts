@@ -122,7 +122,7 @@ const callsOf = ({ parts }: LoadedRun): ReadonlyArray<Step> =>
   parts.flatMap((part) => (part.kind === "run" ? calledRunOf({ ...part, kind: part.kind }) : []))
 
 export const describeWorkingChild = ({ name, state }: Step, exit: string): string =>
-  `A migration would end the run at '${exit}', but the child workflow '${name}' of state '${state}' has not ended. Retry the run when that has ended, or cancel the run, which undoes all its steps`
+  `A migration would end the run at '${exit}', but the child workflow '${name}' of state '${state}' has not ended. Retry the run when the child has ended`
 
 const describeOwed = ({ visit }: LoadedRun, exit: string): string =>
-  `A migration would end the run at '${exit}', but state '${visit.place}' has work that is unfinished or not undone yet. Cancel the run, which undoes all its steps, or migrate it to a state, and retry it`
+  `A migration would end the run at '${exit}', but state '${visit.place}' has work that is unfinished or not undone yet. Migrate the run to a state, then retry it`

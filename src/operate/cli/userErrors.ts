@@ -105,7 +105,7 @@ export const refusal = {
     ),
   /** The texts of `leftOut` are already escaped. */
   notLookedAt: (leftOut: ReadonlyArray<string>): UserError =>
-    Object.assign(refuse(withReasons("No problem was found, but this was not looked at", leftOut)), {
+    Object.assign(refuse(withReasons("The check is incomplete, because this was not looked at", leftOut)), {
       [Runtime.errorExitCode]: incomplete
     }),
   publishedUnreadable: (

@@ -3,6 +3,7 @@
 import { visible } from "../../core/base/visible.ts"
 import { count } from "../../core/base/words.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
+import { migrationsOption } from "../../durable/versions/migrationsOption.ts"
 import { drawChange } from "../../observe/diagram/changeDiagram.ts"
 import { type Decisions, type Difference, waysOf } from "./compareDecisions.ts"
 import type { Compared, Problem, Remark } from "./compareDefinition.ts"
@@ -164,7 +165,7 @@ const adviceOn = ({ before, compared, isCovered, names, now }: Reported): Readon
   if (isCovered && !(isSame && compared.problems.some(isMigratable))) return []
   const version = isSame ? `Give '${visible(now.name)}' \`{ version: ${now.version + 1} }\`, and add` : "Add"
   return [
-    `${version} this migration to the option \`migrations\` of \`Durable.layer\`:`,
+    `${version} this migration to the option ${migrationsOption(now)}:`,
     writeMigration(before, now, names, compared.problems)
   ]
 }

@@ -1,13 +1,14 @@
 /**
  * `sluice publish` and `sluice check --against`, as the author of a change uses them.
  */
-import { readFileSync } from "node:fs"
+import { readFileSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { Effect, Layer } from "effect"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { until } from "../../durable/postgres.ts"
+import { installed } from "../../types/project.ts"
 import { runHere } from "../cli/project.ts"
 import { makeShop, orderModule, removeShops, type Shop } from "./shop.ts"
 
@@ -160,6 +161,27 @@ describe("a change", () => {
       })
       "
     `)
+  })
+
+  it("of a workflow with Zod schemas names `open` for the missing migration", async () => {
+    const withZod = (version: number) =>
+      orderModule(version, { "Schema.String": "z.string()" }, 'import { z } from "zod"')
+    const first = makeShop(withZod(1))
+    symlinkSync(installed("zod"), join(first.file, "../node_modules/zod"), "dir")
+    await first.sluice("publish", "order.ts")
+    first.commit()
+    const { stdout } = await check(first.change(withZod(2)))
+    expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
+  })
+
+  it("against a revision without definitions says that the check is incomplete", async () => {
+    const unpublished = makeShop(orderModule(1))
+    unpublished.commit()
+    await unpublished.sluice("publish", "order.ts")
+    expect(await check(unpublished)).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining("The check is incomplete")
+    })
   })
 
   it("is described for a pull request, with the runs that there are", async () => {

@@ -6,6 +6,7 @@ import { count } from "../../../core/base/words.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import type { Journal, VersionCount } from "../../journal/Journal.ts"
 import { fingerprintName } from "../../journal/names.ts"
+import { migrationsOption } from "../../versions/migrationsOption.ts"
 
 /** Number of runs that one transaction reads. */
 const page = 1000
@@ -13,10 +14,11 @@ const page = 1000
 /** Warns of open runs of later versions, and of older ones without a migration. They wait for a process that has the code for them. */
 export const warnOfOlder = (
   journal: Journal,
-  { name, version: present }: Graph,
+  graph: Graph,
   served: ReadonlyArray<number>
 ): Effect.Effect<void, JournalUnavailable> =>
   Effect.gen(function* () {
+    const { name, version: present } = graph
     const servesAllOlder = new Set(served.filter((version) => version < present)).size === present - 1
     if (servesAllOlder && !(yield* mayHaveLater(journal, name, present))) return
     const counts = new Map<number, number>()
@@ -36,7 +38,7 @@ export const warnOfOlder = (
     const [older, later] = [left((version) => version < present), left((version) => version > present)]
     if (older !== "")
       yield* Effect.logWarning(
-        `This process cannot continue ${older} of workflow '${name}': add a migration to \`migrations\` of \`Durable.layer\`, or run a process with the old version until they end`
+        `This process cannot continue ${older} of workflow '${name}': add a migration to ${migrationsOption(graph)}, or run a process with the old version until they end`
       )
     if (later !== "")
       yield* Effect.logWarning(
