@@ -20,6 +20,11 @@ export const undone = {
   DurableOrder1: { Reserve: ["Charge"], Charge: ["Approve"] }
 }
 
+// Branches of each handler, and its timers in milliseconds.
+export const handlers = {
+  DurableOrder1: { Reserve: {}, Charge: {}, Approve: { timers: [259200000] }, Ship: {} }
+}
+
 // Format in which each definition was published.
 export const formats = {
   DurableOrder1: 2

@@ -1,6 +1,6 @@
 /** `sluice check --against`: finds the runs of published definitions that the code of a module could not continue. */
 import { existsSync } from "node:fs"
-import { Console, Effect, Option } from "effect"
+import { Console, Effect, Equal, Option, Record } from "effect"
 import { openStatuses } from "../../core/base/status.ts"
 import { visible } from "../../core/base/visible.ts"
 import { count } from "../../core/base/words.ts"
@@ -28,7 +28,7 @@ export interface Against {
   readonly place: Option.Option<Place>
 }
 
-/** Compares the workflows of a module with published definitions, and fails if runs could not continue, or if something was not looked at. */
+/** Compares the workflows of a module with published definitions, and fails if runs could not continue safely, or if something was not looked at. */
 export const checkAgainst = Effect.fnUntraced(function* (
   source: Source,
   exports: Exports,
@@ -69,6 +69,8 @@ export const checkAgainst = Effect.fnUntraced(function* (
   yield* Console.log(texts.join("\n\n"))
   const workflows = new Set([...reports.filter(hasProblems).map(({ before }) => before.name), ...gone])
   if (workflows.size > 0) return yield* refusal.runsWouldStop(exports.file, [...workflows])
+  const unsafe = new Set(reports.flatMap(({ before, compared }) => (compared.unsafe.length > 0 ? before.name : [])))
+  if (unsafe.size > 0) return yield* refusal.unsafeHandlers(exports.file, [...unsafe])
   const path = publishedPath(source.file)
   const published = yield* publishedIn({ ...source, file: path })
   const expected = definitionsToPublish(served, published)
@@ -76,8 +78,15 @@ export const checkAgainst = Effect.fnUntraced(function* (
     published.length === expected.length &&
     expected.every((definition) => published.some((one) => isSameDefinition(one, definition)))
   if (!isCurrent) return yield* refusal.publishedOutdated(path, exports.file)
+  if (published.some((one) => hasOtherHandlers(one, expected))) yield* Console.error(otherHandlers(path, exports.file))
   if (leftOut.length > 0) return yield* refusal.notLookedAt(leftOut)
 })
+
+const hasOtherHandlers = ({ graph, handlers }: Published, expected: ReadonlyArray<Published>): boolean =>
+  !Record.isEmptyRecord(handlers) && !Equal.equals(handlers, sameVersion(expected, graph)?.handlers)
+
+const otherHandlers = (file: string, module: string): string =>
+  `warning: '${visible(file)}' has other branches or timers than the code, so the next check may be wrong: run \`npx --no sluice publish ${visible(module)}\`, and commit it`
 
 const notShown = "Git cannot show its published file. Fetch the revision with its files, without a filter"
 

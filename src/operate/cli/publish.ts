@@ -61,7 +61,15 @@ export const definitionsToPublish = (
   return Array.dedupeWith(all, (one, other) => one.name === other.name && one.version === other.version).map(
     (graph) => {
       const before = sameVersion(earlier, graph)
-      const older: Published = { undone: {}, kept: {}, ...unrecorded, format: firstFormat, ...before, graph }
+      const older: Published = {
+        undone: {},
+        kept: {},
+        handlers: {},
+        ...unrecorded,
+        format: firstFormat,
+        ...before,
+        graph
+      }
       return { ...older, ...sameVersion(present, graph) }
     }
   )
@@ -78,7 +86,7 @@ const unrecorded: Pick<Published, "compensated" | "signalled" | "initialized"> =
 export const sameVersion = (definitions: ReadonlyArray<Published>, { name, version }: Graph): Published | undefined =>
   definitions.find(({ graph }) => graph.name === name && graph.version === version)
 
-/** Returns whether a definition has the content of a published one, as far as the format of that one shows it. */
+/** Returns whether a definition has the content of a published one, as far as the format of that one shows it. Its `handlers` may differ. */
 export const isSameDefinition = (published: Published, other: Published): boolean => {
   const { format } = published
   const write = (one: Published) =>
@@ -88,6 +96,7 @@ export const isSameDefinition = (published: Published, other: Published): boolea
           ...one,
           format,
           className: "",
+          handlers: {},
           ...(!format.isExact && { ...unrecorded, graph: { ...one.graph, entries: [one.graph.start] } })
         }
       ],

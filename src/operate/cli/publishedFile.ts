@@ -66,6 +66,7 @@ const definitionsIn = (module: Readonly<Record<string, unknown>>): ReadonlyArray
     Option.toArray(graphOf(value)).map((graph) => ({
       graph,
       undone: known("undone", name),
+      handlers: known("handlers", name),
       kept: known("kept", name),
       compensated: known("compensated", name),
       signalled: known("signalled", name),

@@ -146,6 +146,10 @@ export const refusal = {
     ),
   publishedOutdated: (file: string, module: string): UserError =>
     refuse(`'${visible(file)}' is out of date: run \`npx --no sluice publish ${visible(module)}\`, and commit it`),
+  unsafeHandlers: (file: string, workflows: ReadonlyArray<string>): UserError =>
+    refuse(
+      `'${visible(file)}' may repeat or skip work in runs of ${listOf(workflows)}: add a new state, and keep the old one`
+    ),
   runsWouldStop: (file: string, workflows: ReadonlyArray<string>): UserError =>
     refuse(`'${visible(file)}' could not continue runs of ${listOf(workflows)}`)
 }

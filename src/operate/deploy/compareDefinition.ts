@@ -13,6 +13,7 @@ import { NoCompensation } from "../../durable/versions/completedParts.ts"
 import { LostSignal, type Served } from "../../durable/versions/Rehearsal.ts"
 import { UnknownCodec } from "../../durable/versions/refit.ts"
 import { astOf } from "./astOf.ts"
+import { unsafeChanges } from "./changedHandlers.ts"
 import { doubtsOf } from "./compareSchemas.ts"
 import { droppedFields } from "./droppedFields.ts"
 import { examplesOf } from "./examples.ts"
@@ -46,6 +47,8 @@ export interface Problem extends Remark {
 /** Result of a comparison. */
 export interface Compared {
   readonly problems: ReadonlyArray<Problem>
+  /** Changes of handlers by which a run may repeat or skip work. With a new version, they are warnings. */
+  readonly unsafe: ReadonlyArray<Remark>
   /** Parts about which the comparison can say nothing, with the reasons. */
   readonly leftOut: ReadonlyArray<Remark>
   /** Losses of data, and assumptions. The runs can continue. */
@@ -81,10 +84,13 @@ export const compareWith = (
   const all = [...verdicts, ...(published.format.isExact ? [] : unrecordedWork(deployed.graph, isUnchanged))]
   const remarks = (tag: "LeftOut" | "Warning") => all.flatMap((one) => (one._tag === tag ? one.found : []))
   const number = (tag: Verdict["_tag"]) => verdicts.filter(({ _tag }) => _tag === tag).length
+  const changes = unsafeChanges(published.handlers, deployed.graph).map((one): Remark => ({ kind: "state", ...one }))
+  const [unsafe, accepted] = published.graph.version === deployed.graph.version ? [changes, []] : [[], changes]
   return {
+    unsafe,
     problems: verdicts.flatMap((verdict) => (verdict._tag === "Breaks" ? verdict.found : [])),
     leftOut: remarks("LeftOut"),
-    warnings: [...remarks("Warning"), ...lostInitialValues(published, deployed.graph)],
+    warnings: [...remarks("Warning"), ...lostInitialValues(published, deployed.graph), ...accepted],
     known: number("Known"),
     tried: number("Tried") + number("Breaks")
   }

@@ -9,6 +9,7 @@ import type { Spec } from "../../core/graph/Spec.ts"
 import { isCell, schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { signalOfBranch } from "../../durable/versions/fingerprint.ts"
+import { type HandlerOutline, type HandlerOutlines, outlinesOf } from "./changedHandlers.ts"
 import { hasHiddenCodec } from "./hiddenCodecs.ts"
 import { type PublishedFormat, presentFormat } from "./PublishedFormat.ts"
 import { writeObject, writeSchemas } from "./schemaCode.ts"
@@ -26,6 +27,8 @@ export interface Published {
   readonly signalled: Readonly<Record<string, Readonly<Record<string, string>>>>
   /** Store keys that have an initial value. A run of an earlier release has not stored that value. */
   readonly initialized: ReadonlyArray<string>
+  /** Branches and timers of each state; empty in a file of an earlier release. */
+  readonly handlers: HandlerOutlines
   readonly format: PublishedFormat
   /** Name of its class, if it was read from a file. */
   readonly className?: string
@@ -42,6 +45,7 @@ export type Kept = Readonly<Record<string, Readonly<Record<string, PayloadSchema
 export const publishedOf = (graph: Graph, specs: ReadonlyMap<string, Spec> = new Map()): Published => ({
   graph,
   format: presentFormat,
+  handlers: outlinesOf(graph),
   compensated: Record.filter(
     Object.fromEntries([...specs].map(([state, spec]) => [state, compensatedIn(state, spec)])),
     ({ length }) => length > 0
@@ -124,6 +128,9 @@ export const writeDefinitions = (given: ReadonlyArray<Published>, isTyped: boole
     ...record("initialized", "Store keys that have an initial value.", ({ initialized }) =>
       initialized.length === 0 ? undefined : writeList(initialized)
     ),
+    ...record("handlers", "Branches of each handler, and its timers in milliseconds.", ({ handlers }) =>
+      writeStates(handlers, writeOutline)
+    ),
     ...record("formats", "Format in which each definition was published.", ({ format }) =>
       format.isExact ? String(format.number) : undefined
     )
@@ -172,5 +179,13 @@ const writeClass = (
 const writeStates = <A>(states: Readonly<Record<string, A>>, write: (data: A) => string): string | undefined =>
   Record.isEmptyRecord(states) ? undefined : writeObject(Record.map(states, write))
 
-const writeList = (names: ReadonlyArray<string | undefined>): string =>
+const writeOutline = ({ branches, timers }: HandlerOutline): string =>
+  branches === undefined && timers === undefined
+    ? "{}"
+    : writeObject({
+        ...(branches && { branches: branches === "items" ? JSON.stringify(branches) : writeList(branches) }),
+        ...(timers && { timers: writeList(timers) })
+      })
+
+const writeList = (names: ReadonlyArray<string | number | undefined>): string =>
   `[${names.map((name) => JSON.stringify(name)).join(", ")}]`

@@ -42,7 +42,7 @@ export const writeReport = (reported: Reported): string => {
     ]),
     ...remarksOn(reported).map((line) => `  ${line}`),
     `  ${basis(compared)}`,
-    ...adviceOn(reported).flatMap((paragraph) => ["", paragraph])
+    ...[...adviceOnUnsafe(reported), ...adviceOn(reported)].flatMap((paragraph) => ["", paragraph])
   ].join("\n")
 }
 
@@ -76,6 +76,7 @@ export const writeMarkdown = (reported: Reported): string => {
           ].join("\n")
         ]),
     ...remarksOn(reported).map((line) => `- ${line}`),
+    ...adviceOnUnsafe(reported),
     ...waysOf(reported.decisions?.differences ?? []).map(
       (alike) =>
         `**${alike.length} of the last ${count(reported.decisions!.runs, "run")}** would now take a different transition: ${wayOf(alike[0])}.`
@@ -90,17 +91,24 @@ const verdict = ({ before, compared, decisions, isCovered, isOldFormat, now }: R
   if (length > 0) return `its runs could not continue, for ${count(length, "reason")}`
   if (!isCovered)
     return `its runs could not continue: there is no migration from version ${before.version} to ${now.version}`
+  const size = decisions?.notCalled.size ?? 0
+  const caveat = size === 0 ? "" : `, but the decisions of ${count(size, "state")} were not looked at`
+  if (compared.unsafe.length > 0) return `${count(compared.unsafe.length, "unsafe change")} found${caveat}`
   if (compared.leftOut.length > 0)
     return `no problem found, but ${count(compared.leftOut.length, "part")} not looked at`
   if (isOldFormat && compared.warnings.length > 0) return "no problem found in what its file shows"
-  const size = decisions?.notCalled.size ?? 0
-  return `all its runs can continue${size === 0 ? "" : `, but the decisions of ${count(size, "state")} were not looked at`}`
+  return `all its runs can continue${caveat}`
 }
 
-/** Describes what was not looked at, and the warnings. */
-const remarksOn = ({ compared: { leftOut, warnings }, decisions, isOldFormat }: Reported): ReadonlyArray<string> => {
+/** Describes the unsafe changes, what was not looked at, and the warnings. */
+const remarksOn = ({
+  compared: { leftOut, unsafe, warnings },
+  decisions,
+  isOldFormat
+}: Reported): ReadonlyArray<string> => {
   const line = (label: string) => (remark: Remark) => visible(`${label}: ${partOf(remark)}: ${remark.problem}`)
   return [
+    ...unsafe.map(line("unsafe")),
     ...leftOut.map(line("not looked at")),
     ...notCalledIn(decisions?.notCalled ?? new Map()),
     ...warnings.map(line("warning")),
@@ -158,6 +166,13 @@ const basis = ({ known, leftOut, tried }: Compared): string =>
     `${tried} ${tried === 1 ? "was" : "were"} tested with example values`,
     ...(leftOut.length === 0 ? [] : [`${leftOut.length} not looked at: \`sluice runs check\` reads the real runs`])
   ].join(", ")
+
+const adviceOnUnsafe = ({ compared, now }: Reported): ReadonlyArray<string> =>
+  compared.unsafe.length === 0
+    ? []
+    : [
+        `Add a new state for the new handler, and keep the old one until its runs have left it. If the change harms no run, give '${visible(now.name)}' \`{ version: ${now.version + 1} }\` and a migration: the check then only warns.`
+      ]
 
 /** Returns advice on the change, with code. */
 const adviceOn = ({ before, compared, isCovered, names, now }: Reported): ReadonlyArray<string> => {

@@ -87,6 +87,11 @@ export const undone = {
   Order1: { Check: ["Approve"] }
 }
 
+// Branches of each handler, and its timers in milliseconds.
+export const handlers = {
+  Order1: { Check: {}, Approve: { timers: [86400000] }, Charge: {} }
+}
+
 // Format in which each definition was published.
 export const formats = {
   Order1: 2

@@ -1,0 +1,117 @@
+/** `sluice check --against` for a deploy that changes only branches or timers. */
+import { readFileSync, writeFileSync } from "node:fs"
+import { afterAll, describe, expect, it } from "vitest"
+import { makeShop, removeShops, type Shop } from "./shop.ts"
+
+afterAll(removeShops)
+
+const moduleOf = (handler: string, { version = 1, options = "{}" } = {}) => `import { Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+const define = (version) => Workflow.define("Order", { version }).signal("Go").state("Pay", Schema.Void, ["Done"]).exit("Done").start("Pay")
+export class Order extends define(${version}) {}
+const [pay, done] = [async () => {}, ({ to }) => to.Done()]
+export const order = Order.implement({ Pay: ${handler} }, ${options})
+${version === 1 ? "" : "export const fromV1 = Durable.migrate(define(1), Order)"}`
+
+const task = 'Order.task("Pay", done)'
+const items = 'Order.forEach("Pay", () => [1], pay).join(Join.all, done)'
+const split = (...names: Array<string>) =>
+  `Order.split("Pay", { ${names.map((name) => `${name}: pay`)} }).join(Join.all, done)`
+
+/** Timers with limits in days, or with the code of their limits. */
+const timers = (...limits: Array<number | string>) =>
+  limits
+    .map((limit) => `.after(${typeof limit === "number" ? `"${limit} days"` : limit}, ({ stay }) => stay())`)
+    .join("")
+const wait = (...limits: Array<number | string>) => `Order.wait("Pay", { Go: done })${timers(...limits)}`
+const computed = '() => "1 day"'
+
+const published = async (module: string) => {
+  const shop = makeShop(module)
+  expect(await shop.sluice("publish", "order.ts")).toEqual({ code: 0, stdout: "", stderr: "" })
+  shop.commit()
+  return shop
+}
+
+const check = (shop: Shop, ...more: Array<string>) => shop.sluice("check", "order.ts", "--against", "HEAD", ...more)
+
+/** Publishes and checks a change, as a pull request does. */
+const change = async (before: string, now: string, ...more: Array<string>) => {
+  const changed = (await published(before)).change(now)
+  expect(await changed.sluice("publish", "order.ts")).toEqual({ code: 0, stdout: "", stderr: "" })
+  return check(changed.change(now), ...more)
+}
+
+describe("`check --against`", () => {
+  it.each([
+    ["a handler without branches to branch 'bank', branch 'log'", task, split("bank", "log")],
+    ["branch 'bank' to branch 'sepa'", split("bank", "log"), split("sepa", "log")],
+    ["branch 'items' to the items of a forEach", split("items"), items],
+    ["the items of a forEach to a handler without branches", items, task],
+    ["[2d, 6d] to [1d, 2d]", wait(2, 6), wait(1, 2)],
+    ["[1d, 3d] to [3d, 7d]", task + timers(1, 3), task + timers(3, 7)],
+    ["[3d, 7d] to [3d]", wait(3, 7), wait(3)],
+    ["[30d, 1d] to [30d, 3d, 7d]", wait(30, 1), wait(30, 3, 7)],
+    ["[computed, computed] to [computed]", wait(computed, computed), wait(computed)]
+  ])("fails at a change from %s", async (words, before, now) => {
+    const { code, stderr, stdout } = await change(moduleOf(before), moduleOf(now))
+    expect(stdout).toContain("Order, version 1 of HEAD: 1 unsafe change found\n  unsafe: at Pay: ")
+    expect(stdout).toContain(`from ${words}, so`)
+    expect(stdout).toContain("Add a new state for the new handler, and keep the old one")
+    expect(stderr).toContain("may repeat or skip work in runs of Order")
+    expect(code).toBe(1)
+  })
+
+  it.each([
+    ["a branch is added", split("bank"), split("log", "bank")],
+    ["a branch is removed", split("bank", "log"), split("bank")],
+    ["a task becomes a wait", task, wait(1)],
+    ["limits change in their places", wait(3, 7, 9), wait(2, 7, 8)],
+    ["a limit becomes computed", wait(3, 7), wait(3, computed)],
+    ["timers are reordered, and one is added", wait(3, 7), wait(7, 1, 3)],
+    ["a reminder is removed", wait(3, 7), wait(7)],
+    ["all timers are removed", wait(3, 7), wait()],
+    ["a date changes beside an endless timer", wait("new Date(4e12)", "Infinity"), wait("new Date(5e12)", "Infinity")]
+  ])("passes without a warning if %s", async (_, before, now) => {
+    const result = await change(moduleOf(before), moduleOf(now))
+    expect(result).toEqual({ code: 0, stderr: "", stdout: expect.not.stringContaining("warning") })
+  })
+
+  it("passes if the new handler has a new state beside the old one", async () => {
+    const both = moduleOf(`${split("bank")}, Transfer: ${split("sepa").replace("Pay", "Transfer")}`)
+    const now = both.replace('.start("Pay")', '.state("Transfer", Schema.Void, ["Done"]).start("Transfer", "Pay")')
+    const changed = (await published(moduleOf(split("bank")))).change(now)
+    await changed.sluice("publish", "order.ts")
+    expect(await check(changed.change(now))).toMatchObject({ code: 0, stderr: "" })
+  })
+
+  it("names ambiguous timers of a shared policy, also in Markdown", async () => {
+    const sharing = (...days: Array<number>) =>
+      moduleOf(task, { options: `{ policy: (step) => step${timers(...days)} }` })
+    const { code, stdout } = await change(sharing(3, 7), sharing(1, 3), "--markdown")
+    expect(stdout).toContain("- unsafe: at Pay: its timers change from [3d, 7d] to [1d, 3d]")
+    expect(stdout).toContain("Add a new state")
+    expect(code).toBe(1)
+  })
+
+  it("only warns of an unsafe change with a new version", async () => {
+    const { code, stdout } = await change(moduleOf(split("bank")), moduleOf(split("sepa"), { version: 2 }))
+    expect(stdout).toContain("warning: at Pay: its work changes from branch 'bank' to branch 'sepa'")
+    expect(code).toBe(0)
+  })
+
+  it("only warns if a harmless change of a timer is not published", async () => {
+    const { code, stderr } = await check((await published(moduleOf(wait(3)))).change(moduleOf(wait(4))))
+    expect(stderr).toContain("has other branches or timers than the code")
+    expect(code).toBe(0)
+  })
+
+  it("passes with the file of a release that did not publish handlers", async () => {
+    const shop = await published(moduleOf(split("bank") + timers(3, 7)))
+    const file = shop.file.replace(/ts$/, "published.ts")
+    writeFileSync(file, readFileSync(file, "utf8").replace(/export const handlers = .*?\n}/s, ""))
+    shop.commit()
+    expect(await check(shop.change(moduleOf(split("sepa") + timers(1, 3))))).toMatchObject({ code: 0, stderr: "" })
+  })
+})
