@@ -151,6 +151,8 @@ export interface StoredTimer {
   readonly at: number | null
   /** Number of calls of its function. */
   readonly calls: number
+  /** Present if its only call has read no key, and has not changed the store. */
+  readonly isPlain?: true
 }
 
 /** Data of a wait or a call that lasts through all attempts of its visit. */

@@ -259,7 +259,7 @@ class Listener implements Beside {
     const known = notes?.heard?.times[name]
     // Until its first call, a time is calculated again if it was noted before the work began.
     if (known !== undefined && (visit?.hasBegun || known.calls > 0 || hasBegun))
-      return { time, name, hasBegun, at: known.at ?? Number.POSITIVE_INFINITY, calls: known.calls }
+      return { ...known, time, name, hasBegun, at: known.at ?? Number.POSITIVE_INFINITY }
     const first = since === "first" ? firstDeadlineIn(run.metadata, this.nameOf(time)) : undefined
     if (first !== undefined) {
       notes?.noteLimit(name, typeof until === "function" ? undefined : toLimit(until))

@@ -17,7 +17,7 @@ import {
 type State = Pick<Node, "timers" | "isWait">
 
 /**
- * Returns notes for the present timers. If a function that was called may be called again under another key, the timers are `inDoubt`, and
+ * Returns notes for the present timers. If a function that has acted may be called again under another key, the timers are `inDoubt`, and
  * the notes stay those of the former timers.
  */
 export const forPresentTimers = (
@@ -28,10 +28,11 @@ export const forPresentTimers = (
   const present = state.timers
   const stored = notes.timers?.length ? notes.timers : unlisted(notes, state)
   if (stored.length === 0) return { notes, inDoubt: false }
-  const formerOf = pairs(stored, present)
+  const keepPlaces = stored.some((timer) => wasCalled(notes, timer)) && areRescaled(stored, present)
+  const formerOf: ReadonlyArray<NotedTimer | undefined> = keepPlaces ? stored : pairs(stored, present)
   const gone = stored.filter((timer) => !formerOf.includes(timer))
   const inDoubt =
-    (formerOf.includes(undefined) && gone.some((timer) => wasCalled(notes, timer))) ||
+    (formerOf.includes(undefined) && gone.some((timer) => mayHaveActed(notes, timer))) ||
     present.some((timer, index) => losesKeyOfVisit(notes, formerOf[index], timer))
   // An empty list keeps the present timers out of the notes of an earlier release.
   if (inDoubt) return { notes: { ...notes, timers: notes.timers ?? [] }, inDoubt }
@@ -71,6 +72,15 @@ export const forPresentTimers = (
     durations: (notes.durations ?? []).flatMap((name) => names.get(name) ?? [])
   }
   return { notes: matched, inDoubt }
+}
+
+/** Whether the longest limit has changed, and neither the number nor the order of the timers. From [3, 7] to [1, 3], the 3 is another timer. */
+const areRescaled = (stored: ReadonlyArray<NotedTimer>, present: ReadonlyArray<NotedTimer>): boolean => {
+  const limitsOf = (timers: ReadonlyArray<NotedTimer>) => timers.map(({ limit }) => Number.parseFloat(limit))
+  const ranksOf = (limits: Array<number>) => limits.map((one) => limits.filter((other) => other < one).length).join()
+  const [before, now] = [limitsOf(stored), limitsOf(present)]
+  if ([...before, ...now].some(Number.isNaN)) return false
+  return Math.max(...before) !== Math.max(...now) && ranksOf(before) === ranksOf(now)
 }
 
 /** Returns the stored timer of each present one. Timers with equal limits, or computed ones, are only known while their number stays. */
@@ -130,6 +140,9 @@ const wasCalled = (notes: NotesData, timer: NotedTimer): boolean => {
     (hasFirstCall && firstCall.signal === undefined)
   )
 }
+
+const mayHaveActed = (notes: NotesData, timer: NotedTimer): boolean =>
+  timeOf(notes, timer)?.isPlain ? callingOf(notes) === timer.name : wasCalled(notes, timer)
 
 /** Whether a timer has moved during its first call, which has the key of the visit only while the timer is the deadline of its wait. */
 const losesKeyOfVisit = (notes: NotesData, former: NotedTimer | undefined, { name }: NotedTimer): boolean =>
