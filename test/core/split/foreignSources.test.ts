@@ -44,8 +44,11 @@ it("has the lines that come while the deadline of the join is written", async ()
 
 it.each([
   ["abc", "abc"],
-  ["cab", "ab"],
-  ["c", "ab"]
+  ["cab", "abc"],
+  ["c", "abc"],
+  ["dcab", "abdc"],
+  ["bd", "abd"],
+  ["aabc", "abac"]
 ])("gives no item the key of another with the same JSON: the retry has '%s'", async (again, paid) => {
   const bank = new Map<string, string>()
   const Work = Job.forEach(
@@ -60,7 +63,6 @@ it.each([
     .join(Join.all, done)
     .retry({ times: 2 })
     .catch(({ to }) => to.Done("hidden"))
-  const played = play(Job.implement({ Work }).run(0))
-  await (again === paid ? played : expect(played).rejects.toThrow("other items have the same JSON"))
+  await play(Job.implement({ Work }).run(0))
   expect([...bank.values()].join("")).toBe(paid)
 })

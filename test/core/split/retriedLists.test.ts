@@ -1,24 +1,30 @@
 /** A run in memory retries a forEach, whose list has changed. Its first item was paid, and its second one has failed. */
-import { Effect } from "effect"
+import { Effect, Redacted } from "effect"
 import { Join } from "sluice"
 import { expect, it } from "vitest"
-import { Job, play } from "../../support/job.ts"
+import { Job, leftList, play } from "../../support/job.ts"
 
 const [a, b, c] = [{ id: "a" }, { id: "b" }, { id: "c" }]
 const [paid, fifty] = [{ id: "a", isPaid: true }, { cents: 50 }]
+const secrets = (texts: string, row = {}) => Array.from(texts, (text) => ({ ...row, secret: Redacted.make(text) }))
 
-it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, string]>([
-  ["the paid row has changed", [a, b], [{ ...a, at: 1 }, b], 1, "would repeat its work"],
-  ["an equal number has left", [50, 7, 50], [50, 7], 1, "may have used this key"],
-  ["an equal object has left", [fifty, b, fifty], [fifty, b], 1, "may have used this key"],
-  ["the paid row has changed, and is skipped", [a, b], [paid, b], 2, "done"],
-  ["a skipped row has changed", [paid, b], [a, b], 2, "done"],
-  ["the failed row has changed", [a, b], [a, { ...b, card: 2 }], 2, "done"],
-  ["the paid row has left, and another has come", [a, b], [b, c], 3, "done"],
-  ["two rows have one id", [a, { ...a, month: 2 }], [{ ...a, month: 2 }], 2, "done"],
-  ["an equal number has come", [50, 50], [50, 50, 50], 3, "done"],
-  ["an unpaid equal number has left", [7, 50, 50], [50], 2, "done"]
-])("%s", async (_, first, later, payments, end) => {
+it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean]>([
+  ["the paid row has changed", [a, b], [{ ...a, at: 1 }, b], 3, true],
+  ["an equal number has left", [50, 7, 50], [50, 7], 2, true],
+  ["an equal object has left", [fifty, b, fifty], [fifty, b], 2, true],
+  ["the paid row has changed, and is skipped", [a, b], [paid, b], 2, true],
+  ["a skipped row has changed", [paid, b], [a, b], 2, true],
+  ["the failed row has changed", [a, b], [a, { ...b, card: 2 }], 2, true],
+  ["the paid row has left, and another has come", [a, b], [b, c], 3, true],
+  ["two rows have one id", [a, { ...a, month: 2 }], [{ ...a, month: 2 }], 2, true],
+  ["an equal number has come", [50, 50], [50, 50, 50], 3, false],
+  ["an unpaid equal number has left", [7, 50, 50], [50], 2, true],
+  ["an equal number has left, and another number has come", [50, 7, 50], [7, 50, 9], 3, true],
+  ["an equal object has left, and another object has come", [fifty, b, fifty], [b, fifty, c], 3, true],
+  ["the paid row has a renewed secret", [...secrets("x", a), b], [...secrets("y", a), b], 2, false],
+  ["all rows with the same JSON have renewed secrets", secrets("ab"), secrets("xy"), 2, false],
+  ["of rows with the same JSON, only one is left that has not started", secrets("abc"), secrets("c"), 2, true]
+])("%s", async (_, first, later, payments, warns) => {
   const keys = new Set<string>()
   const Work = Job.forEach(
     "Work",
@@ -30,7 +36,10 @@ it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, string]
   )
     .join(Join.all, ({ to }) => to.Done("done"))
     .retry({ times: 1 })
-  expect(await play(Job.implement({ Work }).run(0)).then(({ result }) => result, String)).toContain(end)
+  expect(await play(Job.implement({ Work }).run(0))).toEqual({
+    result: "done",
+    warnings: warns ? [expect.stringContaining(leftList)] : []
+  })
   expect(keys.size).toBe(payments)
 })
 
@@ -48,4 +57,32 @@ it("names an item before its work changes it", async () => {
     .join(Join.all, ({ to }) => to.Done(keys.size))
     .retry({ times: 1 })
   expect((await play(Job.implement({ Work }).run(0))).result).toBe(1)
+})
+
+it("gives keys to fewer items with one name, whose requests add an id to the key", async () => {
+  const sent = new Map<string, string>()
+  const Work = Job.forEach(
+    "Work",
+    ({ attempt }) => (attempt === 1 ? [a, b] : [b]),
+    function* ({ attempt, item, run }) {
+      if (attempt === 1 && item === b) yield* Effect.fail("busy")
+      sent.set(`${run.idempotencyKey}/${item.id}`, item.id)
+    },
+    { name: () => "customer" }
+  )
+    .join(Join.all, ({ to }) => to.Done([...sent.values()]))
+    .retry({ times: 1 })
+  expect((await play(Job.implement({ Work }).run(0))).result).toEqual(["a", "b"])
+})
+
+it("compares items of any type that need no key", async () => {
+  const items = [undefined, null, 1n, Symbol("a"), Number.NaN, { toJSON: () => expect.unreachable() }]
+  const Work = Job.forEach(
+    "Work",
+    () => items,
+    ({ attempt }) => (attempt === 1 ? Effect.fail("busy") : Effect.void)
+  )
+    .join(Join.all, ({ results, to }) => to.Done(results.length))
+    .retry({ times: 1 })
+  expect(await play(Job.implement({ Work }).run(0))).toEqual({ result: 6, warnings: [] })
 })

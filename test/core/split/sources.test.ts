@@ -3,7 +3,7 @@ import { Readable } from "node:stream"
 import { Effect, Stream } from "effect"
 import { Join, Workflow } from "sluice"
 import { describe, expect, it } from "vitest"
-import { done, Job, play } from "../../support/job.ts"
+import { done, Job, leftList, play } from "../../support/job.ts"
 
 type Items = Iterable<unknown> | AsyncIterable<unknown>
 
@@ -31,7 +31,7 @@ describe("a forEach that is retried", () => {
     ["the values of a Set", () => new Set(numbers()).values()],
     ["a stream of Node", () => Readable.from(numbers())],
     ["a web stream", () => Readable.toWeb(Readable.from(numbers()))]
-  ])("refuses to read %s twice", async (_, open) => {
+  ])("does not silently read %s twice", async (kind, open) => {
     const reading = (items: () => Items) =>
       Job.implement({
         Work: Job.forEach("Work", items, ({ attempt, item }) =>
@@ -41,7 +41,9 @@ describe("a forEach that is retried", () => {
           .retry({ times: 1 })
       }).run(0)
     const source = open()
-    await expect(play(reading(() => source))).rejects.toThrow("State 'Work' of workflow 'Job' cannot be repeated")
+    const again = play(reading(() => source))
+    if (kind === "a stream of Node") await expect(again).rejects.toThrow("aborted")
+    else expect((await again).warnings).toEqual([expect.stringContaining(leftList)])
     expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
   })
 
@@ -59,14 +61,40 @@ describe("a forEach that is retried", () => {
       () => mirrors,
       () => 1
     ).join(Join.any, commit)
-    expect(await play(Job.implement({ Work: all.retry({ times: 1 }) }).run(0))).toEqual({ result: 2, warnings: [] })
+    expect(await play(Job.implement({ Work: all.retry({ times: 1 }) }).run(0))).toEqual({
+      result: 2,
+      warnings: [expect.stringContaining(leftList)]
+    })
     expect(await play(Job.implement({ Work: any.retry({ times: 1 }) }).run(0))).toEqual({ result: 2, warnings: [] })
   })
 
-  it.each([
-    ["up", 1],
-    ["down", 0]
-  ])("warns only if an item without a key has not failed: '%s' leaves", async (gone, count) => {
+  it("continues with a subscription that delivers a failed message again", async () => {
+    const queue = ["a", "b", "c"]
+    const subscription = Object.assign(queue.values(), { next: () => ({ done: queue.length === 0, value: queue[0] }) })
+    const Work = Job.forEach(
+      "Work",
+      () => subscription,
+      ({ attempt, item }) => (attempt === 1 && item === "b" ? Effect.fail("busy") : Effect.succeed(queue.shift())),
+      { concurrency: 1 }
+    )
+      .join(Join.all, done)
+      .retry({ times: 1 })
+    expect((await play(Job.implement({ Work }).run(0))).result).toEqual(["b", "c"])
+  })
+
+  it("warns of a used source, also if its rule need not wait for all items", async () => {
+    const source = numbers()
+    const Work = Job.forEach(
+      "Work",
+      () => source,
+      () => Effect.fail("busy")
+    )
+      .join(Join.atLeast("50%"), done)
+      .retry({ times: 1 })
+    expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
+  })
+
+  it.each(["up", "down"])("warns if an item without a key leaves: '%s'", async (gone) => {
     const Work = Job.forEach(
       "Work",
       ({ attempt }) => ["up", "down"].filter((host) => attempt === 1 || host !== gone),
@@ -74,7 +102,7 @@ describe("a forEach that is retried", () => {
     )
       .join(Join.allSettled({ failures: 0 }), done)
       .retry({ times: 1 })
-    expect((await play(Job.implement({ Work }).run(0))).warnings).toHaveLength(count)
+    expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
   })
 
   describe.each(["by itself", "by its parent"])("%s", (by) => {
@@ -114,8 +142,7 @@ describe("a forEach that is retried", () => {
         () => ["a", "b", "a"].slice(reads++),
         ({ run }) => (++calls === 2 ? Effect.fail("busy") : Effect.succeed(run.idempotencyKey))
       ).join(Join.all, done)
-      if (by === "by itself") await expect(warningsOf(Work)).rejects.toThrow("may have used this key")
-      else expect(await warningsOf(Work)).toEqual([expect.stringContaining("the idempotency key of another one")])
+      expect(await warningsOf(Work)).toEqual([expect.stringContaining(leftList)])
     })
 
     it("keeps the keys of equal items, also if the first one does not read its key again", async () => {

@@ -57,7 +57,7 @@ it.effect.each([
   { how: "stop", reads: "store", paid: 1 },
   { how: "rollback", reads: "results", paid: 1 },
   { how: "attempt", reads: "store", paid: 2 }
-])("warns after a $how only if its $reads lacks a row", ({ how, paid, reads }) => {
+])("warns of a row that has left the list: $how, and the join reads $reads", ({ how, paid, reads }) => {
   const warnings: Array<string> = []
   const unpaid = new Set(["a", "b"])
   let calls = 0
@@ -88,6 +88,6 @@ it.effect.each([
       return yield* Durable.wait(Batch, id)
     }).pipe(worker())
     expect(payload).toBe(paid)
-    expect(warnings.some((text) => text.includes("may have lost"))).toBe(paid < 2)
+    expect(warnings.some((text) => text.includes("may have lost"))).toBe(true)
   }).pipe(Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([logger]))))
 })
