@@ -22,8 +22,8 @@ export class CalleeItems implements ItemLog {
       this.missing.add(name, hasUndo && hasUnfinished ? undefined : item)
   }
 
-  see({ named }: NamedItem): void {
-    this.missing.see(named.name)
+  see(item: NamedItem): void {
+    this.missing.see(item)
   }
 
   awaitsEarlier(item: NamedItem): boolean {
@@ -31,8 +31,7 @@ export class CalleeItems implements ItemLog {
   }
 
   admit(items: ReadonlyArray<NamedItem>): Effect.Effect<void> {
-    // A later item may show that all names have changed.
-    for (const item of items) this.missing.repeatedBy(item)
+    this.missing.compare(items, this.called.itemTexts)
     const noted = items.filter((item) => this.isCertain(item) && this.note(item))
     return noted.length === 0 ? Effect.void : this.called.store.write
   }

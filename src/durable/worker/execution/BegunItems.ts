@@ -106,8 +106,9 @@ export class BegunItems implements ItemLog {
     return this.owner.visit.migrated?.hasOtherPayload === true
   }
 
-  see({ named: { name } }: NamedItem): void {
-    this.missing.see(name)
+  see(item: NamedItem): void {
+    const { name } = item.named
+    this.missing.see(item)
     if (!this.taken.has(name)) this.include(name)
   }
 
@@ -135,8 +136,7 @@ export class BegunItems implements ItemLog {
   }
 
   admit(items: ReadonlyArray<NamedItem>, source: keyof typeof mostNoted): Effect.Effect<void> {
-    // A later item may show that all names have changed.
-    for (const item of items) this.missing.repeatedBy(item, this.isMigrated)
+    this.missing.compare(items, this.owner.run.keys.itemTexts, this.isMigrated)
     const noted = items.filter((item) => this.isCertain(item) && this.note(item, mostNoted[source]))
     const hasEquals = source === "list" && this.equals.note(items, mostNoted.list)
     if (source === "list") this.equals.doubt(items, this.begun)

@@ -169,6 +169,18 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)("of %s", (sou
         })
     )
 
+    it.effect.each(ends)("a row without a name may arrive while a paid one has left, after a %s", (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        // The name of a long row is a hash, so only its stored part shows its id.
+        const more = work === "plain" ? "" : "long".repeat(20)
+        const of = (ids: string) => ({ ...same, rows: () => Array.from(ids, (id) => ({ more, id })) })
+        const run = yield* restarted(office, of("ABC"), of("DBC"), end)
+        assert.strictEqual(run.status, "done", run.reason)
+        office.bank.check(...kept("A", "B", "C", "D"))
+      })
+    )
+
     it.effect("rows without a name may come in another order, with other order of columns, behind a new row", () =>
       Effect.gen(function* () {
         const office = new Office()
@@ -187,6 +199,56 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)("of %s", (sou
       yield* restarted(office, program, { ...program, rows: () => abc({ readAt: 1 }) })
       const run = yield* office.process(layerOf(office, program), later)
       assert.strictEqual(run.status, "done")
+    })
+  )
+})
+
+describe.each(["by itself", "as a child in memory"])("an outbox without names that is retried %s", (how) => {
+  class Flush extends Workflow.define("Flush")
+    .failure(Failure)
+    .state("Send", Schema.Void, ["Sent"])
+    .exit("Sent")
+    .start("Send") {}
+  type Ids = Readonly<Record<string, number | string | undefined>>
+
+  it.effect.each<readonly [string, Ids, Ids, string, string]>([
+    ["sends a row with a new id", { A: 1, B: 2 }, { B: 2, C: 3 }, "done", "ABC"],
+    ["is blocked by a changed row", { A: 1, B: 2 }, { B: 2, a: "1" }, "blocked", "AB"],
+    ["is blocked if each reading makes new ids", { A: 1, B: 2 }, { A: 3, B: 4 }, "blocked", "AB"],
+    ["is blocked if the ids are positions", { A: 1, B: 2 }, { B: 3, C: 2, A: 1 }, "blocked", "AB"],
+    ["is blocked if the missing row had no id", { A: undefined, B: 2 }, { B: 2, A: 1 }, "blocked", "AB"],
+    ["is blocked if the new row has no id", { A: 1, B: 2 }, { B: 2, A: undefined }, "blocked", "AB"]
+  ])("%s", ([, first, next, status, sent]) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const rows = () => {
+        const isRetried = office.paid.has("B") && office.failing.delete("B")
+        return Object.entries(isRetried ? next : first).map(([to, id]) => ({ to, text: "long".repeat(20), id }))
+      }
+      const flush = Flush.implement({
+        Send: Flush.forEach("Send", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 }).join(
+          Join.all,
+          ({ to }) => to.Sent()
+        )
+      })
+      const own = Batch.forEach("Pay", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 })
+        .join(Join.all, ({ to }) => to.Book([]))
+        .retry({ times: 1 })
+      const call = Batch.task(
+        "Pay",
+        Workflow.call(Flush, () => undefined, { Sent: ({ to }) => to.Book([]) })
+      ).retry({ times: 1 })
+      const batch = Batch.implement({
+        Pay: how === "by itself" ? own : call,
+        Book: ({ payload, to }) => to.Paid(payload)
+      })
+      office.failing.add("B")
+      const run = yield* office.process(
+        Layer.provide(Durable.layer(batch), Workflow.layer(flush)),
+        Effect.andThen(start, later)
+      )
+      assert.strictEqual(run.status, status, run.reason)
+      office.bank.check(...sent)
     })
   )
 })
