@@ -4,6 +4,7 @@ import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
 import { PgClient } from "@effect/sql-pg"
 import { Duration, Effect, Layer, Redacted } from "effect"
+import * as MemoryJournal from "sluice/durable/memory"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { newFile } from "../files.ts"
@@ -15,13 +16,30 @@ export interface Stored {
   readonly written: string
 }
 
-const pathOf = (name: string, ending: "db" | "sql") => join(import.meta.dirname, `${name}.${ending}`)
+const pathOf = (name: string, ending: "db" | "sql" | "storage" | "object.sql") =>
+  join(import.meta.dirname, `${name}.${ending}`)
 
 /** Gives a text with all its times moved, which are milliseconds since 1970. */
 const moving = ({ written }: Stored, age: Duration.Input) => {
   const later = Date.now() - Duration.toMillis(Duration.fromInputUnsafe(age)) - Date.parse(written)
   return (text: string) => text.replace(/\b1[789]\d{11}\b/g, (time) => String(Number(time) + later))
 }
+
+/** The text of a server, of browser storage, or of a Durable Object. */
+export const textOf = (stored: Stored, age: Duration.Input, ending: "sql" | "storage" | "object.sql"): string =>
+  moving(stored, age)(readFileSync(pathOf(stored.name, ending), "utf8"))
+
+/** A journal in a browser storage that begins with a text. */
+export const inStorage = (text: string) =>
+  MemoryJournal.inStorage(
+    {
+      getItem: () => text,
+      setItem: (_, next) => {
+        text = next
+      }
+    },
+    "runs"
+  )
 
 /** The name of a copy of a file. */
 export const copyOf = (stored: Stored, age: Duration.Input) =>
@@ -54,7 +72,7 @@ export const inServer = (stored: Stored, age: Duration.Input, url: string, name 
     const server = yield* connect(url)
     yield* server`create database ${server(name)}`
     const client = PgClient.layer({ url: Redacted.make(url.replace(/[^/]+$/, name)) })
-    const statements = moving(stored, age)(readFileSync(pathOf(stored.name, "sql"), "utf8")).split("\n--\n")
+    const statements = textOf(stored, age, "sql").split("\n--\n")
     yield* PgClient.PgClient.use((sql) =>
       sql.withTransaction(Effect.forEach(statements, (statement) => sql.unsafe(statement), { discard: true }))
     ).pipe(Effect.provide(client))

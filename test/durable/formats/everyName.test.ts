@@ -7,7 +7,7 @@ import * as ofJournal from "../../../src/durable/journal/names.ts"
 
 /** The stored rows, and the keys under which their runs continue. */
 const stored = readdirSync(import.meta.dirname, { encoding: "utf8", recursive: true })
-  .filter((file) => /-(names|marks)\.sql$|\.txt$/.test(file))
+  .filter((file) => /-(names|marks|situations)\.sql$|\.txt$/.test(file))
   .flatMap((file) => readFileSync(join(import.meta.dirname, file), "utf8").match(/^(INSERT| {2}~).*/gm) ?? [])
   .join("\n")
 
@@ -33,21 +33,7 @@ it("each reserved name is in a stored run, except for these", () => {
     .filter((name) => !isStored(name))
   expect(missing.sort()).toMatchInlineSnapshot(`
     [
-      "cancelled ",
-      "keys/use/*/doubted",
-      "keys/use/*/new work",
       "late/",
-      "lost visits of *",
-      "overdue function",
-      "piece",
-      "relatives of run * since *",
-      "repeated by",
-      "reread",
-      "resolved ",
-      "signal/*/used",
-      "stale",
-      "start request",
-      "undo/branches",
     ]
   `)
 })

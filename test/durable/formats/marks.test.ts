@@ -6,11 +6,13 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { serverOfTests } from "../postgres.ts"
 import { continuedBy } from "./continued.ts"
-import { copyOf, inFile, inServer, type Stored } from "./copies.ts"
+import { copyOf, inFile, inServer, inStorage, type Stored, textOf } from "./copies.ts"
 import { resume } from "./marks/runs.ts"
 import { journalAt } from "./place.ts"
+import { startObject } from "./withObject.ts"
 
 const stored: Stored = { name: "format-7-marks", written: "2026-12-28T19:04:30Z" }
+const asTexts: Stored = { ...stored, written: "2026-12-28T23:29:49Z" }
 const age = "25 days"
 const continued = continuedBy(resume)
 
@@ -29,6 +31,18 @@ describe("the runs continue under the keys that the external service knows, or a
       expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
     }).pipe(Effect.scoped)
   )
+
+  it.live("in browser storage", () =>
+    Effect.gen(function* () {
+      expect(yield* Effect.provide(continued, inStorage(textOf(asTexts, age, "storage")))).toEqual(expected)
+    })
+  )
+
+  it("in a Durable Object", async () => {
+    await using object = await startObject()
+    await object.call("query", textOf(asTexts, age, "object.sql"))
+    expect(await object.call("continueMarks")).toEqual(expected)
+  })
 })
 
 it.live.each([

@@ -1,7 +1,7 @@
 /**
  * Writes the stored runs of a release into this folder: `node test/durable/formats/write.ts format-2` makes `format-2.db` and
  * `format-2.sql`, with the package as it was built last. It needs `pg_dump`, which comes with PostgreSQL.
- * A second argument names another program than `leave.ts` to leave the runs, such as `names/leave.ts`.
+ * A second argument names a folder whose `runs.ts` leaves the runs in place of `leave.ts`, such as `names`.
  */
 import { execFileSync, spawnSync } from "node:child_process"
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
@@ -10,7 +10,7 @@ import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
 import { startServer } from "../server.ts"
 
-const [name, program = "leave.ts"] = process.argv.slice(2)
+const [name, ...runs] = process.argv.slice(2)
 if (name === undefined) throw new Error("Name the files, such as `format-2`")
 const path = join(import.meta.dirname, name)
 if (existsSync(`${path}.db`)) throw new Error(`${name} has been written: what a release has stored is never edited`)
@@ -25,7 +25,10 @@ const statementsOf = (dump: string): string => {
 
 /** Leaves runs in a file or a server. */
 const leave = (place: string) => {
-  const { signal } = spawnSync(process.execPath, [join(import.meta.dirname, program), place], { stdio: "inherit" })
+  const program = runs.length === 0 ? "leave.ts" : "leaveFolder.ts"
+  const { signal } = spawnSync(process.execPath, [join(import.meta.dirname, program), place, ...runs], {
+    stdio: "inherit"
+  })
   if (signal !== "SIGKILL") throw new Error("The process has ended by itself")
 }
 

@@ -1,8 +1,10 @@
-/** A process that leaves the runs of this folder in the file or the server that it is given, and kills itself. `write.ts` starts it. */
+/** A process that leaves the runs of a folder in the file or the server that it is given, and kills itself. `write.ts` starts it. */
 import { Effect } from "effect"
-import { journalAt } from "../place.ts"
-import { leave } from "./runs.ts"
-import { service } from "./service.ts"
+import { service } from "./names/service.ts"
+import { journalAt } from "./place.ts"
+
+const [place, folder] = process.argv.slice(2)
+const { leave }: typeof import("./names/runs.ts") = await import(`./${folder}/runs.ts`)
 
 await leave.pipe(
   // Long enough for the writes that follow the last request.
@@ -15,6 +17,6 @@ await leave.pipe(
   ),
   Effect.andThen(Effect.never),
   Effect.scoped,
-  Effect.provide(journalAt(process.argv[2]!)),
+  Effect.provide(journalAt(place!)),
   Effect.runPromise
 )

@@ -1,0 +1,42 @@
+/** Runs of fd202bc2 in every kind of journal, each with an outcome that depends on one mark. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect } from "effect"
+import { serverOfTests } from "../postgres.ts"
+import { inFile, inServer, inStorage, type Stored, textOf } from "./copies.ts"
+import { outcomes } from "./situations/outcomes.ts"
+import { outcomeOf, situations } from "./situations/runs.ts"
+import { startObject } from "./withObject.ts"
+
+const stored: Stored = { name: "format-7-situations", written: "2026-12-28T23:33:08Z" }
+const age = "25 days"
+
+const expectOutcomes = Effect.gen(function* () {
+  for (const { name } of situations) expect.soft(yield* outcomeOf(name), name).toEqual(outcomes[name])
+})
+
+describe("the runs make the same requests as in their release, under the same keys, and end alike", () => {
+  const server = serverOfTests()
+  it.live.each([
+    ["a file", inFile(stored, age)],
+    ["a server", Effect.suspend(() => inServer(stored, age, server().url))]
+  ] as const)("in %s", ([, copy]) =>
+    Effect.gen(function* () {
+      yield* Effect.provide(expectOutcomes, yield* copy)
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("in browser storage", () => Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage"))))
+
+  it("in a Durable Object", async () => {
+    await using object = await startObject()
+    await object.call("query", textOf(stored, age, "object.sql"))
+    for (const { name } of situations) expect.soft(await object.call("outcomeOf", name), name).toEqual(outcomes[name])
+  })
+})
+
+it.live.each(situations)("$name has another outcome without the mark $mark", ({ mark, name }) =>
+  Effect.gen(function* () {
+    const text = textOf(stored, age, "storage").replaceAll(mark, "/unknown")
+    expect(yield* Effect.provide(outcomeOf(name), inStorage(text))).not.toEqual(outcomes[name])
+  })
+)

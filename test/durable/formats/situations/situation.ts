@@ -1,0 +1,37 @@
+/** What the situations share. Each has workflows of its own, so a test can continue it alone. */
+import { Effect, Schema, type Scope } from "effect"
+import { Workflow } from "sluice"
+import type * as Durable from "sluice/durable"
+import { refuse, request } from "../names/service.ts"
+
+export interface Situation {
+  /** Name of its workflow, and id of its run. Those of its further runs begin with it. */
+  readonly name: string
+  /** Stored text on which the outcome depends. */
+  readonly mark: string
+  /** What the release has done. Its process is killed before the scope closes. */
+  readonly leave: Effect.Effect<unknown, unknown, Durable.Journal | Scope.Scope>
+  /** Continues the runs, and may return the answer that an operator or a sender gets. */
+  readonly resume: Effect.Effect<string | void, unknown, Durable.Journal>
+}
+
+/** Returns an order, and its usual handlers. Each reservation leads to `amount()`, and the shipment fails in the release. */
+export const orderNamed = (name: string, amount: () => number = () => 1, final = false) => {
+  class Order extends Workflow.define(name)
+    .failure(Schema.Unknown)
+    .signal("Go")
+    .state("Reserve", Schema.Void, ["Pay"])
+    .state("Pay", Schema.Int, ["Ship"])
+    .state("Ship", Schema.Void, ["Done"])
+    .exit("Done", Schema.Void, { final })
+    .start("Reserve") {}
+
+  const usual = {
+    Reserve: Order.task("Reserve", (c) => Effect.as(request(c, "reserve"), c.to.Pay(amount()))).compensate({
+      Pay: (c) => request(c, "release")
+    }),
+    Pay: Order.task("Pay", (c) => Effect.as(request(c, `pay ${c.payload}`), c.to.Ship())),
+    Ship: Order.task("Ship", ({ to }) => Effect.as(refuse, to.Done()))
+  }
+  return { Order, usual, untilGo: Order.wait("Ship", { Go: ({ to }) => to.Done() }) }
+}
