@@ -170,6 +170,20 @@ describe.each(Object.entries(forms))("a row of %s", (_, form) => {
       return leaves("a,b,a", Payroll.implement({ Pay, Report }))
     })
 
+    it.effect("within an update that takes it out keeps the change", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        yield* store.get("due")
+        const taken: Array<Row> = []
+        yield* store.update("due", (due) => {
+          taken.push(Object.assign(rows(due)[0]!, { to: "x" }))
+          return form.of(rows(due).slice(1))
+        })
+        yield* store.update("due", (due) => form.of([...rows(due), ...taken]))
+        return to.Report()
+      })
+      return leaves("b,a,x", Payroll.implement({ Pay, Report }))
+    })
+
     it.effect("within an update reaches the store and the result, but not an earlier get", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         const before = yield* store.get("due")

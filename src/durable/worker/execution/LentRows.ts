@@ -63,6 +63,8 @@ export class LentRows implements ValueCopies {
     // A change in place is meant for the store, not for what an earlier `get` has returned.
     const before = new Contents()
     before.note([...lent.keys()], isCopiedInstance)
+    // A row that `f` has taken out is the program's: after `job = jobs.shift()` and `job.tries++`, nothing else has that change.
+    const takenOut = new Contents()
     let isChanged = true
     try {
       const [result, value] = f(copy)
@@ -70,12 +72,16 @@ export class LentRows implements ValueCopies {
       const next = this.keepWithAncestors(value, staying)
       isChanged = false
       for (const [row, part] of lent) {
-        isChanged ||= !isUnchanged(row, part)
-        if (!staying.has(ancestorOf(row))) this.pinned?.add(row)
+        const isSame = isUnchanged(row, part)
+        isChanged ||= !isSame
+        if (staying.has(ancestorOf(row))) continue
+        this.pinned?.add(row)
+        if (!isSame && lender === this) takenOut.note(row, isCopiedInstance)
       }
       return [isChanged ? this.detached(result, value, next, before) : result, next]
     } finally {
       if (isChanged) before.restore()
+      takenOut.restore()
     }
   }
 
