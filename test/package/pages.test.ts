@@ -64,3 +64,18 @@ it("a page that teaches stays within its words", () => {
   const tooLong = budgets.flatMap(({ most, path }) => pages.filter((page) => path.test(page) && wordsOf(page) > most))
   expect(tooLong.map((page) => `${page}: ${wordsOf(page)}`)).toEqual([])
 })
+
+describe("the reference, without its generated pages,", () => {
+  const reference = pages.filter((page) => dirname(page) === "docs/reference")
+
+  it("has at most 45,000 words", () => {
+    expect(reference).toContain("docs/reference/guarantees.md")
+    expect(reference.flatMap((page) => read(page).match(/\S+/g)!).length).toBeLessThanOrEqual(45_000)
+  })
+
+  it("has at most 40 words in a row of a table", () => {
+    const rows = reference.flatMap((page) => proseOf(page).match(/^\|.*/gm) ?? [])
+    expect(rows).not.toEqual([])
+    expect(rows.filter((row) => row.replace(/<!--.*-->/, "").match(/[^\s|]+/g)!.length > 40)).toEqual([])
+  })
+})
